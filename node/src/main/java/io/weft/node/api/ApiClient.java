@@ -59,18 +59,22 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The caller's side of the API. Each call opens a connection of its own; every method throws {@link
- * ApiException}, of kind UNREACHABLE when no agent answers.
+ * A client of the agent's API. Each call opens its own connection. Failures throw {@link
+ * ApiException}, of kind UNREACHABLE if no agent responds.
  */
 @PublicApi
 public final class ApiClient {
-  /** How long an answer may take; above every bound that the agent itself has for a command. */
+  /**
+   * The response timeout; longer than any of the agent's own timeouts.
+   */
   public static final int ANSWER_TIMEOUT_MILLIS = 90_000;
 
   private final Path socket;
   private final boolean local;
 
-  /** A client of the agent that listens there. */
+  /**
+   * Creates a client for the agent's Unix socket.
+   */
   public ApiClient(Path socket) {
     this(socket, false);
   }
@@ -80,77 +84,102 @@ public final class ApiClient {
     this.local = local;
   }
 
-  /** The same, but that its reads of the registry ask no voter, and may lag behind. */
+  /**
+   * Returns a client whose registry reads use the local replica and may be stale.
+   */
   public ApiClient local() {
     return new ApiClient(socket, true);
   }
 
-  /** This node in one object. */
+  /**
+   * Returns this host's status.
+   */
   public StatusView status() {
     return get("/v1/status", StatusView.class);
   }
 
-  /** The members. */
+  /**
+   * Lists the members.
+   */
   public MembersView members() {
     return get("/v1/members", MembersView.class);
   }
 
   /**
-   * The round trip between two members, by name, identity, or the beginning of that.
-   *
-   * @param to null for the node that is asked
+   * Returns the round-trip time between two members, given by name, ID or ID prefix.
+   * @param to null for the agent's own host
    */
   public RttView rtt(String from, @Nullable String to) {
     String query = "?from=" + encoded(from) + (to == null ? "" : "&to=" + encoded(to));
     return get("/v1/rtt" + query, RttView.class);
   }
 
-  /** The paths to each peer. */
+  /**
+   * Lists the paths to each peer.
+   */
   public PeersView peers() {
     return get("/v1/peers", PeersView.class);
   }
 
-  /** The voters of the registry. */
+  /**
+   * Lists the registry's voters.
+   */
   public VotersView voters() {
     return get("/v1/voters", VotersView.class);
   }
 
-  /** The tunnels. */
+  /**
+   * Lists the tunnels.
+   */
   public TunnelsView tunnels() {
     return get("/v1/tunnels", TunnelsView.class);
   }
 
-  /** The keys at work. */
+  /**
+   * Describes the keys in use.
+   */
   public KeysView keys() {
     return get("/v1/keys", KeysView.class);
   }
 
-  /** Begins to rotate the gossip key. */
+  /**
+   * Starts a gossip key rotation.
+   */
   public RotationView rotateGossipKey() {
     return call("POST", "/v1/keys/gossip/rotate", null, RotationView.class);
   }
 
-  /** Has all hosts agree on fresh tunnel keys. */
+  /**
+   * Rekeys all tunnels in the cluster.
+   */
   public TunnelRotationView beginTunnelEpoch() {
     return call("POST", "/v1/keys/tunnels/epoch", null, TunnelRotationView.class);
   }
 
-  /** Begins to agree on fresh tunnel keys with every peer. */
+  /**
+   * Starts rekeying this host's tunnels.
+   */
   public TunnelRotationView rotateTunnelKeys() {
     return call("POST", "/v1/keys/tunnels/rotate", null, TunnelRotationView.class);
   }
 
-  /** The networks. */
+  /**
+   * Lists the networks.
+   */
   public NetworksView networks() {
     return read("/v1/networks", NetworksView.class);
   }
 
-  /** The endpoints. */
+  /**
+   * Lists the endpoints.
+   */
   public EndpointsView endpoints() {
     return get("/v1/endpoints", EndpointsView.class);
   }
 
-  /** The address blocks. */
+  /**
+   * Lists the address leases.
+   */
   public LeasesView leases() {
     return read("/v1/leases", LeasesView.class);
   }
@@ -160,20 +189,23 @@ public final class ApiClient {
     return call("POST", "/v1/leases", request, LeasesView.class);
   }
 
-  /** How it stands with the addresses. */
+  /**
+   * Checks leases and endpoint addresses for consistency.
+   */
   public IpamCheckView ipamCheck() {
     return read("/v1/ipam/check", IpamCheckView.class);
   }
 
-  /** The registry, whole, as new as a majority of its voters knows it. */
+  /**
+   * Returns a registry snapshot, confirmed as current by a quorum.
+   */
   public RegistryCopyView registryCopy() {
     return get("/v1/registry", RegistryCopyView.class);
   }
 
   /**
-   * What has changed in the registry after an index, or 0 for all that there is.
-   *
-   * @param waitSeconds how long to wait while nothing has, at most 60
+   * Returns the registry changes after an index; 0 returns the full state.
+   * @param waitSeconds how long to wait for a change, at most 60
    */
   public RegistryChangesView registryChanges(long afterIndex, int waitSeconds) {
     return get(
@@ -186,17 +218,23 @@ public final class ApiClient {
     return call("POST", "/v1/networks", request, NetworkView.class);
   }
 
-  /** Removes a network by name or identity. */
+  /**
+   * Removes a network by name or ID.
+   */
   public NetworkView removeNetwork(String network) {
     return call("DELETE", "/v1/networks/" + encoded(network), null, NetworkView.class);
   }
 
-  /** All network policies. */
+  /**
+   * Lists the network policies.
+   */
   public PoliciesView policies() {
     return read("/v1/policies", PoliciesView.class);
   }
 
-  /** Makes a policy, or puts it in the place of the one of its name. */
+  /**
+   * Creates or replaces a policy.
+   */
   public PolicyView applyPolicy(PolicyView policy) {
     return call("POST", "/v1/policies", policy, PolicyView.class);
   }
@@ -206,12 +244,16 @@ public final class ApiClient {
     return call("DELETE", "/v1/policies/" + encoded(name), null, RemovedPolicyView.class);
   }
 
-  /** Makes an endpoint. */
+  /**
+   * Creates an endpoint.
+   */
   public EndpointView attach(AttachRequest request) {
     return call("POST", "/v1/endpoints", request, EndpointView.class);
   }
 
-  /** Removes an endpoint by identity or name. */
+  /**
+   * Removes an endpoint by name or ID.
+   */
   public EndpointView detach(String endpoint) {
     return call("DELETE", "/v1/endpoints/" + encoded(endpoint), null, EndpointView.class);
   }
@@ -226,17 +268,23 @@ public final class ApiClient {
     return call("DELETE", "/v1/exposed/" + encoded(network), null, EndpointView.class);
   }
 
-  /** Begins to replace the CA. */
+  /**
+   * Starts a CA rotation.
+   */
   public CaRotationView rotateCa() {
     return call("POST", "/v1/ca/rotate", null, CaRotationView.class);
   }
 
-  /** The services. */
+  /**
+   * Lists the services.
+   */
   public ServicesView services() {
     return read("/v1/services", ServicesView.class);
   }
 
-  /** Gives a service an address. */
+  /**
+   * Creates a service and allocates its address.
+   */
   public ServiceView createService(ServiceRequest request) {
     return call("POST", "/v1/services", request, ServiceView.class);
   }
@@ -256,7 +304,9 @@ public final class ApiClient {
     return call("DELETE", "/v1/services/" + encoded(name), null, ServiceView.class);
   }
 
-  /** Makes a join token. */
+  /**
+   * Creates a join token.
+   */
   public TokenView createToken(TokenRequest request) {
     return call("POST", "/v1/tokens", request, TokenView.class);
   }
@@ -271,22 +321,30 @@ public final class ApiClient {
     return call("POST", "/v1/tokens/" + encoded(id) + "/revoke", null, TokenStatusView.class);
   }
 
-  /** Shuts a host out, by identity, the beginning of that, or name. */
+  /**
+   * Revokes a host by name, ID or ID prefix.
+   */
   public RevokedView revokeNode(String node) {
     return call("POST", "/v1/nodes/" + encoded(node) + "/revoke", null, RevokedView.class);
   }
 
-  /** Takes a host out that will not come back, by identity, the beginning of that, or name. */
+  /**
+   * Removes a permanently failed host by name, ID or ID prefix.
+   */
   public RemovedView removeNode(String node) {
     return call("POST", "/v1/nodes/" + encoded(node) + "/remove", null, RemovedView.class);
   }
 
-  /** Says who votes. */
+  /**
+   * Sets the voter policy.
+   */
   public VoterPolicyView setVoters(VotersRequest request) {
     return call("POST", "/v1/voters", request, VoterPolicyView.class);
   }
 
-  /** Makes the agent leave the cluster and end. */
+  /**
+   * Makes the agent leave the cluster and exit.
+   */
   public LeftView leave(LeaveRequest request) {
     return call("POST", "/v1/leave", request, LeftView.class);
   }
@@ -296,26 +354,31 @@ public final class ApiClient {
     return call("POST", "/v1/labels", request, LabelsView.class);
   }
 
-  /** Fires a user's event. */
+  /**
+   * Fires a user event.
+   */
   public FiredView fire(FireRequest request) {
     return call("POST", "/v1/event", request, FiredView.class);
   }
 
-  /** Asks the members. */
+  /**
+   * Sends a query to the members.
+   */
   public QueryView query(QueryRequest request) {
     return call("POST", "/v1/query", request, QueryView.class);
   }
 
-  /** The events that are still kept, from an index on. */
+  /**
+   * Lists the retained events, starting at an index.
+   */
   public EventsView events(long fromIndex) {
     return get("/v1/events?from=" + fromIndex, EventsView.class);
   }
 
   /**
-   * Reads kept events from an index on and then new ones as they come.
-   *
-   * @param more takes each event, and says whether to go on
-   * @throws ApiException of kind UNREACHABLE when the agent ends the stream
+   * Streams retained events, starting at an index, and then new ones.
+   * @param more receives each event; returns false to stop
+   * @throws ApiException of kind UNREACHABLE if the agent ends the stream
    */
   public void follow(long fromIndex, Predicate<EventView> more) {
     String path = "/v1/events?follow=true&from=" + fromIndex;

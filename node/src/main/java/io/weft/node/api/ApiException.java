@@ -4,7 +4,9 @@ import io.weft.security.PublicApi;
 import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
-/** Something the user asked for did not come about; the message is one line for the user. */
+/**
+ * A failed request, with a one-line message for the user.
+ */
 @PublicApi
 public final class ApiException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1;
@@ -12,30 +14,30 @@ public final class ApiException extends RuntimeException {
   private final ErrorKind kind;
 
   /**
-   * Makes one.
-   *
-   * @param message one line that says what is wrong and what to do
+   * The message states the cause and the remedy.
    */
   public ApiException(ErrorKind kind, String message) {
     this(kind, message, null);
   }
 
   /**
-   * Makes one with a cause, which is shown only when debugging.
-   *
-   * @param message one line that says what is wrong and what to do
+   * The cause is shown only in debug output.
    */
   public ApiException(ErrorKind kind, String message, @Nullable Throwable cause) {
     super(message, cause);
     this.kind = kind;
   }
 
-  /** Which exit code and HTTP status it leads to. */
+  /**
+   * Determines the exit code and HTTP status.
+   */
   public ErrorKind kind() {
     return kind;
   }
 
-  /** The line for the user. */
+  /**
+   * Returns the message for the user.
+   */
   public String line() {
     String message = getMessage();
     return message == null ? kind.name() : message;

@@ -25,8 +25,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One connection: takes one request at a time and answers it off the event loop. */
-// A write that fails closes the connection, and a closed one needs no more care.
+/**
+ * Serves one connection, one request at a time, off the event loop.
+ */
+// A failed write closes the connection.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final Logger LOG = LoggerFactory.getLogger(ApiHandler.class);
@@ -43,7 +45,7 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   @Override
   protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
     if (busy) {
-      // Answers could overtake each other, and work for one caller would have no bound.
+      // Pipelining could reorder responses and queue unbounded work.
       ctx.close();
       return;
     }
@@ -153,13 +155,15 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     return response;
   }
 
-  /** What answers HEAD has a length and no body: the codec leaves it out. */
+  /**
+   * The codec omits the body of a response to HEAD.
+   */
   private void send(
       ChannelHandlerContext ctx, boolean keepAlive, DefaultFullHttpResponse response) {
     try {
       ctx.channel().eventLoop().execute(() -> write(ctx, keepAlive, response));
     } catch (RejectedExecutionException e) {
-      // The agent is ending, and has hung up already.
+      // The agent is stopping and has closed the connection.
     }
   }
 

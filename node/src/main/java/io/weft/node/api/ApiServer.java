@@ -31,13 +31,16 @@ import java.util.function.Function;
  * where there is one.
  */
 public final class ApiServer implements AutoCloseable {
-  /** The largest request body. */
   public static final int MAX_BODY_BYTES = 1 << 20;
 
-  /** How many callers are served at once; more are hung up on. */
+  /**
+   * Further connections are closed.
+   */
   public static final int MAX_CONNECTIONS = 256;
 
-  /** How much may wait for a caller that does not read. */
+  /**
+   * The send buffer limit per client.
+   */
   public static final int MAX_UNSENT_BYTES = 4 << 20;
 
   private static final int IDLE_SECONDS = 60;
@@ -79,10 +82,9 @@ public final class ApiServer implements AutoCloseable {
   }
 
   /**
-   * Starts to listen.
-   *
-   * @throws ApiException when a living agent has the socket (REFUSED) or it cannot be made
-   *     (NOT_PERMITTED)
+   * Starts listening.
+   * @throws ApiException if a running agent owns the socket (REFUSED) or it cannot be created
+   * (NOT_PERMITTED)
    */
   public static ApiServer start(Path socket, Router router) {
     return serve(socket, workers -> new ApiHandler(router, workers));
@@ -103,13 +105,13 @@ public final class ApiServer implements AutoCloseable {
         throw e;
       }
     } catch (Exception e) {
-      // Netty throws what bind() met without declaring it.
+      // Netty rethrows checked exceptions from bind() undeclared.
       throw new ApiException(
           ErrorKind.NOT_PERMITTED, "cannot listen on " + socket + ": " + e.getMessage(), e);
     }
   }
 
-  // A write that fails closes the connection, and a closed one needs no more care.
+  // A failed write closes the connection.
   @SuppressWarnings("FutureReturnValueIgnored")
   private void accept(Channel channel, Function<ExecutorService, ChannelHandler> handlers) {
     if (connections.size() >= MAX_CONNECTIONS) {
@@ -125,12 +127,13 @@ public final class ApiServer implements AutoCloseable {
         .addLast(handlers.apply(workers));
   }
 
-  /** Where it listens. */
   public Path socket() {
     return socket;
   }
 
-  /** Stops to listen, hangs up on all callers and removes the socket file. */
+  /**
+   * Closes the listener and all connections, and removes the socket file.
+   */
   @Override
   public void close() {
     listener.close().awaitUninterruptibly();

@@ -15,7 +15,9 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.weft.node.api.view.ErrorView;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers a request's body, and says so when it is too large. */
+/**
+ * Aggregates a request body, and rejects an oversized one with a JSON error.
+ */
 final class BoundedBody extends HttpObjectAggregator {
   private final int maxBytes;
 
@@ -24,7 +26,7 @@ final class BoundedBody extends HttpObjectAggregator {
     this.maxBytes = maxBytes;
   }
 
-  // A write that fails closes the connection, and a closed one needs no more care.
+  // A failed write closes the connection.
   @Override
   @SuppressWarnings("FutureReturnValueIgnored")
   protected void handleOversizedMessage(ChannelHandlerContext ctx, HttpMessage oversized) {

@@ -2,12 +2,18 @@ package io.weft.node.api;
 
 import io.weft.security.PublicApi;
 
-/** Why something did not come about; each kind has its exit code and its HTTP status. */
+/**
+ * A category of failure, with its exit code and HTTP status.
+ */
 @PublicApi
 public enum ErrorKind {
-  /** The thing asked about does not exist or does not hold. */
+  /**
+   * The object does not exist, or the condition is false.
+   */
   NOT_FOUND_OR_FALSE(1, 404),
-  /** The caller asked in a wrong way. */
+  /**
+   * The request is invalid.
+   */
   USAGE(2, 400),
   /** The agent could not be reached. */
   UNREACHABLE(3, 503),
@@ -24,12 +30,16 @@ public enum ErrorKind {
     this.httpStatus = httpStatus;
   }
 
-  /** The exit code of a command that ends this way. */
+  /**
+   * Returns the CLI exit code.
+   */
   public int exitCode() {
     return exitCode;
   }
 
-  /** The status of an HTTP answer of this kind. */
+  /**
+   * Returns the HTTP status code.
+   */
   public int httpStatus() {
     return httpStatus;
   }

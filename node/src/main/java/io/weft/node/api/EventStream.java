@@ -18,17 +18,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Server-Sent Events to one follower (WHATWG HTML, section 9.2). The body ends with the connection.
- * A follower that does not read is cut off once {@link ApiServer#MAX_UNSENT_BYTES} wait for it; it
- * may come back and ask from the index after its last.
+ * Streams Server-Sent Events to one client (WHATWG HTML, section 9.2) until the connection closes.
+ * A client that lags by {@link ApiServer#MAX_UNSENT_BYTES} is disconnected, and may resume from its
+ * last index.
  */
-// A write that fails closes the connection, and a closed one needs no more care.
+// A failed write closes the connection.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class EventStream {
-  /** How often a silent stream is written to, so that a follower that vanished is noticed. */
+  /**
+   * Heartbeats detect a vanished client.
+   */
   static final int HEARTBEAT_SECONDS = 15;
 
-  /** What a follower that comes back says that it has seen. */
   static final String LAST_EVENT_ID = "Last-Event-ID";
 
   /** Ends every event ID, because indexes restart from 1 with each agent process. */
@@ -44,8 +45,8 @@ final class EventStream {
   }
 
   /**
-   * Where a stream begins: after the last event that the follower has seen, else where it asked to.
-   * A bare index is taken to be from this process.
+   * Resumes after the client's last event, or else at the requested index. A bare index is assumed
+   * to be from this process.
    */
   static Position from(EventSource events, long asked, @Nullable String lastSeen) {
     if (lastSeen == null || lastSeen.isEmpty()) {

@@ -19,12 +19,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One HTTP/1.1 request and its answer on a Unix socket. The JDK's own HTTP client speaks TCP only,
- * and loading Netty would cost a short command a third of its time.
+ * One HTTP exchange on a Unix socket. The JDK's client supports only TCP, and loading Netty would
+ * cost a short command a third of its time.
  */
 public final class HttpExchange implements AutoCloseable {
   private static final int MAX_LINE_BYTES = 1 << 20;
-  private static final int MAX_ANSWER_BYTES = 64 << 20;
+  private static final int MAX_RESPONSE_BYTES = 64 << 20;
 
   private final SocketChannel channel;
   private final Selector selector;
@@ -131,9 +131,8 @@ public final class HttpExchange implements AutoCloseable {
     }
   }
 
-  /** Reads the whole body. */
   public byte[] readBody(int timeoutMillis) throws IOException {
-    if (contentLength > MAX_ANSWER_BYTES) {
+    if (contentLength > MAX_RESPONSE_BYTES) {
       throw new IOException("unsupported response size of " + contentLength + " bytes");
     }
     ByteArrayOutputStream body = new ByteArrayOutputStream();
@@ -150,14 +149,16 @@ public final class HttpExchange implements AutoCloseable {
               : Math.min(buffer.remaining(), contentLength - body.size());
       body.write(buffer.array(), buffer.position(), wanted);
       buffer.position(buffer.position() + wanted);
-      if (body.size() > MAX_ANSWER_BYTES) {
+      if (body.size() > MAX_RESPONSE_BYTES) {
         throw new IOException("response too long");
       }
     }
     return body.toByteArray();
   }
 
-  /** Reads a line, null at the end of the answer. */
+  /**
+   * Reads a line; returns null at the end of the response.
+   */
   public @Nullable String readLine(int timeoutMillis) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     while (true) {

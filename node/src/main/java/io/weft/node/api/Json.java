@@ -20,24 +20,30 @@ import java.io.IOException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** JSON as the API speaks it. */
+/**
+ * The API's JSON encoding.
+ */
 public final class Json {
-  /** What comes from a user: unknown keys are refused, so that a typing error is noticed. */
+  /**
+   * For requests: rejects unknown keys, to catch typos.
+   */
   private static final ObjectMapper STRICT =
       JsonMapper.builder()
           .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          // What was meant by 1.5 where a whole number stands, or by 5 for a name, nobody knows.
+          // No coercion: 1.5 as an integer or 5 as a name is ambiguous.
           .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
           .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
           .withCoercionConfig(LogicalType.Textual, Json::onlyText)
           .build();
 
-  /** What comes from an agent: it may be newer and say more than we know. */
+  /**
+   * For responses: a newer agent may send unknown keys.
+   */
   private static final ObjectMapper TOLERANT =
       JsonMapper.builder()
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          // What other members wrote must not steer a terminal: JSON itself lets U+009B stand.
+          // Prevents terminal escape injection by peers: JSON allows a raw U+009B.
           .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
           .build();
 
@@ -50,7 +56,9 @@ public final class Json {
         .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail);
   }
 
-  /** The object as JSON in one line. */
+  /**
+   * Serializes on one line.
+   */
   public static byte[] bytes(Object value) {
     try {
       return TOLERANT.writeValueAsBytes(value);
@@ -59,15 +67,13 @@ public final class Json {
     }
   }
 
-  /** The object as JSON in one line. */
   public static String line(Object value) {
     return new String(bytes(value), java.nio.charset.StandardCharsets.UTF_8);
   }
 
   /**
-   * Reads a request.
-   *
-   * @throws ApiException of kind USAGE that says what does not fit
+   * Parses a request.
+   * @throws ApiException of kind USAGE if it is invalid
    */
   public static <T> T request(byte[] json, Class<T> type) {
     try {
@@ -77,15 +83,15 @@ public final class Json {
       }
       return read;
     } catch (JsonProcessingException e) {
-      throw new ApiException(ErrorKind.USAGE, "invalid request body: " + words(e), e);
+      throw new ApiException(ErrorKind.USAGE, "invalid request body: " + describe(e), e);
     } catch (IOException e) {
       throw new ApiException(ErrorKind.USAGE, "the request body cannot be read", e);
     }
   }
 
   /**
-   * As {@link #request}, where a key that is left out allows more: a null, or a key that is said
-   * twice, must not pass for that.
+   * Like {@link #request}, but rejects nulls and duplicate keys. For bodies in which an omitted key
+   * widens access.
    */
   static <T> T exactRequest(byte[] json, Class<T> type) {
     T read = request(json, type);
@@ -100,7 +106,7 @@ public final class Json {
         }
       }
     } catch (IOException e) {
-      // All other faults were found by the first reading.
+      // The first parse caught all other errors.
       throw new ApiException(
           ErrorKind.USAGE, "the request body has a duplicate key; remove one", e);
     }
@@ -112,13 +118,17 @@ public final class Json {
     return TOLERANT.convertValue(value, type);
   }
 
-  /** Reads an answer of an agent, which may know more keys than we do. */
+  /**
+   * Parses a response, ignoring unknown keys.
+   */
   public static <T> T answer(byte[] json, Class<T> type) throws IOException {
     return TOLERANT.readValue(json, type);
   }
 
-  /** What is wrong, in the words of JSON: Jackson's own name our classes. */
-  private static String words(JsonProcessingException e) {
+  /**
+   * Describes an error in JSON terms; Jackson's messages name Java classes.
+   */
+  private static String describe(JsonProcessingException e) {
     return switch (e) {
       case UnrecognizedPropertyException unknown ->
           "unknown key '%s', expected one of %s"

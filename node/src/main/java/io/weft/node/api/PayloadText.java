@@ -7,9 +7,7 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A payload as JSON carries it: as text where it is text, else in Base64.
- *
- * @param text the payload, or Base64 of it
+ * A payload in JSON: as text if it is valid UTF-8, otherwise as Base64.
  * @param encoding {@link #TEXT} or {@link #BASE64}
  */
 public record PayloadText(String text, String encoding) {
@@ -19,7 +17,6 @@ public record PayloadText(String text, String encoding) {
   /** RFC 4648, section 4. */
   public static final String BASE64 = "base64";
 
-  /** Of bytes that may be anything. */
   public static PayloadText of(byte[] payload) {
     try {
       String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(payload)).toString();
@@ -29,15 +26,16 @@ public record PayloadText(String text, String encoding) {
     }
   }
 
-  /** As people see it: Base64 is marked as such, so that it does not pass for text. */
+  /**
+   * Formats for display, with a prefix that distinguishes Base64 from text.
+   */
   public static String shown(String payload, String encoding) {
     return encoding.equals(BASE64) ? BASE64 + ":" + payload : payload;
   }
 
   /**
-   * The bytes of a payload in a request.
-   *
-   * @throws ApiException of kind USAGE when the encoding is another, or it is not so encoded
+   * Decodes a request's payload.
+   * @throws ApiException of kind USAGE for an unknown encoding or invalid Base64
    */
   public static byte[] bytes(@Nullable String payload, @Nullable String encoding) {
     String text = payload == null ? "" : payload;

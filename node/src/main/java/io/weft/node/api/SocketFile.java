@@ -16,21 +16,23 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 
-/** The file of a Unix socket: who may have it, and who may use it. */
+/**
+ * Ownership and permissions of a Unix socket file.
+ */
 final class SocketFile {
   /** The group whose members may talk to the agent besides its owner. */
   static final String GROUP = "weft";
 
-  /** {@code sun_path} of {@code sockaddr_un} (unix(7)) holds 108 bytes with its end. */
+  /**
+   * {@code sun_path} (unix(7)) holds 108 bytes, including the terminator.
+   */
   static final int MAX_PATH_BYTES = 107;
 
   private SocketFile() {}
 
   /**
-   * Makes way for a listener at this path: the folder exists afterwards and a file that a dead
-   * agent left behind does not.
-   *
-   * @throws ApiException of kind REFUSED when a living agent or another file is there
+   * Creates the parent directory and removes a stale socket.
+   * @throws ApiException of kind REFUSED if the path is a live socket or another file
    */
   static void claim(Path path) {
     if (path.toString().getBytes(StandardCharsets.UTF_8).length > MAX_PATH_BYTES) {
@@ -43,9 +45,9 @@ final class SocketFile {
               + " bytes: use a shorter path");
     }
     try {
-      Path folder = path.toAbsolutePath().getParent();
-      if (folder != null) {
-        makeFolder(folder);
+      Path directory = path.toAbsolutePath().getParent();
+      if (directory != null) {
+        createDirectories(directory);
       }
       if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
         return;
@@ -71,17 +73,19 @@ final class SocketFile {
     }
   }
 
-  /** Makes it so that the group can pass through it, whatever the process gives its files. */
-  private static void makeFolder(Path folder) throws IOException {
-    if (Files.isDirectory(folder)) {
+  /**
+   * Creates directories that the group can traverse, regardless of the umask.
+   */
+  private static void createDirectories(Path directory) throws IOException {
+    if (Files.isDirectory(directory)) {
       return;
     }
-    Path above = folder.getParent();
-    if (above != null) {
-      makeFolder(above);
+    Path parent = directory.getParent();
+    if (parent != null) {
+      createDirectories(parent);
     }
-    Files.createDirectory(folder);
-    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Files.createDirectory(directory);
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
   /** Lets the owner and the group {@value #GROUP}, where it exists, use the socket; nobody else. */
@@ -96,7 +100,7 @@ final class SocketFile {
       // No such group on this host: the owner alone (and root) may use it.
       view.setPermissions(PosixFilePermissions.fromString("rw-rw----"));
     } catch (FileSystemException e) {
-      // The group exists, but we are neither root nor in it; then the socket stays with our group.
+      // Only root or a member may assign the group, so restrict access to the owner.
       view.setPermissions(PosixFilePermissions.fromString("rw-------"));
     }
   }

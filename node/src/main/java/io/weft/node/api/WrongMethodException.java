@@ -2,7 +2,9 @@ package io.weft.node.api;
 
 import java.io.Serial;
 
-/** The path is there, and what was to be done with it is not. */
+/**
+ * The path exists but does not support the HTTP method.
+ */
 final class WrongMethodException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1;
 
@@ -14,7 +16,9 @@ final class WrongMethodException extends RuntimeException {
     this.allowed = allowed;
   }
 
-  /** The methods that the path knows, by comma: the header {@code Allow}. */
+  /**
+   * The value of the {@code Allow} header.
+   */
   String allowed() {
     return allowed;
   }

@@ -1,4 +1,6 @@
-/** The agent's API: the service behind it, the server on a Unix socket, and the client. */
+/**
+ * The agent's HTTP API: routing, the Unix socket server and the client.
+ */
 @NullMarked
 package io.weft.node.api;
 

@@ -19,10 +19,8 @@ public interface Bootstrap {
       throws IOException;
 
   /**
-   * Makes this host a further node of a cluster.
-   *
-   * @param seeds "host:port" of nodes of that cluster, at least one
-   * @param token the join token
+   * Joins an existing cluster.
+   * @param seeds "host:port" of at least one member
    */
   MembershipView join(
       @Nullable Path config, SortedMap<String, String> overrides, List<String> seeds, String token)

@@ -54,11 +54,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a host the first of a cluster, or one of a cluster that is. */
+/**
+ * Creates or joins a cluster.
+ */
 public final class HostBootstrap implements Bootstrap {
   private static final long JOIN_TIMEOUT_MILLIS = 30_000;
 
-  /** A join whose link is lost is tried again: a token counts a host once. */
+  /**
+   * Retrying after a lost link is safe: a token counts each host once.
+   */
   private static final int JOIN_TRIES = 3;
 
   @Override
@@ -115,18 +119,18 @@ public final class HostBootstrap implements Bootstrap {
     } catch (IllegalArgumentException e) {
       throw new ApiException(ErrorKind.USAGE, String.valueOf(e.getMessage()), e);
     }
-    // Before the token is used: a join that cannot be kept must not count.
+    // Stage first, so that a join that cannot be saved does not consume the token.
     try (Staging staging = Staging.begin(settings)) {
       SslContext tls = TlsContexts.joiner(token.caFingerprint(), Settings.namedCluster(effective));
-      Welcome welcome =
-          ask(addresses, tls, message(token, request, Settings.nodeName(settings), settings));
-      JoinReply reply = welcome.reply();
+      JoinResult result =
+          requestJoin(addresses, tls, message(token, request, Settings.nodeName(settings), settings));
+      JoinReply reply = result.reply();
       NodeIdentity identity = identity(reply, keys, token, request.nodeId());
       GossipKeys keyring = keyring(reply);
       HostFiles staged = staging.staged();
       identity.save(staged.identity());
       staged.saveGossipKeys(keyring);
-      staged.savePeers(peers(addresses, welcome));
+      staged.savePeers(peers(addresses, result));
       SavedSettings.write(staged, overrides);
       staging.keep();
       return view(identity, settings);
@@ -144,15 +148,15 @@ public final class HostBootstrap implements Bootstrap {
       NodeIdentity old = files.loadIdentity();
       KeyPair keys = new KeyPair(old.certificate().getPublicKey(), old.privateKey());
       List<PeerAddress> addresses = addresses(seeds, settings);
-      Welcome welcome =
-          ask(
+      JoinResult result =
+          requestJoin(
               addresses,
               TlsContexts.joiner(token.caFingerprint(), old.cluster()),
               message(token, CertificateRequest.create(keys, old.name()), old.name(), settings)
                   .setRenewal(true));
-      NodeIdentity renewed = identity(welcome.reply(), keys, token, old.id());
-      files.saveGossipKeys(keyring(welcome.reply()));
-      files.savePeers(peers(addresses, welcome));
+      NodeIdentity renewed = identity(result.reply(), keys, token, old.id());
+      files.saveGossipKeys(keyring(result.reply()));
+      files.savePeers(peers(addresses, result));
       // With both CAs on disk, a crash leaves either certificate readable.
       renewed.believing(old.caCertificate()).save(files.identity());
       renewed.save(files.identity());
@@ -182,7 +186,9 @@ public final class HostBootstrap implements Bootstrap {
     return files;
   }
 
-  /** The addresses of the seeds that this host's agent could speak to. */
+  /**
+   * Resolves the seeds, keeping those in the advertised address family.
+   */
   private static List<PeerAddress> addresses(List<String> seeds, WeftConfig settings) {
     List<PeerAddress> addresses = new ArrayList<>();
     seeds.forEach(seed -> addresses.addAll(Underlay.resolve(seed, settings.gossip().port())));
@@ -202,21 +208,23 @@ public final class HostBootstrap implements Bootstrap {
     return addresses;
   }
 
-  private record Welcome(PeerAddress from, JoinReply reply) {}
+  private record JoinResult(PeerAddress from, JoinReply reply) {}
 
-  /** Those that were asked, if of the cluster's family, and those that the answer names. */
-  private static List<KnownPeer> peers(List<PeerAddress> asked, Welcome welcome) {
+  /**
+   * The given seeds in the cluster's address family, plus those in the response.
+   */
+  private static List<KnownPeer> peers(List<PeerAddress> asked, JoinResult result) {
     LinkedHashMap<PeerAddress, KnownPeer> peers = new LinkedHashMap<>();
     asked.stream()
-        .filter(address -> address.hasFamilyOf(welcome.from().ip()))
+        .filter(address -> address.hasFamilyOf(result.from().ip()))
         .forEach(address -> peers.put(address, new KnownPeer(address, null)));
-    for (Seed seed : welcome.reply().getSeedList()) {
+    for (Seed seed : result.reply().getSeedList()) {
       try {
         PeerAddress address = PeerAddress.of(seed.getIp().toByteArray(), seed.getPort());
         NodeId id = NodeId.ofBytes(seed.getNode().toByteArray());
         peers.put(address, new KnownPeer(address, id));
       } catch (IllegalArgumentException e) {
-        // A seed that is none helps nobody; the others do.
+        // Skip a malformed seed.
       }
     }
     return List.copyOf(peers.values());
@@ -240,18 +248,18 @@ public final class HostBootstrap implements Bootstrap {
         .setFeatureLevel(settings.registry().maxFeatureLevel());
   }
 
-  private static Welcome ask(
+  private static JoinResult requestJoin(
       List<PeerAddress> addresses, SslContext tls, JoinRequest.Builder request) {
     byte[] message = request.build().toByteArray();
     List<String> failures = new ArrayList<>();
     boolean reached = false;
     for (PeerAddress address : addresses) {
       try {
-        JoinReply reply = JoinReply.parseFrom(ask(address, tls, message));
+        JoinReply reply = JoinReply.parseFrom(requestJoin(address, tls, message));
         if (!reply.getError().isEmpty()) {
           throw new ApiException(ErrorKind.REFUSED, reply.getError());
         }
-        return new Welcome(address, reply);
+        return new JoinResult(address, reply);
       } catch (InvalidProtocolBufferException e) {
         reached = true;
         failures.add("cannot join through " + address + ": malformed response");
@@ -272,7 +280,7 @@ public final class HostBootstrap implements Bootstrap {
                 + " open for TCP; an agent listens only on the address that it advertises, so if that host has several, set 'advertise' there");
   }
 
-  private static byte[] ask(PeerAddress address, SslContext tls, byte[] message)
+  private static byte[] requestJoin(PeerAddress address, SslContext tls, byte[] message)
       throws IOException {
     for (int left = JOIN_TRIES; ; left--) {
       try {
@@ -285,7 +293,9 @@ public final class HostBootstrap implements Bootstrap {
     }
   }
 
-  /** Checks that what came is a certificate for this very key, by the CA that the token pins. */
+  /**
+   * Verifies that the certificate is for this key and is signed by the pinned CA.
+   */
   private static NodeIdentity identity(
       JoinReply reply, KeyPair keys, JoinToken token, NodeId expected) {
     try {

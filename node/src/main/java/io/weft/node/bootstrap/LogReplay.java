@@ -11,7 +11,9 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A voter's copy of the registry lags behind its log, which has all that it acknowledged. */
+/**
+ * Replays a voter's Raft log onto its saved replica, which may lack acknowledged entries.
+ */
 final class LogReplay {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
 
@@ -23,7 +25,7 @@ final class LogReplay {
   }
 
   /**
-   * The copy with what the log has after it; as it is, and a warning, where that cannot be read.
+   * If the log is unreadable, warns and returns the replica unchanged.
    */
   SavedRegistry onto(SavedRegistry copy) {
     try {
@@ -33,7 +35,7 @@ final class LogReplay {
       for (EraLogs.Logged entry : tail.commands()) {
         byte[] command = entry.command().toByteArray();
         index = entry.index();
-        // This host has not come to believe that CA, and so none has a certificate of it yet.
+        // This host does not trust the new CA yet, so no host has a certificate from it.
         if (!(RegistryCodec.decode(command).command() instanceof CaCommands.RotateCa)) {
           byte[] _ = state.apply(index, entry.timeMillis(), command);
         }
@@ -52,7 +54,9 @@ final class LogReplay {
     }
   }
 
-  /** Of the last entry that was read; 0 where no log was. */
+  /**
+   * The term of the last entry read; 0 without a log.
+   */
   long term() {
     return term;
   }

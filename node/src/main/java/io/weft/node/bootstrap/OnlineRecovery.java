@@ -82,7 +82,7 @@ public final class OnlineRecovery {
     try {
       RecoveryView done =
           new RegistryRecovery()
-              .goOn(settings, null, request.newCa() ? Mode.NEW_CA : Mode.KEEP_CA, true);
+              .run(settings, null, request.newCa() ? Mode.NEW_CA : Mode.KEEP_CA, true);
       LOG.warn("event=registry-recovered index={} newCa={}", done.fromIndex(), request.newCa());
       status = new RecoveryStatusView(finished, done, null);
     } catch (IOException | RuntimeException e) {

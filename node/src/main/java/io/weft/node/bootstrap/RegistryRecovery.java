@@ -52,8 +52,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a host whose agent is stopped the only voter of a new era of the registry, or has it follow
- * one that the CA cannot vouch for.
+ * Makes a stopped host the sole voter of a new registry era, or makes it follow an era that the CA
+ * did not sign.
  */
 public final class RegistryRecovery {
   static final String NO_REPLICA =
@@ -69,30 +69,30 @@ public final class RegistryRecovery {
 
   private final SecureRandom random = new SecureRandom();
 
-  /** Continues from this host's replica. Without {@code doIt}, it is a dry run. */
+  /** Continues from this host's replica. Without {@code commit}, it is a dry run. */
   public RecoveryView recover(
-      @Nullable Path config, SortedMap<String, String> overrides, boolean doIt) throws IOException {
-    return goOn(Settings.load(config, overrides), null, Mode.KEEP_CA, doIt);
+      @Nullable Path config, SortedMap<String, String> overrides, boolean commit) throws IOException {
+    return run(Settings.load(config, overrides), null, Mode.KEEP_CA, commit);
   }
 
   public RecoveryView recoverWithNewCa(
-      @Nullable Path config, SortedMap<String, String> overrides, boolean doIt) throws IOException {
-    return goOn(Settings.load(config, overrides), null, Mode.NEW_CA, doIt);
+      @Nullable Path config, SortedMap<String, String> overrides, boolean commit) throws IOException {
+    return run(Settings.load(config, overrides), null, Mode.NEW_CA, commit);
   }
 
   public RecoveryView restore(
-      @Nullable Path config, SortedMap<String, String> overrides, Path backup, boolean doIt)
+      @Nullable Path config, SortedMap<String, String> overrides, Path backup, boolean commit)
       throws IOException {
-    return goOn(Settings.load(config, overrides), Backup.read(backup), Mode.KEEP_CA, doIt);
+    return run(Settings.load(config, overrides), Backup.read(backup), Mode.KEEP_CA, commit);
   }
 
   public RecoveryView follow(
-      @Nullable Path config, SortedMap<String, String> overrides, Path backup, boolean doIt)
+      @Nullable Path config, SortedMap<String, String> overrides, Path backup, boolean commit)
       throws IOException {
-    return goOn(Settings.load(config, overrides), Backup.read(backup), Mode.FOLLOW, doIt);
+    return run(Settings.load(config, overrides), Backup.read(backup), Mode.FOLLOW, commit);
   }
 
-  RecoveryView goOn(WeftConfig settings, @Nullable Backup given, Mode mode, boolean doIt)
+  RecoveryView run(WeftConfig settings, @Nullable Backup given, Mode mode, boolean commit)
       throws IOException {
     boolean follows = mode == Mode.FOLLOW;
     HostFiles files = new HostFiles(settings.dataDir());
@@ -106,7 +106,7 @@ public final class RegistryRecovery {
     try (DirectoryLock _ = DirectoryLock.take(settings.dataDir())) {
       EraLogs logs = new EraLogs(Settings.engine(settings, identity.id()));
       LogReplay replay = new LogReplay(logs);
-      Backup own = own(files, replay, identity, given != null);
+      Backup own = loadReplica(files, replay, identity, given != null);
       Backup from = given != null ? given : own;
       if (from == null) {
         throw new ApiException(ErrorKind.REFUSED, NO_REPLICA);
@@ -140,11 +140,11 @@ public final class RegistryRecovery {
                     .formatted(from.state().era(), era)
                 + " taken on the recovered host");
       }
-      Path kept = doIt ? keep(files, own) : null;
-      if (doIt && follows) {
-        // Its next start gives up the log of the era before, if it has one.
+      Path kept = commit ? saveBackup(files, own) : null;
+      if (commit && follows) {
+        // The next start discards the previous era's log.
         files.saveRegistry(from.head().index(), from.bytes());
-      } else if (doIt) {
+      } else if (commit) {
         ClusterCa newCa = null;
         if (mode == Mode.NEW_CA) {
           newCa = ClusterCa.successor(identity.caCertificate(), Instant.now());
@@ -164,14 +164,14 @@ public final class RegistryRecovery {
                     + " does not list must run 'weft join --renew' before the quarantine ends\"");
       }
       InstanceFile record = new InstanceFile(settings.dataDir());
-      if (doIt
+      if (commit
           && (record.load().halted() || !record.load().placement().sameDisk(record.here(null)))) {
         record.adopt();
       }
       return new RecoveryView(
           identity.name(),
           identity.cluster(),
-          doIt,
+          commit,
           from.head().index(),
           given == null ? replay.term() : 0,
           from.head().time(),
@@ -202,11 +202,10 @@ public final class RegistryRecovery {
   }
 
   /**
-   * The registry as this host's agent last kept it, or null.
-   *
-   * @param optional whether a damaged one is as good as none
+   * Loads the local replica, or returns null.
+   * @param optional whether to treat a corrupt replica as missing
    */
-  private static @Nullable Backup own(
+  private static @Nullable Backup loadReplica(
       HostFiles files, LogReplay replay, NodeIdentity identity, boolean optional)
       throws IOException {
     try {
@@ -235,8 +234,10 @@ public final class RegistryRecovery {
     }
   }
 
-  /** Keeps what this host had in a backup beside it. */
-  private static @Nullable Path keep(HostFiles files, @Nullable Backup own) throws IOException {
+  /**
+   * Backs up the local replica before it is replaced.
+   */
+  private static @Nullable Path saveBackup(HostFiles files, @Nullable Backup own) throws IOException {
     if (own == null) {
       return null;
     }
@@ -257,7 +258,7 @@ public final class RegistryRecovery {
       @Nullable ClusterCa newCa)
       throws IOException {
     NodeIdentity trusting = newCa == null ? identity : identity.believing(newCa.certificate());
-    caKey.ifPresent(key -> checkOpens(key, trusting));
+    caKey.ifPresent(key -> checkDecrypts(key, trusting));
     long era = NewEra.after(Math.max(last, from.head().index()), random.nextInt(NewEra.CHOICES));
     NewEra begin =
         new NewEra(
@@ -290,13 +291,15 @@ public final class RegistryRecovery {
               .formatted(files.directory(), e.getMessage()),
           e);
     }
-    logs.begin(era); // from here on it counts
+    logs.begin(era); // the commit point
     files.saveRegistry(founded.index(), founded.state());
     files.forgetWrappedCaKey();
   }
 
-  /** The others follow only what is signed with it. */
-  private static void checkOpens(Blob caKey, NodeIdentity identity) {
+  /**
+   * Other hosts follow only an era signed with the CA key.
+   */
+  private static void checkDecrypts(Blob caKey, NodeIdentity identity) {
     try {
       CaCustody.unwrap(caKey.toByteArray(), identity);
     } catch (GeneralSecurityException e) {
@@ -312,7 +315,9 @@ public final class RegistryRecovery {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** What the registry says of the gossip keys, if this host has them; else what this host has. */
+  /**
+   * The registry's gossip key epochs if this host holds those keys, otherwise its own.
+   */
   static GossipEpochs epochs(GossipKeys keys, GossipEpochs known, long era) {
     TreeMap<Integer, Blob> held = new TreeMap<>();
     keys.secrets()

@@ -5,7 +5,9 @@ import ch.qos.logback.classic.Logger;
 import java.util.Locale;
 import org.slf4j.LoggerFactory;
 
-/** Sets how much is logged. */
+/**
+ * Sets log levels.
+ */
 public final class LogLevels {
   private LogLevels() {}
 

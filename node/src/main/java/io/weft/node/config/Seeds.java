@@ -14,19 +14,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where an agent that starts looks for the others.
- *
- * @param configured each seed of the configuration, at all its addresses that are of use
- * @param former where the members were when this host last ran
+ * The addresses that an agent contacts at startup.
+ * @param configured the usable addresses of the configured seeds
+ * @param former the peers saved by the last run
  */
 public record Seeds(List<PeerAddress> configured, List<KnownPeer> former) {
   private static final Logger LOG = LoggerFactory.getLogger(Seeds.class);
 
   /**
-   * Reads both. What is no use of them is said in the log, and nothing more, as long as there is
-   * another way to the others.
-   *
-   * @throws ApiException when a configured name has no address, and a new host knows no member
+   * Loads both lists. An unusable entry is only logged if the host has an alternative.
+   * @throws ApiException if a seed does not resolve and a new host knows no member
    */
   public static Seeds of(WeftConfig settings, HostFiles files) {
     List<KnownPeer> former = readFormer(files);
@@ -41,7 +38,7 @@ public record Seeds(List<PeerAddress> configured, List<KnownPeer> former) {
         LOG.warn("event=seed-unknown seed={} cause=\"{}\"", seed, e.getMessage());
       }
     }
-    // A name may have addresses of both families; a cluster lives in one.
+    // A name may resolve to both address families; a cluster uses one.
     List<PeerAddress> usual =
         configured.stream()
             .filter(seed -> former.stream().anyMatch(peer -> seed.hasFamilyOf(peer.address().ip())))

@@ -26,8 +26,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the configuration: saved settings, the file, then the environment, then flags, each over
- * the one before.
+ * Loads the configuration from disk and the environment; see {@link ConfigLoader}.
  */
 public final class Settings {
   /** SnakeYAML's own limit for a document. */
@@ -39,9 +38,8 @@ public final class Settings {
   private Settings() {}
 
   /**
-   * The configuration with each value's origin.
-   *
-   * @throws ApiException of kind USAGE that lists everything that is wrong, a line each
+   * Returns the configuration with each value's origin.
+   * @throws ApiException of kind USAGE, with one line per error
    */
   public static EffectiveConfig effective(@Nullable Path file, SortedMap<String, String> flags)
       throws IOException {
@@ -63,12 +61,10 @@ public final class Settings {
     return effective(file, flags).config();
   }
 
-  /** The configuration of this host's Raft engine. */
   public static EngineConfig engine(WeftConfig settings, NodeId self) {
     return EngineConfig.of(settings, new HostFiles(settings.dataDir()).raft(), self);
   }
 
-  /** What the data plane of a host with that underlay address is opened with. */
   public static DataPlaneConfig dataPlane(WeftConfig config, InetAddress local) {
     WeftConfig.Esp esp = config.esp();
     Offloads offloads = Offloads.valueOf(esp.offloads().toUpperCase(Locale.ROOT));
@@ -79,7 +75,9 @@ public final class Settings {
     return esp.detached() ? plane.detachedAt(Path.of(config.socket() + ".esp")) : plane;
   }
 
-  /** The cluster that the configuration names, null where it is only the default. */
+  /**
+   * The explicitly configured cluster name, or null.
+   */
   public static @Nullable String namedCluster(EffectiveConfig effective) {
     boolean named =
         effective.entries().stream()
@@ -87,13 +85,15 @@ public final class Settings {
     return named ? effective.config().cluster() : null;
   }
 
-  /** The configured name, or the host's own. */
+  /**
+   * The configured name, or the system hostname.
+   */
   public static String nodeName(WeftConfig config) {
     if (!config.name().isEmpty()) {
       return config.name();
     }
     try {
-      // Not by InetAddress, which asks the name servers, and waits for those it cannot reach.
+      // InetAddress would query DNS and block on unreachable servers.
       String own = Files.readString(HOST_NAME, StandardCharsets.UTF_8).strip();
       int dot = own.indexOf('.');
       String label = dot >= 0 ? own.substring(0, dot) : own;

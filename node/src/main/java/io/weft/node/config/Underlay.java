@@ -11,18 +11,14 @@ import java.net.UnknownHostException;
 import java.util.List;
 
 /**
- * Which address this host has towards its peers, with errors as the command line tells them.
- *
- * @param local the one that it has itself
- * @param advertised the one that peers reach it at: another behind a NAT
- *     (docs/internals/roaming.md)
+ * This host's underlay addresses. Failures are reported as CLI errors.
+ * @param advertised differs from the local address behind NAT (docs/internals/roaming.md)
  */
 public record Underlay(InetAddress local, InetAddress advertised) {
 
   /**
    * The configured addresses, or else the {@link AddressChoice}.
-   *
-   * @throws ApiException of kind USAGE when there is none, or the two do not go together
+   * @throws ApiException of kind USAGE if there is none, or the two are inconsistent
    */
   public static Underlay of(WeftConfig settings, List<PeerAddress> peers) {
     if (settings.advertise().isEmpty()) {
@@ -45,25 +41,23 @@ public record Underlay(InetAddress local, InetAddress advertised) {
     return new Underlay(local, advertised);
   }
 
-  /** Whether something on the way makes the one address of the other. */
   public boolean behindNat() {
     return !local.equals(advertised);
   }
 
   /**
-   * The MTU in bytes of the link that has this host's own address.
-   *
-   * @throws ApiException of kind REFUSED when none has it
+   * The MTU of the link with the local address.
+   * @throws ApiException of kind REFUSED if no link has it
    */
   public int linkMtu() {
     try {
       return DataPlane.underlayMtu(local);
     } catch (IllegalArgumentException e) {
-      String mend =
+      String remedy =
           behindNat()
               ? "set 'bind' to a local address"
               : "correct 'advertise', or if it is a NAT's address, set 'bind' to a local address";
-      throw new ApiException(ErrorKind.REFUSED, e.getMessage() + ": " + mend, e);
+      throw new ApiException(ErrorKind.REFUSED, e.getMessage() + ": " + remedy, e);
     }
   }
 
@@ -78,7 +72,9 @@ public record Underlay(InetAddress local, InetAddress advertised) {
     }
   }
 
-  /** The addresses of "host" or "host:port", all that a name resolves to. */
+  /**
+   * Resolves "host" or "host:port" to all its addresses.
+   */
   public static List<PeerAddress> resolve(String seed, int defaultPort) {
     try {
       return PeerLookup.resolve(seed, defaultPort);

@@ -15,9 +15,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Keeps two processes from working on one data directory. Goes with the process. */
+/**
+ * Locks a data directory against other processes. Released when the process exits.
+ */
 public final class DirectoryLock implements AutoCloseable {
-  /** Its name in the data directory. */
   static final String FILE = "lock";
 
   private FileChannel channel;

@@ -27,9 +27,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a host keeps in its data directory, and where. Every file is written whole, to another name,
- * synced and renamed, and can be read by its owner only.
- *
+ * The layout of the data directory. Files are private to the owner and, except for logs and
+ * journals, replaced atomically. 
  * <pre>
  * identity/       key.pem, cert.pem, ca.pem: who this host is
  * gossip-keys     the secrets of the gossip keyring
@@ -47,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * backups/        automatic backups of the registry
  * audit.log       joins, refusals, changes, each line chained to the one before
  * </pre>
+ *
  */
 public final class HostFiles {
   public static final String SAVED_SETTINGS = "saved-flags.yaml";
@@ -94,7 +94,9 @@ public final class HostFiles {
           "audit.log",
           DirectoryLock.FILE);
 
-  /** Where a data directory is filled before anything of it counts. */
+  /**
+   * The subdirectory used by {@link Staging}.
+   */
   static final String STAGING = ".new";
 
   private static final List<String> STATE = List.of("raft", "registry", "endpoints.json");
@@ -103,7 +105,6 @@ public final class HostFiles {
   private final EndpointJournal journal;
   private final PendingWrites pending;
 
-  /** The files under this data directory. */
   public HostFiles(Path directory) {
     this.directory = directory;
     this.journal = new EndpointJournal(endpoints());
@@ -114,49 +115,49 @@ public final class HostFiles {
     return pending;
   }
 
-  /** The data directory. */
   public Path directory() {
     return directory;
   }
 
-  /** Where the identity lies. */
   public Path identity() {
     return directory.resolve("identity");
   }
 
-  /** Whether this data directory belongs to a host of some cluster. */
+  /**
+   * Whether the directory holds a cluster identity.
+   */
   public boolean initialised() {
     return Files.exists(identity().resolve(NodeIdentity.CERTIFICATE_FILE));
   }
 
-  /** What a host with another identity must not take up: state that was kept under a former one. */
+  /**
+   * State left by a former identity, which a new one must not inherit.
+   */
   List<String> stateWithoutIdentity() {
     return initialised()
         ? List.of()
         : STATE.stream().filter(name -> Files.exists(directory.resolve(name))).toList();
   }
 
-  /** The gossip keyring's file. */
   public Path gossipKeys() {
     return directory.resolve("gossip-keys");
   }
 
-  /** The CA's private key, sealed to this host; only where a cluster is being founded. */
+  /**
+   * The CA key, sealed to this host. Exists only during cluster bootstrap.
+   */
   public Path wrappedCaKey() {
     return directory.resolve("ca-key.wrapped");
   }
 
-  /** The consensus engine's directory. */
   public Path raft() {
     return directory.resolve("raft");
   }
 
-  /** The directory of automatic backups. */
   public Path backups() {
     return directory.resolve("backups");
   }
 
-  /** The audit log. */
   public Path auditLog() {
     return directory.resolve("audit.log");
   }
@@ -177,17 +178,14 @@ public final class HostFiles {
     return directory.resolve("generation");
   }
 
-  /** Who this host is. */
   public NodeIdentity loadIdentity() throws IOException {
     return NodeIdentity.load(identity());
   }
 
-  /** The gossip secrets. */
   public GossipKeys loadGossipKeys() throws IOException {
     return KeyringFile.load(gossipKeys());
   }
 
-  /** Keeps them. */
   public void saveGossipKeys(GossipKeys keys) throws IOException {
     KeyringFile.save(gossipKeys(), keys);
   }
@@ -211,8 +209,7 @@ public final class HostFiles {
   }
 
   /**
-   * Removes what a process that was killed left of files that it had not finished; they may hold
-   * secrets.
+   * Removes temporary files left by a crash, which may hold secrets.
    */
   public void removeLeftovers() throws IOException {
     deleteTree(directory.resolve(STAGING));
@@ -227,7 +224,9 @@ public final class HostFiles {
     return directory.resolve("docker.json");
   }
 
-  /** Removes a directory and all in it, if it is there. */
+  /**
+   * Deletes a directory recursively, if it exists.
+   */
   public static void deleteTree(Path root) throws IOException {
     if (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
       return;
@@ -239,7 +238,9 @@ public final class HostFiles {
     }
   }
 
-  /** Removes what a host keeps, and the directory if nothing else is in it. */
+  /**
+   * Removes Weft's files, and the directory if it is then empty.
+   */
   public void purge() throws IOException {
     for (String name : OWN_NAMES) {
       deleteTree(directory.resolve(name));
@@ -267,20 +268,20 @@ public final class HostFiles {
     boolean _ = backups().toFile().delete();
   }
 
-  /** The cluster is founded: the key is in the registry now, and never founds another. */
+  /**
+   * Called once the key is in the registry, so that it cannot bootstrap a second cluster.
+   */
   public void forgetWrappedCaKey() throws IOException {
     Files.deleteIfExists(wrappedCaKey());
   }
 
-  /** The sealed CA key of a founding host, or null. */
   public @Nullable Blob loadWrappedCaKey() throws IOException {
     return Files.exists(wrappedCaKey()) ? Blob.of(SecretFiles.read(wrappedCaKey())) : null;
   }
 
   /**
-   * Where the other members were when this was last saved.
-   *
-   * @throws IOException with one line, when the file is damaged
+   * Loads the saved peer addresses.
+   * @throws IOException if the file is corrupt
    */
   public List<KnownPeer> loadPeers() throws IOException {
     if (!Files.exists(peers())) {
@@ -298,12 +299,10 @@ public final class HostFiles {
     return Files.exists(peers());
   }
 
-  /** Keeps where the other members are. */
   public void savePeers(List<KnownPeer> peers) throws IOException {
     SecretFiles.write(peers(), PeersFile.write(peers));
   }
 
-  /** What this host knew of its endpoints when it was last saved. */
   public LocalState loadLocal() throws IOException {
     if (!Files.exists(endpoints())) {
       return LocalState.NONE;
@@ -315,12 +314,10 @@ public final class HostFiles {
     }
   }
 
-  /** Keeps it. */
   public void saveLocal(LocalState state) throws IOException {
     journal.save(state, new GenerationFile(generation()).excludesLevel1());
   }
 
-  /** The registry as it was last kept here, or null. */
   public @Nullable SavedRegistry loadRegistry() throws IOException {
     if (!Files.exists(registry())) {
       return null;
@@ -340,17 +337,17 @@ public final class HostFiles {
     return new SavedRegistry(index, Blob.of(state));
   }
 
-  /** Whether a start was counted here. */
   public boolean ranBefore() {
     return Files.exists(generation());
   }
 
-  /** When it was last kept; it is kept soon after each change. */
+  /**
+   * When the replica was last saved, which is soon after each change.
+   */
   public Instant registryTime() throws IOException {
     return Files.getLastModifiedTime(registry()).toInstant().truncatedTo(ChronoUnit.SECONDS);
   }
 
-  /** Keeps the registry, under a checksum. */
   public void saveRegistry(long index, byte[] state) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(CHECKSUM_BYTES + Long.BYTES + state.length);
     bytes.position(CHECKSUM_BYTES).putLong(index).put(state);

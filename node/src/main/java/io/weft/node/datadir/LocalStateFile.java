@@ -31,8 +31,8 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * A {@link LocalState} as JSON for people to read, under a checksum: an address that changed on the
- * disk must not be taken for one that was given out.
+ * A {@link LocalState} as readable JSON. A checksum prevents a corrupt address from being taken as
+ * allocated.
  */
 final class LocalStateFile {
   static final ObjectMapper JSON = new ObjectMapper();
@@ -180,9 +180,8 @@ final class LocalStateFile {
   }
 
   /**
-   * Reads what {@link #write} has written.
-   *
-   * @throws IOException when it is not that, or not any more
+   * Parses the output of {@link #write}.
+   * @throws IOException if it is corrupt
    */
   static LocalState read(byte[] bytes) throws IOException {
     return state(verified(JSON.readTree(bytes), "state"), LocalState.NONE);
@@ -272,7 +271,9 @@ final class LocalStateFile {
             record.allowedAddresses()));
   }
 
-  /** Of the content without white space, which people may change. */
+  /**
+   * Ignores whitespace, so the file may be reformatted.
+   */
   static long checksum(JsonNode content) throws IOException {
     CRC32C crc = new CRC32C();
     crc.update(JSON.writeValueAsBytes(content));

@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** Where other members were, and who they are, as JSON, under a checksum. */
+/**
+ * Peer addresses and IDs as checksummed JSON.
+ */
 final class PeersFile {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String PEERS = "peers";
@@ -36,9 +38,8 @@ final class PeersFile {
   }
 
   /**
-   * Reads what {@link #write} has written, now or in a version that knew no checksum, or no ids.
-   *
-   * @throws IOException when it is not that, or not any more
+   * Also reads older formats without a checksum or IDs.
+   * @throws IOException if the data is corrupt
    */
   static List<KnownPeer> read(byte[] bytes) throws IOException {
     JsonNode file = JSON.readTree(bytes);
@@ -64,7 +65,9 @@ final class PeersFile {
     return found;
   }
 
-  /** Of the content without white space, which people may change. */
+  /**
+   * Ignores whitespace, so the file may be reformatted.
+   */
   private static long checksum(JsonNode content) throws IOException {
     CRC32C crc = new CRC32C();
     crc.update(JSON.writeValueAsBytes(content));

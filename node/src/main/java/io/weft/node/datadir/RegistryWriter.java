@@ -12,14 +12,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the registry's copy to the disk on a thread of its own, so that the control loop does not
- * wait for it. Of several copies that wait only the newest is written, as each is whole.
+ * Saves the registry replica off the control loop. Only the newest pending snapshot is written.
  */
 public final class RegistryWriter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
   private static final long CLOSE_SECONDS = 10;
 
-  /** How a copy is brought to the disk. */
+  /**
+   * Writes a snapshot durably.
+   */
   public interface Saving {
     void save(long index, byte[] state) throws IOException;
   }
@@ -36,8 +37,7 @@ public final class RegistryWriter implements AutoCloseable {
 
   /**
    * Starts the thread.
-   *
-   * @param failed told when the thread ends before it is closed, and why
+   * @param failed receives the cause if the thread dies
    */
   public RegistryWriter(Saving saving, Consumer<String> failed) {
     this.saving = saving;
@@ -45,7 +45,9 @@ public final class RegistryWriter implements AutoCloseable {
     this.thread = Thread.ofPlatform().name("weft-registry-copy").daemon(true).start(this::run);
   }
 
-  /** Writes this copy soon, unless a newer one comes before. */
+  /**
+   * Queues a snapshot, replacing any pending one.
+   */
   public void put(long index, byte[] state) {
     lock.lock();
     try {
@@ -56,7 +58,9 @@ public final class RegistryWriter implements AutoCloseable {
     }
   }
 
-  /** Waits until all that was put is on the disk, or could not be written and was logged. */
+  /**
+   * Waits until the pending write has completed or its failure was logged.
+   */
   public void await() {
     lock.lock();
     try {
@@ -93,7 +97,9 @@ public final class RegistryWriter implements AutoCloseable {
     }
   }
 
-  /** Nobody waits for a thread that is no more. */
+  /**
+   * Releases waiters when the thread exits.
+   */
   private void end() {
     lock.lock();
     try {
@@ -104,7 +110,9 @@ public final class RegistryWriter implements AutoCloseable {
     }
   }
 
-  /** The next copy to write, waited for; null when this is closed and nothing is left. */
+  /**
+   * Waits for the next snapshot; returns null once closed and drained.
+   */
   private @Nullable SavedRegistry take() {
     lock.lock();
     try {
@@ -130,7 +138,9 @@ public final class RegistryWriter implements AutoCloseable {
     }
   }
 
-  /** Writes what waits, and ends. */
+  /**
+   * Flushes and stops the thread.
+   */
   @Override
   public void close() {
     lock.lock();

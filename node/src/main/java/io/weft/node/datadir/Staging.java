@@ -18,16 +18,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A data directory that is being filled, by one process at a time. Everything is written into a
- * directory inside it, and moved to where it belongs as the last act: a data directory is either
- * whole, and on the disk, or was never there.
+ * Initializes a data directory atomically and under its lock: files are written to a subdirectory,
+ * then moved into place.
  */
 public final class Staging implements AutoCloseable {
   private final HostFiles target;
   private final Path dataDir;
   private final boolean existed;
   private @Nullable DirectoryLock lock;
-  private boolean kept;
+  private boolean committed;
 
   private Staging(HostFiles target, Path dataDir) {
     this.target = target;
@@ -36,19 +35,18 @@ public final class Staging implements AutoCloseable {
   }
 
   /**
-   * Makes sure that the data directory can be filled, and keeps others from it.
-   *
-   * @throws ApiException when it belongs to a host already, or cannot be written
+   * Checks and locks the data directory.
+   * @throws ApiException if it is already initialized or not writable
    */
   public static Staging begin(WeftConfig settings) throws IOException {
     HostFiles target = new HostFiles(settings.dataDir());
-    Staging made = new Staging(target, target.directory().toAbsolutePath());
+    Staging staging = new Staging(target, target.directory().toAbsolutePath());
     try {
       checkUnused(target);
-      made.prepare();
-      return made;
+      staging.prepare();
+      return staging;
     } catch (IOException | RuntimeException e) {
-      made.close();
+      staging.close();
       throw e;
     }
   }
@@ -56,11 +54,11 @@ public final class Staging implements AutoCloseable {
   private void prepare() throws IOException {
     try {
       if (existed && isEmpty()) {
-        SecretFiles.narrow(dataDir); // it is ours from now on
+        SecretFiles.narrow(dataDir);
       }
       SecretFiles.createDirectory(dataDir);
       lock = DirectoryLock.take(dataDir);
-      checkUnused(target); // another may have filled it until the lock was ours
+      checkUnused(target); // recheck under the lock
       target.removeLeftovers();
       SecretFiles.createDirectory(staged().directory());
     } catch (AccessDeniedException e) {
@@ -102,19 +100,20 @@ public final class Staging implements AutoCloseable {
     }
   }
 
-  /** Where everything is to be written. */
   public HostFiles staged() {
     return new HostFiles(dataDir.resolve(HostFiles.STAGING));
   }
 
-  /** Moves what was written to where it belongs; on the disk when this returns. */
+  /**
+   * Moves the staged files into place, durably.
+   */
   public void keep() throws IOException {
     new InstanceFile(staged().directory()).save(Instance.unused(Fingerprints.of(dataDir, null)));
     List<Path> files;
     try (Stream<Path> children = Files.list(staged().directory())) {
       files = new ArrayList<>(children.toList());
     }
-    // The identity last: with it the directory counts as filled.
+    // The identity goes last, because it marks the directory as initialized.
     files.sort(Comparator.comparing(p -> p.endsWith("identity")));
     for (Path file : files) {
       if (file.endsWith("identity")) {
@@ -122,7 +121,7 @@ public final class Staging implements AutoCloseable {
       }
       Files.move(file, dataDir.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
     }
-    kept = true;
+    committed = true;
     SecretFiles.force(dataDir);
     Path parent = dataDir.getParent();
     if (!existed && parent != null) {
@@ -130,14 +129,16 @@ public final class Staging implements AutoCloseable {
     }
   }
 
-  /** Leaves no trace of what was not kept. */
+  /**
+   * Removes uncommitted files.
+   */
   @Override
   public void close() throws IOException {
     if (lock == null) {
       return;
     }
     HostFiles.deleteTree(staged().directory());
-    if (!kept) {
+    if (!committed) {
       Files.deleteIfExists(dataDir.resolve(DirectoryLock.FILE));
       if (!existed) {
         Files.deleteIfExists(dataDir);

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Tells how long things have been missing, across the passes of a controller. */
+/**
+ * Tracks how long items have been missing across a controller's passes.
+ */
 final class Absences<K> {
   private final long graceNanos;
   private final Map<K, Long> sinceNanos = new HashMap<>();
@@ -15,7 +17,9 @@ final class Absences<K> {
     this.graceNanos = grace.toNanos();
   }
 
-  /** Of all that is missing in this pass, what has been missing for the whole grace period. */
+  /**
+   * Returns the items that have been missing for the whole grace period.
+   */
   List<K> overdue(List<K> missing) {
     long now = System.nanoTime();
     sinceNanos.keySet().retainAll(Set.copyOf(missing));

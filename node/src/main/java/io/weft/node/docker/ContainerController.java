@@ -23,9 +23,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reconciles this host's endpoints with the engine's: completes their metadata, and releases what
- * the engine dropped while the agent was down. Only the engine's word releases anything, since
- * containers can outlive it.
+ * Reconciles this host's endpoints with the engine's: completes their metadata, and releases those
+ * that the engine dropped while the agent was down. A release needs the engine's confirmation,
+ * since containers can outlive it.
  */
 final class ContainerController {
   private final ControlPlane control;
@@ -80,7 +80,7 @@ final class ContainerController {
   /** Runs one pass and returns whether everything has settled. */
   boolean reconcile() throws IOException {
     Set<Owner> stale = new HashSet<>(containers.owners());
-    // Read before the engine is, so that whatever it does not list is older than its list.
+    // Read before querying the engine, so that an unlisted endpoint predates the listing.
     List<LocalEndpoint> local =
         control.look(HostCore::allocations).stream().filter(e -> e.owner().isEngine()).toList();
     local.forEach(e -> stale.remove(e.owner()));

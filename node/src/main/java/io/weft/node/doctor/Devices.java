@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** What the kernel can do for the data plane, and what is there already. */
+/**
+ * Checks kernel support for the data plane, and existing devices.
+ */
 final class Devices {
   private static final int MTU = 1_400;
 
@@ -34,21 +36,25 @@ final class Devices {
   }
 
   List<Check> examine(boolean agentRuns) {
-    List<Check> checks = new ArrayList<>(List.of(looked("vxlan", this::vxlan)));
-    checks.add(looked("driver", this::driver));
-    checks.add(looked("devices", () -> present(agentRuns)));
+    List<Check> checks = new ArrayList<>(List.of(guarded("vxlan", this::vxlan)));
+    checks.add(guarded("driver", this::driver));
+    checks.add(guarded("devices", () -> present(agentRuns)));
     return checks;
   }
 
-  /** What an agent would take here; empty when it would not start, or nobody could tell. */
+  /**
+   * The driver that an agent would use; empty if unavailable or unknown.
+   */
   Optional<DriverKind> kind() {
     return kind;
   }
 
-  /** What the kernel refuses is something that was found, and no end. */
-  private static Check looked(String name, Supplier<Check> look) {
+  /**
+   * Reports a kernel error as a failed check.
+   */
+  private static Check guarded(String name, Supplier<Check> check) {
     try {
-      return look.get();
+      return check.get();
     } catch (KernelException | LibcException | MissingCapabilityException e) {
       return Check.fail(
           name,
@@ -57,10 +63,12 @@ final class Devices {
     }
   }
 
-  /** In a namespace that is gone afterwards. */
+  /**
+   * Probes in a temporary namespace.
+   */
   private Check vxlan() {
-    try (NetworkNamespace apart = NetworkNamespace.createPrivate();
-        LinuxKernel kernel = LinuxKernel.open(apart)) {
+    try (NetworkNamespace scratch = NetworkNamespace.createPrivate();
+        LinuxKernel kernel = LinuxKernel.open(scratch)) {
       kernel.change(
           new KernelChange.CreateVxlan(
               new VxlanSpec("probe", 1, local, config.vxlan().port(), MTU, false)));
@@ -89,7 +97,9 @@ final class Devices {
     }
   }
 
-  /** An agent that starts takes over what another has left. */
+  /**
+   * A starting agent adopts leftover devices.
+   */
   private static Check present(boolean agentRuns) {
     try (LinuxKernel kernel = LinuxKernel.open()) {
       long own =

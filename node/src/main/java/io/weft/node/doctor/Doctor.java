@@ -21,10 +21,8 @@ public final class Doctor {
   private Doctor() {}
 
   /**
-   * Looks at all that an agent with this configuration needs.
-   *
-   * @param agentRuns whether one answers: then ports are taken, and devices are there, because of
-   *     it
+   * Checks the prerequisites of an agent with this configuration.
+   * @param agentRuns if true, its bound ports and existing devices are expected
    */
   public static Diagnosis examine(WeftConfig config, boolean agentRuns) {
     return examine(config, agentRuns, List.of());
@@ -60,7 +58,7 @@ public final class Doctor {
       checks.add(
           Check.fail("underlay", e.line(), "connect this host to a network, or set advertise:"));
     }
-    if (kind.isEmpty() || kind.get() == DriverKind.USER) { // nobody else opens it
+    if (kind.isEmpty() || kind.get() == DriverKind.USER) { // only the user driver needs it
       checks.add(Permissions.tunnelDevice());
     }
     checks.addAll(Kernel.examine());

@@ -6,14 +6,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What the kernel is set to. */
+/**
+ * Checks kernel settings.
+ */
 final class Kernel {
   private static final Path SETTINGS = Path.of("/proc/sys");
   private static final String ON = "1";
 
   private Kernel() {}
 
-  /** Whether a setting is there and has this value. */
+  /**
+   * Whether a sysctl exists and has this value.
+   */
   static boolean is(String setting, String value) {
     try {
       return Files.readString(SETTINGS.resolve(setting)).strip().equals(value);

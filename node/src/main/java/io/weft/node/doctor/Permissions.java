@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What this process may do: an agent that is started like it may do the same. */
+/**
+ * Checks this process's privileges, which an agent started the same way would have.
+ */
 final class Permissions {
   /** Bits of the effective capabilities ({@code linux/capability.h}). */
   private static final int NET_ADMIN = 12;
@@ -32,7 +34,6 @@ final class Permissions {
     return (effective >>> capability & 1) == 1;
   }
 
-  /** Whether devices can be made at all. */
   boolean allowDevices() {
     return has(NET_ADMIN) && has(SYS_ADMIN);
   }

@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Whether the ports that an agent takes are free. */
+/**
+ * Checks that the agent's ports are free.
+ */
 final class Ports {
   private interface Socket {
     AutoCloseable open() throws IOException;
@@ -29,9 +31,7 @@ final class Ports {
   }
 
   /**
-   * Looks at them.
-   *
-   * @param kind the driver; that of userspace has its VXLAN in a namespace of its own
+   * Skips the VXLAN port for the user driver, which binds it in a private namespace.
    */
   Check examine(Optional<DriverKind> kind) {
     int gossip = config.gossip().port();

@@ -11,9 +11,13 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.util.List;
 
-/** The network that tunnels go over, from where this host stands. */
+/**
+ * Checks the underlay's address, MTU and reverse path filter.
+ */
 final class Wire {
-  /** What IPv6 needs of an endpoint's network (RFC 8200, section 5). */
+  /**
+   * The IPv6 minimum (RFC 8200, section 5).
+   */
   private static final int SMALLEST_INNER_MTU = 1_280;
 
   /** Reverse path filtering; the greater of all's and the link's counts (ip-sysctl.rst). */
@@ -24,11 +28,6 @@ final class Wire {
   private final WeftConfig config;
   private final InetAddress local;
 
-  /**
-   * From this address.
-   *
-   * @param local where peers reach this host
-   */
   Wire(WeftConfig config, InetAddress local) {
     this.config = config;
     this.local = local;

@@ -1,3 +1,5 @@
-/** Looks at one host: whether Weft can run on it, and what to mend where it cannot. */
+/**
+ * Diagnoses whether Weft can run on this host, and suggests remedies.
+ */
 @org.jspecify.annotations.NullMarked
 package io.weft.node.doctor;

@@ -15,19 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes to the audit log those events that somebody may have to answer for.
- *
- * <p>What this host itself decides about a host that wants to join is on the disk before the answer
- * is on its way. What the registry has decided is written by a thread of its own, many lines at a
- * time: else each write of the registry would cost every host's control loop a line and a disk's
- * time once more. Those lines are on the disk before the registry's copy that tells of the same
- * (see {@link #force}): after a crash a host takes in anew what came after its copy, and writes it
- * down again, unless so much has come meanwhile that it gets the state whole.
+ * Writes security-relevant events to the audit log.
+ * <p>Local decisions, such as on joins, are synced before the response is sent. Registry events are
+ * batched on a separate thread, so that a commit does not block every host's control loop on the
+ * disk. They are synced before the replica that contains them (see {@link #force}). After a crash,
+ * later entries are replayed and logged again, unless the host catches up by snapshot.
  */
 public final class AuditTrail implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
 
-  private static final Set<String> OWN_DECISIONS =
+  private static final Set<String> LOCAL_EVENTS =
       Set.of(
           "join-granted",
           "join-refused",
@@ -38,7 +35,7 @@ public final class AuditTrail implements AutoCloseable {
           "registry-rolled-back",
           "gossip-keyring-refused");
 
-  private static final Set<String> OF_THE_REGISTRY =
+  private static final Set<String> REGISTRY_EVENTS =
       Set.of(
           "cluster-created",
           "network-created",
@@ -66,14 +63,20 @@ public final class AuditTrail implements AutoCloseable {
           "host-registered",
           "voters-policy");
 
-  /** Lines of so long are forced together: it is the same disk that the registry waits for. */
-  private static final long GATHER_MILLIS = 500;
+  /**
+   * The sync interval; the Raft log shares this disk.
+   */
+  private static final long SYNC_MILLIS = 500;
 
-  /** Lines of so long are written together. */
+  /**
+   * The write interval.
+   */
   private static final long PAUSE_MILLIS = 20;
 
-  /** Whoever has one more to say writes them all. */
-  private static final int MOST_WAITING = 4_096;
+  /**
+   * A caller that finds the queue full drains it.
+   */
+  private static final int QUEUE_CAPACITY = 4_096;
 
   /** Bounds the work that each attempt wastes on a full disk. */
   private static final int BATCH = 256;
@@ -85,8 +88,8 @@ public final class AuditTrail implements AutoCloseable {
 
   private final Opener opener;
   private @Nullable AuditLog log;
-  private final BlockingQueue<HostEvent> waiting = new ArrayBlockingQueue<>(MOST_WAITING);
-  private final Semaphore news = new Semaphore(0);
+  private final BlockingQueue<HostEvent> waiting = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
+  private final Semaphore wakeup = new Semaphore(0);
   private final Thread writer;
   private volatile boolean closed;
 
@@ -96,19 +99,19 @@ public final class AuditTrail implements AutoCloseable {
 
   public AuditTrail(Opener opener) {
     this.opener = opener;
-    this.writer = Thread.ofPlatform().name("weft-audit").daemon(true).start(this::writeWhatComes);
+    this.writer = Thread.ofPlatform().name("weft-audit").daemon(true).start(this::writeLoop);
   }
 
   public void record(HostEvent event) {
-    boolean own = OWN_DECISIONS.contains(event.type());
-    if (!own && !OF_THE_REGISTRY.contains(event.type())) {
+    boolean own = LOCAL_EVENTS.contains(event.type());
+    if (!own && !REGISTRY_EVENTS.contains(event.type())) {
       return;
     }
     if (!own && !closed && waiting.offer(event)) {
-      news.release();
+      wakeup.release();
       return;
     }
-    writeWhatWaits();
+    tryDrain();
     if (!waiting.offer(event)) {
       LOG.error("event=audit-not-written type={} cause=\"the backlog is full\"", event.type());
     }
@@ -140,7 +143,7 @@ public final class AuditTrail implements AutoCloseable {
     return open;
   }
 
-  private void writeWhatWaits() {
+  private void tryDrain() {
     try {
       drain();
     } catch (IOException e) {
@@ -148,22 +151,24 @@ public final class AuditTrail implements AutoCloseable {
     }
   }
 
-  /** Writes what comes, and forces it now and then, and when nothing more comes. */
-  private void writeWhatComes() {
+  /**
+   * Writes queued events, and syncs periodically and when idle.
+   */
+  private void writeLoop() {
     boolean unforced = false;
     long forcedNanos = System.nanoTime();
     try {
       while (!closed) {
         boolean more = true;
         if (unforced) {
-          more = news.tryAcquire(GATHER_MILLIS, TimeUnit.MILLISECONDS);
+          more = wakeup.tryAcquire(SYNC_MILLIS, TimeUnit.MILLISECONDS);
         } else {
-          news.acquire();
+          wakeup.acquire();
         }
-        news.drainPermits();
-        writeWhatWaits();
+        wakeup.drainPermits();
+        tryDrain();
         unforced = true;
-        if (!more || System.nanoTime() - forcedNanos > GATHER_MILLIS * 1_000_000) {
+        if (!more || System.nanoTime() - forcedNanos > SYNC_MILLIS * 1_000_000) {
           forceNow();
           unforced = false;
           forcedNanos = System.nanoTime();
@@ -183,7 +188,9 @@ public final class AuditTrail implements AutoCloseable {
     }
   }
 
-  /** Brings all that was recorded to the disk. */
+  /**
+   * Syncs all recorded events.
+   */
   public void force() throws IOException {
     drain().force();
   }
@@ -191,7 +198,7 @@ public final class AuditTrail implements AutoCloseable {
   @Override
   public void close() throws IOException {
     closed = true;
-    news.release();
+    wakeup.release();
     try {
       writer.join();
     } catch (InterruptedException e) {

@@ -16,16 +16,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** The last events, numbered, and those who follow them. Safe for use by several threads. */
+/**
+ * A bounded, indexed log of recent events, with subscribers. Thread-safe.
+ */
 public final class EventLog implements EventSource {
-  /** The most events that are kept. */
   static final int MAX_KEPT = 4096;
 
-  /** Of users' own events, so that these do not drive out the others. */
+  /**
+   * Prevents user events from evicting all others.
+   */
   static final int MAX_OF_USERS = 1024;
 
   private final Deque<EventView> kept = new ArrayDeque<>();
-  private final Set<Consumer<EventView>> followers = new LinkedHashSet<>();
+  private final Set<Consumer<EventView>> subscribers = new LinkedHashSet<>();
   private long nextIndex = 1;
   private final Map<String, Long> counts = new HashMap<>();
   private int users;
@@ -43,20 +46,22 @@ public final class EventLog implements EventSource {
             fired == null ? null : UserViews.view(fired));
     kept.addLast(view);
     if (fired != null && ++users > MAX_OF_USERS) {
-      dropOldestOfUsers();
+      evictOldestUserEvent();
     }
     if (kept.size() > MAX_KEPT && kept.removeFirst().user() != null) {
       users--;
     }
-    followers.forEach(follower -> follower.accept(view));
+    subscribers.forEach(follower -> follower.accept(view));
   }
 
-  /** How many of a type there were, also those that are no longer kept. */
+  /**
+   * Counts events of a type, including evicted ones.
+   */
   public synchronized long count(String type) {
     return counts.getOrDefault(type, 0L);
   }
 
-  private void dropOldestOfUsers() {
+  private void evictOldestUserEvent() {
     Iterator<EventView> all = kept.iterator();
     while (all.hasNext()) {
       if (all.next().user() != null) {
@@ -81,10 +86,10 @@ public final class EventLog implements EventSource {
   @Override
   public synchronized Subscription follow(long fromIndex, Consumer<EventView> listener) {
     from(fromIndex).forEach(listener);
-    followers.add(listener);
+    subscribers.add(listener);
     return () -> {
       synchronized (this) {
-        followers.remove(listener);
+        subscribers.remove(listener);
       }
     };
   }

@@ -10,7 +10,9 @@ import io.weft.node.api.view.UserEventView;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Users' events and queries as the API shows them. */
+/**
+ * API views of user events and queries.
+ */
 public final class UserViews {
   private UserViews() {}
 

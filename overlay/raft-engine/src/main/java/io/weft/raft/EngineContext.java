@@ -6,21 +6,23 @@ import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * The thread context that Atomix's Raft gets in place of its three threads: all of them are the one
- * thread of the engine, so that Raft, state machine and sessions never race (mend 8 of the list in
- * {@link io.weft.raft.mend.Mends}).
+ * Maps Atomix's three threads onto the engine thread, so that Raft, the state machine and sessions
+ * cannot race (see patch 8 in {@link io.weft.raft.mend.Mends}).
  */
 public final class EngineContext implements ThreadContext {
   private final RaftRuntime runtime = RaftRuntime.current();
   private boolean closed;
 
-  /** The runtime's thread. */
   public EngineContext() {}
 
-  /** Called by rewritten Atomix code; no thread is made, so the factory is not used. */
+  /**
+   * Called by patched Atomix code.
+   */
   public EngineContext(ThreadFactory unused) {}
 
-  /** Called by rewritten Atomix code; no thread is made, so the name is not used. */
+  /**
+   * Called by patched Atomix code.
+   */
   public EngineContext(String unused) {}
 
   @Override
@@ -73,7 +75,9 @@ public final class EngineContext implements ThreadContext {
     }
   }
 
-  /** A task that arms itself again after each run, so that a late one is never made up for. */
+  /**
+   * A periodic task that skips missed runs.
+   */
   private final class Repeated implements Scheduled {
     private final Duration interval;
     private final Runnable task;

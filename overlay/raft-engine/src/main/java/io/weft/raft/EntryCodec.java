@@ -4,17 +4,15 @@ import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 
 /**
- * Turns log entries and stored configurations into bytes and back. Stands in Atomix's code where
- * its Kryo namespace stood, so that neither Kryo nor reflection ever meets bytes from a disk.
+ * Serializes log entries and configurations. Replaces Atomix's Kryo namespace, so that stored bytes
+ * never reach Kryo or reflection.
  */
 public abstract class EntryCodec {
-  /** The object as bytes. */
   public abstract byte[] serialize(Object object);
 
   /**
-   * The object that these bytes stand for.
-   *
-   * @throws IllegalArgumentException when they stand for none
+   * Decodes one object.
+   * @throws IllegalArgumentException if the bytes are malformed
    */
   public abstract Object decode(byte[] bytes);
 

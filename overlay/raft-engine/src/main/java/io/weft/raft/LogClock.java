@@ -4,24 +4,26 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The clock that a leader stamps its entries with. It begins at the wall clock and then runs by the
- * monotonic one, so that a wall clock that is set anew does not end what has to rest for a time. It
- * draws towards the wall clock, but only by a small part of the time that passes; and it follows
- * the clock of whoever leads, who says with each message what time it has. Who has heard no leader
- * since it started goes by what the voters say that it asks to be elected: its own wall clock may
- * have been set wrong while it was away. Nor does a new process need the wall clock as long as the
- * machine was not started anew: it goes on from a {@link Reading} of the former one.
+ * The clock for log timestamps. It starts at wall time and then runs on the monotonic clock,
+ * slewing towards wall time, so that a wall clock step cannot end a quarantine early.
+ * <p>Followers track the time in the leader's messages. A candidate that has seen no leader since
+ * it started takes the voters' time, since its own wall clock may be wrong. Until a reboot, a new
+ * process resumes from the previous one's {@link Reading}.
  */
 public final class LogClock {
-  /** The clock gains or loses at most one part in so many on its way to the wall clock. */
+  /**
+   * The maximum slew is elapsed time divided by this.
+   */
   static final long SLEW = 16;
 
-  /** A leader's clock seems to be behind ours by up to this for being told on a way. */
+  /**
+   * Apparent lag of the leader's clock that is attributed to network delay.
+   */
   static final long ON_THE_WAY_MILLIS = 1_000;
 
   /**
-   * So long all that a leader says must be behind before this clock goes back: messages that lay
-   * somewhere come in one heap, and what comes behind them is fresh.
+   * The leader must lag for this long before the clock steps back, since delayed messages arrive in
+   * a burst followed by fresh ones.
    */
   static final long SURE_MILLIS = 2_000;
 
@@ -31,45 +33,48 @@ public final class LogClock {
   private long baseMillis;
   private long baseNanos;
 
-  /** Whether it is the cluster's, told by a leader or as one, or taken over from a voter. */
+  /**
+   * Whether this is the cluster's time rather than just the local one.
+   */
   private boolean agreed;
 
-  /** Whether it was taken over from a voter, and no leader has confirmed it. */
-  private boolean borrowed;
+  /**
+   * Whether no leader has confirmed it yet.
+   */
+  private boolean unconfirmed;
 
-  private boolean doubting;
-  private long doubtNanos;
+  private boolean leaderLags;
+  private long lagSinceNanos;
   private long leastAheadMillis;
 
   /**
-   * What the cluster's time was.
-   *
-   * @param millis since 1970
-   * @param nanos the monotonic clock at that moment, which goes on until the machine is started
-   *     anew
+   * A sample of the cluster's time.
+   * @param millis Unix time
+   * @param nanos the monotonic clock at that moment; valid until a reboot
    */
   public record Reading(long millis, long nanos) {}
 
   /**
-   * Begins.
-   *
-   * @param wallMillis the wall clock, in milliseconds since 1970
-   * @param monotonicNanos a clock that never goes back
+   * Starts at the given Unix time.
    */
   public LogClock(long wallMillis, long monotonicNanos) {
     baseMillis = wallMillis;
     baseNanos = monotonicNanos;
   }
 
-  /** Goes on where another process on this machine has ended; no leader has confirmed it yet. */
+  /**
+   * Resumes from a previous process's reading, unconfirmed by a leader.
+   */
   public static LogClock after(Reading former) {
     LogClock clock = new LogClock(former.millis(), former.nanos());
     clock.agreed = true;
-    clock.borrowed = true;
+    clock.unconfirmed = true;
     return clock;
   }
 
-  /** What the next process on this machine is to go on from; empty if it is not the cluster's. */
+  /**
+   * A reading to save for the next process; empty if the cluster's time is unknown.
+   */
   public synchronized Optional<Reading> reading(long wallMillis, long monotonicNanos) {
     OptionalLong now = agreedMillis(wallMillis, monotonicNanos);
     return now.isPresent()
@@ -77,7 +82,9 @@ public final class LogClock {
         : Optional.empty();
   }
 
-  /** The time for an entry, in milliseconds since 1970. */
+  /**
+   * The current Unix time for an entry.
+   */
   public synchronized long millis(long wallMillis, long monotonicNanos) {
     long elapsed = (monotonicNanos - baseNanos) / NANOS_PER_MILLI;
     if (elapsed >= STEP_MILLIS) {
@@ -90,67 +97,67 @@ public final class LogClock {
     return baseMillis + elapsed;
   }
 
-  /** The cluster's time, for whoever asks to be elected; empty if only this host's is known. */
+  /**
+   * The cluster's time to report to a candidate; empty if unknown.
+   */
   public synchronized OptionalLong agreedMillis(long wallMillis, long monotonicNanos) {
     if (!agreed) {
       return OptionalLong.empty();
     }
-    long doubt = doubting ? leastAheadMillis : 0;
-    return OptionalLong.of(millis(wallMillis, monotonicNanos) + doubt);
+    long correction = leaderLags ? leastAheadMillis : 0;
+    return OptionalLong.of(millis(wallMillis, monotonicNanos) + correction);
   }
 
   /**
-   * The time that a leader tells: from now on all go by it, and so it is the cluster's. Who was in
-   * doubt goes back: the leader before may have led by the earlier time, and what rests rests for
-   * longer then, never for less.
+   * Returns the time as leader, which makes it the cluster's. A pending backward correction is
+   * applied: the previous leader may have used the earlier time, and it can only lengthen a
+   * quarantine.
    */
   public synchronized long leads(long wallMillis, long monotonicNanos) {
     agreed = true;
-    borrowed = false;
-    if (doubting) {
-      doubting = false;
+    unconfirmed = false;
+    if (leaderLags) {
+      leaderLags = false;
       baseMillis += leastAheadMillis;
     }
     return millis(wallMillis, monotonicNanos);
   }
 
   /**
-   * A voter that was asked for its vote had this for the cluster's time. Whoever does not know that
-   * yet takes it over; and of several, until it leads or is led, the latest, as answers may have
-   * been on their way for long.
+   * Adopts the time in a vote response, unless a leader has confirmed the local one. The latest of
+   * several wins, since responses may be delayed.
    */
   public synchronized void told(long voterMillis, long wallMillis, long monotonicNanos) {
-    if (!agreed || (borrowed && voterMillis > millis(wallMillis, monotonicNanos))) {
+    if (!agreed || (unconfirmed && voterMillis > millis(wallMillis, monotonicNanos))) {
       agreed = true;
-      borrowed = true;
+      unconfirmed = true;
       baseMillis = voterMillis;
       baseNanos = monotonicNanos;
     }
   }
 
   /**
-   * Another leads, and had this time when it sent a message that arrives now. Nobody says a time
-   * before it has come: where it is ahead of ours, ours is behind. Where it is behind, the message
-   * may have been on its way.
+   * Tracks the time in a leader's message. A later time is adopted immediately; an earlier one may
+   * just be delayed.
    */
   public synchronized void heard(long leaderMillis, long wallMillis, long monotonicNanos) {
-    borrowed = false;
+    unconfirmed = false;
     long ahead = leaderMillis - millis(wallMillis, monotonicNanos);
     if (ahead > 0 || !agreed) {
       agreed = true;
-      doubting = false;
+      leaderLags = false;
       baseMillis = leaderMillis;
       baseNanos = monotonicNanos;
     } else if (ahead >= -ON_THE_WAY_MILLIS) {
-      doubting = false;
-    } else if (!doubting) {
-      doubting = true;
-      doubtNanos = monotonicNanos;
+      leaderLags = false;
+    } else if (!leaderLags) {
+      leaderLags = true;
+      lagSinceNanos = monotonicNanos;
       leastAheadMillis = ahead;
     } else {
       leastAheadMillis = Math.max(leastAheadMillis, ahead);
-      if (monotonicNanos - doubtNanos >= SURE_MILLIS * NANOS_PER_MILLI) {
-        doubting = false;
+      if (monotonicNanos - lagSinceNanos >= SURE_MILLIS * NANOS_PER_MILLI) {
+        leaderLags = false;
         baseMillis += leastAheadMillis;
       }
     }

@@ -1,17 +1,17 @@
 package io.weft.raft;
 
-/** The mean of the last values; stands in Atomix's code for a whole statistics library. */
+/**
+ * A sliding mean that replaces Atomix's statistics library.
+ */
 public final class MeanWindow {
   private final double[] values;
   private int count;
   private int next;
 
-  /** A window over so many values. */
   public MeanWindow(int size) {
     values = new double[size];
   }
 
-  /** Adds a value, which pushes the oldest out when the window is full. */
   public void addValue(double value) {
     values[next] = value;
     next = (next + 1) % values.length;
@@ -27,7 +27,6 @@ public final class MeanWindow {
     return count == 0 ? Double.NaN : sum / count;
   }
 
-  /** Empties the window. */
   public void clear() {
     count = 0;
     next = 0;

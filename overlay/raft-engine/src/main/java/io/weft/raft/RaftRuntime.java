@@ -8,9 +8,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the mended Atomix classes get their clock, their randomness and their thread from. Each
- * engine installs its own on the one thread that runs it; a simulator installs the one of the
- * engine whose event it is about to run. Without an installed one, nothing of Atomix can start.
+ * Supplies the patched Atomix classes with a clock, randomness and a thread, and must be installed
+ * before they run. An engine installs its runtime on its thread; the simulator installs one before
+ * each event.
  */
 public interface RaftRuntime {
   /** Cancels what was scheduled; has no effect once it ran. */
@@ -21,19 +21,29 @@ public interface RaftRuntime {
   /** The time for the log's entries, in Unix milliseconds; see {@link LogClock}. */
   long wallMillis();
 
-  /** The time that this engine tells the others as their leader; see {@link LogClock}. */
+  /**
+   * The log time to send as leader; see {@link LogClock#leads}.
+   */
   long leaderMillis();
 
-  /** Another leads, and had this time when it sent what arrives now; see {@link LogClock}. */
+  /**
+   * Reports the time in a leader's message; see {@link LogClock#heard}.
+   */
   void heard(long leaderMillis);
 
-  /** The cluster's time, as a candidate is told it; empty if it is not known here. */
+  /**
+   * The cluster's time to report to a candidate; empty if unknown.
+   */
   OptionalLong agreedMillis();
 
-  /** What a voter said to this candidate that the cluster's time is; see {@link LogClock}. */
+  /**
+   * Reports the time in a vote response; see {@link LogClock#told}.
+   */
   void told(long voterMillis);
 
-  /** A clock that never goes back, in nanoseconds from an arbitrary origin. */
+  /**
+   * A monotonic clock with an arbitrary origin.
+   */
   long monotonicNanos();
 
   /** Randomness for election timeouts. */
@@ -56,8 +66,8 @@ public interface RaftRuntime {
   }
 
   /**
-   * The log could not be brought to the disk. What is on it is not known from here on (a failed
-   * flush may be reported once only), so nothing may be acknowledged any more.
+   * Reports a failed log write. Nothing may be acknowledged afterwards: the disk's state is
+   * unknown, and a failed fsync may be reported only once.
    */
   default void diskFailed(Throwable cause) {}
 
@@ -70,7 +80,9 @@ public interface RaftRuntime {
     return runtime;
   }
 
-  /** Makes this runtime, or none, the one of the calling thread. */
+  /**
+   * Sets or clears the calling thread's runtime.
+   */
   static void install(@Nullable RaftRuntime runtime) {
     if (runtime == null) {
       Installed.RUNTIME.remove();
@@ -79,7 +91,7 @@ public interface RaftRuntime {
     }
   }
 
-  // What follows is called by rewritten Atomix code only; see io.weft.raft.mend.InjectRuntime.
+  // The remaining methods are called only by patched code; see InjectRuntime.
 
   /** In place of System.currentTimeMillis. */
   static long currentTimeMillis() {

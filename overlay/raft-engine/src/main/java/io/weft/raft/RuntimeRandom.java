@@ -2,7 +2,9 @@ package io.weft.raft;
 
 import java.util.Random;
 
-/** A java.util.Random, as Atomix's roles keep it, seeded from the engine's own randomness. */
+/**
+ * A Random for Atomix's roles, seeded from the engine's runtime.
+ */
 public final class RuntimeRandom extends Random {
   private static final long serialVersionUID = 1L;
 

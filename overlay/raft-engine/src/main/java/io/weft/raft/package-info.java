@@ -1,6 +1,6 @@
 /**
- * What the mended Atomix classes call back into, and what the build does to them. The originals
- * come from the registry; {@code io.weft.raft.build} writes the mended ones beside this package.
+ * Runtime support for the patched Atomix classes, which {@code io.weft.raft.build} generates from
+ * the published jars.
  */
 @NullMarked
 package io.weft.raft;

@@ -14,12 +14,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Holds the registry, the members and the endpoints against each other: how full each subnet is,
- * what is leased to nobody who is there, what is in use and should not be.
- *
- * <p>It is the belief of one host. An endpoint that is younger than the registry's copy here is not
- * held against it; where the registry's word came sooner than gossip's, a second look shows it.
- * What a host that is cut off does is not seen.
+ * Cross-checks the registry, members and endpoints for subnet usage, orphaned leases and invalid
+ * addresses.
+ * <p>It uses one host's view, so it cannot see partitioned hosts. Endpoints newer than the replica
+ * are not checked against it; findings caused by gossip lag disappear on a later check.
  */
 public final class AddressCheck {
   private static final Comparator<AddressFinding> ORDER =
@@ -47,7 +45,9 @@ public final class AddressCheck {
     }
   }
 
-  /** The same report for equal inputs. */
+  /**
+   * Deterministic for equal inputs.
+   */
   public static AddressReport check(CheckInput input) {
     return new AddressCheck(input).report();
   }
@@ -65,12 +65,16 @@ public final class AddressCheck {
     return new AddressReport(subnets.stream().map(Subnet::use).toList(), findings);
   }
 
-  /** The registry's own clock stands still between two commands, and never goes back. */
+  /**
+   * Registry time is monotonic but advances only with commands.
+   */
   private long nowMillis() {
     return Math.max(input.nowMillis(), input.registry().timeMillis());
   }
 
-  /** Those that have rested long enough are left out: the next command takes them away. */
+  /**
+   * Skips leases whose quarantine has expired; the next command deletes them.
+   */
   private void addLeases() {
     for (Lease lease : input.registry().leases()) {
       boolean over = lease.state() != LeaseState.LEASED && lease.reusableAtMillis() <= nowMillis();
@@ -108,7 +112,9 @@ public final class AddressCheck {
     }
   }
 
-  /** Whether what the endpoint rests on can be in the registry's copy here. */
+  /**
+   * Whether the replica is recent enough to hold the endpoint's lease.
+   */
   private boolean mayBeJudged(Subnet.Claim claim) {
     return claim.endpoint().fence() <= input.registryIndex();
   }

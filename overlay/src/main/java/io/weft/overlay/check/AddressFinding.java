@@ -8,14 +8,10 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something about addresses that does not fit.
- *
- * @param network its name; of one that is no more its id
- * @param block the block that it is about, if it is about one
- * @param address the address that it is about, if it is about one
- * @param hosts those that are concerned
- * @param wrong one line
- * @param mend one line: what a person can do, or what happens by itself
+ * An inconsistency in address management.
+ * @param network its name, or its ID if it was removed
+ * @param wrong a one-line description
+ * @param mend a one-line remedy
  */
 public record AddressFinding(
     Kind kind,
@@ -26,50 +22,49 @@ public record AddressFinding(
     String wrong,
     String mend) {
 
-  /** What there is to find, the worst first. */
+  /**
+   * Ordered by decreasing severity.
+   */
   public enum Kind {
     /**
-     * Two endpoints have one address (INV-IPAM-1). A host that left, and whose data directory was
-     * then put back from a copy, comes back with endpoints whose blocks are others' by now; this
-     * would also show a defect of ours.
+     * Two endpoints share an address (INV-IPAM-1). Indicates a bug, or a host that left and was
+     * restored from a copy after its blocks were reassigned.
      */
     CONFLICT,
     /**
-     * An endpoint's address lies in no block that its host holds (INV-IPAM-2). It comes about as a
-     * conflict does, before the next holder has given that address to an endpoint of its own.
+     * An address is outside its host's blocks (INV-IPAM-2). Becomes a conflict once the new holder
+     * allocates it.
      */
     STRAY,
     /**
-     * An endpoint is in a network that was removed. Only the endpoints that are known where it is
-     * removed stand in the way of that: those of a host that is cut off, or just attaching, do not.
+     * An endpoint's network was removed. Removal cannot see the endpoints of a partitioned host, or
+     * attaches in progress.
      */
     NO_NETWORK,
     /**
-     * The holder of a block is not present: it failed, or this host has started since and never
-     * heard of it. No time ends a lease, as the holder may live, cut off, and use it: only the
-     * holder itself gives it back, or a person says that the holder will not come back. Of a holder
-     * that has left the registry takes the blocks; that may be on its way here. Holders that were
-     * revoked or are not registered need no kind: with each of these the registry takes the blocks
-     * at once.
+     * A block's holder has failed or is unknown. Leases never expire, because a partitioned holder
+     * may still use them; only the holder or an operator ends one. For a holder that has left, the
+     * replica may be lagging. Revoked and unregistered hosts lose their blocks at once.
      */
     ORPHAN,
     /**
-     * A host has no endpoint in a block, and room in another one of the same subnet: it once had
-     * more endpoints than one block holds, and a single block is never given back. The last block
-     * of a host is none: it is kept for the next endpoint. Not certain for the moment in which
-     * endpoints are just attached or detached there, or the host has just come back.
+     * A host has an empty block and room in another of the same subnet. Its last block is kept for
+     * the next endpoint and does not count. May be transient during an attach, detach or restart.
      */
     LEAK,
-    /** No block is free: hosts without one cannot attach, nor those whose own are full. */
+    /**
+     * No block is free, so a host without room in its own blocks cannot attach.
+     */
     FULL;
 
-    /** The word for it, as in {@code no-network}. */
+    /**
+     * The name in output, such as {@code no-network}.
+     */
     public String label() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
 
-  /** Copies the list. */
   public AddressFinding {
     hosts = List.copyOf(hosts);
   }

@@ -10,14 +10,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What one host knows of addresses.
- *
- * @param registry networks, leases and hosts
- * @param registryIndex the last entry of the log that is in {@code registry}: an endpoint of a
- *     higher fence came by gossip sooner than the lease that it rests on
- * @param nowMillis since 1970, by this host's clock: which blocks have rested long enough
- * @param members all, this host included
- * @param endpoints of the members that are present, this host included, by host
+ * One host's view of address management.
+ * @param registryIndex the replica's applied index; an endpoint with a higher fence arrived before
+ * its lease
+ * @param nowMillis local wall-clock time, for quarantine expiry
+ * @param members including this host
+ * @param endpoints those of live members, including this host
  */
 public record CheckInput(
     RegistryView registry,
@@ -26,7 +24,6 @@ public record CheckInput(
     List<Member> members,
     SortedMap<NodeId, List<EndpointRecord>> endpoints) {
 
-  /** Copies the collections. */
   public CheckInput {
     members = List.copyOf(members);
     endpoints = Collections.unmodifiableSortedMap(new TreeMap<>(endpoints));

@@ -13,7 +13,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Whether endpoints have their addresses rightly. */
+/**
+ * Checks endpoints' addresses against the leases.
+ */
 final class EndpointRules {
   private final RegistryView registry;
   private final Hosts hosts;
@@ -43,8 +45,7 @@ final class EndpointRules {
   }
 
   /**
-   * All addresses of a subnet. One that several have is told of once: who has it wrongly is a stray
-   * as well, and is mended with it.
+   * A duplicate address is reported once, as a conflict, whose remedy also covers the stray.
    */
   void addresses(Subnet subnet, Predicate<Claim> mayBeJudged) {
     subnet

@@ -6,7 +6,9 @@ import io.weft.overlay.registry.Host;
 import io.weft.security.identity.NodeId;
 import java.util.TreeMap;
 
-/** What hosts are called, and whether they are there. */
+/**
+ * Host names and liveness.
+ */
 final class Hosts {
   private final TreeMap<NodeId, String> names = new TreeMap<>();
   private final TreeMap<NodeId, Member> members = new TreeMap<>();
@@ -21,7 +23,6 @@ final class Hosts {
     }
   }
 
-  /** Its name, or the short form of its id. */
   String name(NodeId id) {
     return names.getOrDefault(id, id.shortForm());
   }
@@ -36,7 +37,9 @@ final class Hosts {
     return member != null && member.state() == MemberState.LEFT;
   }
 
-  /** Why one that is not present is not, as what follows its name. */
+  /**
+   * Describes an absent host, as a predicate to follow its name.
+   */
   String absence(NodeId id) {
     Member member = members.get(id);
     if (member == null) {

@@ -19,7 +19,9 @@ import java.util.stream.Stream;
 
 /** One subnet of a network, with the leases and the endpoints in it. */
 final class Subnet {
-  /** An endpoint that says it has an address. */
+  /**
+   * An endpoint's claim to an address.
+   */
   record Claim(NodeId host, EndpointRecord endpoint) {}
 
   private final Network network;
@@ -36,7 +38,9 @@ final class Subnet {
     this.blockLength = blockLength;
   }
 
-  /** Those of a network, IPv4 first. */
+  /**
+   * A network's subnets, IPv4 first.
+   */
   static List<Subnet> of(Network network) {
     List<Subnet> subnets = new ArrayList<>();
     subnets.add(new Subnet(network, network.subnet(), network.hostBlockLength()));
@@ -63,32 +67,35 @@ final class Subnet {
     (network.reserves(lease.block()) ? reserved : leases).add(lease);
   }
 
-  /** The leases of reserved addresses that are in use, each of one address. */
+  /**
+   * The active single-address leases in the reserved range.
+   */
   List<Lease> leasedAlone() {
     return reserved.stream().filter(l -> l.state() == LeaseState.LEASED).toList();
   }
 
   /**
-   * Adds an endpoint.
-   *
-   * @param addresses those that it has in this subnet
+   * Adds an endpoint with its addresses in this subnet.
    */
   void add(Claim claim, SortedSet<IpAddress> addresses) {
     endpoints++;
     addresses.forEach(a -> claims.computeIfAbsent(a, any -> new ArrayList<>()).add(claim));
   }
 
-  /** Who says to have each address that anybody has. */
   SortedMap<IpAddress, List<Claim>> claims() {
     return claims;
   }
 
-  /** The leases of hosts' blocks in use, by block. */
+  /**
+   * The active block leases, sorted by block.
+   */
   List<Lease> leased() {
     return leases.stream().filter(l -> l.state() == LeaseState.LEASED).toList();
   }
 
-  /** The leases of hosts' blocks that rest, by block. */
+  /**
+   * The quarantined and fenced block leases, sorted by block.
+   */
   List<Lease> resting() {
     return leases.stream().filter(l -> l.state() != LeaseState.LEASED).toList();
   }
@@ -106,7 +113,9 @@ final class Subnet {
     return claims.subMap(block.base(), true, block.last(), true);
   }
 
-  /** Those that hosts can have: none with a reserved address. */
+  /**
+   * Counts the blocks that contain no reserved address.
+   */
   private long blocks() {
     long all = range.blockCount(blockLength).longValueExact();
     IpPrefix kept = network.reserved();

@@ -3,12 +3,9 @@ package io.weft.overlay.check;
 import io.weft.vxlan.ip.IpPrefix;
 
 /**
- * How one subnet of a network is used. A block that has rested long enough counts as free.
- *
- * @param network its name
- * @param blocks how many there are; each is leased, quarantined, fenced or free
- * @param endpoints with an address in it
- * @param addresses in use, each once
+ * The usage of a subnet. A block whose quarantine has expired counts as free.
+ * @param blocks the total; each is leased, quarantined, fenced or free
+ * @param addresses distinct addresses in use
  */
 public record SubnetUse(
     String network,

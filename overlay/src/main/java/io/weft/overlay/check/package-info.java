@@ -1,4 +1,6 @@
-/** The pure function from what a host knows of addresses to what does not fit together in it. */
+/**
+ * Consistency checks of address management, as a pure function.
+ */
 @NullMarked
 package io.weft.overlay.check;
 

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Values that are well each by itself, but not together. */
+/**
+ * Validates constraints between settings.
+ */
 final class Combinations {
   private static final List<String> PORTS =
       List.of("gossip.port", "admin.port", "esp.port", "vxlan.port");

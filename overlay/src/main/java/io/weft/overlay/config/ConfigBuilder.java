@@ -9,7 +9,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the record tree of checked values. */
+/**
+ * Builds a {@link WeftConfig} from validated values.
+ */
 final class ConfigBuilder {
   private static final int REPAIR_ROUNDS = 3;
 
@@ -36,24 +38,24 @@ final class ConfigBuilder {
         text("advertise"),
         text("bind"),
         text("driver"),
-        whole("underlayMtu"),
+        integer("underlayMtu"),
         seeds,
         labels,
-        new TopologyConfig(whole("mesh.fullMeshLimit"), millis("mesh.tunnelIdle")),
-        new WeftConfig.Gossip(whole("gossip.port"), gossip()),
+        new TopologyConfig(integer("mesh.fullMeshLimit"), millis("mesh.tunnelIdle")),
+        new WeftConfig.Gossip(integer("gossip.port"), gossip()),
         new WeftConfig.Admin(
-            whole("admin.port"), text("admin.bind"), (Boolean) value("admin.dashboard")),
+            integer("admin.port"), text("admin.bind"), (Boolean) value("admin.dashboard")),
         new WeftConfig.Esp(
-            whole("esp.port"),
+            integer("esp.port"),
             (Boolean) value("esp.alwaysUdp"),
             (String) value("esp.crypto"),
             (String) value("esp.offloads"),
-            whole("esp.queues"),
+            integer("esp.queues"),
             (Boolean) value("esp.detached")),
         new WeftConfig.Relay((Boolean) value("relay.enabled"), !text("bind").isEmpty()),
-        new WeftConfig.Vxlan(whole("vxlan.port"), whole("floodLimit")),
+        new WeftConfig.Vxlan(integer("vxlan.port"), integer("floodLimit")),
         new WeftConfig.Raft(millis("raft.electionTimeout")),
-        new WeftConfig.Registry(millis("registry.quarantine"), whole("maxFeatureLevel")),
+        new WeftConfig.Registry(millis("registry.quarantine"), integer("maxFeatureLevel")),
         new WeftConfig.Docker(
             text("docker.enabled"),
             Path.of(text("docker.socket")),
@@ -65,15 +67,15 @@ final class ConfigBuilder {
     return new GossipConfig(
         millis("gossip.probeInterval"),
         millis("gossip.probeTimeout"),
-        whole("gossip.indirectProbes"),
-        whole("gossip.suspicionMultiplier"),
-        whole("gossip.suspicionMaxMultiplier"),
-        whole("gossip.localHealthMax"),
+        integer("gossip.indirectProbes"),
+        integer("gossip.suspicionMultiplier"),
+        integer("gossip.suspicionMaxMultiplier"),
+        integer("gossip.localHealthMax"),
         millis("gossip.gossipInterval"),
-        whole("gossip.gossipNodes"),
-        whole("gossip.retransmitMultiplier"),
+        integer("gossip.gossipNodes"),
+        integer("gossip.retransmitMultiplier"),
         millis("gossip.syncInterval"),
-        whole("gossip.datagramBudget"),
+        integer("gossip.datagramBudget"),
         millis("gossip.deadRetention"),
         millis("gossip.tombstone"),
         supersededMillis(),
@@ -106,7 +108,7 @@ final class ConfigBuilder {
     return (String) value(path);
   }
 
-  private int whole(String path) {
+  private int integer(String path) {
     return (Integer) value(path);
   }
 

@@ -32,7 +32,6 @@ public final class ConfigDocs {
 
   private ConfigDocs() {}
 
-  /** The page in Markdown. */
   public static String markdown() {
     StringBuilder page = new StringBuilder(HEAD);
     for (ConfigKey key : Schema.KEYS) {

@@ -3,10 +3,9 @@ package io.weft.overlay.config;
 import io.weft.overlay.input.InputText;
 
 /**
- * Something wrong in the configuration.
- *
- * @param key as it was written
- * @param message what is wrong, what is allowed, and what was probably meant; one line
+ * A configuration error.
+ * @param key as the user wrote it
+ * @param message the problem, the allowed values and any suggestion, in one line
  */
 public record ConfigError(Origin origin, String key, String message) {
   /** As one line: {@code weft.yaml:3: gossip.prot: ...}. */

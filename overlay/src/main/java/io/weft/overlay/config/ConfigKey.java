@@ -23,7 +23,6 @@ record ConfigKey(String path, ValueType type, List<String> defaultItems, String 
         + path.replace('.', '_').replaceAll("([a-z0-9])([A-Z])", "$1_$2").toUpperCase(Locale.ROOT);
   }
 
-  /** Whether the value is written as a list or a map. */
   boolean plural() {
     return switch (type) {
       case ValueType.Texts t -> true;
@@ -38,7 +37,9 @@ record ConfigKey(String path, ValueType type, List<String> defaultItems, String 
     };
   }
 
-  /** The items of a value that is written in one piece, as a variable or a flag is. */
+  /**
+   * Splits the value of an environment variable or flag into items.
+   */
   List<String> itemsOf(String text) {
     if (!plural()) {
       return List.of(text);

@@ -20,9 +20,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the configuration together: defaults, then saved settings, then the file, then {@code
- * WEFT_...} variables, then flags; and says all that is wrong with it at once. Pure: the caller
- * reads the file and the environment.
+ * Merges defaults, saved settings, the file, {@code WEFT_...} variables and flags, in increasing
+ * precedence, and reports all errors together. Performs no I/O.
  */
 public final class ConfigLoader {
   /** A file with more errors is probably not a configuration. */
@@ -31,7 +30,6 @@ public final class ConfigLoader {
   private final List<ConfigError> errors = new ArrayList<>();
   private final SortedMap<String, Setting> settings = new TreeMap<>();
 
-  /** A value that was read, with its text and origin. */
   record Setting(Object value, String text, Origin origin) {}
 
   /** A file's name and content. */
@@ -40,12 +38,10 @@ public final class ConfigLoader {
   private ConfigLoader() {}
 
   /**
-   * Reads a configuration.
-   *
-   * @param file its name, for messages
-   * @param text its content, or null when there is no file
-   * @param environment all variables; those that are none of Weft's are passed over
-   * @param flags by key
+   * Loads a configuration.
+   * @param file the name used in errors
+   * @param text the file's content, or null if there is none
+   * @param environment unrelated variables are ignored
    */
   public static ConfigResult load(
       String file,
@@ -85,7 +81,6 @@ public final class ConfigLoader {
     return loader.errors.isEmpty() ? new Valid(loader.effective()) : new Invalid(loader.errors);
   }
 
-  /** The configuration when nobody sets anything. */
   public static WeftConfig defaults() {
     return switch (load("", null, Map.of(), Map.of())) {
       case Valid valid -> valid.config().config();

@@ -2,15 +2,17 @@ package io.weft.overlay.config;
 
 import java.util.List;
 
-/** What came of reading the configuration. */
+/**
+ * The result of loading the configuration.
+ */
 public sealed interface ConfigResult {
 
-  /** All of it is well. */
   record Valid(EffectiveConfig config) implements ConfigResult {}
 
-  /** All that is wrong with it, in the order of the sources and lines; at least one. */
+  /**
+   * At least one error, ordered by source and line.
+   */
   record Invalid(List<ConfigError> errors) implements ConfigResult {
-    /** Copies the list. */
     public Invalid {
       errors = List.copyOf(errors);
     }

@@ -3,13 +3,11 @@ package io.weft.overlay.config;
 import java.util.List;
 
 /**
- * The configuration that counts, and where each value of it came from.
- *
- * @param entries every key, in the documentation's order
+ * The merged configuration, with each value's origin.
+ * @param entries every key, in documentation order
  */
 public record EffectiveConfig(WeftConfig config, List<Entry> entries) {
 
-  /** Copies the list. */
   public EffectiveConfig {
     entries = List.copyOf(entries);
   }

@@ -2,10 +2,14 @@ package io.weft.overlay.config;
 
 import java.util.Collection;
 
-/** Finds what was probably meant by a word that is not known. */
+/**
+ * Suggests corrections for misspelled words.
+ */
 public final class Nearest {
-  /** A word is proposed when no more than one in so many of its letters differ. */
-  private static final int LETTERS_PER_SLIP = 3;
+  /**
+   * A suggestion may need at most one edit per this many letters.
+   */
+  private static final int LETTERS_PER_EDIT = 3;
 
   private static final int MAX_LENGTH = 100;
 
@@ -23,7 +27,7 @@ public final class Nearest {
         bestDistance = distance;
       }
     }
-    boolean near = bestDistance <= Math.max(1, last(word).length() / LETTERS_PER_SLIP);
+    boolean near = bestDistance <= Math.max(1, last(word).length() / LETTERS_PER_EDIT);
     return near ? "; did you mean '" + best + "'?" : "";
   }
 
@@ -31,7 +35,9 @@ public final class Nearest {
     return path.substring(path.lastIndexOf('.') + 1);
   }
 
-  /** How many letters must be put in, taken out, changed or swapped, without case. */
+  /**
+   * The case-insensitive edit distance, with transpositions.
+   */
   private static int distance(String a, String b) {
     if (a.length() > MAX_LENGTH || b.length() > MAX_LENGTH) {
       return Integer.MAX_VALUE / 2;

@@ -3,7 +3,6 @@ package io.weft.overlay.config;
 /** Where a value came from. */
 public sealed interface Origin {
 
-  /** Nobody set it. */
   record Default() implements Origin {
     @Override
     public String toString() {
@@ -19,7 +18,6 @@ public sealed interface Origin {
     }
   }
 
-  /** An environment variable. */
   record Variable(String name) implements Origin {
     @Override
     public String toString() {
@@ -27,7 +25,6 @@ public sealed interface Origin {
     }
   }
 
-  /** A flag of the command line. */
   record CommandLineFlag(String key) implements Origin {
     @Override
     public String toString() {

@@ -5,7 +5,9 @@ import io.weft.overlay.input.Durations;
 import java.util.List;
 import java.util.Optional;
 
-/** Reading single values. */
+/**
+ * Parses scalar values.
+ */
 final class Scalars {
   private Scalars() {}
 

@@ -16,15 +16,19 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** All keys: the one place from which reading, checking and documentation come. */
+/**
+ * The single definition of all keys, for parsing, validation and documentation.
+ */
 final class Schema {
   private static final long SECOND = 1_000;
   private static final long MINUTE = 60 * SECOND;
   private static final long HOUR = 60 * MINUTE;
   private static final long DAY = 24 * HOUR;
 
-  /** A host hears of the release of its blocks, or knows that it hears nothing, well before. */
-  private static final long LEAST_QUARANTINE = 10 * SECOND;
+  /**
+   * Leaves a host ample time to learn of its blocks' release, or of its own isolation.
+   */
+  private static final long MIN_QUARANTINE = 10 * SECOND;
 
   private static final int MAX_SEEDS = 64;
 
@@ -301,7 +305,7 @@ final class Schema {
           duration(
               "registry.quarantine",
               "10m",
-              LEAST_QUARANTINE,
+              MIN_QUARANTINE,
               30 * DAY,
               "Quarantine period before a released or fenced address block is reused; set once by"
                   + " `weft init`."),
@@ -337,14 +341,15 @@ final class Schema {
     return KEYS.stream().map(ConfigKey::path).toList();
   }
 
-  /** All keys, and what they begin with. */
   static SortedSet<String> pathsAndSections() {
     SortedSet<String> all = sections();
     all.addAll(paths());
     return all;
   }
 
-  /** What the keys of nested settings begin with, such as {@code gossip}. */
+  /**
+   * The prefixes of nested keys, such as {@code gossip}.
+   */
   static SortedSet<String> sections() {
     SortedSet<String> sections = new TreeSet<>();
     for (String path : paths()) {

@@ -12,22 +12,34 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** What a key's value may be. Each type reads text, and says in words what it takes. */
+/**
+ * Parses a key's value and describes the allowed values.
+ */
 sealed interface ValueType {
 
-  /** What came of reading a value. */
+  /**
+   * A parse result.
+   */
   sealed interface Read {
-    /** The value: a String, Boolean, Integer, Long, List or SortedMap, as the type says. */
+    /**
+     * A String, Boolean, Integer, Long, List or SortedMap, depending on the type.
+     */
     record Good(Object value) implements Read {}
 
-    /** It is none; the key's range is told beside it. */
+    /**
+     * An invalid value; the caller appends the allowed range.
+     */
     record Bad(String why) implements Read {}
   }
 
-  /** Reads the items of a value: one for all but lists and maps. */
+  /**
+   * Parses a value. Only lists and maps have several items.
+   */
   Read read(List<String> items);
 
-  /** What is taken, in words: after "must be". */
+  /**
+   * Describes the allowed values, to follow "must be".
+   */
   String allowed();
 
   /** The unit, for the documentation; empty when there is none. */
@@ -35,7 +47,9 @@ sealed interface ValueType {
     return "";
   }
 
-  /** Text of a given shape; gives a String. */
+  /**
+   * A String that matches a pattern.
+   */
   record Text(Pattern pattern, String allowed) implements ValueType {
     @Override
     public Read read(List<String> items) {
@@ -46,7 +60,9 @@ sealed interface ValueType {
     }
   }
 
-  /** One of some words; gives the word as a String. */
+  /**
+   * A String from a fixed set.
+   */
   record Choice(List<String> words) implements ValueType {
     public Choice {
       words = List.copyOf(words);
@@ -67,7 +83,9 @@ sealed interface ValueType {
     }
   }
 
-  /** true or false; gives a Boolean. */
+  /**
+   * A Boolean.
+   */
   record Flag() implements ValueType {
     @Override
     public Read read(List<String> items) {
@@ -83,7 +101,9 @@ sealed interface ValueType {
     }
   }
 
-  /** A whole number; gives an Integer. */
+  /**
+   * An Integer in a range.
+   */
   record Whole(int min, int max) implements ValueType {
     @Override
     public Read read(List<String> items) {
@@ -98,9 +118,8 @@ sealed interface ValueType {
   }
 
   /**
-   * A number of bytes, such as {@code 1200B}; gives an Integer.
-   *
-   * @param zeroMeans what 0 stands for, or empty when 0 is not taken below {@code min}
+   * An Integer number of bytes, such as {@code 1200B}.
+   * @param zeroMeans the meaning of 0, or empty if it has none
    */
   record Size(int min, int max, String zeroMeans) implements ValueType {
     @Override
@@ -122,7 +141,9 @@ sealed interface ValueType {
     }
   }
 
-  /** A length of time, such as {@code 500ms}; gives a Long, in milliseconds. */
+  /**
+   * A Long number of milliseconds, such as {@code 500ms}.
+   */
   record Duration(long minMillis, long maxMillis) implements ValueType {
     @Override
     public Read read(List<String> items) {
@@ -142,9 +163,8 @@ sealed interface ValueType {
   }
 
   /**
-   * The literal of one host's IP address; gives a String.
-   *
-   * @param whenEmpty what an empty value stands for
+   * A String with an IP address literal.
+   * @param whenEmpty the meaning of an empty value
    */
   record Address(String whenEmpty, boolean wildcardAllowed) implements ValueType {
     Address(String whenEmpty) {
@@ -174,7 +194,9 @@ sealed interface ValueType {
     }
   }
 
-  /** Several texts of one shape; gives a List of String. */
+  /**
+   * A List of Strings that match a pattern.
+   */
   record Texts(Text element, int most) implements ValueType {
     @Override
     public Read read(List<String> items) {
@@ -199,7 +221,9 @@ sealed interface ValueType {
     }
   }
 
-  /** Keys with values; gives a SortedMap of String to String. */
+  /**
+   * A SortedMap of Strings.
+   */
   record Pairs(int most, int mostBytes) implements ValueType {
     @Override
     public Read read(List<String> items) {

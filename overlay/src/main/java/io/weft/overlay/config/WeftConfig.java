@@ -9,15 +9,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The configuration of one host, checked.
- *
- * @param name empty: the host's own name
- * @param advertise the literal of an IP address; empty: found from the route to the seeds
- * @param bind the literal of this host's own address, where a NAT makes {@code advertise} of it;
- *     else empty
+ * A host's validated configuration.
+ * @param name empty for the system hostname
+ * @param advertise an IP address; empty to detect it from the route to the seeds
+ * @param bind behind NAT, the local address that maps to {@code advertise}; otherwise empty
  * @param driver auto, kernel, user or clear
- * @param underlayMtu bytes; 0: the link's own
- * @param seeds an address or host name each, with or without a port
+ * @param underlayMtu in bytes; 0 for the link's MTU
+ * @param seeds addresses or host names, with optional ports
  */
 public record WeftConfig(
     String name,
@@ -41,13 +39,14 @@ public record WeftConfig(
     Docker docker,
     Log log) {
 
-  /** Copies the collections. */
   public WeftConfig {
     seeds = List.copyOf(seeds);
     labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
   }
 
-  /** The MTU to use on a link that has this one. */
+  /**
+   * Caps the link's MTU at the configured one.
+   */
   public int underlayMtu(int linkMtu) {
     return underlayMtu > 0 ? Math.min(underlayMtu, linkMtu) : linkMtu;
   }
@@ -58,7 +57,9 @@ public record WeftConfig(
   /** Metrics, health and the dashboard; {@code bind} is empty for loopback only. */
   public record Admin(int port, String bind, boolean dashboard) {}
 
-  /** ESP in UDP, and how the {@code user} driver makes it. */
+  /**
+   * ESP encapsulation and driver tuning.
+   */
   public record Esp(
       int port, boolean alwaysUdp, String crypto, String offloads, int queues, boolean detached) {}
 
@@ -75,10 +76,8 @@ public record WeftConfig(
   /** VXLAN inside ESP. */
   public record Vxlan(int port, int floodLimit) {}
 
-  /** Consensus. */
   public record Raft(long electionTimeoutMillis) {}
 
-  /** The registry. */
   public record Registry(long quarantineMillis, int maxFeatureLevel) {
     /** With the highest feature level of this build. */
     public Registry(long quarantineMillis) {

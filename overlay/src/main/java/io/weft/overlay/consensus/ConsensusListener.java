@@ -3,21 +3,19 @@ package io.weft.overlay.consensus;
 import io.weft.security.identity.NodeId;
 
 /**
- * What the engine tells its owner. Called on the engine's own thread: an implementation only
- * enqueues and returns.
+ * Engine callbacks. They run on the engine thread and must only enqueue.
  */
 public interface ConsensusListener {
   /**
-   * Carry these bytes to that node, whose engine takes them by {@link ConsensusEngine#receive}. May
-   * be lost, late, doubled; the engine asks again.
+   * Sends a message to a peer's {@link ConsensusEngine#receive}. Loss, delay and duplication are
+   * tolerated.
    */
   void send(NodeId to, byte[] message);
 
   /**
-   * A command was committed and applied on this voter. In the log's order, once for each index;
-   * after a restart the calls go on after the index of the last {@link #restored}.
-   *
-   * @param timeMillis the log's clock in Unix milliseconds
+   * A command was committed and applied. Called once per index in log order; after a restart, from
+   * the index of the last {@link #restored}.
+   * @param timeMillis the log clock in Unix milliseconds
    */
   void committed(long index, long timeMillis, byte[] command, byte[] result);
 
@@ -28,15 +26,15 @@ public interface ConsensusListener {
   void statusChanged(EngineStatus status);
 
   /**
-   * The engine has stopped for good, because its disk or its JVM failed: it answers nothing more,
-   * and only a new one, after the cause is mended, can go on from what is on disk. The status has
-   * become {@link EngineStatus#STOPPED} before.
-   *
-   * @param cause one clause for people, without a full stop
+   * The engine stopped permanently after a disk or JVM error, and its status is already {@link
+   * EngineStatus#STOPPED}. Only a new engine can resume from the disk.
+   * @param cause a human-readable clause without a full stop
    */
   default void failed(String cause) {}
 
-  /** As {@link #failed}, for an I/O error, which may pass. */
+  /**
+   * Like {@link #failed}, for an I/O error that may be transient.
+   */
   default void diskFailed(String cause) {
     failed(cause);
   }

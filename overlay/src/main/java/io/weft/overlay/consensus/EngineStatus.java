@@ -5,27 +5,26 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one voter's engine believes now.
- *
- * @param role this node's part
- * @param term the Raft term, 0 before the first
- * @param leader the leader of that term, if one is known
- * @param voters the present voters in the order of their ids
- * @param commitIndex the highest index known to be committed, 0 for none
+ * A snapshot of one engine's state.
+ * @param role this node's role
+ * @param term the Raft term; 0 before the first
+ * @param leader that term's leader, if known
+ * @param voters the current voters, sorted by ID
+ * @param commitIndex the known commit index; 0 for none
  */
 public record EngineStatus(
     Role role, long term, Optional<NodeId> leader, List<Voter> voters, long commitIndex) {
 
-  /** An engine that takes no part in any cluster. */
   public static final EngineStatus STOPPED =
       new EngineStatus(Role.STOPPED, 0, Optional.empty(), List.of(), 0);
 
-  /** Copies the list of voters. */
   public EngineStatus {
     voters = List.copyOf(voters);
   }
 
-  /** The part that a node has in the log. */
+  /**
+   * A node's Raft role.
+   */
   public enum Role {
     /** Not running, or not a voter. */
     STOPPED,
@@ -38,15 +37,11 @@ public record EngineStatus(
 
   /**
    * One voter.
-   *
-   * @param matchIndex the highest index that the leader knows this voter to hold; -1 when this node
-   *     is not the leader and so cannot know
-   * @param reachable whether the link to it is up, as {@link ConsensusEngine#peerUp} was told; true
-   *     for this node itself
+   * @param matchIndex its highest replicated index; -1 unless this node leads
+   * @param reachable whether its link is up; true for this node
    */
   public record Voter(NodeId id, long matchIndex, boolean reachable) {}
 
-  /** The ids of the voters, in order. */
   public List<NodeId> voterIds() {
     return voters.stream().map(Voter::id).toList();
   }

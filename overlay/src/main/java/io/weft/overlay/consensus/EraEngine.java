@@ -8,33 +8,38 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * An engine whose log belongs to one era of what it keeps. After the voters were lost for good the
- * log begins anew, in a later era; this keeps the two apart for ever, however an old voter comes
- * back. Engines of different eras do not hear each other: every message says its era. And what is
- * of a later era has the higher index, as indexes count on from the era's own number.
- *
- * <p>One thread at a time may call it, but for {@link #status}.
+ * Scopes an engine to a recovery epoch (era). Recovery from a lost quorum starts a new log, which a
+ * returning old voter must never affect. Messages therefore carry their epoch and are ignored in
+ * any other. Indexes are offset by the epoch number, so they keep increasing.
+ * <p>Not thread-safe, except for {@link #status}.
  */
 public final class EraEngine implements ConsensusEngine {
-  /** No message of an engine begins so: protobuf has no field 0. The era follows, in 8 bytes. */
+  /**
+   * Precedes the 8-byte epoch. Unambiguous, since protobuf has no field 0.
+   */
   private static final byte MARK = 0;
 
   private static final int HEAD_BYTES = 1 + Long.BYTES;
 
-  /** Where the eras' logs are. */
+  /**
+   * Storage for each epoch's log.
+   */
   public interface Logs {
-    /** The era of the log that counts here; 0 at first. */
+    /**
+     * The active epoch; initially 0.
+     */
     long era();
 
     /**
-     * From now on this era's log counts, also after a crash; what is left of earlier ones may go.
+     * Durably activates an epoch. Earlier logs may be deleted.
      */
     void begin(long era);
 
-    /** An engine on that era's log, which need not be there yet. */
+    /**
+     * Opens an engine on an epoch's log, which need not exist yet.
+     */
     ConsensusEngine open(long era, StateMachine machine, ConsensusListener listener);
 
-    /** Ends an engine that was opened here. */
     void close(ConsensusEngine engine);
   }
 
@@ -47,15 +52,16 @@ public final class EraEngine implements ConsensusEngine {
   private record Life(long era, ConsensusEngine engine) {}
 
   /**
-   * An engine on the log that counts.
-   *
-   * @param machines makes a state machine that has applied nothing; one for each log
+   * Opens the active epoch.
+   * @param machines creates an empty state machine for each log
    */
   public EraEngine(Logs logs, Supplier<StateMachine> machines, ConsensusListener listener) {
     this(logs, logs.era(), machines, listener);
   }
 
-  /** An engine on the log of an era that does not count yet, to write its beginning. */
+  /**
+   * Opens an inactive epoch, to write its initial log.
+   */
   public EraEngine(
       Logs logs, long era, Supplier<StateMachine> machines, ConsensusListener listener) {
     this.logs = logs;
@@ -69,14 +75,13 @@ public final class EraEngine implements ConsensusEngine {
     return new Life(era, logs.open(era, new Machine(era, machines.get()), new Listener(era)));
   }
 
-  /** Whose log this is. */
   public long era() {
     return life.era();
   }
 
   /**
-   * A later era has begun elsewhere: this node's log is void, and is given up. It takes no part
-   * until it joins anew. Nothing happens when this era is the one it is in, or an earlier one.
+   * Switches to a later epoch and discards the current log; the node must then rejoin. Ignores
+   * current and earlier epochs.
    */
   public CompletableFuture<Void> enter(long era) {
     if (era <= life.era()) {
@@ -190,7 +195,9 @@ public final class EraEngine implements ConsensusEngine {
             counted(era, status.commitIndex()));
   }
 
-  /** The index among those of all eras; what is none stays so. */
+  /**
+   * Adds the epoch offset, except to sentinel values.
+   */
   private static long counted(long era, long index) {
     return index > 0 ? era + index : index;
   }

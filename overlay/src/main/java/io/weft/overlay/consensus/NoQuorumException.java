@@ -4,8 +4,7 @@ import io.weft.security.identity.NodeId;
 import java.util.List;
 
 /**
- * A command could not be committed within its bounded time. It may still take effect later: this is
- * why each carries an idempotency key.
+ * A command did not commit in time. It may still commit later, so retries need an idempotency key.
  */
 public final class NoQuorumException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -13,17 +12,18 @@ public final class NoQuorumException extends RuntimeException {
   private final transient List<NodeId> unreachable;
 
   /**
-   * Says what failed and who was missing.
-   *
-   * @param reason one clause, without a full stop; who shows it adds the names of those missing
-   * @param unreachable the voters that gave no answer, in the order of their ids; may be empty
+   * Creates the exception.
+   * @param reason a clause without a full stop, to which callers append the voters' names
+   * @param unreachable may be empty
    */
   public NoQuorumException(String reason, List<NodeId> unreachable) {
     super(reason);
     this.unreachable = List.copyOf(unreachable);
   }
 
-  /** The voters that gave no answer, in the order of their ids. */
+  /**
+   * The voters that did not respond, sorted by ID.
+   */
   public List<NodeId> unreachable() {
     return unreachable;
   }

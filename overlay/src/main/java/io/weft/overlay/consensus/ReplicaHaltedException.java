@@ -7,7 +7,6 @@ package io.weft.overlay.consensus;
 public final class ReplicaHaltedException extends IllegalStateException {
   private static final long serialVersionUID = 1L;
 
-  /** With the cause and the remedy in one line. */
   public ReplicaHaltedException(String message) {
     super(message);
   }

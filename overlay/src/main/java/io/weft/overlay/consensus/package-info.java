@@ -1,7 +1,5 @@
 /**
- * The port to the consistent half of Weft: a replicated log of commands and the state machine
- * behind it. Nothing here names the engine that does the work, so that another could stand behind
- * it.
+ * Engine-independent interfaces to the replicated log and its state machine.
  */
 @NullMarked
 package io.weft.overlay.consensus;

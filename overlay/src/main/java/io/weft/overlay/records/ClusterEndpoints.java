@@ -8,10 +8,8 @@ import java.util.function.BiConsumer;
 /** An immutable snapshot of endpoints, by host and ID. */
 public record ClusterEndpoints(
     PersistentMap<NodeId, PersistentMap<String, EndpointRecord>> byHost) {
-  /** No endpoints. */
   public static final ClusterEndpoints NONE = new ClusterEndpoints(PersistentMap.empty());
 
-  /** One host's endpoints. */
   public PersistentMap<String, EndpointRecord> of(NodeId host) {
     return byHost.getOrDefault(host, PersistentMap.empty());
   }
@@ -21,7 +19,6 @@ public record ClusterEndpoints(
     return new ClusterEndpoints(byHost.with(host, endpoints.isEmpty() ? null : endpoints));
   }
 
-  /** The same, from a list. */
   public ClusterEndpoints with(NodeId host, Collection<EndpointRecord> endpoints) {
     return with(host, PersistentMap.index(endpoints, EndpointRecord::id));
   }

@@ -17,12 +17,13 @@ public enum DriverKind {
     this.text = text;
   }
 
-  /** As people and the wire write it. */
+  /**
+   * The name in output and on the wire.
+   */
   public String text() {
     return text;
   }
 
-  /** The driver of this name. */
   public static Optional<DriverKind> of(String text) {
     for (DriverKind kind : values()) {
       if (kind.text.equals(text)) {

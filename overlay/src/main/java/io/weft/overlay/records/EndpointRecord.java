@@ -9,19 +9,16 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One endpoint, as its host tells all others under the key {@code ep/<id>}.
- *
+ * An endpoint, gossiped by its host under the key {@code ep/<id>}.
  * @param id {@link RecordLimits#MIN_ENDPOINT_ID_DIGITS} to {@link
- *     RecordLimits#MAX_ENDPOINT_ID_DIGITS} lowercase hexadecimal digits
- * @param name what people call it; need not be unique
- * @param networkId the registry's id of its network
- * @param vni the network's, for a host whose registry is not there yet
- * @param ips its addresses in the network, sorted as given
+ * RecordLimits#MAX_ENDPOINT_ID_DIGITS} lowercase hexadecimal digits
+ * @param name need not be unique
+ * @param vni included for hosts whose registry replica lags
  * @param mac see {@link EndpointMac}
- * @param fence the highest fence of the leases that its addresses came from
- * @param aliases further DNS names
- * @param ports what it listens on, for SRV records
- * @param allowedAddresses further addresses that it may use, such as a floating IP
+ * @param fence the highest fence of its addresses' leases
+ * @param aliases additional DNS names
+ * @param ports for SRV records
+ * @param allowedAddresses additional addresses that it may use, such as a floating IP
  * @param gateway set if it is its host's gateway
  */
 public record EndpointRecord(
@@ -38,10 +35,8 @@ public record EndpointRecord(
     List<IpPrefix> allowedAddresses,
     @Nullable GatewayRole gateway) {
 
-  /** What the keys of endpoint records begin with. */
   public static final String KEY_PREFIX = "ep/";
 
-  /** Copies the collections. */
   public EndpointRecord {
     ips = List.copyOf(ips);
     labels = LabelSets.intern(labels);
@@ -50,7 +45,6 @@ public record EndpointRecord(
     allowedAddresses = List.copyOf(allowedAddresses);
   }
 
-  /** One that may use only its own addresses. */
   public EndpointRecord(
       String id,
       String name,
@@ -65,7 +59,6 @@ public record EndpointRecord(
     this(id, name, networkId, vni, ips, mac, labels, fence, aliases, ports, List.of(), null);
   }
 
-  /** One without aliases or ports. */
   public EndpointRecord(
       String id,
       String name,
@@ -78,7 +71,6 @@ public record EndpointRecord(
     this(id, name, networkId, vni, ips, mac, labels, fence, List.of(), List.of());
   }
 
-  /** The same under another fence. */
   public EndpointRecord fencedBy(long other) {
     return new EndpointRecord(
         id,
@@ -95,13 +87,11 @@ public record EndpointRecord(
         gateway);
   }
 
-  /** The same as a gateway. */
   public EndpointRecord withRole(GatewayRole role) {
     return new EndpointRecord(
         id, name, networkId, vni, ips, mac, labels, fence, aliases, ports, allowedAddresses, role);
   }
 
-  /** The key under which it is gossiped. */
   public String key() {
     return KEY_PREFIX + id;
   }

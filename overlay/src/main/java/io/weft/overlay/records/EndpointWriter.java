@@ -15,7 +15,6 @@ public final class EndpointWriter {
   private final Map<String, String> labelSetOf = new TreeMap<>();
   private final Map<String, Integer> users = new TreeMap<>();
 
-  /** Writes to this gossip core. */
   public EndpointWriter(Consumer<GossipInput> gossip) {
     this.gossip = gossip;
   }
@@ -34,7 +33,6 @@ public final class EndpointWriter {
     release(former);
   }
 
-  /** Removes an endpoint. */
   public void withdraw(EndpointRecord endpoint) {
     gossip.accept(new GossipInput.RemoveRecord(endpoint.key()));
     release(labelSetOf.remove(endpoint.id()));

@@ -6,17 +6,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * How a host's tunnels are reached, as it tells all others under the key {@link #KEY}.
- *
- * @param vtep where its tunnels end
- * @param espPort its UDP port for ESP in UDP (RFC 3948)
- * @param udp with which hosts it wants ESP in UDP though they could do without
- * @param innerMtu bytes of the largest overlay packet that its tunnels carry; 0 when not known
- * @param registryRole its part in the registry: {@code leader}, {@code follower}, {@code client}...
- * @param registryIndex the last index of the log that it had applied when it last had something
- *     else to say; it is not gossiped for its own sake, as every commit would then make every host
- *     speak
- * @param keys which gossip keys it holds
+ * A host's tunnel parameters and status, gossiped under {@link #KEY}.
+ * @param espPort the port for ESP in UDP (RFC 3948)
+ * @param innerMtu in bytes; 0 if unknown
+ * @param registryRole such as {@code leader}, {@code follower} or {@code client}
+ * @param registryIndex the applied index when another field last changed; publishing every change
+ * would make all hosts gossip on each commit
  */
 public record HostRecord(
     InetAddress vtep,
@@ -28,7 +23,6 @@ public record HostRecord(
     long registryIndex,
     HeldKeys keys) {
 
-  /** The key under which it is gossiped. */
   public static final String KEY = "host";
 
   /**
@@ -42,22 +36,18 @@ public record HostRecord(
         && !peerUdp.covers(vtep);
   }
 
-  /** The same record, as of another index. */
   public HostRecord withRegistryIndex(long index) {
     return new HostRecord(vtep, espPort, driver, udp, innerMtu, registryRole, index, keys);
   }
 
   /**
-   * The gossip keys that a host holds. By this it acknowledges each step of a rotation.
-   *
-   * @param accepted epochs; the keys of these are on its disk
-   * @param used the epoch that it seals with; 0 when it does not say
+   * A host's gossip keys, which acknowledge each phase of a rotation.
+   * @param accepted the epochs of the persisted keys
+   * @param used the epoch that it encrypts with; 0 if unreported
    */
   public record HeldKeys(SortedSet<Integer> accepted, int used) {
-    /** Of a host that does not say. */
     public static final HeldKeys UNKNOWN = new HeldKeys(new TreeSet<>(), 0);
 
-    /** Copies the set. */
     public HeldKeys {
       accepted = Collections.unmodifiableSortedSet(new TreeSet<>(accepted));
     }

@@ -1,15 +1,14 @@
 package io.weft.overlay.records;
 
-/** What came of reading a record that another host wrote. */
+/**
+ * The result of parsing a peer's record.
+ */
 public sealed interface Parsed<T> {
 
-  /** It is well formed. */
   record Valid<T>(T value) implements Parsed<T> {}
 
   /**
-   * It is not; it is to be left out and counted.
-   *
-   * @param cause one line
+   * A record to skip and count, with a one-line cause.
    */
   record Malformed<T>(String cause) implements Parsed<T> {}
 }

@@ -20,7 +20,9 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Records as bytes. Reading never throws: what another host wrote may be anything. */
+/**
+ * Encodes and decodes records. Decoding never throws, since peers' records are untrusted.
+ */
 public final class RecordCodec {
   private static final Pattern ENDPOINT_ID =
       Pattern.compile(
@@ -32,7 +34,6 @@ public final class RecordCodec {
 
   private RecordCodec() {}
 
-  /** The bytes to gossip. */
   public static byte[] encode(EndpointRecord e) {
     return withoutLabels(e).addAllLabels(LabelSets.toProto(e.labels())).build().toByteArray();
   }
@@ -56,7 +57,6 @@ public final class RecordCodec {
     return proto;
   }
 
-  /** The bytes to gossip. */
   public static byte[] encode(HostRecord h) {
     return Host.newBuilder()
         .setVtep(ByteString.copyFrom(h.vtep().getAddress()))
@@ -74,12 +74,13 @@ public final class RecordCodec {
         .toByteArray();
   }
 
-  /** Reads an endpoint's record; the key it stood under must be its own. */
+  /**
+   * Decodes an endpoint, whose ID must match the key.
+   */
   public static Parsed<EndpointRecord> endpoint(String key, byte[] bytes) {
     return endpoint(key, bytes, _ -> null);
   }
 
-  /** The same, looking up the label set that it may refer to. */
   static Parsed<EndpointRecord> endpoint(
       String key, byte[] bytes, Function<String, @Nullable SortedMap<String, String>> labelSets) {
     if (bytes.length > RecordLimits.MAX_RECORD_BYTES) {
@@ -183,7 +184,6 @@ public final class RecordCodec {
     return LabelSets.check(proto.getLabelsList());
   }
 
-  /** Reads a host's record. */
   public static Parsed<HostRecord> host(byte[] bytes) {
     if (bytes.length > RecordLimits.MAX_RECORD_BYTES) {
       return new Malformed<>("host record too large: " + bytes.length + " bytes");

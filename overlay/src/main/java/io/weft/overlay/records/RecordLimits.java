@@ -2,15 +2,17 @@ package io.weft.overlay.records;
 
 import io.weft.gossip.core.OwnerQuota;
 
-/** The bounds of what a host may say about itself. */
+/**
+ * Limits on a host's gossip records.
+ */
 public final class RecordLimits {
-  /** Bytes of one record. */
   public static final int MAX_RECORD_BYTES = 8192;
 
-  /** Digits of an endpoint's id at least: the device's name is made of as many. */
+  /**
+   * The device name uses this many digits of the ID.
+   */
   public static final int MIN_ENDPOINT_ID_DIGITS = 11;
 
-  /** Digits of an endpoint's id at most. */
   public static final int MAX_ENDPOINT_ID_DIGITS = 64;
 
   /** Addresses of one endpoint. */
@@ -25,19 +27,24 @@ public final class RecordLimits {
   /** Labels of one endpoint. */
   public static final int MAX_LABELS = 64;
 
-  /** Characters of a name, a label's key or value, a network's id, a role. */
+  /**
+   * Characters in a name, label key or value, network ID or role.
+   */
   public static final int MAX_TEXT = 255;
 
-  /** Gossip keys that a host may say it holds; it never holds more than three. */
+  /**
+   * Gossip keys in a host record; a correct host holds at most three.
+   */
   public static final int MAX_KEY_EPOCHS = 16;
 
   /** Peers that a host may name in its {@link UdpWish}. */
   public static final int MAX_UDP_PEERS = 8;
 
-  /** Labels of a host. */
   public static final int MAX_HOST_LABELS = 32;
 
-  /** UTF-8 bytes of one of them, written as {@code key=value}. */
+  /**
+   * UTF-8 bytes of {@code key=value}.
+   */
   public static final int MAX_HOST_LABEL_BYTES = 200;
 
   /** Endpoints of one host. A Linux bridge has 1,023 ports, and the VXLAN device takes one. */

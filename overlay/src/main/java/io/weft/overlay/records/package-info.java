@@ -1,4 +1,6 @@
-/** What each host says about itself by gossip: its endpoints and how its tunnels are reached. */
+/**
+ * The gossip records of hosts and endpoints.
+ */
 @NullMarked
 package io.weft.overlay.records;
 

@@ -1,23 +1,26 @@
 package io.weft.overlay.request;
 
 /**
- * Why a request was not carried out.
- *
- * @param kind what sort of trouble, for exit codes
- * @param message one line: what is wrong and how to mend it
+ * Why a request failed, with the cause and remedy in one line.
  */
 public record Refusal(Kind kind, String message) {
-  /** What sort of trouble. */
+  /**
+   * Determines the exit code.
+   */
   public enum Kind {
-    /** What the request names does not exist. */
     NOT_FOUND,
-    /** The request itself is wrong: a bad value. */
     INVALID,
-    /** Refused by the registry's rules: taken, exhausted, expired. */
+    /**
+     * Rejected by the registry's rules, for example as taken, exhausted or expired.
+     */
     REFUSED,
-    /** No majority of voters has confirmed it in time: it may take effect later, or never. */
+    /**
+     * No quorum confirmed it in time; it may still take effect.
+     */
     NO_QUORUM,
-    /** The host's kernel refused. */
+    /**
+     * A kernel operation failed.
+     */
     FAILED
   }
 }

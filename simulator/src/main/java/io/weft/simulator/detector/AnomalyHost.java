@@ -18,24 +18,25 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member: the production core of gossip, by datagrams alone, with a door that can be shut. What
- * comes and goes meanwhile waits behind it in order, and passes when it opens.
+ * A member that runs the production gossip core over datagrams only. During an anomaly, its
+ * messages queue in both directions.
  */
 final class AnomalyHost implements GossipEffects {
-  /** So many datagrams wait to come in; a full socket buffer drops the rest. */
+  /**
+   * Models the socket buffer.
+   */
   private static final int MAX_WAITING = 4_096;
 
   private static final long NEVER = Long.MAX_VALUE;
 
-  /** What a host needs of the rest. */
-  interface Surroundings {
+  interface Network {
     void send(int from, PeerAddress to, byte[] payload);
 
-    void told(int observer, GossipEvent event);
+    void onEvent(int observer, GossipEvent event);
   }
 
   private final World world;
-  private final Surroundings surroundings;
+  private final Network network;
   private final int number;
   private final GossipCore core;
   private final Deque<Runnable> incoming = new ArrayDeque<>();
@@ -45,14 +46,14 @@ final class AnomalyHost implements GossipEffects {
 
   AnomalyHost(
       World world,
-      Surroundings surroundings,
+      Network network,
       GossipConfig config,
       GossipCodec codec,
       NodeId id,
       PeerAddress address,
       int number) {
     this.world = world;
-    this.surroundings = surroundings;
+    this.network = network;
     this.number = number;
     this.core =
         new GossipCore(
@@ -79,7 +80,7 @@ final class AnomalyHost implements GossipEffects {
     step(new GossipInput.Timer());
   }
 
-  void shut(AnomalyPlan.Kind kind) {
+  void block(AnomalyPlan.Kind kind) {
     anomaly = kind;
   }
 
@@ -88,7 +89,7 @@ final class AnomalyHost implements GossipEffects {
     anomaly = null;
     pass(outgoing);
     if (was == AnomalyPlan.Kind.FROZEN) {
-      timer(); // the worse order: what is overdue is seen before what has come
+      timer(); // worst case: overdue timers fire before queued messages are read
     }
     pass(incoming);
   }
@@ -130,9 +131,9 @@ final class AnomalyHost implements GossipEffects {
   @Override
   public void sendDatagram(PeerAddress to, byte[] payload) {
     if (anomaly == null) {
-      surroundings.send(number, to, payload);
+      network.send(number, to, payload);
     } else {
-      outgoing.addLast(() -> surroundings.send(number, to, payload));
+      outgoing.addLast(() -> network.send(number, to, payload));
     }
   }
 
@@ -143,6 +144,6 @@ final class AnomalyHost implements GossipEffects {
 
   @Override
   public void emit(GossipEvent event) {
-    surroundings.told(number, event);
+    network.onEvent(number, event);
   }
 }

@@ -3,15 +3,12 @@ package io.weft.simulator.detector;
 import io.weft.gossip.GossipConfig;
 
 /**
- * All that decides a run: the same plan takes the same way every time.
- *
- * @param seed whatever is drawn is drawn from it
- * @param members how many, all known to each other from the start
- * @param sick how many of them have anomalies, all at the same times
- * @param blockedNanos how long an anomaly lasts
- * @param openNanos how long they process messages between two anomalies
- * @param spanNanos an anomaly begins as long as this has not passed since the first
- * @param kind what an anomaly is
+ * The parameters of a deterministic run.
+ * @param members the cluster size; all start converged
+ * @param sick the number of members with simultaneous anomalies
+ * @param blockedNanos an anomaly's duration
+ * @param openNanos the time between anomalies
+ * @param spanNanos the period in which anomalies start
  */
 public record AnomalyPlan(
     long seed,
@@ -22,15 +19,20 @@ public record AnomalyPlan(
     long openNanos,
     long spanNanos,
     Kind kind) {
-  /** What an anomaly is. */
+  /**
+   * The type of anomaly.
+   */
   public enum Kind {
-    /** Messages wait, in and out, while timers go on: as in Lifeguard's experiments. */
+    /**
+     * Messages queue while timers keep running, as in Lifeguard's experiments.
+     */
     BLOCKED,
-    /** The whole process stands still, as with SIGSTOP. */
+    /**
+     * The process is paused, as by SIGSTOP.
+     */
     FROZEN
   }
 
-  /** Checks the ranges. */
   public AnomalyPlan {
     if (members < 2 || sick < 1 || sick >= members) {
       throw new IllegalArgumentException(

@@ -3,15 +3,14 @@ package io.weft.simulator.detector;
 import java.util.List;
 
 /**
- * What came of a run.
- *
- * @param falsePositives how often a member called a healthy one failed
- * @param falsePositivesAtHealthy how often of these that member was healthy itself
- * @param firstNanos for each sick member that was found in its first anomaly: how long that took
- * @param fullNanos for each that all healthy members found in its first anomaly: how long that took
- * @param sick how many sick members there were
- * @param datagrams how many were sent
- * @param datagramBytes how many bytes were in them
+ * The result of a run.
+ * @param falsePositives failure events about healthy members
+ * @param falsePositivesAtHealthy those raised by healthy members
+ * @param firstNanos time to first detection, for each member detected during its first anomaly
+ * @param fullNanos likewise, the time until all healthy members detected it
+ * @param sick the number of faulty members
+ * @param datagrams datagrams sent
+ * @param datagramBytes their total size
  */
 public record AnomalyResult(
     long falsePositives,
@@ -21,7 +20,6 @@ public record AnomalyResult(
     long sick,
     long datagrams,
     long datagramBytes) {
-  /** Copies. */
   public AnomalyResult {
     firstNanos = List.copyOf(firstNanos);
     fullNanos = List.copyOf(fullNanos);

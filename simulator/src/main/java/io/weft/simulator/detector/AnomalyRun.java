@@ -7,14 +7,18 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** Runs a plan from its beginning to its end, and counts who called whom failed, and when. */
+/**
+ * Runs an {@link AnomalyPlan}, measuring false positives and detection times.
+ */
 public final class AnomalyRun implements DatagramFleet.Experiment {
   private static final long SECOND = 1_000_000_000L;
 
   /** The first anomaly begins between this and one probe interval later. */
   private static final long WARM_NANOS = 20 * SECOND;
 
-  /** So long all is well at the end, so that what was wrong is told to all. */
+  /**
+   * A final quiet period, in which false positives finish spreading.
+   */
   private static final long COOL_NANOS = 20 * SECOND;
 
   private final AnomalyPlan plan;
@@ -22,7 +26,9 @@ public final class AnomalyRun implements DatagramFleet.Experiment {
   private final DatagramFleet fleet;
   private final boolean[] sick;
 
-  /** Of each sick member: when the first healthy one, and the last, called it failed; else -1. */
+  /**
+   * For each faulty member, its first and last detection by a healthy one.
+   */
   private final long[] firstNanos;
 
   private final long[] lastNanos;
@@ -49,7 +55,6 @@ public final class AnomalyRun implements DatagramFleet.Experiment {
         WARM_NANOS + choice.nextLong(plan.config().probeIntervalMillis() * (SECOND / 1_000));
   }
 
-  /** Runs it. */
   public static AnomalyResult of(AnomalyPlan plan) {
     return new AnomalyRun(plan).run();
   }
@@ -58,7 +63,7 @@ public final class AnomalyRun implements DatagramFleet.Experiment {
     fleet.start();
     long at = startNanos;
     for (; at < startNanos + plan.spanNanos(); at += plan.blockedNanos() + plan.openNanos()) {
-      world.at(at, () -> eachSick(host -> host.shut(plan.kind())));
+      world.at(at, () -> eachSick(host -> host.block(plan.kind())));
       world.at(at + plan.blockedNanos(), () -> eachSick(AnomalyHost::open));
     }
     world.runUntil(at + COOL_NANOS);
@@ -98,7 +103,7 @@ public final class AnomalyRun implements DatagramFleet.Experiment {
   }
 
   @Override
-  public void told(int observer, int subject, GossipEvent event) {
+  public void onEvent(int observer, int subject, GossipEvent event) {
     if (!(event instanceof GossipEvent.MemberFailed)) {
       return;
     }

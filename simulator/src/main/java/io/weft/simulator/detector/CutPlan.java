@@ -3,29 +3,31 @@ package io.weft.simulator.detector;
 import io.weft.gossip.GossipConfig;
 
 /**
- * One of the experiments of Rapid's paper (Suresh et al., USENIX ATC 2018, section 7): among many
- * members that know each other something is wrong with a few.
- *
- * @param seed whatever is drawn is drawn from it
- * @param members how many
- * @param sick how many of them have the fault
- * @param spanNanos how long the fault lasts, after which the run ends
+ * An experiment from the Rapid paper (Suresh et al., USENIX ATC 2018, section 7): a few faulty
+ * members in a large, converged cluster.
+ * @param sick the number of faulty members
+ * @param spanNanos the fault's duration, after which the run ends
  */
 public record CutPlan(
     long seed, int members, GossipConfig config, int sick, Fault fault, long spanNanos) {
-  /** What is wrong. */
+  /**
+   * The injected fault.
+   */
   public enum Fault {
-    /** They stop for good. */
+    /**
+     * A permanent crash.
+     */
     CRASH,
     /**
-     * For 20 s nothing reaches them, for the next 20 s all does, and so on; what they send passes.
+     * Inbound traffic is alternately dropped and allowed for 20 s.
      */
     FLIP_FLOP,
-    /** Of what is sent to them 80 % is lost; what they send passes. */
+    /**
+     * 80% of inbound traffic is dropped.
+     */
     INGRESS_LOSS
   }
 
-  /** Checks the ranges. */
   public CutPlan {
     if (sick < 1 || sick >= members) {
       throw new IllegalArgumentException(

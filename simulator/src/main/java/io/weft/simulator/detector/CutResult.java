@@ -4,19 +4,17 @@ import io.weft.simulator.figures.Quantile;
 import java.util.Arrays;
 
 /**
- * What came of a run. Bytes are those of IP packets: payload, seal, UDP's and IPv4's headers.
- *
- * @param suspected how often a healthy member suspected a healthy one
- * @param falsePositives how often a member called a healthy one failed
- * @param falsePositivesAtHealthy how often of these that member was healthy itself
- * @param viewSizes how many different sizes of the view healthy members had, looking each second
- * @param viewChanges how often a member left a healthy one's view or came back, on average
- * @param outSeconds until the last of the sick had been left out of each healthy member's view at
- *     least once; -1 if one never was
- * @param sickInView of the last half of the time, for how much a sick member was in a healthy one's
- *     view, from 0 to 1
- * @param sentBytes for each member and second, what it sent; ascending
- * @param receivedBytes for each member and second, what reached it; ascending
+ * The result of a run. Byte counts include the encryption, UDP and IPv4 headers.
+ * @param suspected suspicions between healthy members
+ * @param falsePositives failure events about healthy members
+ * @param falsePositivesAtHealthy those raised by healthy members
+ * @param viewSizes distinct view sizes among healthy members, sampled each second
+ * @param viewChanges mean view changes per healthy member
+ * @param outSeconds until every healthy member had removed every faulty one at least once; -1 if
+ * never
+ * @param sickInView the fraction of the second half for which faulty members were in healthy views
+ * @param sentBytes per member and second, sorted
+ * @param receivedBytes per member and second, sorted
  */
 @SuppressWarnings("ArrayRecordComponent") // millions of numbers; never compared
 public record CutResult(
@@ -29,12 +27,13 @@ public record CutResult(
     double sickInView,
     int[] sentBytes,
     int[] receivedBytes) {
-  /** The mean of these. */
   public static double mean(int[] bytes) {
     return Arrays.stream(bytes).average().orElse(0);
   }
 
-  /** The smallest number that this share of these does not exceed. */
+  /**
+   * The nearest-rank quantile.
+   */
   public static int quantile(int[] ascending, double share) {
     return ascending[Quantile.index(ascending.length, share)];
   }

@@ -7,17 +7,20 @@ import java.util.Arrays;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
-/** Runs a plan, and watches the views of those that are well. */
+/**
+ * Runs a {@link CutPlan}, observing the healthy members' views.
+ */
 public final class CutRun implements DatagramFleet.Experiment {
   private static final long SECOND = 1_000_000_000L;
 
-  /** So long all is well. */
   private static final int WARM_SECONDS = 20;
 
   private static final int FLIP_SECONDS = 20;
   private static final double INGRESS_LOSS = 0.8;
 
-  /** Seal, UDP and IPv4. */
+  /**
+   * Encryption, UDP and IPv4 overhead.
+   */
   private static final int HEADER_BYTES = GossipKeyring.OVERHEAD_BYTES + 8 + 20;
 
   private final CutPlan plan;
@@ -26,7 +29,9 @@ public final class CutRun implements DatagramFleet.Experiment {
   private final RandomGenerator losses;
   private final boolean[] sick;
 
-  /** Who is in whose view: observer, subject. */
+  /**
+   * Indexed by observer, then subject.
+   */
   private final boolean[][] absent;
 
   private final boolean[][] everOut;
@@ -43,7 +48,7 @@ public final class CutRun implements DatagramFleet.Experiment {
   private long out;
   private long lastOutNanos;
   private long sickSeen;
-  private long sickLooks;
+  private long sickSamples;
 
   private CutRun(CutPlan plan) {
     this.plan = plan;
@@ -61,17 +66,16 @@ public final class CutRun implements DatagramFleet.Experiment {
     received = new int[n * seconds];
   }
 
-  /** Runs it. */
   public static CutResult of(CutPlan plan) {
     return new CutRun(plan).run();
   }
 
   private CutResult run() {
     fleet.start();
-    world.at(WARM_SECONDS * SECOND, this::breakThem);
+    world.at(WARM_SECONDS * SECOND, this::injectFault);
     for (int s = WARM_SECONDS; s < seconds; s++) {
       boolean late = s >= WARM_SECONDS + (seconds - WARM_SECONDS) / 2;
-      world.at(s * SECOND, () -> look(late));
+      world.at(s * SECOND, () -> sample(late));
     }
     world.runUntil(seconds * SECOND - 1);
     int healthy = plan.members() - plan.sick();
@@ -86,34 +90,36 @@ public final class CutRun implements DatagramFleet.Experiment {
         out == (long) healthy * plan.sick()
             ? (double) (lastOutNanos - WARM_SECONDS * SECOND) / SECOND
             : -1,
-        (double) sickSeen / Math.max(1, sickLooks),
+        (double) sickSeen / Math.max(1, sickSamples),
         sentLater,
         receivedLater);
   }
 
-  /** What was counted since the fault began. */
+  /**
+   * The sorted samples since the fault began.
+   */
   private int[] later(int[] counted) {
     int[] bytes = Arrays.copyOfRange(counted, WARM_SECONDS * plan.members(), counted.length);
     Arrays.sort(bytes);
     return bytes;
   }
 
-  private void breakThem() {
+  private void injectFault() {
     broken = true;
     for (int i = 0; i < sick.length; i++) {
       if (sick[i] && plan.fault() == CutPlan.Fault.CRASH) {
-        fleet.host(i).shut(AnomalyPlan.Kind.FROZEN);
+        fleet.host(i).block(AnomalyPlan.Kind.FROZEN);
       }
     }
   }
 
-  private void look(boolean late) {
+  private void sample(boolean late) {
     for (int i = 0; i < sick.length; i++) {
       if (!sick[i]) {
         viewSizes.add(viewSize[i]);
         for (int j = 0; late && j < sick.length; j++) {
           if (sick[j]) {
-            sickLooks++;
+            sickSamples++;
             sickSeen += absent[i][j] ? 0 : 1;
           }
         }
@@ -145,7 +151,7 @@ public final class CutRun implements DatagramFleet.Experiment {
   }
 
   @Override
-  public void told(int observer, int subject, GossipEvent event) {
+  public void onEvent(int observer, int subject, GossipEvent event) {
     switch (event) {
       case GossipEvent.MemberSuspected e -> suspected += sick[observer] || sick[subject] ? 0 : 1;
       case GossipEvent.MemberFailed e -> {

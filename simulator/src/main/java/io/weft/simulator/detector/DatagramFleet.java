@@ -14,26 +14,27 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * Members that all know each other from the start, with datagrams alone between them: what the
- * experiments with failure detectors have in common.
+ * A converged, datagram-only cluster for failure detector experiments.
  */
-final class DatagramFleet implements AnomalyHost.Surroundings {
+final class DatagramFleet implements AnomalyHost.Network {
   private static final int PORT = 7940;
   private static final int CODEC_MEMORY_BITS = 12;
   private static final long SECOND = 1_000_000_000L;
   private static final long MIN_LATENCY_NANOS = SECOND / 5_000;
   private static final long MAX_LATENCY_NANOS = SECOND / 500;
 
-  /** Whose fleet it is. */
   interface Experiment {
-    /** A datagram is sent; whether it gets through. */
+    /**
+     * Returns whether to deliver the datagram.
+     */
     boolean sent(int from, int to, int bytes);
 
-    /** One that got through arrives. */
     default void arrived(int at, int bytes) {}
 
-    /** A member changed what it believes of a member. */
-    void told(int observer, int subject, GossipEvent event);
+    /**
+     * An observer's view of a subject changed.
+     */
+    void onEvent(int observer, int subject, GossipEvent event);
   }
 
   private final World world;
@@ -68,7 +69,6 @@ final class DatagramFleet implements AnomalyHost.Surroundings {
     return hosts.get(number);
   }
 
-  /** All begin at once, each knowing all. */
   void start() {
     List<Known> all = hosts.stream().map(AnomalyHost::known).toList();
     for (AnomalyHost host : hosts) {
@@ -77,7 +77,9 @@ final class DatagramFleet implements AnomalyHost.Surroundings {
     }
   }
 
-  /** So many of them, each as likely as any other. */
+  /**
+   * Selects {@code count} members uniformly.
+   */
   static boolean[] choose(RandomGenerator random, int of, int count) {
     boolean[] chosen = new boolean[of];
     for (int done = 0; done < count; ) {
@@ -106,10 +108,10 @@ final class DatagramFleet implements AnomalyHost.Surroundings {
   }
 
   @Override
-  public void told(int observer, GossipEvent event) {
+  public void onEvent(int observer, GossipEvent event) {
     Integer subject = numberOf.get(event.member().id());
     if (subject != null) {
-      experiment.told(observer, subject, event);
+      experiment.onEvent(observer, subject, event);
     }
   }
 }

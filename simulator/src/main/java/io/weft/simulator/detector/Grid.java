@@ -7,13 +7,12 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * Which experiments are made: anomalies that come again and again, for false positives, and members
- * that fall silent for good, for times of detection.
- *
- * @param sick how many members have anomalies
- * @param blockedMillis how long one lasts
- * @param openMillis how long it is until the next
- * @param goneRuns how often each number of members falls silent, each time from another seed
+ * A grid of experiments: repeated anomalies measure false positives, and permanent ones measure
+ * detection time.
+ * @param sick numbers of faulty members
+ * @param blockedMillis anomaly durations
+ * @param openMillis times between anomalies
+ * @param goneRuns seeds per permanent-failure experiment
  */
 public record Grid(
     List<Integer> sick, List<Long> blockedMillis, List<Long> openMillis, int goneRuns) {
@@ -22,10 +21,11 @@ public record Grid(
 
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
-  /** For as long anomalies begin. */
+  /**
+   * The period in which anomalies start.
+   */
   private static final long SPAN_MILLIS = 120_000;
 
-  /** Copies. */
   public Grid {
     sick = List.copyOf(sick);
     blockedMillis = List.copyOf(blockedMillis);
@@ -41,7 +41,9 @@ public record Grid(
         10);
   }
 
-  /** A few of them. */
+  /**
+   * A subset of {@link #full}.
+   */
   public static Grid thinned() {
     return new Grid(
         List.of(4, 16, 32),
@@ -54,7 +56,9 @@ public record Grid(
     return LongStream.iterate(from, v -> v <= to, v -> 2 * v).boxed().toList();
   }
 
-  /** The runs with anomalies that come again and again. */
+  /**
+   * The runs with repeated anomalies.
+   */
   public List<AnomalyPlan> anomalies(long seed, GossipConfig config, AnomalyPlan.Kind kind) {
     List<AnomalyPlan> plans = new ArrayList<>();
     for (int c : sick) {
@@ -67,7 +71,9 @@ public record Grid(
     return plans;
   }
 
-  /** The runs in which members fall silent and do not come back before all have noticed. */
+  /**
+   * The runs in which members stay silent until all have detected it.
+   */
   public List<AnomalyPlan> gone(long seed, GossipConfig config, AnomalyPlan.Kind kind) {
     List<AnomalyPlan> plans = new ArrayList<>();
     for (int c : sick) {

@@ -4,8 +4,8 @@ import io.weft.gossip.Detector;
 import io.weft.gossip.GossipConfig;
 
 /**
- * What is compared: SWIM, Lifeguard's parts one by one and together, with the paper's settings
- * (alpha 5, beta 6, local health up to 8), and Weft as it comes.
+ * The detectors compared: SWIM, Lifeguard and its components with the paper's settings (alpha 5,
+ * beta 6, local health up to 8), and Weft's defaults.
  */
 public enum Preset {
   SWIM,
@@ -13,7 +13,9 @@ public enum Preset {
   LHA_SUSPICION,
   BUDDY,
   LIFEGUARD,
-  /** Weft's settings without witnesses: what they add. */
+  /**
+   * Weft without witnesses, to isolate their effect.
+   */
   WEFT_ALONE,
   WEFT;
 
@@ -33,7 +35,6 @@ public enum Preset {
     };
   }
 
-  /** The cores' configuration. */
   public GossipConfig config() {
     GossipConfig own = GossipConfig.defaults().withDetector(detector());
     return switch (this) {

@@ -1,6 +1,6 @@
 /**
- * Experiments with the failure detector, after Lifeguard's (Dadgar, Phillips and Currey 2017,
- * section V): members that do not process messages for a while, among many that do.
+ * Failure detector experiments modelled on Lifeguard's (Dadgar, Phillips and Currey 2017, section
+ * V).
  */
 @NullMarked
 package io.weft.simulator.detector;

@@ -1,4 +1,6 @@
-/** How what was measured in runs is summed up. */
+/**
+ * Summary statistics.
+ */
 @NullMarked
 package io.weft.simulator.figures;
 

@@ -10,7 +10,9 @@ import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Whether all endpoints' addresses are leased, and each is used once. */
+/**
+ * Checks that every endpoint's address is leased and unique.
+ */
 final class AddressMonitor {
   private record Address(String networkId, InetAddress ip) {
     @Override
@@ -35,7 +37,9 @@ final class AddressMonitor {
     this.truth = truth;
   }
 
-  /** A host's disk has other endpoints than before. */
+  /**
+   * Called when the endpoints on a host's disk change.
+   */
   void changed() {
     dirty = true;
   }
@@ -46,7 +50,9 @@ final class AddressMonitor {
     }
   }
 
-  /** INV-IPAM-1 and 2 over all hosts' disks: what is on them comes back with them. */
+  /**
+   * Checks INV-IPAM-1 and 2 on the disks, since a stopped host returns with those endpoints.
+   */
   void check() {
     dirty = false;
     Map<Address, Holder> holders = new LinkedHashMap<>();
@@ -56,11 +62,11 @@ final class AddressMonitor {
       }
       boolean overruled =
           fleet.disruptions().everLost(host.number)
-              && truth.isOverruled(host.identity(), known(host));
+              && truth.isOverruled(host.identity(), registryIndex(host));
       for (LocalEndpoint endpoint : host.disk().local.endpoints()) {
         if (overruled) {
           fleet.findings().exempt(Exemption.HOST_REMOVED);
-          checkHeeded(host, endpoint);
+          checkReleased(host, endpoint);
           continue;
         }
         for (InetAddress ip : endpoint.record().ips()) {
@@ -78,18 +84,20 @@ final class AddressMonitor {
     }
   }
 
-  /** The last entry of the registry that a host knows, or will know when it starts. */
-  private static long known(FleetHost host) {
+  /**
+   * The host's registry index, in memory or else on disk.
+   */
+  private static long registryIndex(FleetHost host) {
     HostCore core = host.core();
     var saved = host.disk().registry;
     return core != null ? core.registryIndex() : saved == null ? 0 : saved.index();
   }
 
   /**
-   * An operator said that this host will not come back, so others may have its addresses although
-   * it uses them. It must give up what is not its own by what it knows itself, at once.
+   * A removed host's addresses may be reassigned while it still uses them. It must release each as
+   * soon as its own replica shows that the lease is gone.
    */
-  private void checkHeeded(FleetHost host, LocalEndpoint endpoint) {
+  private void checkReleased(FleetHost host, LocalEndpoint endpoint) {
     HostCore core = host.core();
     String network = endpoint.record().networkId();
     if (core == null || core.registry().networkById(network).isEmpty()) {
@@ -98,7 +106,7 @@ final class AddressMonitor {
     if (!core.controller(Storage.class).isWritable()
         && core.allocations().stream()
             .noneMatch(e -> e.record().id().equals(endpoint.record().id()))) {
-      return; // given up, though the full disk still lists it
+      return; // released, though the full disk still lists it
     }
     for (InetAddress ip : endpoint.record().ips()) {
       Lease lease = core.registry().leaseAt(network, IpAddress.of(ip)).orElse(null);
@@ -117,7 +125,7 @@ final class AddressMonitor {
   private void checkLease(FleetHost host, LocalEndpoint endpoint, InetAddress ip) {
     String network = endpoint.record().networkId();
     if (truth.view().networkById(network).isEmpty()) {
-      return; // removed under it
+      return; // the network was removed
     }
     Lease lease = truth.view().leaseAt(network, IpAddress.of(ip)).orElse(null);
     if (lease == null) {

@@ -6,11 +6,15 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** Changes bytes of a consensus engine's log that lies on a disk. */
+/**
+ * Corrupts a Raft log on a simulated disk.
+ */
 final class BitRot {
   private BitRot() {}
 
-  /** Changes so many bytes; says whether there was anything to change. */
+  /**
+   * Corrupts {@code count} bytes; returns false if the log is empty.
+   */
   static boolean strike(MemoryDisk disk, int count, RandomGenerator random) {
     Optional<String> log = disk.list().stream().filter(f -> f.startsWith("log-")).findFirst();
     if (log.isEmpty()) {
@@ -20,10 +24,10 @@ final class BitRot {
       byte[] bytes = disk.read(log.get());
       int written = bytes.length;
       while (written > 0 && bytes[written - 1] == 0) {
-        written--; // nothing is there to be damaged
+        written--; // skip unwritten space
       }
       if (written == 0) {
-        return false; // the power was cut before anything was safe
+        return false; // power was lost before the first sync
       }
       for (int i = 0; i < count; i++) {
         disk.flip(log.get(), random.nextInt(written), 1 + random.nextInt(255));

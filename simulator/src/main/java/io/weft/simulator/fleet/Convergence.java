@@ -34,22 +34,27 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What must be so some time after the faults have ended: the core, which is all hosts that were not
- * taken away for good, agrees on everything and carries every frame.
+ * The liveness checks: after faults end, all hosts that were not permanently removed must agree and
+ * deliver every frame.
  */
 final class Convergence {
-  /** How much is asked. */
   enum Extent {
-    /** Members and registry, but for what was written just now: while users still work. */
+    /**
+     * Membership and registry, except recent writes; usable while the workload runs.
+     */
     AGREEMENT,
     /** Endpoints, forwarding entries and frames too. */
     ALL
   }
 
-  /** What users write while it is looked has so many looks' time to reach every host. */
-  private static final int LOOKS_TO_FOLLOW = 5;
+  /**
+   * A concurrent write has this many checks to reach every host.
+   */
+  private static final int MAX_LAG_CHECKS = 5;
 
-  /** So long an agent that has started again may keep what its former run left. */
+  /**
+   * How long a restarted agent may keep inherited state.
+   */
   private static final long FORMER_KEYS_NANOS = 300_000_000_000L;
 
   private static final int MAX_FINDINGS = 5;
@@ -59,12 +64,14 @@ final class Convergence {
   private final SortedSet<Integer> gone;
   private final PacketWalk walk;
   private final DnsChecker dns = new DnsChecker();
-  private boolean toldOfNoQuorum;
+  private boolean reportedNoQuorum;
 
   /** By host: the generation and index at which its state hash last matched. */
   private final Map<Integer, List<Long>> hashed = new TreeMap<>();
 
-  /** The registry's last entry at the latest looks, the oldest first. */
+  /**
+   * The registry's last index at recent checks, oldest first.
+   */
   private final ArrayDeque<Long> lastEntries = new ArrayDeque<>();
 
   Convergence(Fleet fleet, InvariantMonitor monitor, SortedSet<Integer> gone) {
@@ -81,14 +88,14 @@ final class Convergence {
    */
   List<Violation> missing(Extent extent, boolean explain) {
     lastEntries.addLast(monitor.truth().lastIndex());
-    if (lastEntries.size() > LOOKS_TO_FOLLOW) {
+    if (lastEntries.size() > MAX_LAG_CHECKS) {
       lastEntries.removeFirst();
     }
     long needed = extent == Extent.ALL ? lastEntries.getLast() : lastEntries.getFirst();
     Unmet missing = new Unmet(explain ? MAX_FINDINGS : 1);
     boolean quorum = !monitor.quorumDestroyed();
-    if (!quorum && !toldOfNoQuorum) {
-      toldOfNoQuorum = true;
+    if (!quorum && !reportedNoQuorum) {
+      reportedNoQuorum = true;
       fleet.findings().exempt(Exemption.QUORUM_LOST);
       fleet.note("quorum is permanently lost: skipping the remaining registry checks");
     }
@@ -221,7 +228,9 @@ final class Convergence {
     return same;
   }
 
-  /** One that was taken out while it was away may still take itself for a voter. */
+  /**
+   * A voter removed while it was down may still consider itself one.
+   */
   private void counted(FleetHost leader, List<NodeId> voters, List<FleetHost> core, Unmet missing) {
     List<NodeId> wanted = monitor.truth().view().wantedVoters();
     for (FleetHost host : core) {
@@ -255,7 +264,9 @@ final class Convergence {
     }
   }
 
-  /** INV-SEC-3: everybody holds the gossip keys that the registry lists, and no other. */
+  /**
+   * INV-SEC-3: each host holds exactly the registry's gossip keys.
+   */
   private static void keyring(
       FleetHost host, HostCore running, GossipEpochs epochs, Unmet missing) {
     HostRecord.HeldKeys held = running.gossipKeys();
@@ -268,7 +279,9 @@ final class Convergence {
     }
   }
 
-  /** INV-SYN-1: everybody has the same endpoints of everybody. */
+  /**
+   * INV-SYN-1: all hosts agree on all endpoints.
+   */
   private void endpoints(List<FleetHost> core, Unmet missing) {
     SortedMap<NodeId, List<EndpointRecord>> truth = new TreeMap<>();
     for (FleetHost host : core) {
@@ -296,7 +309,9 @@ final class Convergence {
     }
   }
 
-  /** INV-NET-2: the forwarding entries are those of the endpoints there are, and no other. */
+  /**
+   * INV-NET-2: forwarding entries match the existing endpoints exactly.
+   */
   private void entries(List<FleetHost> core, Unmet missing) {
     for (FleetHost host : core) {
       Set<Forwarding> wanted = new LinkedHashSet<>();
@@ -381,7 +396,9 @@ final class Convergence {
     }
   }
 
-  /** INV-SEC-3: of the keys that were replaced none is taken any more, once they had time to go. */
+  /**
+   * INV-SEC-3: replaced keys are no longer accepted after draining.
+   */
   List<Violation> oldKeys() {
     Unmet missing = new Unmet(MAX_FINDINGS);
     for (FleetHost host : fleet.running()) {

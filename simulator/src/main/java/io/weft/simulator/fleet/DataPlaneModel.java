@@ -9,8 +9,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One life of the agent's data-plane worker: works off wirings in order and applies the newest
- * plan, each after a short while.
+ * Models the data plane worker of one agent run. Wires endpoints in order and applies the newest
+ * plan, each after a short delay.
  */
 final class DataPlaneModel {
   private static final long MIN_NANOS = 1_000_000L;
@@ -45,7 +45,7 @@ final class DataPlaneModel {
   private void applyNext() {
     Plan plan = next;
     if (plan == null) {
-      return; // a newer one came, and was applied in its place
+      return; // coalesced into an earlier pass
     }
     next = null;
     List<PlanFailure> failures = host.kernel().apply(plan.desired());

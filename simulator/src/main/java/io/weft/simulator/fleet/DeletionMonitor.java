@@ -11,62 +11,70 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * INV-SYN-2: an endpoint that is gone, and that a host has stopped showing, is never shown there
- * again. One whose owner was only away comes back whole: its owner's disk still has it.
- *
- * <p>Of an owner that has just started again others may stop showing something for another reason:
- * what is left of its last life is given up after a time, and what it has written since comes in
- * order, put before deleted. So it counts only where a host has heard all that the owner wrote.
+ * INV-SYN-2: once a host has dropped a deleted endpoint, it never reappears there.
+ * <p>After an owner restarts, peers may expire its stale records and then replay its writes,
+ * including a put that precedes a delete. A removal therefore counts only on a host that has caught
+ * up with the owner.
  */
 final class DeletionMonitor {
-  /** Each look reads all that every host knows: one in so many is enough. */
-  private static final int EVERY = 4;
+  /**
+   * Checks only every nth tick, since each check reads all hosts' views.
+   */
+  private static final int TICKS_PER_CHECK = 4;
 
-  /** After so long all of an owner's new life has come, or is told from the beginning. */
+  /**
+   * Time for a restarted owner's records to reach all peers.
+   */
   private static final long SETTLED_NANOS = 50_000_000_000L;
 
-  /** How long a host has been in its present life. */
-  private record Life(long number, long sinceNanos) {}
+  /**
+   * A host's current run, and when it was first observed.
+   */
+  private record Run(long number, long sinceNanos) {}
 
-  /** A host's life, and what it has shown in it. */
-  private record Memory(long life, Shown shown) {}
+  /**
+   * The endpoints that a host has seen during one run.
+   */
+  private record History(long run, Shown shown) {}
 
   private final Fleet fleet;
-  private final Map<Integer, Memory> memories = new TreeMap<>();
-  private final Map<Integer, Life> lives = new TreeMap<>();
-  private int looks;
+  private final Map<Integer, History> histories = new TreeMap<>();
+  private final Map<Integer, Run> runs = new TreeMap<>();
+  private int ticks;
 
   DeletionMonitor(Fleet fleet) {
     this.fleet = fleet;
   }
 
   void look() {
-    if (looks++ % EVERY != 0) {
+    if (ticks++ % TICKS_PER_CHECK != 0) {
       return;
     }
-    Set<String> there = new LinkedHashSet<>();
+    Set<String> existing = new LinkedHashSet<>();
     for (FleetHost host : fleet.hosts()) {
-      host.disk().local.endpoints().forEach(endpoint -> there.add(endpoint.record().id()));
-      Life life = lives.get(host.number);
-      if (life == null || life.number() != host.life()) {
-        lives.put(host.number, new Life(host.life(), fleet.world().nowNanos()));
+      host.disk().local.endpoints().forEach(endpoint -> existing.add(endpoint.record().id()));
+      Run run = runs.get(host.number);
+      if (run == null || run.number() != host.life()) {
+        runs.put(host.number, new Run(host.life(), fleet.world().nowNanos()));
       }
     }
     for (FleetHost host : fleet.hosts()) {
       HostCore core = host.core();
       if (core != null && host.running() && fleet.audits(host)) {
-        look(host, core, there);
+        look(host, core, existing);
       }
     }
   }
 
   private boolean isSettled(NodeId owner) {
     FleetHost host = fleet.byId(owner);
-    Life life = host == null ? null : lives.get(host.number);
-    return life != null && fleet.world().nowNanos() - life.sinceNanos() > SETTLED_NANOS;
+    Run run = host == null ? null : runs.get(host.number);
+    return run != null && fleet.world().nowNanos() - run.sinceNanos() > SETTLED_NANOS;
   }
 
-  /** Whether who holds this of a member has all that it wrote. */
+  /**
+   * Whether this view of a member has all its writes.
+   */
   private boolean hasAll(Member held) {
     FleetHost owner = fleet.byId(held.id());
     HostCore core = owner == null ? null : owner.core();
@@ -74,24 +82,24 @@ final class DeletionMonitor {
   }
 
   private Shown shownBy(FleetHost host) {
-    Memory memory = memories.get(host.number);
-    if (memory == null || memory.life() != host.life()) {
-      memory = new Memory(host.life(), new Shown());
-      memories.put(host.number, memory);
+    History history = histories.get(host.number);
+    if (history == null || history.life() != host.life()) {
+      history = new History(host.life(), new Shown());
+      histories.put(host.number, history);
     }
-    return memory.shown();
+    return history.shown();
   }
 
-  private void look(FleetHost host, HostCore core, Set<String> there) {
+  private void look(FleetHost host, HostCore core, Set<String> existing) {
     Map<String, NodeId> now = new LinkedHashMap<>();
     core.liveEndpoints()
         .byHost()
         .forEach((owner, byId) -> byId.keySet().forEach(id -> now.put(id, owner)));
-    Predicate<NodeId> heard =
+    Predicate<NodeId> caughtUp =
         owner ->
             core.members().stream().anyMatch(m -> m.id().equals(owner) && m.present() && hasAll(m));
     shownBy(host)
-        .look(now, there, owner -> isSettled(owner) && heard.test(owner))
+        .look(now, existing, owner -> isSettled(owner) && caughtUp.test(owner))
         .ifPresent(
             id ->
                 fleet

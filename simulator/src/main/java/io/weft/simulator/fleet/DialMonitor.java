@@ -9,29 +9,34 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * INV-SYN-4: who does not answer is dialled ever more rarely, and after a wait of random length, so
- * that those who have lost the same host do not all come back to it in one moment.
+ * INV-SYN-4: reconnection backs off with jitter, so that peers do not all redial a host at once.
  */
 final class DialMonitor {
-  /** How many dials of one host to one address in {@link #DIAL_WINDOW_NANOS} are a storm. */
+  /**
+   * Limit per host, address and {@link #DIAL_WINDOW_NANOS}.
+   */
   private static final int MAX_DIALS = 35;
 
   private static final long DIAL_WINDOW_NANOS = 10_000_000_000L;
 
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
-  /** So many waits are looked at together. */
+  /**
+   * Sample size of the jitter check.
+   */
   private static final int WAITS = 24;
 
   /**
-   * Of waits that are drawn evenly from nothing up to one of the backoff's steps, one in sixteen is
-   * a whole step, as exactly as {@link #EXACTLY} says; so many of them come never.
+   * With full jitter, about one delay in 16 is within {@link #TOLERANCE} of a backoff step, so this
+   * many practically never are.
    */
-  private static final int MOST_WHOLE = 16;
+  private static final int MAX_UNJITTERED = 16;
 
-  private static final double EXACTLY = 0.02;
+  private static final double TOLERANCE = 0.02;
 
-  /** Whom a host dials, and how often in a row that has failed. */
+  /**
+   * One host's recent dials to one address.
+   */
   private static final class Target {
     private final List<Long> times = new ArrayList<>();
     private long failedNanos = -1;
@@ -40,17 +45,21 @@ final class DialMonitor {
   private final Fleet fleet;
   private final Map<String, Target> targets = new TreeMap<>();
 
-  /** The dials under way, by host and link. */
+  /**
+   * Dials in progress, by host and link.
+   */
   private final Map<String, Target> open = new TreeMap<>();
 
   private int waits;
-  private int wholeWaits;
+  private int unjittered;
 
   DialMonitor(Fleet fleet) {
     this.fleet = fleet;
   }
 
-  /** Its next process begins anew. */
+  /**
+   * A restart resets the backoff.
+   */
   void stopped(FleetHost host) {
     targets.keySet().removeIf(key -> key.startsWith(host.number + ">"));
     open.keySet().removeIf(key -> key.startsWith(host.number + "/"));
@@ -76,7 +85,6 @@ final class DialMonitor {
     }
   }
 
-  /** How the dial ended. */
   void answered(FleetHost host, long linkId, boolean isOpen) {
     @Nullable Target target = open.remove(host.number + "/" + linkId);
     if (target != null) {
@@ -86,29 +94,29 @@ final class DialMonitor {
 
   private void waited(FleetHost host, long nanos) {
     waits++;
-    wholeWaits += isWhole(host.config().gossip().tuning(), nanos / NANOS_PER_MILLI) ? 1 : 0;
+    unjittered += isBackoffStep(host.config().gossip().tuning(), nanos / NANOS_PER_MILLI) ? 1 : 0;
     if (waits < WAITS) {
       return;
     }
-    if (wholeWaits > MOST_WHOLE) {
+    if (unjittered > MAX_UNJITTERED) {
       fleet
           .findings()
           .violated(
               "INV-SYN-4",
               host,
-              "%d of %d reconnect delays had no jitter".formatted(wholeWaits, waits));
+              "%d of %d reconnect delays had no jitter".formatted(unjittered, waits));
     }
     waits = 0;
-    wholeWaits = 0;
+    unjittered = 0;
   }
 
-  private static boolean isWhole(GossipConfig gossip, long millis) {
-    long most = gossip.reconnectMaxMillis();
-    for (long step = gossip.reconnectMinMillis(); step < most; step *= 2) {
-      if (Math.abs(millis - step) < EXACTLY * step) {
+  private static boolean isBackoffStep(GossipConfig gossip, long millis) {
+    long max = gossip.reconnectMaxMillis();
+    for (long step = gossip.reconnectMinMillis(); step < max; step *= 2) {
+      if (Math.abs(millis - step) < TOLERANCE * step) {
         return true;
       }
     }
-    return Math.abs(millis - most) < EXACTLY * most;
+    return Math.abs(millis - max) < TOLERANCE * max;
   }
 }

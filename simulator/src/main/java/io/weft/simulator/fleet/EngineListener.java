@@ -5,7 +5,9 @@ import io.weft.overlay.consensus.ConsensusListener;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.security.identity.NodeId;
 
-/** Hands what one life's engine says to the host's core, and what it has committed to the judge. */
+/**
+ * Forwards one run's Raft events to the host's core and to the checkers.
+ */
 final class EngineListener implements ConsensusListener {
   private final Machine host;
   private final long life;
@@ -15,13 +17,13 @@ final class EngineListener implements ConsensusListener {
     this.life = life;
   }
 
-  private boolean lives() {
+  private boolean isCurrent() {
     return host.life() == life;
   }
 
   @Override
   public void send(NodeId to, byte[] message) {
-    if (lives()) {
+    if (isCurrent()) {
       VoteMonitor.sends(host, to, message);
     }
     host.put(life, new HostInput.EngineSends(to, message));
@@ -29,7 +31,7 @@ final class EngineListener implements ConsensusListener {
 
   @Override
   public void committed(long index, long timeMillis, byte[] command, byte[] result) {
-    if (lives()) {
+    if (isCurrent()) {
       host.environment().monitor().committed(host.number(), index, timeMillis, command);
     }
     host.put(life, new HostInput.Committed(index, timeMillis, command));
@@ -37,7 +39,7 @@ final class EngineListener implements ConsensusListener {
 
   @Override
   public void restored(long index, byte[] snapshot) {
-    if (lives()) {
+    if (isCurrent()) {
       host.environment().monitor().restored(host.number(), index, snapshot);
     }
     host.put(life, new HostInput.Restored(index, snapshot));
@@ -45,7 +47,7 @@ final class EngineListener implements ConsensusListener {
 
   @Override
   public void statusChanged(EngineStatus status) {
-    if (lives()) {
+    if (isCurrent()) {
       switch (status.role()) {
         case FOLLOWER, CANDIDATE, LEADER -> host.disk().lostLog = false;
         case STOPPED, JOINING -> {}

@@ -7,8 +7,8 @@ import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 
 /**
- * Where one host's consensus engine gets its clock, its randomness and its turn from. What breaks
- * in a task breaks only that task, as in the engine's own thread.
+ * Supplies a host's Raft engine with virtual time, randomness and scheduling. As on the real engine
+ * thread, an exception fails only its task.
  */
 final class EngineRuntime implements RaftRuntime {
   private final Machine host;
@@ -16,7 +16,9 @@ final class EngineRuntime implements RaftRuntime {
   private final RandomGenerator random;
   private final LogClock logClock;
 
-  /** Its thread waits for a slow disk until then. */
+  /**
+   * The engine thread is blocked on a slow disk until then.
+   */
   private long waitsUntilNanos;
 
   EngineRuntime(Machine host, long life, RandomGenerator random) {
@@ -30,7 +32,7 @@ final class EngineRuntime implements RaftRuntime {
             : LogClock.after(former);
   }
 
-  private void keepClock() {
+  private void saveClock() {
     logClock
         .reading(host.wallMillis(), host.monotonicNanos())
         .ifPresent(reading -> host.disk().clock = reading);
@@ -46,14 +48,14 @@ final class EngineRuntime implements RaftRuntime {
   @Override
   public long leaderMillis() {
     long millis = logClock.leads(host.wallMillis(), host.monotonicNanos());
-    keepClock();
+    saveClock();
     return millis;
   }
 
   @Override
   public void heard(long leaderMillis) {
     logClock.heard(leaderMillis, host.wallMillis(), host.monotonicNanos());
-    keepClock();
+    saveClock();
   }
 
   @Override
@@ -78,13 +80,13 @@ final class EngineRuntime implements RaftRuntime {
 
   @Override
   public void execute(Runnable task) {
-    turn(host.world().nowNanos(), () -> run(task));
+    runAt(host.world().nowNanos(), () -> run(task));
   }
 
   @Override
   public Cancellable schedule(Duration delay, Runnable task) {
     boolean[] cancelled = {false};
-    turn(
+    runAt(
         host.worldTime(host.monotonicNanos() + delay.toNanos()),
         () -> {
           if (!cancelled[0]) {
@@ -94,14 +96,14 @@ final class EngineRuntime implements RaftRuntime {
     return () -> cancelled[0] = true;
   }
 
-  private void turn(long atNanos, Runnable work) {
+  private void runAt(long atNanos, Runnable work) {
     host.turns()
         .ofEngine(
             life,
             atNanos,
             () -> {
               if (host.world().nowNanos() < waitsUntilNanos) {
-                turn(waitsUntilNanos, work);
+                runAt(waitsUntilNanos, work);
               } else {
                 work.run();
               }
@@ -122,6 +124,6 @@ final class EngineRuntime implements RaftRuntime {
 
   @Override
   public boolean isCurrent() {
-    return true; // the world has one thread
+    return true; // the simulation is single-threaded
   }
 }

@@ -39,7 +39,7 @@ class Environment {
 
   Environment(Scenario scenario, long seed, RunObserver observer) {
     this.scenario = scenario;
-    // Remembers about 128 records per host.
+    // Caches about 128 records per host.
     this.codec =
         new GossipCodec(Integer.SIZE - Integer.numberOfLeadingZeros(scenario.hosts().size() * 128));
     this.bounds = TimeBounds.of(scenario);
@@ -111,7 +111,9 @@ class Environment {
         spec.mtu());
   }
 
-  /** The scenario's settings with others over them. */
+  /**
+   * The scenario's settings, with overrides.
+   */
   WeftConfig configuration(Map<String, String> over) {
     SortedMap<String, String> flags = new TreeMap<>(scenario.config());
     flags.putAll(over);

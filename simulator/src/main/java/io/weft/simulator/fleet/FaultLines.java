@@ -12,10 +12,13 @@ import io.weft.simulator.scenario.Protocol;
 import java.util.List;
 
 /**
- * One fault in the history, in the words of the chaos suite: its checkers know what it explains.
+ * Records a fault in the history in the chaos suite's format, so that its checkers can excuse the
+ * effects.
  */
 record FaultLines(Fleet fleet, FaultSpec fault, int number) {
-  /** Writes down that it has struck. */
+  /**
+   * Records the injection.
+   */
   static FaultLines struck(Fleet fleet, FaultSpec fault, int number) {
     FaultLines lines = new FaultLines(fleet, fault, number);
     ObjectNode value = lines.value(FaultSpan.STRIKES).put("text", FaultText.of(fault));
@@ -49,7 +52,9 @@ record FaultLines(Fleet fleet, FaultSpec fault, int number) {
                             || other.is(FaultKind.LOSS, FaultKind.DELAY)));
   }
 
-  /** Whether it holds for a time; else it is over as soon as it has struck. */
+  /**
+   * False for an instantaneous fault.
+   */
   boolean lasts() {
     return switch (fault.kind()) {
       case CLOCK_JUMP, CORRUPT_FILE, LEAVE, JOIN, WIPE, UPGRADE, ADDRESS -> false;

@@ -55,7 +55,9 @@ final class Findings {
     violated(environment.world().nowNanos(), invariant, host, detail);
   }
 
-  /** What is found out only now was so at another time. */
+  /**
+   * Reports a violation that occurred earlier than it was detected.
+   */
   void violated(long atNanos, String invariant, @Nullable Machine host, String detail) {
     if (invariant.startsWith("INV-") && !environment.scenario().expect().judges(invariant)) {
       return;
@@ -70,7 +72,9 @@ final class Findings {
     environment.world().halt();
   }
 
-  /** Has checkers of the chaos suite judge the history so far. */
+  /**
+   * Runs the chaos suite's checkers on the history so far.
+   */
   void checkHistory(List<Operation> history, Checker... checkers) {
 
     for (Checker checker : checkers) {

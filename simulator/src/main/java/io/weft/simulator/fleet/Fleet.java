@@ -15,7 +15,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** All that one run is made of. */
+/**
+ * The hosts and shared state of one run.
+ */
 final class Fleet extends Environment {
   private static final int MAX_FULLY_AUDITED = 64;
   private static final int AUDITED = 16;
@@ -46,7 +48,9 @@ final class Fleet extends Environment {
     }
   }
 
-  /** What contending users asked and were told, and the faults when they began. */
+  /**
+   * Client operations and injected faults.
+   */
   HistoryRecorder history() {
     return history;
   }
@@ -71,7 +75,9 @@ final class Fleet extends Environment {
     return host;
   }
 
-  /** Who has this id, or had it before its disk was wiped; null for none. */
+  /**
+   * The host with this ID, or null.
+   */
   @Nullable FleetHost byId(NodeId id) {
     for (FleetHost host : hosts.values()) {
       if (host.identity().equals(id)) {
@@ -95,13 +101,14 @@ final class Fleet extends Environment {
     return hosts.values().stream().filter(FleetHost::running).toList();
   }
 
-  /** A new endpoint's id: its first digits differ from all others'. */
+  /**
+   * Returns an endpoint ID with a unique prefix.
+   */
   String nextEndpointId() {
     endpointCount++;
     return "%012x%08x".formatted(endpointCount * 0x1000001L, endpointCount);
   }
 
-  /** A reply that does one thing or the other. */
   static <T> Reply<T> reply(Consumer<T> done, Consumer<Refusal> refused) {
     return new Reply<T>() {
       @Override

@@ -22,27 +22,33 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One host: its process, which can crash, stand still and start again, and what outlives it: disk,
- * kernel, clocks.
+ * A simulated host: a process that can crash, pause and restart, and the disk, kernel and clocks
+ * that outlive it.
  */
 final class FleetHost implements Machine {
-  /** How far a host has come. */
   enum Phase {
-    /** It has no identity: it never ran, or its disk was wiped, or it has left. */
+    /**
+     * No identity: the host never ran, was wiped or has left.
+     */
     NEW,
-    /** The join command runs. */
     JOINING,
     RUNNING,
-    /** The process does not run; the machine may. */
+    /**
+     * The process is stopped; the machine may be up.
+     */
     DOWN
   }
 
-  /** A core that is due at once for so many steps in a row spins. */
+  /**
+   * More steps without time advancing indicate a busy loop.
+   */
   private static final int MAX_STEPS_AT_ONE_TIME = 20_000;
 
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
-  /** How long the supervisor waits before it starts a process again that failed. */
+  /**
+   * The supervisor's restart delay.
+   */
   private static final long SUPERVISOR_NANOS = 5_000_000_000L;
 
   private final Environment environment;
@@ -60,7 +66,7 @@ final class FleetHost implements Machine {
   private boolean machineOff;
   private boolean hasLeft;
 
-  // The present process.
+  // The current process.
   private long life;
   private @Nullable HostCore core;
   private @Nullable EraEngine engine;
@@ -70,7 +76,7 @@ final class FleetHost implements Machine {
   private long lastStepNanos = -1;
   private int stepsAtOneTime;
 
-  // What is wrong with it now.
+  // Active faults.
   private final ProcessScheduler turns;
   private int strikeIn = -1;
   private boolean strikeSilently;
@@ -185,7 +191,6 @@ final class FleetHost implements Machine {
     return core;
   }
 
-  /** The join command, while it runs. */
   @Nullable Joining joining() {
     return joining;
   }
@@ -212,9 +217,10 @@ final class FleetHost implements Machine {
         : made.identity().id();
   }
 
-  // --- starting and stopping ---
 
-  /** Founds the cluster. */
+  /**
+   * Bootstraps the cluster.
+   */
   void found() {
     Identities.Made made = Identities.of(spec.name(), number, wipes);
     disk.identity = made;
@@ -222,7 +228,9 @@ final class FleetHost implements Machine {
     start();
   }
 
-  /** Runs the join command until it has worked, and then the agent. */
+  /**
+   * Retries the join until it succeeds, then starts the agent.
+   */
   void join() {
     hasLeft = false;
     machineOff = false;
@@ -305,9 +313,8 @@ final class FleetHost implements Machine {
   }
 
   /**
-   * The process is gone from one moment to the next.
-   *
-   * @param silently the machine loses power with it
+   * Kills the process.
+   * @param silently whether the machine also loses power
    */
   void crash(boolean silently) {
     if (phase == Phase.DOWN && silently) {
@@ -368,7 +375,9 @@ final class FleetHost implements Machine {
     return wipes > 0;
   }
 
-  /** The disk is emptied and the machine installed anew. */
+  /**
+   * Simulates a reinstall.
+   */
   void wipe() {
     crash(true);
     disk.wipe();
@@ -406,9 +415,10 @@ final class FleetHost implements Machine {
     environment.fabric().addressing().readdress(number, to);
   }
 
-  // --- faults of the process and the disk ---
 
-  /** The process ends in the midst of one of its next steps, or a little later if it has none. */
+  /**
+   * Arms a crash in the middle of an upcoming step.
+   */
   void crashSoon(boolean silently) {
     strikeIn = faultRandom.nextInt(12);
     strikeSilently = silently;
@@ -425,7 +435,6 @@ final class FleetHost implements Machine {
     return strikeIn >= 0;
   }
 
-  // --- turns ---
 
   @Override
   public void engineTaskFailed(RuntimeException e) {

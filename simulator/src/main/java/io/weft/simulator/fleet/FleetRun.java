@@ -6,24 +6,28 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Runs a scenario from its beginning to its end: hosts join, users work, faults strike and end, and
- * then all must be well within the scenario's bound.
+ * Runs a scenario: joins the hosts, applies workload and faults, then requires convergence within
+ * the scenario's bound.
  */
 public final class FleetRun {
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
-  /** The judge looks this often. */
+  /**
+   * The interval between invariant checks.
+   */
   private static final long LOOK_NANOS = 250_000_000L;
 
   /** Hosts begin within this time of each other. */
   private static final long START_SPREAD_NANOS = 500_000_000L;
 
-  /** Once all is well, it must stay so for this long. */
+  /**
+   * Convergence must hold for this long.
+   */
   private static final long STAY_NANOS = 1_000_000_000L;
 
   /**
-   * Old keys of tunnels are taken no more after this time: a message of the exchange may be sent
-   * again after half a minute only, the one that answers it as well, and then the keys drain.
+   * The deadline for retiring old tunnel keys: a 30 s retransmission in each direction, plus the
+   * drain period.
    */
   private static final long DRAIN_NANOS = 90_000_000_000L;
 
@@ -56,10 +60,8 @@ public final class FleetRun {
   }
 
   /**
-   * Runs it; stops at the first violation.
-   *
-   * @param seed decides all that is left to chance
-   * @throws IllegalArgumentException when the scenario's configuration is wrong
+   * Runs until the end or the first violation.
+   * @throws IllegalArgumentException if the scenario's configuration is invalid
    */
   public static RunResult run(Scenario scenario, long seed, RunObserver observer) {
     Stopwatch stopwatch = new Stopwatch();
@@ -74,7 +76,7 @@ public final class FleetRun {
     scenario.workload().forEach(workload::schedule);
     scenario.faults().forEach(nemesis::schedule);
     long end = scenario.endMillis() * NANOS_PER_MILLI;
-    // What still lasts when the time is up is lifted then.
+    // Faults still active at the end are healed then.
     long healed = Math.min(end, scenario.lastFaultEndMillis() * NANOS_PER_MILLI);
     long worked = Math.min(end, scenario.workEndMillis() * NANOS_PER_MILLI);
     looking(Math.max(healed, 1));
@@ -163,7 +165,9 @@ public final class FleetRun {
     }
   }
 
-  /** Each link that came back has brought new keys, and the old ones go a little later. */
+  /**
+   * Each reconnection rekeys its tunnel; waits for the old keys to be retired.
+   */
   private void keysDrain() {
     long last = fleet.world().nowNanos() + DRAIN_NANOS;
     List<Violation> old = convergence.oldKeys();

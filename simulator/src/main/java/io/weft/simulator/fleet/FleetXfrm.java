@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The model of a host's IPsec, which also knows the keys: the packet walk compares them. */
+/**
+ * A host's XFRM model. It also retains the keys, which the packet walk compares.
+ */
 final class FleetXfrm implements Xfrm {
   private record Selector(Direction direction, InetAddress source, InetAddress destination) {}
 
@@ -26,13 +28,14 @@ final class FleetXfrm implements Xfrm {
   private ModelXfrm model = new ModelXfrm();
   private final Map<SaKey, SaSpec> specs = new LinkedHashMap<>();
 
-  /** Of each association what it has sent, or taken; one that is added again begins anew. */
+  /**
+   * Sequence state per SA, reset when the SA is removed.
+   */
   private final Map<SaKey, ReplayWindow> sequences = new LinkedHashMap<>();
 
   private List<Policy> policies = List.of();
   private final SaListener listener;
 
-  /** Hears of each association that is added. */
   interface SaListener {
     void added(SaSpec association);
   }
@@ -41,7 +44,9 @@ final class FleetXfrm implements Xfrm {
     this.listener = listener;
   }
 
-  /** The machine loses power: nothing of it is left. */
+  /**
+   * Models a power loss.
+   */
   void clear() {
     model = new ModelXfrm();
     specs.clear();
@@ -96,7 +101,9 @@ final class FleetXfrm implements Xfrm {
     return specs.get(new SaKey(destination, spi));
   }
 
-  /** The number of the next packet that is sent under an association. */
+  /**
+   * Allocates the SA's next outbound sequence number.
+   */
   long number(SaSpec sa) {
     ReplayWindow sent = sequence(sa);
     long next = sent.highest() + 1;
@@ -104,7 +111,9 @@ final class FleetXfrm implements Xfrm {
     return next;
   }
 
-  /** Whether a packet of this number is taken under an association: RFC 4303, section 3.4.3. */
+  /**
+   * The anti-replay check (RFC 4303, section 3.4.3).
+   */
   boolean takes(SaSpec sa, long number) {
     return sequence(sa).accept(number);
   }
@@ -136,7 +145,6 @@ final class FleetXfrm implements Xfrm {
     return found;
   }
 
-  /** All that is there. */
   List<SaSpec> specs() {
     return new ArrayList<>(specs.values());
   }

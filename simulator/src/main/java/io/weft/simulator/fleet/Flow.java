@@ -8,15 +8,14 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The datagrams of one endpoint to another, one a slot, and somebody on the wire between them who
- * sends again the last packet and the first under each key.
+ * Sends one datagram per slot between two endpoints. An on-path attacker replays the latest packet,
+ * and the first under each key.
  */
 final class Flow {
-  /** An endpoint on its host. */
   record End(FleetHost host, HostKernel.Port port) {}
 
-  private record Heard(Packet packet, long number) {
-    boolean isTaken() {
+  private record Captured(Packet packet, long number) {
+    boolean isAccepted() {
       return PacketWalk.arrive(packet) instanceof Delivered
           && packet.to().kernel().xfrm().takes(packet.sa(), number);
     }
@@ -27,11 +26,11 @@ final class Flow {
   private final End to;
   private final List<Long> arrived = new ArrayList<>();
   private final List<Long> streamed = new ArrayList<>();
-  private final List<Heard> heard = new ArrayList<>();
+  private final List<Captured> captured = new ArrayList<>();
   private long tunnelPackets;
   private long clearPackets;
   private long duplicates;
-  private long astray;
+  private long misdelivered;
 
   Flow(PacketWalk walk, End from, End to) {
     this.walk = walk;
@@ -53,13 +52,15 @@ final class Flow {
     return List.of(from, to);
   }
 
-  /** One more slot; whether the datagram arrived and an answer would, which a stream needs. */
+  /**
+   * Runs one slot; returns whether both directions work, as a stream requires.
+   */
   boolean send() {
-    duplicates += heard.stream().filter(Heard::isTaken).count();
+    duplicates += captured.stream().filter(Captured::isAccepted).count();
     from.host().kernel().paths().carried(from.host().vtepOf(to.host()));
     boolean there = false;
     switch (walk.walk(from.host(), from.port(), to.port())) {
-      case Delivered delivered -> there = take(delivered);
+      case Delivered delivered -> there = receive(delivered);
       case PacketWalk.InClear _ -> clearPackets++;
       case PacketWalk.Lost _ -> {}
     }
@@ -69,24 +70,28 @@ final class Flow {
     return back;
   }
 
-  private boolean take(Delivered delivered) {
+  private boolean receive(Delivered delivered) {
     Packet packet = delivered.packet();
-    Heard sent = new Heard(packet, from.host().kernel().xfrm().number(packet.sa()));
+    Captured sent = new Captured(packet, from.host().kernel().xfrm().number(packet.sa()));
     tunnelPackets++;
-    if (heard.size() > 1 && heard.get(heard.size() - 2).packet().equals(heard.getLast().packet())) {
-      heard.removeLast();
+    if (captured.size() > 1 && captured.get(captured.size() - 2).packet().equals(captured.getLast().packet())) {
+      captured.removeLast();
     }
-    heard.add(sent);
+    captured.add(sent);
     if (!delivered.endpointId().equals(to.port().endpointId())) {
-      astray++;
+      misdelivered++;
     }
-    return sent.isTaken();
+    return sent.isAccepted();
   }
 
-  /** What came of a round's slots. */
+  /**
+   * The results of one round.
+   */
   record Told(Talk talk, long tunnelPackets, long clearPackets) {}
 
-  /** Hands over what came of the slots since it was last asked; what was overheard is kept. */
+  /**
+   * Returns and resets the results, keeping the packets captured for replay.
+   */
   Told drain(long beganNanos) {
     Talk talk =
         new Talk(
@@ -97,12 +102,12 @@ final class Flow {
             List.copyOf(arrived),
             List.copyOf(streamed),
             duplicates,
-            astray,
+            misdelivered,
             List.of());
     Told told = new Told(talk, tunnelPackets, clearPackets);
     arrived.clear();
     streamed.clear();
-    duplicates = astray = tunnelPackets = clearPackets = 0;
+    duplicates = misdelivered = tunnelPackets = clearPackets = 0;
     return told;
   }
 }

@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** What others have set up in a host's kernel, and Weft leaves alone (INV-NET-3). */
+/**
+ * Other software's devices, which Weft must not touch (INV-NET-3).
+ */
 final class ForeignDevices {
   private static final String BRIDGE = "docker0";
   private static final String OVERLAY = "flannel.1";
@@ -23,7 +25,6 @@ final class ForeignDevices {
 
   private final List<Object> before;
 
-  /** Sets them up. */
   ForeignDevices(Kernel kernel, InetAddress local) {
     kernel.change(new KernelChange.CreateBridge(BRIDGE, MTU));
     kernel.change(
@@ -37,7 +38,9 @@ final class ForeignDevices {
     before = of(kernel.dump());
   }
 
-  /** Whether all is as it was. */
+  /**
+   * Whether they are unchanged.
+   */
   boolean areIn(KernelState state) {
     return of(state).equals(before);
   }

@@ -14,7 +14,9 @@ import java.util.TreeSet;
 
 /** Finds pairs of endpoints to send frames between, and tracks whether they still exist. */
 final class FrameWays {
-  /** From one endpoint to another, each with its host's address when the way was found. */
+  /**
+   * An endpoint pair, with the hosts' addresses at the time of selection.
+   */
   record Way(
       FleetHost from,
       InetAddress fromAddress,
@@ -29,7 +31,7 @@ final class FrameWays {
   }
 
   /** A restarted agent drops inherited tunnels to unknown hosts between these two times. */
-  private static final long PATIENCE_NANOS = 40_000_000_000L;
+  private static final long GRACE_NANOS = 40_000_000_000L;
 
   private static final long SETTLED_NANOS = 55_000_000_000L;
 
@@ -37,13 +39,17 @@ final class FrameWays {
   private final RaftTruth truth;
   private final LossExemptions exemptions;
 
-  /** Endpoints that users take away: others hear of it before their interfaces are gone. */
+  /**
+   * Endpoints being detached; peers may learn of it before the interfaces are removed.
+   */
   private final Set<String> leaving = new TreeSet<>();
 
   /** A detach that was refused may still take effect. */
   private final Set<String> everDetached = new TreeSet<>();
 
-  /** Hosts whose process has ended, and when each last started again. */
+  /**
+   * The last restart time of each host that has stopped.
+   */
   private final Map<Integer, Long> restartedNanos = new TreeMap<>();
 
   FrameWays(Fleet fleet, RaftTruth truth) {
@@ -52,22 +58,24 @@ final class FrameWays {
     this.exemptions = new LossExemptions(fleet);
   }
 
-  /** Its process has ended. */
   void stopped(FleetHost host) {
     restartedNanos.put(host.number, Long.MAX_VALUE);
   }
 
-  /** Its next process begins. */
   void started(FleetHost host) {
     restartedNanos.computeIfPresent(host.number, (_, _) -> fleet.world().nowNanos());
   }
 
-  /** When the host last started again; {@link Long#MIN_VALUE} if its first process goes on. */
+  /**
+   * The last restart time, or {@link Long#MIN_VALUE} if the host never stopped.
+   */
   long restartedNanos(FleetHost host) {
     return restartedNanos.getOrDefault(host.number, Long.MIN_VALUE);
   }
 
-  /** A user has an endpoint taken away, or it stays after all. */
+  /**
+   * Records a detach request, or its refusal.
+   */
   void detached(String endpointId, boolean goes) {
     if (goes) {
       leaving.add(endpointId);
@@ -86,7 +94,7 @@ final class FrameWays {
     long restarted = restartedNanos(host);
     Disruptions faults = fleet.disruptions();
     return restarted >= 0
-        && fleet.world().nowNanos() - restarted > PATIENCE_NANOS
+        && fleet.world().nowNanos() - restarted > GRACE_NANOS
         && fleet.world().nowNanos() - restarted < SETTLED_NANOS
         && (faults.everLost(peer.number)
             || faults.since(
@@ -103,7 +111,9 @@ final class FrameWays {
         : between(from, to).filter(this::hasEnds);
   }
 
-  /** The way between the first two endpoints of one network. */
+  /**
+   * The first pair of endpoints that share a network.
+   */
   Optional<Way> between(FleetHost from, FleetHost to) {
     for (HostKernel.Port sender : from.kernel().ports().values()) {
       for (HostKernel.Port receiver : to.kernel().ports().values()) {
@@ -154,7 +164,9 @@ final class FrameWays {
     return host.address().ip().equals(address) && isThere(host, port);
   }
 
-  /** Whether an endpoint is still owed its frames, wherever its host is now. */
+  /**
+   * Whether an endpoint must still receive frames, at any host address.
+   */
   boolean isThere(FleetHost host, HostKernel.Port port) {
     String id = port.endpointId();
     return !leaving.contains(id)
@@ -166,7 +178,9 @@ final class FrameWays {
         && port.equals(host.kernel().ports().get(id));
   }
 
-  /** What an operator took from a host that came back may be another's. */
+  /**
+   * A removed host's blocks may have been reassigned before it returned.
+   */
   private boolean isLeased(FleetHost host, EndpointRecord endpoint) {
     return endpoint.ips().stream()
         .allMatch(

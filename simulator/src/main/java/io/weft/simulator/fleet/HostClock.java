@@ -1,8 +1,8 @@
 package io.weft.simulator.fleet;
 
 /**
- * A host's two clocks. The monotonic one begins below zero, as System.nanoTime may; both run at the
- * host's own rate; only the wall clock jumps.
+ * A host's monotonic and wall clocks. Both drift at the host's rate, and only the wall clock jumps.
+ * The monotonic one starts negative, as System.nanoTime may.
  */
 final class HostClock {
   private static final long NANOS_PER_MILLI = 1_000_000L;
@@ -18,13 +18,17 @@ final class HostClock {
     this.wallOffsetMillis = Identities.EPOCH_MILLIS - originNanos / NANOS_PER_MILLI;
   }
 
-  /** The monotonic clock at a time of the world. */
+  /**
+   * Converts simulation time to the local monotonic time.
+   */
   long monotonic(long worldNanos) {
     long passed = worldNanos - baseWorldNanos;
     return baseLocalNanos + (rate == 1 ? passed : (long) (passed * rate));
   }
 
-  /** When the monotonic clock shows this, in the world's time. */
+  /**
+   * The inverse of {@link #monotonic}.
+   */
   long worldTime(long localNanos) {
     if (localNanos == Long.MAX_VALUE) {
       return Long.MAX_VALUE;
@@ -40,7 +44,9 @@ final class HostClock {
     return world;
   }
 
-  /** The wall clock at a time of the world, in milliseconds since 1970. */
+  /**
+   * Converts simulation time to local Unix time.
+   */
   long wallMillis(long worldNanos) {
     return wallOffsetMillis + monotonic(worldNanos) / NANOS_PER_MILLI;
   }

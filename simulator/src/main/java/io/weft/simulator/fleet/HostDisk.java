@@ -15,7 +15,9 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** What outlives a host's process, and how the disk that it lies on behaves. */
+/**
+ * A host's persistent state and disk faults.
+ */
 final class HostDisk {
   static final String FULL = "no space left on the disk";
 
@@ -34,34 +36,45 @@ final class HostDisk {
   LocalState local = LocalState.NONE;
   HostOptions.@Nullable SavedRegistry registry;
 
-  /** The file of the other members; null where none was ever written, as on a new founder. */
+  /**
+   * The peers file; null if it was never written.
+   */
   @Nullable List<KnownPeer> peers;
 
   List<NodeId> aliased = List.of();
   List<NodeId> detours = List.of();
 
-  /** What the cluster is founded with, until something else is saved. */
   GossipKeys gossipKeys = Identities.gossipKeys();
 
   /** The CA's key, on the founder until it has seen its cluster. */
   @Nullable Blob wrappedCaKey;
 
-  /** What the consensus engine's clock goes on from; of no use once the machine was off. */
+  /**
+   * The saved log clock; invalid after a power loss.
+   */
   LogClock.@Nullable Reading clock;
 
-  /** So many bytes of the engine's log have changed since it was last read. */
+  /**
+   * Log bytes to corrupt at the next start.
+   */
   int rottenLogBytes;
 
-  /** The engine's log was found damaged, and its host has not become a voter anew since. */
+  /**
+   * Whether the Raft log was found corrupt.
+   */
   boolean lostLog;
 
-  /** The file of the endpoints has changed since it was last read. */
+  /**
+   * Whether the next start finds the endpoint file corrupt.
+   */
   boolean rottenEndpoints;
 
   /** When the operator last discarded a damaged endpoint file. */
   long endpointsDiscardedNanos = Long.MIN_VALUE;
 
-  /** What the consensus engine writes, by the registry's era. */
+  /**
+   * The Raft storage, by era.
+   */
   private final TreeMap<Long, MemoryDisk> logs = new TreeMap<>();
 
   private long era;
@@ -127,9 +140,10 @@ final class HostDisk {
     wrappedCaKey = null;
   }
 
-  // --- how it behaves ---
 
-  /** One save on a healthy disk, for slow ones to be a multiple of. */
+  /**
+   * The base latency that a slow disk multiplies.
+   */
   private static final long SAVE_NANOS = 500_000L;
 
   private final List<Double> factors = new ArrayList<>();
@@ -137,10 +151,14 @@ final class HostDisk {
   private int full;
   private long waitedNanos;
 
-  /** How often the consensus engine had synced its files when that was last asked. */
+  /**
+   * The engine's sync count at the last {@link #engineNanos} call.
+   */
   private int engineSyncs;
 
-  /** So much slower, or one such fault is over; the greatest of several counts. */
+  /**
+   * Adds or removes a slowdown; the largest factor applies.
+   */
   void slow(double times, boolean on) {
     if (on) {
       factors.add(times);
@@ -154,8 +172,7 @@ final class HostDisk {
   }
 
   /**
-   * Whether the next loss of power leaves parts of what was being written; else all that was not
-   * synced is lost as one.
+   * Sets whether the next power loss tears unsynced writes instead of dropping them all.
    */
   void tears(boolean on) {
     torn = on;
@@ -170,15 +187,12 @@ final class HostDisk {
     return full == 0;
   }
 
-  /** How long one save takes. */
   long saveNanos() {
     return (long) (SAVE_NANOS * factor());
   }
 
   /**
-   * Something was written and synced.
-   *
-   * @return whether it is on disk
+   * Accounts for a synced write; returns false if the disk is full.
    */
   boolean written() {
     if (!hasSpace()) {
@@ -192,8 +206,7 @@ final class HostDisk {
   }
 
   /**
-   * How long the consensus engine has waited for what it synced since this was last asked; nothing
-   * for a healthy disk.
+   * The engine's sync latency since the last call; 0 on a healthy disk.
    */
   long engineNanos() {
     int syncs = 0;
@@ -205,7 +218,9 @@ final class HostDisk {
     return factor() > 1 ? more * saveNanos() : 0;
   }
 
-  /** How long the present step has waited for this disk; nothing for a healthy one. */
+  /**
+   * The current step's disk latency; 0 on a healthy disk.
+   */
   long waitedNanos() {
     return waitedNanos;
   }

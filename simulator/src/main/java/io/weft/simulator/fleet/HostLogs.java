@@ -8,7 +8,9 @@ import io.weft.overlay.registry.atomix.AtomixEngine;
 import io.weft.overlay.registry.atomix.EngineConfig;
 import io.weft.raft.RaftRuntime;
 
-/** The logs of the registry's eras on a simulated disk. */
+/**
+ * The Raft log of each recovery epoch, on a simulated disk.
+ */
 final class HostLogs implements EraEngine.Logs {
   private final EngineConfig config;
   private final RaftRuntime runtime;
@@ -37,7 +39,7 @@ final class HostLogs implements EraEngine.Logs {
 
   @Override
   public void close(ConsensusEngine engine) {
-    RaftRuntime.install(runtime); // everything is done by one thread, here and now
+    RaftRuntime.install(runtime); // closes synchronously on this thread
     try {
       engine.close();
     } finally {

@@ -18,7 +18,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** What the agent does with its disk and its kernel as it starts, and what it makes of them. */
+/**
+ * Models the agent's startup sequence.
+ */
 final class HostStart {
   private final Machine host;
   private final HostDisk disk;
@@ -33,9 +35,7 @@ final class HostStart {
   }
 
   /**
-   * The agent refuses a damaged file of endpoints; the operator moves it away, as the agent says.
-   *
-   * @return whether it was damaged
+   * Models an operator discarding a corrupt endpoint file; returns whether it was corrupt.
    */
   boolean movesDamagedEndpoints() {
     if (!disk.rottenEndpoints) {
@@ -48,7 +48,9 @@ final class HostStart {
     return true;
   }
 
-  /** Bits that changed on the disk while nobody read it are seen now. */
+  /**
+   * Applies pending log corruption.
+   */
   void rot(RandomGenerator random) {
     if (disk.rottenLogBytes > 0
         && BitRot.strike(disk.log(disk.era()), disk.rottenLogBytes, random)) {
@@ -58,7 +60,9 @@ final class HostStart {
     disk.rottenLogBytes = 0;
   }
 
-  /** A start is a new generation; a host that has seen its cluster never founds another. */
+  /**
+   * Starts a new generation. A host that has seen its cluster must never bootstrap another.
+   */
   void countGeneration() {
     disk.ranBefore = disk.generation != 0;
     disk.runningGeneration = HostOptions.nextGeneration(disk.generation, host.wallMillis());
@@ -78,9 +82,8 @@ final class HostStart {
   }
 
   /**
-   * The core of this life.
-   *
-   * @throws IllegalStateException when it refuses what is on the disk
+   * Creates the process's core.
+   * @throws IllegalStateException if it rejects the stored state
    */
   HostCore core(Identities.Made made, EraEngine engine, long life) {
     RandomGenerator random = random("core", life);
@@ -117,7 +120,9 @@ final class HostStart {
     }
   }
 
-  /** As the agent does before its core begins: disk and kernel must agree on the endpoints. */
+  /**
+   * Reconciles the endpoints on disk with the kernel's, as the agent does before its core starts.
+   */
   void clearStrays() {
     for (String id : List.copyOf(host.kernel().ports().keySet())) {
       if (disk.local.endpoints().stream().noneMatch(e -> e.record().id().equals(id))) {

@@ -23,24 +23,28 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Keys and certificates of simulated hosts, made once a JVM and then kept: all runs use the same,
- * and the same in each JVM. Signatures have random parts; what they are in is chosen to have the
- * same length each time, so that nothing that a run can tell differs.
+ * Cached keys and certificates of simulated hosts. Host keys are identical in every JVM. Signatures
+ * are randomized, so certificates are chosen for a fixed length to keep runs deterministic.
  */
 final class Identities {
-  /** The cluster's name. */
   static final String CLUSTER = "sim";
 
-  /** When virtual time begins, in milliseconds since 1970. */
+  /**
+   * The Unix time at which a run starts.
+   */
   static final long EPOCH_MILLIS = 1_800_000_000_000L;
 
-  /** The most usual length of a DER-coded ECDSA signature over P-256. */
+  /**
+   * The most common length of a DER-encoded P-256 ECDSA signature.
+   */
   private static final int SIGNATURE_BYTES = 71;
 
   private static final int SERIAL_BYTES = 16;
   private static final int MAX_TRIES = 10_000;
 
-  /** One host's keys: its first, or those after its disk was wiped so many times. */
+  /**
+   * A host's credentials; each disk wipe gets new ones.
+   */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Made(NodeIdentity identity, byte[] request) {
     @Override
@@ -76,7 +80,9 @@ final class Identities {
     return CA;
   }
 
-  /** The CA's key as the founder keeps it. */
+  /**
+   * The CA's key, wrapped for the first voter.
+   */
   static byte[] wrappedFor(NodeIdentity founder) {
     return CaCustody.wrap(CA, founder.certificate().getPublicKey());
   }

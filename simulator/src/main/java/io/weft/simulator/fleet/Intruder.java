@@ -18,16 +18,17 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * INV-SEC-4: somebody without a key or a certificate says that it is a member, all through a run:
- * in clear, under a guessed key of the epoch in use, and over a link that is only for asking to
- * join. {@link MemberMonitor} sees whether any host believes it.
+ * INV-SEC-4: a simulated outsider keeps claiming membership in plaintext, under a guessed key, and
+ * over a join link. {@link MemberMonitor} checks that no host accepts it.
  */
 final class Intruder {
   private static final long EVERY_NANOS = 3_000_000_000L;
   private static final NodeId ID = new NodeId("66".repeat(NodeId.BYTES));
   private static final PeerAddress ADDRESS = PeerAddress.parse("192.0.2.66:7940");
 
-  /** Odd, as that of each link that was accepted, and beyond those that the network gives out. */
+  /**
+   * Odd like every accepted link's ID, and above any that the network assigns.
+   */
   private static final long LINK_ID = Long.MAX_VALUE;
 
   private final Fleet fleet;
@@ -45,7 +46,9 @@ final class Intruder {
     return member.id().equals(ID);
   }
 
-  /** Tries one host now, and another again and again. */
+  /**
+   * Periodically targets a random host.
+   */
   void intrude() {
     fleet.world().after(EVERY_NANOS, this::intrude);
     List<FleetHost> hosts = List.copyOf(fleet.hosts());

@@ -25,12 +25,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees into every host at once and knows the truth. What is a matter of safety is judged as it
- * happens, or four times a virtual second; what is a matter of liveness by {@link Convergence}
- * after the faults have ended.
+ * Checks safety invariants with a global view, as events occur or four times per virtual second.
+ * {@link Convergence} checks liveness after the faults end.
  */
 final class InvariantMonitor implements HostMonitor {
-  /** In a large fleet, only one look in so many runs the checks. */
+  /**
+   * A large fleet is checked only on every nth tick.
+   */
   private static final int LARGE_FLEET_STRIDE = 4;
 
   private final Fleet fleet;
@@ -52,12 +53,16 @@ final class InvariantMonitor implements HostMonitor {
   private boolean over;
   private long looks;
 
-  /** Those of which a host has run. */
+  /**
+   * The regions in which a host has run.
+   */
   private final SortedSet<String> regions = new TreeSet<>();
 
-  private @Nullable FleetHost speaking;
+  private @Nullable FleetHost currentHost;
 
-  /** By host and its life, as a core counts from 0. */
+  /**
+   * By host and process, since counters restart at 0.
+   */
   private final SortedMap<String, GossipCounts> counts = new TreeMap<>();
 
   InvariantMonitor(Fleet fleet) {
@@ -68,7 +73,7 @@ final class InvariantMonitor implements HostMonitor {
     this.truth =
         new RaftTruth(
             fleet.configuration(Map.of()).registry().quarantineMillis(),
-            (invariant, detail) -> findings.violated(invariant, speaking, detail));
+            (invariant, detail) -> findings.violated(invariant, currentHost, detail));
     this.quorum = new QuorumLoss(fleet.host(fleet.scenario().founder().orElseThrow()).identity());
     this.addresses = new AddressMonitor(fleet, truth);
     this.tunnels = new TunnelMonitor(fleet);
@@ -160,13 +165,11 @@ final class InvariantMonitor implements HostMonitor {
         && (error instanceof UncheckedIOException || isIoFailure(error.getCause()));
   }
 
-  /** Whether the host's present process is not its first, and younger than this. */
   boolean restartedWithin(FleetHost host, long nanos) {
     long restarted = ways.restartedNanos(host);
     return restarted >= 0 && fleet.world().nowNanos() - restarted < nanos;
   }
 
-  // --- what happens ---
 
   @Override
   public void started(int number) {
@@ -196,7 +199,9 @@ final class InvariantMonitor implements HostMonitor {
     event("wiped", fleet.host(number), "");
   }
 
-  /** The run is: that its processes are taken away is no part of it. */
+  /**
+   * Marks the end of the run, so that teardown is not reported.
+   */
   void over() {
     over = true;
   }
@@ -299,21 +304,19 @@ final class InvariantMonitor implements HostMonitor {
     dials.answered(fleet.host(number), linkId, isOpen);
   }
 
-  // --- the registry ---
 
   @Override
   public void committed(int number, long index, long timeMillis, byte[] command) {
-    speaking = fleet.host(number);
+    currentHost = fleet.host(number);
     fleet.world().trace().add(index);
     if (truth.committed(fleet.world().nowNanos(), index, timeMillis, command) && aRegionIsDown()) {
       findings.mark("region-outlived");
     }
     features.policies().committed(truth.view());
     outages.committed(truth.view());
-    speaking = null;
+    currentHost = null;
   }
 
-  /** Whether no host of some region runs any more, although others do. */
   private boolean aRegionIsDown() {
     SortedSet<String> up = new TreeSet<>();
     for (FleetHost each : fleet.running()) {
@@ -333,18 +336,18 @@ final class InvariantMonitor implements HostMonitor {
 
   @Override
   public void restored(int number, long index, byte[] snapshot) {
-    speaking = fleet.host(number);
+    currentHost = fleet.host(number);
     truth.restored(index, snapshot);
     if (index > 0) {
       findings.mark("snapshot-restored");
     }
-    speaking = null;
+    currentHost = null;
   }
 
   @Override
   public void engineChanged(int number, EngineStatus status) {
     FleetHost host = fleet.host(number);
-    speaking = host;
+    currentHost = host;
     fleet.world().trace().add(status.term());
     truth.engineChanged(host.identity(), status);
     quorum.engineChanged(fleet.world().nowNanos(), host.identity(), status);
@@ -357,12 +360,13 @@ final class InvariantMonitor implements HostMonitor {
                 status.term(),
                 String.join(",", status.voterIds().stream().map(NodeId::shortForm).toList())));
     fleet.world().trace().add(status.role().name());
-    speaking = null;
+    currentHost = null;
   }
 
-  // --- addresses ---
 
-  /** A user takes an endpoint away; or it stays, as that was refused. */
+  /**
+   * Records a detach request, or its refusal.
+   */
   void detached(String endpointId, boolean goes) {
     ways.detached(endpointId, goes);
   }
@@ -372,7 +376,6 @@ final class InvariantMonitor implements HostMonitor {
     addresses.changed();
   }
 
-  // --- the data plane ---
 
   @Override
   public void planned(int number, DesiredState desired) {
@@ -387,12 +390,16 @@ final class InvariantMonitor implements HostMonitor {
     features.policies().applied(fleet.host(number));
   }
 
-  /** Under how many keys a host takes frames of a peer, as last planned. */
+  /**
+   * The number of inbound keys for a peer in the host's last plan.
+   */
   int acceptedKeys(FleetHost host, InetAddress peer) {
     return tunnels.accepted(host, peer);
   }
 
-  /** A host is told to replace the keys of its tunnels. */
+  /**
+   * Records a request to rekey the host's tunnels.
+   */
   void rotating(FleetHost host) {
     rotations.rotating(host);
   }
@@ -409,9 +416,10 @@ final class InvariantMonitor implements HostMonitor {
     features.containers().kernelChanged(host);
   }
 
-  // --- looking around ---
 
-  /** Looks into every host. */
+  /**
+   * Runs the periodic checks.
+   */
   void look() {
     fleet.observer().passed(fleet.world().nowNanos());
     if (fleet.isLarge() && looks++ % LARGE_FLEET_STRIDE != 0) {

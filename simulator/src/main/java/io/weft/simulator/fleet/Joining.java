@@ -22,8 +22,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * The join command on a new host and the operator who runs it: a token is made on a member, the
- * request goes to that member, and all again until it works.
+ * Models an operator who creates a token on a member and joins through it, retrying until it works.
  */
 final class Joining {
   private static final long RETRY_NANOS = 500_000_000L;
@@ -47,7 +46,7 @@ final class Joining {
     this.random = host.world().random().stream("join-" + life, host.number());
   }
 
-  private void again() {
+  private void retryLater() {
     int before = attempts;
     host.turns()
         .at(
@@ -73,12 +72,12 @@ final class Joining {
       }
     }
     if (members.isEmpty()) {
-      again();
+      retryLater();
       return;
     }
     Machine member = members.get(random.nextInt(members.size()));
-    tokenId = text(JoinToken.ID_CHARACTERS);
-    secret = text(JoinToken.SECRET_CHARACTERS);
+    tokenId = randomText(JoinToken.ID_CHARACTERS);
+    secret = randomText(JoinToken.SECRET_CHARACTERS);
     JoinToken token = new JoinToken(tokenId, secret, Identities.ca().fingerprint());
     int ours = attempts;
     host.turns()
@@ -110,7 +109,7 @@ final class Joining {
 
   private void failedAttempt(int attempt) {
     if (attempt == attempts) {
-      again();
+      retryLater();
     }
   }
 
@@ -121,7 +120,7 @@ final class Joining {
     }
   }
 
-  private String text(int characters) {
+  private String randomText(int characters) {
     StringBuilder text = new StringBuilder(characters);
     for (int i = 0; i < characters; i++) {
       text.append(BASE32.charAt(random.nextInt(BASE32.length())));
@@ -153,7 +152,7 @@ final class Joining {
 
   void failed(long linkId) {
     if (linkId == nextLinkId) {
-      again();
+      retryLater();
     }
   }
 
@@ -169,7 +168,7 @@ final class Joining {
     }
     host.environment().fabric().close(host.number(), linkId);
     if (!reply.getError().isEmpty()) {
-      again();
+      retryLater();
       return;
     }
     List<KnownPeer> peers = new ArrayList<>();

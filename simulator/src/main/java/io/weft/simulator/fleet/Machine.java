@@ -47,20 +47,28 @@ interface Machine {
 
   long worldTime(long localNanos);
 
-  /** The join command has brought an identity, where others are, and the gossip keyring. */
+  /**
+   * Stores the result of a successful join.
+   */
   void joined(Identities.Made made, List<KnownPeer> peers, GossipKeys keys);
 
-  /** The engine cannot go on with its disk; the agent ends then. */
+  /**
+   * A fatal Raft storage error, which ends the agent.
+   */
   void engineEnded(long ofLife, String cause);
 
   void leftCluster();
 
-  /** Called at each effect of a step: here the crash strikes. */
+  /**
+   * The crash injection point, called at each effect of a step.
+   */
   void strike();
 
   void engineTaskFailed(RuntimeException e);
 
-  /** Takes an input after what waits already; lost when the process is gone by then. */
+  /**
+   * Queues an input, which is dropped if that run has ended.
+   */
   void put(long ofLife, HostInput input);
 
   /** An operator's request. */

@@ -5,22 +5,24 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What is measured and is no invariant. */
+/**
+ * Collects a run's metrics.
+ */
 final class Measures {
   private static final double NANOS_PER_SECOND = 1e9;
 
   private final Fleet fleet;
   private final SortedMap<String, Long> counts = new TreeMap<>();
   private final SortedMap<String, Long> stoppedAt = new TreeMap<>();
-  private final SortedMap<String, Long> firstHeldFailed = new TreeMap<>();
+  private final SortedMap<String, Long> firstDetectedNanos = new TreeMap<>();
   private final SortedMap<String, Double> idle = new TreeMap<>();
   private long bytes;
   private long detections;
   private double detectionSeconds;
   private double slowestDetectionSeconds;
-  private long told;
-  private double tellingSeconds;
-  private double slowestTellingSeconds;
+  private long disseminations;
+  private double disseminationSeconds;
+  private double slowestDisseminationSeconds;
   private double convergenceSeconds = -1;
   private long served;
   private double servingSeconds;
@@ -40,10 +42,12 @@ final class Measures {
 
   void stopped(FleetHost host) {
     stoppedAt.put(host.spec.name(), fleet.world().nowNanos());
-    firstHeldFailed.remove(host.spec.name());
+    firstDetectedNanos.remove(host.spec.name());
   }
 
-  /** A host holds another one failed. */
+  /**
+   * Records that one host marked another as failed.
+   */
   void failed(FleetHost by, String name) {
     for (FleetHost subject : fleet.hosts()) {
       if (!subject.spec.name().equals(name)) {
@@ -67,18 +71,22 @@ final class Measures {
     }
   }
 
-  /** From the first host that holds another failed to each further one. */
+  /**
+   * Measures the delay after the first host's detection.
+   */
   private void spread(String name) {
-    Long first = firstHeldFailed.putIfAbsent(name, fleet.world().nowNanos());
+    Long first = firstDetectedNanos.putIfAbsent(name, fleet.world().nowNanos());
     if (first != null) {
       double seconds = (fleet.world().nowNanos() - first) / NANOS_PER_SECOND;
-      told++;
-      tellingSeconds += seconds;
-      slowestTellingSeconds = Math.max(slowestTellingSeconds, seconds);
+      disseminations++;
+      disseminationSeconds += seconds;
+      slowestDisseminationSeconds = Math.max(slowestDisseminationSeconds, seconds);
     }
   }
 
-  /** A user has the endpoint that he asked for so long ago. */
+  /**
+   * Records the latency of an attach.
+   */
   void served(double seconds) {
     served++;
     servingSeconds += seconds;
@@ -119,9 +127,9 @@ final class Measures {
       rates.put("detection-seconds-mean", detectionSeconds / detections);
       rates.put("detection-seconds-worst", slowestDetectionSeconds);
     }
-    if (told > 0) {
-      rates.put("dissemination-seconds-mean", tellingSeconds / told);
-      rates.put("dissemination-seconds-worst", slowestTellingSeconds);
+    if (disseminations > 0) {
+      rates.put("dissemination-seconds-mean", disseminationSeconds / disseminations);
+      rates.put("dissemination-seconds-worst", slowestDisseminationSeconds);
     }
     if (served > 0) {
       rates.put("endpoint-seconds-mean", servingSeconds / served);

@@ -12,23 +12,31 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Whether what hosts hold of each other is what its owner said, and never goes back. */
+/**
+ * Checks that hosts' views of a member never exceed its own state and never go backwards.
+ */
 final class MemberMonitor {
-  private record Belief(int observer, long life, NodeId subject) {}
+  private record ViewKey(int observer, long life, NodeId subject) {}
 
   private final Fleet fleet;
 
-  /** (observer, its life, subject) to what it held when it was last looked at. */
-  private final Map<Belief, Member> beliefs = new LinkedHashMap<>();
+  /**
+   * Each observer's view at the last check.
+   */
+  private final Map<ViewKey, Member> views = new LinkedHashMap<>();
 
-  /** By id, what its owner was last seen to be; also of ids that are no more. */
+  /**
+   * Each member's last observed own state, including retired IDs.
+   */
   private final SortedMap<NodeId, Member> owners = new TreeMap<>();
 
   MemberMonitor(Fleet fleet) {
     this.fleet = fleet;
   }
 
-  /** Sees what each owner says of itself now. */
+  /**
+   * Samples each member's own state.
+   */
   void look() {
     for (FleetHost host : fleet.hosts()) {
       HostCore core = host.core();
@@ -44,15 +52,15 @@ final class MemberMonitor {
     }
     Member owner = owners.get(member.id());
     if (owner == null) {
-      return; // it has been up for a moment only
+      return; // only just started
     }
-    // INV-MEM-3: nobody holds more of an owner than it ever said.
+    // INV-MEM-3: no view is ahead of its owner.
     boolean ahead =
         member.generation() > owner.generation()
             || (member.generation() == owner.generation()
                 && member.incarnation() > owner.incarnation());
     FleetHost subject = ahead ? fleet.byId(member.id()) : null;
-    if (subject != null && subject.running() && newest(subject, member)) {
+    if (subject != null && subject.running() && isAheadOfOwner(subject, member)) {
       fleet
           .findings()
           .violated(
@@ -66,14 +74,16 @@ final class MemberMonitor {
                       owner.incarnation(),
                       owner.generation()));
     }
-    Member before = beliefs.put(new Belief(host.number, host.life(), member.id()), member);
+    Member before = views.put(new ViewKey(host.number, host.life(), member.id()), member);
     if (before != null) {
       checkVersions(host, before, member);
       checkMerge(host, item(before), item(member), item(owner));
     }
   }
 
-  /** INV-SYN-1: what is seen of an owner never goes back. */
+  /**
+   * INV-SYN-1: an owner's version never decreases.
+   */
   private void checkVersions(FleetHost host, Member before, Member now) {
     boolean back =
         now.generation() < before.generation()
@@ -95,8 +105,7 @@ final class MemberMonitor {
   }
 
   /**
-   * INV-MEM-4: a host would hold the same had it heard the two words in the other order, or one of
-   * them twice; and with the owner's own word it does not matter which two are merged first.
+   * INV-MEM-4: merging the observed states is commutative, idempotent and associative.
    */
   private void checkMerge(FleetHost host, MemberItem before, MemberItem now, MemberItem own) {
     boolean lawful =
@@ -118,8 +127,10 @@ final class MemberMonitor {
         m.id(), m.name(), m.address(), m.state(), m.incarnation(), m.generation(), null);
   }
 
-  /** Whether the subject's own word, as it is now, is also behind what the other holds of it. */
-  private static boolean newest(FleetHost subject, Member held) {
+  /**
+   * Whether the view is also ahead of the owner's current state, not just the last sample.
+   */
+  private static boolean isAheadOfOwner(FleetHost subject, Member held) {
     HostCore core = subject.core();
     if (core == null) {
       return false;

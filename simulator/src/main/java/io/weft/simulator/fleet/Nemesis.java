@@ -20,14 +20,17 @@ import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out the scenario's faults, and takes each off again by itself. */
+/**
+ * Injects the scenario's faults and heals each independently.
+ */
 final class Nemesis {
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
-  /** A crash that waits for the midst of a step strikes without one after this time. */
+  /**
+   * A mid-step crash that has not triggered by then is forced.
+   */
   private static final long STRIKE_NANOS = 400_000_000L;
 
-  /** How long a restart takes. */
   private static final long RESTART_NANOS = 1_000_000_000L;
 
   /** Agents work around a narrow or filtered path within this time. */
@@ -54,17 +57,23 @@ final class Nemesis {
     this.random = fleet.world().random().stream("nemesis", 0);
   }
 
-  /** The hosts that shall not come back. */
+  /**
+   * The permanently crashed hosts.
+   */
   SortedSet<Integer> gone() {
     return gone;
   }
 
-  /** How many faults have struck so far. */
+  /**
+   * The number of faults injected so far.
+   */
   int struck() {
     return struck;
   }
 
-  /** Whether none is in place. */
+  /**
+   * Whether no fault is active.
+   */
   boolean rests() {
     return undo.isEmpty();
   }
@@ -83,7 +92,7 @@ final class Nemesis {
   }
 
   private void begin(FaultSpec scheduled) {
-    FaultSpec fault = atTheLeader(scheduled);
+    FaultSpec fault = resolveLeader(scheduled);
     if (fault == null) {
       fleet.note("skipped: " + FaultText.brief(scheduled) + ", because there is no leader");
       return;
@@ -102,8 +111,10 @@ final class Nemesis {
     }
   }
 
-  /** With whoever leads the registry now in the leader's place; null when nobody does. */
-  private @Nullable FaultSpec atTheLeader(FaultSpec fault) {
+  /**
+   * Resolves the leader placeholder; returns null if there is no leader.
+   */
+  private @Nullable FaultSpec resolveLeader(FaultSpec fault) {
     List<Integer> named = FaultHosts.of(fault);
     if (!named.contains(FaultHosts.LEADER)) {
       return fault;
@@ -118,7 +129,9 @@ final class Nemesis {
         named.stream().map(h -> h == FaultHosts.LEADER ? leader.number : h).distinct().toList());
   }
 
-  /** The faults are over: what is still on goes off, who was not to be gone for good comes back. */
+  /**
+   * Heals all active faults. Permanently crashed hosts stay down.
+   */
   void end() {
     over = true;
     List<Runnable> all = List.copyOf(undo);
@@ -126,7 +139,9 @@ final class Nemesis {
     all.forEach(Runnable::run);
   }
 
-  /** Lifts it after its time, or at the end of all faults. */
+  /**
+   * Schedules the heal for the fault's end, or for {@link #end}.
+   */
   private void lift(FaultSpec fault, Runnable off) {
     boolean[] done = {false};
     Runnable once =
@@ -206,7 +221,6 @@ final class Nemesis {
     }
   }
 
-  // --- the network ---
 
   private void probeDuring(FaultSpec fault, Runnable off) {
 
@@ -263,7 +277,7 @@ final class Nemesis {
 
   private void flap(FaultSpec.Flap f) {
     List<int[]> pairs = pairs(f);
-    boolean[] state = {false, false}; // on now, over
+    boolean[] state = {false, false}; // active, finished
     Runnable[] tick = new Runnable[1];
     tick[0] =
         () -> {
@@ -284,7 +298,6 @@ final class Nemesis {
         });
   }
 
-  // --- hosts ---
 
   private void skip(FleetHost host, String what) {
     fleet.note("skipped: " + what + " of host " + host.number + ", which is " + host.phase());
@@ -353,7 +366,7 @@ final class Nemesis {
 
   private void join(FleetHost host) {
     if (host.running() || host.phase() == FleetHost.Phase.JOINING) {
-      skip(host, "join"); // a crash for good may be just about to strike it
+      skip(host, "join"); // a permanent crash may be pending
       return;
     }
     gone.remove(host.number);
@@ -421,7 +434,9 @@ final class Nemesis {
     }
   }
 
-  /** Bits change on the disk: what runs has read the file already, the next start sees it. */
+  /**
+   * The corruption becomes visible at the next start.
+   */
   private void corrupt(FleetHost host, FaultSpec.CorruptFile f) {
     if (host.disk().identity == null) {
       skip(host, "the corruption of a file");

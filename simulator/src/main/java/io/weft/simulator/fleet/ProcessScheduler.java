@@ -7,12 +7,13 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * When a host's process gets to do something: everything that it does goes through here. While it
- * stands still, or waits for its disk, its turns wait in their order; those of a life that is over
- * never come.
+ * Schedules all work of a host's process. Tasks queue in order while it is paused or blocked on
+ * disk, and are dropped when it exits.
  */
 final class ProcessScheduler {
-  /** Datagrams that wait before a process that stands still; the kernel drops further ones. */
+  /**
+   * Models the socket buffer of a stalled process.
+   */
   private static final int MAX_WAITING_DATAGRAMS = 256;
 
   private final World world;
@@ -31,7 +32,9 @@ final class ProcessScheduler {
     this.freeze = freeze;
   }
 
-  /** Something that the process does at a time; later when it stands still. */
+  /**
+   * Schedules a task, deferring it while the process is stalled.
+   */
   void at(long life, long atNanos, Runnable work) {
     world.at(atNanos, () -> now(life, work));
   }
@@ -40,21 +43,25 @@ final class ProcessScheduler {
     if (currentLife.getAsLong() != life) {
       return;
     }
-    if (standsStill()) {
+    if (isStalled()) {
       waiting.addLast(() -> now(life, work));
     } else {
       work.run();
     }
   }
 
-  /** What a step still does after it has waited for the disk: before anything that came since. */
+  /**
+   * Schedules an effect that follows a disk write, ahead of inputs queued since.
+   */
   void effect(long life, long atNanos, Runnable work) {
-    besideSteps(life, atNanos, work, lateEffects);
+    outsideControlLoop(life, atNanos, work, lateEffects);
   }
 
-  /** The engine has a thread of its own: a busy control loop does not hold it up, a pause does. */
+  /**
+   * The Raft engine has its own thread, so a pause delays it but a busy control loop does not.
+   */
   void ofEngine(long life, long atNanos, Runnable work) {
-    besideSteps(
+    outsideControlLoop(
         life,
         atNanos,
         () -> {
@@ -65,7 +72,7 @@ final class ProcessScheduler {
         waiting);
   }
 
-  private void besideSteps(long life, long atNanos, Runnable work, Deque<Runnable> queue) {
+  private void outsideControlLoop(long life, long atNanos, Runnable work, Deque<Runnable> queue) {
     world.at(
         atNanos,
         () -> {
@@ -92,18 +99,24 @@ final class ProcessScheduler {
     }
   }
 
-  /** The step that just ended still waits for the disk for so long. */
+  /**
+   * Blocks the control loop on the last step's disk writes.
+   */
   void busyFor(long nanos) {
     busyUntilNanos = world.nowNanos() + nanos;
     drain();
   }
 
-  /** Whether one more datagram finds no room before this process. */
+  /**
+   * Counts a datagram, and returns whether it overflows the socket buffer.
+   */
   boolean dropsDatagram() {
-    return standsStill() && ++waitingDatagrams > MAX_WAITING_DATAGRAMS;
+    return isStalled() && ++waitingDatagrams > MAX_WAITING_DATAGRAMS;
   }
 
-  /** The process is gone. */
+  /**
+   * Called when the process exits.
+   */
   void clear() {
     waiting.clear();
     lateEffects.clear();
@@ -111,7 +124,7 @@ final class ProcessScheduler {
     busyUntilNanos = 0;
   }
 
-  private boolean standsStill() {
+  private boolean isStalled() {
     return pauses > 0 || world.nowNanos() < busyUntilNanos || (!waiting.isEmpty() && !draining);
   }
 

@@ -20,40 +20,47 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one log of the whole cluster, put together from what each voter says it has committed: an
- * entry counts from the first time that any voter committed it, and must never be another.
+ * The reference log, assembled from all voters' commits. An entry is fixed by its first commit and
+ * must never change.
  */
 final class RaftTruth {
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
-  /** A quarantine may be shorter by this share: clocks drift. */
+  /**
+   * The required fraction of a quarantine, allowing for clock drift.
+   */
   private static final double CLOCK_TOLERANCE = 0.9;
 
   @SuppressWarnings("ArrayRecordComponent") // compared by content
   private record Entry(long timeMillis, byte[] command) {}
 
   /**
-   * Since when a block rests, in virtual time. One that its holder gave back: since the leader
-   * wrote that down, for it may be committed long after, by another leader even, and a holder that
-   * does not hear of it gives its addresses up in time by itself. One that was taken from its
-   * holder: since that was committed, for the holder knows of nothing.
+   * When a block's quarantine began, in virtual time. For a released block, that is when the leader
+   * appended the entry: the commit may come much later, and the holder stops using the block
+   * regardless. For a revoked block it is the commit, since the holder is unaware.
    */
-  private record Rest(NodeId holder, long sinceNanos) {}
+  private record Quarantine(NodeId holder, long sinceNanos) {}
 
-  /** As the scenario sets it, whatever the registry makes of it. */
+  /**
+   * From the scenario, independent of the registry under test.
+   */
   private final long quarantineMillis;
 
   private final HostKernel.Watch watch;
   private final SortedMap<Long, Entry> log = new TreeMap<>();
   private final SortedMap<Long, NodeId> leaders = new TreeMap<>();
-  private final SortedMap<String, Rest> resting = new TreeMap<>();
+  private final SortedMap<String, Quarantine> quarantined = new TreeMap<>();
   private final RegistryState state = new RegistryState();
   private final SortedMap<Long, String> stateHashes = new TreeMap<>();
 
-  /** When the leader's clock last showed a time, which it may have put on an entry. */
+  /**
+   * Maps the leader's timestamps to the virtual time at which they were last read.
+   */
   private final Map<Long, Long> shownNanos = new LinkedHashMap<>();
 
-  /** Hosts that were said to be gone for good, and the entry with which they came back. */
+  /**
+   * Removed hosts, and the log index at which each was readmitted.
+   */
   private final SortedMap<NodeId, Long> removed = new TreeMap<>();
 
   /** The last entry that was committed while this term was the highest with a leader. */
@@ -81,9 +88,9 @@ final class RaftTruth {
   }
 
   /**
-   * INV-RAFT-1: at most one leader a term, and each has all that was committed in earlier terms
-   * (Ongaro and Ousterhout, 2014, section 5.4.3). One may come to lead an earlier term after that
-   * of a later one has committed more.
+   * INV-RAFT-1: a term has at most one leader, which holds everything committed in earlier terms
+   * (Ongaro and Ousterhout, 2014, section 5.4.3). An earlier term's leader can take office after a
+   * later one has committed more.
    */
   void engineChanged(NodeId node, EngineStatus status) {
     if (status.role() != EngineStatus.Role.LEADER) {
@@ -114,7 +121,9 @@ final class RaftTruth {
     }
   }
 
-  /** What the clock of a node's engine shows at a time; what counts is the leader's. */
+  /**
+   * Records a clock reading if the node is the leader.
+   */
   void shown(NodeId node, long nowNanos, long millis) {
     if (node.equals(lastLeader())) {
       shownNanos.put(millis, nowNanos);
@@ -122,9 +131,8 @@ final class RaftTruth {
   }
 
   /**
-   * INV-RAFT-1: a committed entry is never another one.
-   *
-   * @return whether nobody had committed it before
+   * INV-RAFT-1: a committed entry never changes.
+   * @return whether this is its first commit
    */
   boolean committed(long nowNanos, long index, long timeMillis, byte[] command) {
     Entry known = log.get(index);
@@ -146,14 +154,14 @@ final class RaftTruth {
     lastOfTerm.put(leaders.isEmpty() ? 0 : leaders.lastKey(), index);
     List<Lease> before = state.leases();
     state.apply(index, timeMillis, command);
-    // No entry was written before the one ahead of it in the log.
+    // Append times follow log order.
     lastWrittenNanos = Math.max(lastWrittenNanos, shownNanos.getOrDefault(timeMillis, nowNanos));
     leasesChanged(nowNanos, lastWrittenNanos, before, state.leases());
-    state.hosts().forEach(host -> standing(index, host));
+    state.hosts().forEach(host -> trackRemoval(index, host));
     return true;
   }
 
-  private void standing(long index, Host host) {
+  private void trackRemoval(long index, Host host) {
     if (host.state() == HostState.FENCED) {
       removed.put(host.id(), Long.MAX_VALUE);
     } else {
@@ -162,15 +170,16 @@ final class RaftTruth {
   }
 
   /**
-   * Whether a host was said to be gone for good, and has not heard yet what became of its blocks.
-   *
-   * @param known the last entry that it has
+   * Whether a host was removed and has not yet learned what happened to its blocks.
+   * @param known the host's registry index
    */
   boolean isOverruled(NodeId host, long known) {
     return known < removed.getOrDefault(host, 0L);
   }
 
-  /** INV-RAFT-1 for a voter that takes a snapshot in place of entries. */
+  /**
+   * INV-RAFT-1: an installed snapshot matches the log.
+   */
   void restored(long index, byte[] snapshot) {
     if (index == 0 || snapshot.length == 0) {
       return;
@@ -198,15 +207,15 @@ final class RaftTruth {
       }
       String key = lease.networkId() + " " + lease.block();
       if (lease.state() != LeaseState.LEASED) {
-        boolean givenBack = lease.state() == LeaseState.QUARANTINED;
-        resting.putIfAbsent(key, new Rest(lease.holder(), givenBack ? writtenNanos : nowNanos));
+        boolean released = lease.state() == LeaseState.QUARANTINED;
+        quarantined.putIfAbsent(key, new Quarantine(lease.holder(), released ? writtenNanos : nowNanos));
         continue;
       }
-      Rest rest = resting.remove(key);
+      Quarantine quarantine = quarantined.remove(key);
       long needed = (long) (quarantineMillis * NANOS_PER_MILLI * CLOCK_TOLERANCE);
-      if (rest != null
-          && !rest.holder().equals(lease.holder())
-          && nowNanos - rest.sinceNanos() < needed) {
+      if (quarantine != null
+          && !quarantine.holder().equals(lease.holder())
+          && nowNanos - quarantine.sinceNanos() < needed) {
         watch.broken(
             "INV-IPAM-2",
             "block %s of %s went to %s %d ms after %s released it; the quarantine is %d ms"
@@ -214,8 +223,8 @@ final class RaftTruth {
                     lease.block(),
                     lease.networkName(),
                     lease.holder().shortForm(),
-                    (nowNanos - rest.sinceNanos()) / NANOS_PER_MILLI,
-                    rest.holder().shortForm(),
+                    (nowNanos - quarantine.sinceNanos()) / NANOS_PER_MILLI,
+                    quarantine.holder().shortForm(),
                     quarantineMillis));
       }
       for (Lease other : after) {
@@ -230,12 +239,16 @@ final class RaftTruth {
     }
   }
 
-  /** Who led last, or null. */
+  /**
+   * Null before the first election.
+   */
   @Nullable NodeId lastLeader() {
     return leaders.isEmpty() ? null : leaders.lastEntry().getValue();
   }
 
-  /** The state's hash at an index that was the last at some time; null when it is not known. */
+  /**
+   * The state hash at the current index, or one cached earlier; otherwise null.
+   */
   @Nullable String hashAt(long index) {
     if (index == lastIndex) {
       return stateHashes.computeIfAbsent(index, i -> state.stateHash());

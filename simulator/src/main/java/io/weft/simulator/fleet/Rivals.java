@@ -22,15 +22,16 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Users who make, read and remove the same few networks, each through whatever host it finds
- * running. Each call and each answer goes into the run's history, and at the end all answers
- * together must have an explanation: INV-RAFT-1 as users see it.
+ * Clients that concurrently create, read and remove a few networks through random hosts. Their
+ * history must be linearizable: INV-RAFT-1 as users see it.
  */
 final class Rivals {
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
-  /** A host that goes down answers nobody; what one that was frozen says later is not heard. */
-  private static final long GIVEN_UP_NANOS = 20_000_000_000L;
+  /**
+   * A crashed host never responds, and a paused host's late response is ignored.
+   */
+  private static final long TIMEOUT_NANOS = 20_000_000_000L;
 
   private static final String NOT_DONE = "nothing was changed";
 
@@ -50,14 +51,18 @@ final class Rivals {
     this.reads = fleet.world().random().stream("readers", 0);
   }
 
-  /** The users begin, each at a moment of its own. */
+  /**
+   * Starts the clients at random offsets.
+   */
   void begin(Work.Contend work) {
     for (int i = 0; i < work.users(); i++) {
       later(work, newUser());
     }
   }
 
-  /** Nobody asks for anything more; what was asked may still be answered. */
+  /**
+   * Stops new requests; pending ones may still complete.
+   */
   void end() {
     over = true;
   }
@@ -69,10 +74,10 @@ final class Rivals {
 
   private void later(Work.Contend work, String user) {
     long pause = random.nextLong(2 * work.everyMillis() * NANOS_PER_MILLI) + 1;
-    fleet.world().after(pause, () -> ask(work, user));
+    fleet.world().after(pause, () -> invoke(work, user));
   }
 
-  private void ask(Work.Contend work, String user) {
+  private void invoke(Work.Contend work, String user) {
     if (over || fleet.world().nowNanos() > work.untilMillis() * NANOS_PER_MILLI) {
       return;
     }
@@ -85,8 +90,8 @@ final class Rivals {
     int number = 1 + random.nextInt(work.networks());
     read(running.get(reads.nextInt(running.size())), Work.Contend.name(number));
     boolean create = random.nextBoolean();
-    Asked asked =
-        new Asked(
+    Call call =
+        new Call(
             work,
             user,
             create ? NetworkNames.CREATE : NetworkNames.REMOVE,
@@ -94,17 +99,19 @@ final class Rivals {
     if (work.ballast() > 0) {
       host.ask(ballast(host, work.ballast()));
     }
-    history.invoke(user, asked.f, asked.value(null));
+    history.invoke(user, call.f, call.value(null));
     host.ask(
         new HostInput.Submit(
             create
-                ? creation(asked.network, number)
-                : new NetworkCommands.RemoveNetwork(asked.network),
-            Fleet.reply(asked::done, refusal -> asked.refused(host, refusal))));
-    fleet.world().after(GIVEN_UP_NANOS, () -> asked.unknown("no response"));
+                ? creation(call.network, number)
+                : new NetworkCommands.RemoveNetwork(call.network),
+            Fleet.reply(call::done, refusal -> call.refused(host, refusal))));
+    fleet.world().after(TIMEOUT_NANOS, () -> call.unknown("no response"));
   }
 
-  /** Somebody looks, as the API does; what is not confirmed is marked stale there, and no read. */
+  /**
+   * Reads as the API does. An unconfirmed read is marked stale there, so it counts as failed.
+   */
   private void read(FleetHost host, String network) {
     String reader = newUser();
     history.invoke(reader, NetworkNames.READ, keyed(network, null));
@@ -130,7 +137,9 @@ final class Rivals {
     return new NetworkCommands.CreateNetwork(name, subnet, null, 0, 0, 0);
   }
 
-  /** Refused by the registry, but in its log. */
+  /**
+   * A command that the registry rejects, but which enlarges its log.
+   */
   private static HostInput ballast(FleetHost host, int blocks) {
     List<IpPrefix> avoid =
         IntStream.range(0, blocks)
@@ -141,15 +150,14 @@ final class Rivals {
         Fleet.reply(done -> {}, refused -> {}));
   }
 
-  /** One call of one user. */
-  private final class Asked {
+  private final class Call {
     private final Work.Contend work;
     private final String user;
     private final String f;
     private final String network;
     private boolean ended;
 
-    Asked(Work.Contend work, String user, String f, String network) {
+    Call(Work.Contend work, String user, String f, String network) {
       this.work = work;
       this.user = user;
       this.f = f;
@@ -169,7 +177,7 @@ final class Rivals {
     }
 
     void refused(FleetHost host, Refusal refusal) {
-      // What users go by, too: the refusal's own words.
+      // Classify by the message, as users do.
       boolean idle =
           f.equals(NetworkNames.CREATE)
               ? refusal.message().contains("already exists")
@@ -188,7 +196,7 @@ final class Rivals {
 
     void unknown(String why) {
       if (!ended) {
-        // Somebody else goes on: who does not know what came of its call asks nothing more.
+        // After an indeterminate result, continue as a new client.
         end(() -> history.info(user, f, why), newUser());
       }
     }
@@ -202,7 +210,9 @@ final class Rivals {
     }
   }
 
-  /** Whether what all were told has an explanation. */
+  /**
+   * Checks linearizability.
+   */
   void judge() {
     if (users == 0) {
       return;

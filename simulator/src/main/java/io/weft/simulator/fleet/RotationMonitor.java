@@ -6,20 +6,25 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * INV-SEC-3: no frame is lost when tunnel keys are replaced. From the moment that a host is told to
- * do it, a frame is sent along some of its ways after every plan that a kernel on the route has
- * taken in, so that a way is not shut between one and the next.
+ * INV-SEC-3: tunnel key rotation loses no frames. Sampled paths are checked after every plan
+ * applied along them, which catches even brief gaps.
  */
 final class RotationMonitor {
-  /** New keys are agreed on, and the old ones drained, within this time. */
+  /**
+   * Time to negotiate new keys and drain the old ones.
+   */
   private static final long ROTATING_NANOS = 20_000_000_000L;
 
-  /** So many ways a host: all keys are replaced alike. */
-  private static final int MOST_WAYS = 4;
+  /**
+   * A sample suffices, since all tunnels rotate the same way.
+   */
+  private static final int MAX_PATHS = 4;
 
-  /** A way between two processes: what happens when one ends is another judge's. */
+  /**
+   * Valid only while both agents keep running; {@link FrameMonitor} covers restarts.
+   */
   private record Watched(FrameWatch frames, long fromLife, long toLife, long untilNanos) {
-    boolean isOfOurs(long now) {
+    boolean isActive(long now) {
       Way way = frames.way();
       return now < untilNanos && way.from().life() == fromLife && way.to().life() == toLife;
     }
@@ -38,18 +43,20 @@ final class RotationMonitor {
   void rotating(FleetHost host) {
     int found = 0;
     for (FleetHost other : fleet.hosts()) {
-      if (other != host && other.running() && found < MOST_WAYS) {
-        found += remember(host, other) + remember(other, host);
+      if (other != host && other.running() && found < MAX_PATHS) {
+        found += watch(host, other) + watch(other, host);
       }
     }
   }
 
-  /** A host was taken out by its operator, and may come back at once: its ways end. */
+  /**
+   * Stops checking a removed host, even if it rejoins immediately.
+   */
   void removed(String shortId) {
     watched.removeIf(w -> w.frames().way().touches(shortId));
   }
 
-  private int remember(FleetHost from, FleetHost to) {
+  private int watch(FleetHost from, FleetHost to) {
     var open = ways.inUse(from, to).flatMap(way -> FrameWatch.open(fleet, ways, way, true));
     long until = fleet.world().nowNanos() + ROTATING_NANOS;
     open.ifPresent(frames -> watched.add(new Watched(frames, from.life(), to.life(), until)));
@@ -70,7 +77,7 @@ final class RotationMonitor {
       return;
     }
     long now = fleet.world().nowNanos();
-    watched.removeIf(w -> !w.isOfOurs(now) || ways.hasEnded(w.frames().way(), "INV-SEC-3"));
+    watched.removeIf(w -> !w.isActive(now) || ways.hasEnded(w.frames().way(), "INV-SEC-3"));
     watched.stream()
         .map(Watched::frames)
         .filter(which)

@@ -3,9 +3,13 @@ package io.weft.simulator.fleet;
 import java.util.Map;
 import java.util.function.BiPredicate;
 
-/** Sees a run as it goes, for recordings and reports. It must change nothing. */
+/**
+ * Observes a run for recordings and reports. Must not affect the run.
+ */
 public interface RunObserver {
-  /** Nobody looks. */
+  /**
+   * Ignores everything.
+   */
   RunObserver NONE =
       new RunObserver() {
         @Override
@@ -14,29 +18,38 @@ public interface RunObserver {
         }
       };
 
-  /** What datagrams have in place of a channel's name. */
+  /**
+   * The channel name reported for datagrams.
+   */
   String DATAGRAMS = "UDP";
 
   /**
-   * Something that happened.
-   *
-   * @param host whom it happened to, from 1; 0 for none
+   * Reports an event.
+   * @param host the host's number, from 1; 0 for none
    * @param kind such as {@code member-failed}
    */
   default void event(long atNanos, String kind, int host, String detail) {}
 
-  /** Whether it is told of {@link #view}, which costs much where there are many hosts. */
+  /**
+   * Whether to call {@link #view}, which is expensive in large fleets.
+   */
   default boolean wantsViews() {
     return true;
   }
 
-  /** So much virtual time has passed; told some times a second. */
+  /**
+   * Reports the virtual time, several times per virtual second.
+   */
   default void passed(long atNanos) {}
 
-  /** What a host believes of all the others: alive, suspect, failed, left. */
+  /**
+   * A host's view of the others: alive, suspect, failed or left.
+   */
   default void view(long atNanos, int host, Map<Integer, String> statesOfOthers) {}
 
-  /** A fault that begins and when it will end; 0 when it is instantaneous or for good. */
+  /**
+   * A fault begins. {@code untilNanos} is 0 if it is instantaneous or permanent.
+   */
   default void fault(long atNanos, long untilNanos, String kind, String detail) {}
 
   /** Connectivity changed. During the call, {@code cut} tests whether a path is fully blocked. */

@@ -8,18 +8,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How a run ended.
- *
- * @param traceHash 32 hex digits over all that happened, the same for the same scenario and seed
- * @param virtualNanos how long the run took in virtual time
- * @param wallNanos how long it took in real time; not part of what is the same each time
- * @param events how many events ran
- * @param violations of invariants; a run ends at the first that is one of safety
- * @param sometimes how often each marked situation was met, by its name
- * @param rates what was measured, by name and unit
- * @param notes faults that were skipped and why, what was drawn; with virtual time
- * @param history what contending users asked and were told, and the faults when they began
- * @param exemptions how many failures the checks tolerated, by the name of the exemption
+ * The result of a run.
+ * @param traceHash 32 hex digits, identical for the same scenario and seed
+ * @param virtualNanos the duration in virtual time
+ * @param wallNanos the duration in real time; not deterministic
+ * @param events the number of events executed
+ * @param violations invariant violations; a run stops at the first safety violation
+ * @param sometimes how often each marked condition occurred
+ * @param rates metrics, named with their units
+ * @param notes skipped faults and generated choices, with virtual timestamps
+ * @param history client operations and injected faults
+ * @param exemptions the number of tolerated failures, by exemption
  */
 @PublicApi
 public record RunResult(
@@ -35,7 +34,6 @@ public record RunResult(
     List<String> notes,
     List<Operation> history,
     SortedMap<String, Long> exemptions) {
-  /** Copies the collections. */
   public RunResult {
     violations = List.copyOf(violations);
     sometimes = Collections.unmodifiableSortedMap(new TreeMap<>(sometimes));

@@ -7,18 +7,19 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** What a host showed at the last look, and what it had stopped showing by then. */
+/**
+ * Tracks a host's visible endpoints, to detect deleted ones that reappear.
+ */
 final class Shown {
   private final Set<String> gone = new TreeSet<>();
   private Map<String, NodeId> before = Map.of();
 
   /**
-   * Looks again.
-   *
-   * @param now the endpoints that the host shows, each with its owner
-   * @param there those that their owners have
-   * @param counted whether it means something when an endpoint of this owner is shown no more
-   * @return one that had gone and is shown again, though its owner does not have it
+   * Records the current view.
+   * @param now the visible endpoints and their owners
+   * @param there the endpoints that really exist
+   * @param counted the owners whose removals count
+   * @return a deleted endpoint that has reappeared
    */
   Optional<String> look(Map<String, NodeId> now, Set<String> there, Predicate<NodeId> counted) {
     before.forEach(

@@ -1,6 +1,8 @@
 package io.weft.simulator.fleet;
 
-/** Real time, only to say how long a run took: nothing in a run may depend on it. */
+/**
+ * Real time, only for reporting. A run must not depend on it.
+ */
 final class Stopwatch {
   private final long begunNanos = System.nanoTime();
 

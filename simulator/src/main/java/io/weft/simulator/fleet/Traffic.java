@@ -13,12 +13,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The chaos suite's workload {@code traffic} through the model kernels, judged by its checkers: no
- * loss that no fault explains, all reached after the heal, nothing in clear, nothing twice.
+ * Runs the chaos suite's {@code traffic} workload and checkers over the model kernels: no
+ * unexplained loss, full connectivity after a heal, no plaintext and no duplicates.
  */
 final class Traffic {
-  /** So many hosts talk, each to each: the first that have an endpoint in the network. */
-  private static final int MOST_HOSTS = 5;
+  /**
+   * The first hosts with an endpoint in the network form a full mesh of this size.
+   */
+  private static final int MAX_HOSTS = 5;
 
   /** A relay that was asked to leave may forward for this long. */
   private static final long LEAVING_NANOS = 15_000_000_000L;
@@ -59,7 +61,7 @@ final class Traffic {
                     .map(port -> new Flow.End(host, port))
                     .filter(this::isThere)
                     .limit(1))
-        .limit(MOST_HOSTS)
+        .limit(MAX_HOSTS)
         .toList();
   }
 
@@ -68,7 +70,9 @@ final class Traffic {
         && monitor.ways().isThere(end.host(), end.port());
   }
 
-  /** At the run's end. */
+  /**
+   * Runs the checkers at the end of the run.
+   */
   void judge() {
     if (conversations.isEmpty()) {
       return;
@@ -86,14 +90,14 @@ final class Traffic {
   }
 
   /**
-   * Goes in rounds, as a run of the chaos suite does: once no fault is in place and all reach all,
-   * former faults explain nothing any more, and the next one begins a new round.
+   * Runs in rounds, like the chaos suite. Once all faults are lifted and all flows work, past
+   * faults no longer excuse loss, and the next fault starts a new round.
    */
   private final class Conversation {
     private final List<Flow> flows = new ArrayList<>();
 
     /** A flow ends with either of its endpoints. */
-    private final List<Flow> going = new ArrayList<>();
+    private final List<Flow> active = new ArrayList<>();
 
     private final Map<Flow, FrameWatch> watches = new LinkedHashMap<>();
     private long beganNanos = fleet.world().nowNanos();
@@ -108,7 +112,7 @@ final class Traffic {
             .filter(to -> !to.equals(from))
             .forEach(to -> flows.add(new Flow(walk, from, to)));
       }
-      going.addAll(flows);
+      active.addAll(flows);
     }
 
     void slot() {
@@ -121,9 +125,9 @@ final class Traffic {
       }
       struck = nemesis.struck();
       watches.values().removeIf(watch -> monitor.ways().hasEnded(watch.way(), "INV-NET-1"));
-      going.removeIf(flow -> !flow.ends().stream().allMatch(Traffic.this::isThere));
+      active.removeIf(flow -> !flow.ends().stream().allMatch(Traffic.this::isThere));
       boolean all = true;
-      for (Flow flow : going) {
+      for (Flow flow : active) {
         all &= flow.send();
         watch(flow);
       }
@@ -135,7 +139,7 @@ final class Traffic {
       }
       if (all && steadyNanos == null && nemesis.rests()) {
         steadyNanos = now;
-        if (struck > 0 && !going.isEmpty()) {
+        if (struck > 0 && !active.isEmpty()) {
           fleet.findings().mark("traffic-healed");
         }
       }
@@ -151,18 +155,20 @@ final class Traffic {
       }
     }
 
-    /** A model's wire misses nothing, and is not tried with packets in clear. */
+    /**
+     * The model's capture drops nothing, and no plaintext is injected.
+     */
     void endRound() {
-      List<Flow.Told> told = flows.stream().map(flow -> flow.drain(beganNanos)).toList();
+      List<Flow.Told> results = flows.stream().map(flow -> flow.drain(beganNanos)).toList();
       Talked.Capture capture =
           new Talked.Capture(
-              told.stream().mapToLong(Flow.Told::tunnelPackets).sum(),
+              results.stream().mapToLong(Flow.Told::tunnelPackets).sum(),
               0,
               0,
-              told.stream().mapToLong(Flow.Told::clearPackets).sum(),
+              results.stream().mapToLong(Flow.Told::clearPackets).sum(),
               0L,
               null);
-      List<Talk> talks = told.stream().map(Flow.Told::talk).toList();
+      List<Talk> talks = results.stream().map(Flow.Told::talk).toList();
       fleet.history().invoke(USER, Talked.F, null);
       fleet
           .history()

@@ -13,7 +13,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Whether who sends is understood at the other end, and only there. */
+/**
+ * Checks that the receiver, and no third host, has each outbound key.
+ */
 final class TunnelMonitor {
   private final Fleet fleet;
 
@@ -73,7 +75,9 @@ final class TunnelMonitor {
             .sum();
   }
 
-  /** INV-SEC-3: what this host begins to send on is there at the peer's. */
+  /**
+   * INV-SEC-3: an outbound SA is used only after the peer has installed it.
+   */
   private void checkOutbound(FleetHost host, DesiredState desired) {
 
     for (DesiredTunnel tunnel : desired.tunnels()) {

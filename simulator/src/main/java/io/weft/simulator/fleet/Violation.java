@@ -3,11 +3,10 @@ package io.weft.simulator.fleet;
 import io.weft.security.PublicApi;
 
 /**
- * An invariant that did not hold.
- *
+ * A violated invariant.
  * @param invariant its number, such as {@code INV-IPAM-1}
- * @param atNanos virtual nanoseconds since the run began
- * @param detail what was seen, for people
+ * @param atNanos virtual time since the run began
+ * @param detail a human-readable description
  */
 @PublicApi
 public record Violation(String invariant, long atNanos, String detail) {}

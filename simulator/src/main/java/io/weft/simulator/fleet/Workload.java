@@ -25,15 +25,21 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The users: they make networks, attach and detach endpoints, and try again when refused. */
+/**
+ * Simulated clients that create networks, attach and detach endpoints, and retry refusals.
+ */
 final class Workload {
   private static final long RETRY_NANOS = 1_000_000_000L;
   private static final int MAX_TRIES = 120;
 
-  /** An operator looks so often whether the host is found dead, or the registry answers. */
+  /**
+   * Operator commands wait for failure detection or a quorum.
+   */
   private static final int OPERATOR_TRIES = 30;
 
-  /** Who takes an address over may find it held for a while. */
+  /**
+   * A moved address may still be held by its old owner.
+   */
   private static final int MOVE_TRIES = 10;
 
   private static final long NANOS_PER_MILLI = 1_000_000L;
@@ -45,26 +51,30 @@ final class Workload {
   private final Traffic traffic;
   private final FeatureClients features;
 
-  /** What each piece of work leaves to chance is drawn by itself: one more shifts no other. */
+  /**
+   * One random stream per step, so that adding a step does not perturb the others.
+   */
   private final Map<Work, RandomGenerator> draws = new LinkedHashMap<>();
 
-  /** Since when a user has asked for an endpoint that is not there yet, by the number of orders. */
+  /**
+   * Pending attaches, by sequence number.
+   */
   private final TreeMap<Integer, Ordered> waiting = new TreeMap<>();
 
-  /** Which host was the last to take a reserved address over. */
+  /**
+   * The last host to take each reserved address.
+   */
   private final TreeMap<String, Integer> movedTo = new TreeMap<>();
 
   private int orders;
   private boolean over;
 
-  /** What a new endpoint is like. */
   private record Template(String network, Map<String, String> labels, boolean dns) {
     Template(Work.Attach step) {
       this(step.network(), step.labels(), step.dns());
     }
   }
 
-  /** What a user waits for. */
   private record Ordered(FleetHost host, long sinceNanos, int triesLeft) {}
 
   Workload(
@@ -95,7 +105,9 @@ final class Workload {
     fleet.world().at(work.atMillis() * NANOS_PER_MILLI, () -> begin(work));
   }
 
-  /** Users go home: nothing new is asked for. */
+  /**
+   * Stops issuing requests.
+   */
   void end() {
     over = true;
     rivals.end();
@@ -148,7 +160,7 @@ final class Workload {
                     retry.run();
                   }
                 })));
-    // A host that goes down answers nobody.
+    // A crashed host never responds.
     fleet
         .world()
         .after(
@@ -209,7 +221,9 @@ final class Workload {
                 })));
   }
 
-  /** Asks a voter, as the refusals of others say. */
+  /**
+   * Sends an operator command to a voter, since other hosts refuse it.
+   */
   private void operator(
       Work work,
       int tries,
@@ -332,7 +346,9 @@ final class Workload {
     }
   }
 
-  /** A host that goes down answers nobody: who waits for it asks again when it is back. */
+  /**
+   * Retries an attach whose host crashed before responding.
+   */
   private void unlessDown(FleetHost host, long life, Template template, int tries, int number) {
     Ordered order = waiting.get(number);
     if (order == null || order.triesLeft() != tries) {
@@ -352,7 +368,9 @@ final class Workload {
     }
   }
 
-  /** Whether nobody waits for an endpoint beyond the scenario's bound, if it has one. */
+  /**
+   * Checks pending attaches against the scenario's deadline, if any.
+   */
   void look() {
     long bound = fleet.scenario().expect().servedWithinMillis() * NANOS_PER_MILLI;
     if (bound == 0 || waiting.isEmpty()) {

@@ -1,6 +1,6 @@
 /**
- * The whole control plane of several hosts in virtual time: the production cores, the real
- * consensus engine, a model of disk, network and kernel, and a judge who knows the truth.
+ * Simulates a cluster's control plane in virtual time: the production cores and Raft engine, models
+ * of disk, network and kernel, and invariant checkers.
  */
 @NullMarked
 package io.weft.simulator.fleet;

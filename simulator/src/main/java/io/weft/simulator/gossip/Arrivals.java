@@ -5,8 +5,7 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Which host has which change of one owner's records, and since when. Hosts hold prefixes of an
- * owner's history, so that a version says all.
+ * Measures when one owner's changes reach each host. Replicas are prefixes, so a version suffices.
  */
 final class Arrivals {
   private record Change(long version, long atNanos) {}
@@ -14,7 +13,9 @@ final class Arrivals {
   private final List<Change> changes = new ArrayList<>();
   private final List<List<Long>> delays = new ArrayList<>();
 
-  /** For each host: all up to this change have come there, or are not asked for. */
+  /**
+   * Per host, the number of changes received or excused.
+   */
   private final int[] reached;
 
   private final boolean[] away;
@@ -25,7 +26,6 @@ final class Arrivals {
     away[owner] = true;
   }
 
-  /** The owner wrote this version. */
   void written(long version, long nowNanos) {
     changes.add(new Change(version, nowNanos));
     delays.add(new ArrayList<>());
@@ -36,12 +36,13 @@ final class Arrivals {
     }
   }
 
-  /** Whether something is on its way to this host. */
+  /**
+   * Whether the host is missing a change.
+   */
   boolean awaitedAt(int host) {
     return reached[host] < changes.size();
   }
 
-  /** A host has all up to this version. */
   void reached(int host, long version, long nowNanos) {
     for (;
         reached[host] < changes.size() && changes.get(reached[host]).version() <= version;
@@ -50,7 +51,9 @@ final class Arrivals {
     }
   }
 
-  /** A host stopped, or began anew: of what was written till now nothing is asked of it. */
+  /**
+   * Excuses a stopped or restarted host from the changes so far.
+   */
   void excuse(int host, boolean stays) {
     reached[host] = changes.size();
     away[host] = !stays;
@@ -60,7 +63,10 @@ final class Arrivals {
     return away[host];
   }
 
-  /** How long it took each host; of a change that was told to nobody, nothing. */
+  /**
+   * Adds each delivered change's maximum delay to {@code all}, and its per-host delays to {@code
+   * each}.
+   */
   void addTo(List<Long> all, List<Long> each) {
     for (List<Long> delay : delays) {
       if (!delay.isEmpty()) {
@@ -70,7 +76,9 @@ final class Arrivals {
     }
   }
 
-  /** How many changes are still on the way to somebody. */
+  /**
+   * The number of changes that some host lacks.
+   */
   int missing() {
     int first = changes.size();
     for (int at : reached) {

@@ -14,44 +14,49 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * How near network coordinates come to the truth. Hosts stand somewhere on a square, each behind an
- * access of its own; datagrams take longer by chance as well, and some are lost.
+ * Measures the accuracy of network coordinates. Hosts are placed randomly on a square, with random
+ * access latency, jitter and loss.
  */
 public final class CoordinatesRun {
   private static final double NANOS_PER_MILLI = 1e6;
 
-  /** The longest access, as a share of the square's side. */
+  /**
+   * Maximum access latency, relative to the square's side.
+   */
   private static final double ACCESS_SHARE = 0.1;
 
   private static final double LOSS = 0.01;
 
-  /** How many hosts are asked at the end for all round trips that are not theirs. */
-  private static final int ASKED = 10;
+  /**
+   * The number of hosts whose estimates are sampled.
+   */
+  private static final int SAMPLED = 10;
 
   private final World world;
   private final SimNetwork network;
   private final Directory directory;
   private final List<GossipHost> hosts = new ArrayList<>();
 
-  /** Of each host in milliseconds of round trip: two axes and its access. */
+  /**
+   * Each host's x, y and access latency, in milliseconds of RTT.
+   */
   private final double[][] places;
 
-  private final double chanceMillis;
+  private final double jitterMillis;
 
   /**
-   * How it went.
-   *
-   * @param pairs of how many pairs hosts were asked
-   * @param known the share of them that they could tell
-   * @param medianError how far an estimate is off as a share of the truth: half are no further
-   * @param p90Error nine of ten are no further
+   * The result of a run.
+   * @param pairs the number of estimates requested
+   * @param known the fraction that were available
+   * @param medianError the median relative error
+   * @param p90Error its 90th percentile
    */
   public record Outcome(long pairs, double known, double medianError, double p90Error) {}
 
   private CoordinatesRun(long seed, int count, double sideMillis) {
     world = new World(seed);
     NetworkProfile profile = NetworkProfile.site().withLoss(LOSS);
-    chanceMillis = (profile.minLatencyNanos() + profile.maxLatencyNanos()) / NANOS_PER_MILLI;
+    jitterMillis = (profile.minLatencyNanos() + profile.maxLatencyNanos()) / NANOS_PER_MILLI;
     places = new double[count][];
     RandomGenerator random = world.random().stream("places", -1);
     for (int i = 0; i < count; i++) {
@@ -60,7 +65,7 @@ public final class CoordinatesRun {
           new double[] {random.nextDouble() * sideMillis, random.nextDouble() * sideMillis, access};
     }
     network =
-        new SimNetwork(world, profile, (from, to) -> (long) (way(from, to) * NANOS_PER_MILLI / 2));
+        new SimNetwork(world, profile, (from, to) -> (long) (baseRtt(from, to) * NANOS_PER_MILLI / 2));
     directory = new Directory(count, world.random().stream("identity", -1));
     GossipCodec codec = new GossipCodec();
     for (int i = 0; i < count; i++) {
@@ -74,9 +79,8 @@ public final class CoordinatesRun {
   }
 
   /**
-   * Runs so many hosts, 3 or more, for so long.
-   *
-   * @param sideMillis of the square
+   * Runs at least three hosts.
+   * @param sideMillis the square's side
    */
   public static Outcome run(long seed, int count, double sideMillis, long virtualNanos) {
     CoordinatesRun run = new CoordinatesRun(seed, count, sideMillis);
@@ -84,8 +88,10 @@ public final class CoordinatesRun {
     return run.outcome();
   }
 
-  /** The round trip that is no chance. */
-  private double way(int from, int to) {
+  /**
+   * The RTT without jitter.
+   */
+  private double baseRtt(int from, int to) {
     double[] a = places[from];
     double[] b = places[to];
     double x = a[0] - b[0];
@@ -96,16 +102,16 @@ public final class CoordinatesRun {
   private Outcome outcome() {
     List<Double> errors = new ArrayList<>();
     long pairs = 0;
-    int asked = Math.min(ASKED, hosts.size());
-    for (int i = 0; i < asked; i++) {
-      int host = i * hosts.size() / asked;
+    int sampled = Math.min(SAMPLED, hosts.size());
+    for (int i = 0; i < sampled; i++) {
+      int host = i * hosts.size() / sampled;
       for (int a = 0; a < hosts.size(); a++) {
         for (int b = 0; b < a; b++) {
           if (a != host && b != host) {
             pairs++;
-            double truth = way(a, b) + chanceMillis;
-            Optional<RoundTrip> told = hosts.get(host).roundTrip(directory.id(a), directory.id(b));
-            told.ifPresent(trip -> errors.add(Math.abs(trip.millis() - truth) / truth));
+            double truth = baseRtt(a, b) + jitterMillis;
+            Optional<RoundTrip> estimate = hosts.get(host).roundTrip(directory.id(a), directory.id(b));
+            estimate.ifPresent(trip -> errors.add(Math.abs(trip.millis() - truth) / truth));
           }
         }
       }

@@ -10,11 +10,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How word of a fault goes through a crowd that knew itself: the last hosts of it end, or the first
- * ones are cut off from the others for a while, or both.
+ * Measures failure detection in a large, converged cluster, after crashes, a partition or both.
  */
 public final class CrowdTrial implements CrowdObserver {
-  /** The fault strikes then: hosts have probed each other for some rounds. */
+  /**
+   * The fault begins after a few probe intervals.
+   */
   public static final long STRIKES_NANOS = 10_000_000_000L;
 
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -23,13 +24,11 @@ public final class CrowdTrial implements CrowdObserver {
   private static final double LOSS = 0.01;
 
   /**
-   * What is tried.
-   *
-   * @param hosts how many there are
-   * @param killed so many of them end, the last ones
-   * @param cut so many, the first ones, reach only each other
-   * @param cutNanos for so long, at most {@code nanos}
-   * @param nanos how long the run takes after the fault struck
+   * A trial's parameters.
+   * @param killed the number of highest-numbered hosts that crash
+   * @param cut the number of lowest-numbered hosts that are partitioned off
+   * @param cutNanos the partition's duration; at most {@code nanos}
+   * @param nanos the run time after the fault begins
    */
   public record Plan(long seed, int hosts, int killed, int cut, long cutNanos, long nanos) {
     int living() {
@@ -38,14 +37,13 @@ public final class CrowdTrial implements CrowdObserver {
   }
 
   /**
-   * How it went; times in milliseconds since the fault struck, null where it never came to that.
-   *
-   * @param first until the first host held a dead one as failed, the median of the dead
-   * @param half until half of the living did, the median of the dead
-   * @param all until every living host held every dead one as failed
-   * @param wrong how many of the living were failed by others; null where hosts were cut off
-   * @param whole from the end of the cut on, until no living host held another as failed any more
-   * @param bytes what a living host sent in a second since the fault struck
+   * A trial's result. Times are milliseconds since the fault, or null if never reached.
+   * @param first median time to a crashed host's first detection
+   * @param half median time to detection by half of the live hosts
+   * @param all time until all live hosts detected all crashes
+   * @param wrong live hosts wrongly declared failed; null with a partition
+   * @param whole time from the heal until no live host was considered failed
+   * @param bytes sent per live host and second since the fault
    */
   public record Outcome(
       String traceHash,
@@ -60,10 +58,14 @@ public final class CrowdTrial implements CrowdObserver {
   private final Plan plan;
   private final CrowdObserver also;
 
-  /** For each dead host when each living one came to know, in milliseconds since it died. */
+  /**
+   * Detection times in milliseconds, by crashed host and observer.
+   */
   private final int[][] knownAt;
 
-  /** For each living host whom of the living it holds as failed. */
+  /**
+   * For each live host, the live hosts that it considers failed.
+   */
   private final BitSet[] failed;
 
   private final BitSet accused = new BitSet();
@@ -83,10 +85,9 @@ public final class CrowdTrial implements CrowdObserver {
   }
 
   /**
-   * Tries it.
-   *
-   * @param also sees all that is believed and sent as well
-   * @param passed told each virtual second, in nanoseconds
+   * Runs a trial.
+   * @param also an additional observer
+   * @param passed receives the virtual time once per virtual second
    */
   public static Outcome run(Plan plan, CrowdObserver also, LongConsumer passed) {
     return new CrowdTrial(plan, also).run(passed);
@@ -145,7 +146,9 @@ public final class CrowdTrial implements CrowdObserver {
         (double) bytes * NANOS_PER_SECOND / plan.nanos() / plan.living());
   }
 
-  /** When so many of the living knew, the median of the dead. */
+  /**
+   * The median time until this many hosts had detected a crash.
+   */
   private @Nullable Integer medianOfThe(int knowing) {
     int[] times =
         IntStream.range(0, plan.killed()).map(i -> knownAt[i][knowing - 1]).sorted().toArray();

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 
-/** Who is who: host numbers from 0, names h1 to hN, identities drawn from the seed, addresses. */
+/**
+ * Maps zero-based host numbers to names (h1 to hN), seeded IDs and addresses.
+ */
 final class Directory {
   private static final int PORT = 7940;
 
@@ -38,7 +40,6 @@ final class Directory {
     return "h" + (host + 1);
   }
 
-  /** The host of a name. */
   int host(String name) {
     try {
       int host = Integer.parseInt(name.substring(1)) - 1;
@@ -46,7 +47,7 @@ final class Directory {
         return host;
       }
     } catch (NumberFormatException | StringIndexOutOfBoundsException e) {
-      // Falls through to the one error for every name that is none.
+      // Reported below.
     }
     throw new IllegalArgumentException(
         "there is no host '" + name + "': hosts are h1 to h" + ids.size());
@@ -54,7 +55,7 @@ final class Directory {
 
   /** The host at an address, or -1. */
   int hostAt(PeerAddress address) {
-    // An IPv4 address hashes to itself; its lower half is the host's number and one.
+    // An IPv4 address hashes to itself; its low 16 bits are the host number plus one.
     int host = (address.ip().hashCode() & 0xffff) - 1;
     return host >= 0 && host < addresses.size() && Objects.equals(addresses.get(host), address)
         ? host

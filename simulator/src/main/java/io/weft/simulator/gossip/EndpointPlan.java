@@ -4,13 +4,11 @@ import io.weft.gossip.GossipConfig;
 import io.weft.simulator.network.NetworkProfile;
 
 /**
- * Hosts whose endpoints come and go: the same plan takes the same way every time.
- *
- * @param seed whatever is drawn is drawn from it
- * @param hosts how many, each with a link to each other, as the agent has
- * @param changeNanos how long it is, on average, from one change of a host's endpoints to its next
- * @param restartNanos so often a host stops for a while and starts again; 0 for never
- * @param spanNanos for so long endpoints change
+ * The parameters of a deterministic run with endpoint churn.
+ * @param hosts the size of the full mesh
+ * @param changeNanos the mean time between a host's endpoint changes
+ * @param restartNanos the time between host restarts; 0 for none
+ * @param spanNanos the duration of the churn
  */
 public record EndpointPlan(
     long seed,
@@ -20,7 +18,6 @@ public record EndpointPlan(
     long changeNanos,
     long restartNanos,
     long spanNanos) {
-  /** Checks the ranges. */
   public EndpointPlan {
     if (hosts < 2 || changeNanos <= 0 || restartNanos < 0 || spanNanos <= 0) {
       throw new IllegalArgumentException(

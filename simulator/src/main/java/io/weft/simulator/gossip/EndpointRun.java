@@ -10,26 +10,38 @@ import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Runs a plan: how long a change of an endpoint's record takes to every host. */
+/**
+ * Measures how long endpoint changes take to reach every host.
+ */
 public final class EndpointRun {
   private static final long SECOND = 1_000_000_000L;
 
-  /** By then all know each other. */
+  /**
+   * Time for the initial convergence.
+   */
   private static final long WARM_NANOS = 30 * SECOND;
 
-  /** So long after the last change everybody has it, or never will. */
+  /**
+   * Changes undelivered after this count as missing.
+   */
   private static final long COOL_NANOS = 60 * SECOND;
 
-  /** A host that restarts is away for so long. */
+  /**
+   * A restarting host's downtime.
+   */
   private static final long AWAY_NANOS = 5 * SECOND;
 
-  /** What a restarted host does not know yet it is not asked for. */
+  /**
+   * A restarted host's grace period for catching up.
+   */
   private static final long BACK_NANOS = 5 * SECOND;
 
   /** As large as an endpoint's record with two addresses and some labels. */
   private static final int RECORD_BYTES = 160;
 
-  /** A host has at most so many endpoints. */
+  /**
+   * Maximum endpoints per host.
+   */
   private static final int ENDPOINTS = 8;
 
   private static final int CODEC_MEMORY_BITS = 12;
@@ -62,7 +74,6 @@ public final class EndpointRun {
     }
   }
 
-  /** Runs it. */
   public static EndpointResult of(EndpointPlan plan) {
     return new EndpointRun(plan).run();
   }
@@ -99,7 +110,9 @@ public final class EndpointRun {
     return List.of(directory.address(host == 0 ? 1 : 0));
   }
 
-  /** An endpoint of a host comes or goes, after a time that is drawn, and so on. */
+  /**
+   * Schedules a host's endpoint changes as a Poisson process.
+   */
   private void change(int host, long fromNanos, RandomGenerator random) {
     long at = fromNanos + (long) (-StrictMath.log(1 - random.nextDouble()) * plan.changeNanos());
     if (at >= WARM_NANOS + plan.spanNanos()) {
@@ -133,12 +146,14 @@ public final class EndpointRun {
     }
   }
 
-  /** With nothing of its own: its endpoints went with it. */
+  /**
+   * Restarts a host without its endpoints.
+   */
   private void restart(int host) {
     if (hosts.get(host).running()) {
       return;
     }
-    // What of its former life was on the way to somebody nobody asks for any more.
+    // Undelivered changes of the previous generation are no longer expected.
     Arrivals former = arrivals.get(host);
     former.addTo(all, each);
     Arrivals next = new Arrivals(plan.hosts(), host);

@@ -14,42 +14,36 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Gossip among very many hosts, without a judge: to see how it scales, how fast it runs, and how
- * word of a fault goes through thousands.
+ * Runs gossip on thousands of hosts without invariant checks, to measure scaling and dissemination.
  */
 public final class GossipCrowd {
   /** Hosts start one after the other within this time. */
   private static final long START_SPREAD_NANOS = 10_000_000_000L;
 
-  /** How many hosts are asked at the end what they believe. */
-  private static final int ASKED = 20;
+  /**
+   * The number of hosts whose final views are sampled.
+   */
+  private static final int SAMPLED = 20;
 
   /**
-   * Places a host in the codec's memory, as a power of 2: with few, hosts' items push each other
-   * out.
+   * Log2 of the codec's cache slots per host; fewer would cause thrashing.
    */
-  private static final int CODEC_BITS_A_HOST = 5;
+  private static final int CODEC_BITS_PER_HOST = 5;
 
   private final World world;
   private final SimNetwork network;
   private final List<GossipHost> hosts = new ArrayList<>();
 
   /**
-   * How it went.
-   *
-   * @param datagrams how many were sent
-   * @param datagramBytes how many bytes were in them
-   * @param unknown of what the asked hosts should know, how much they did not, or held other than
-   *     alive; from 0 to 1
+   * The result of a run.
+   * @param unknown the fraction of the sampled views' entries that are missing or not alive
    */
   public record Outcome(
       String traceHash, long events, long datagrams, long datagramBytes, double unknown) {}
 
   /**
-   * So many hosts that are about to start, with links to their seeds only.
-   *
-   * @param known how many others each knows from the start on; with 0 they come one after the other
-   *     and must find each other
+   * Creates hosts that link only to their seeds.
+   * @param known the number of peers that each knows initially; with 0, starts are staggered
    */
   public GossipCrowd(long seed, int count, GossipConfig config, NetworkProfile profile, int known) {
     world = new World(seed);
@@ -57,12 +51,12 @@ public final class GossipCrowd {
     Directory directory = new Directory(count, world.random().stream("identity", -1));
     var starts = world.random().stream("start", -1);
     GossipCodec codec =
-        new GossipCodec(Integer.SIZE - Integer.numberOfLeadingZeros(count) + CODEC_BITS_A_HOST);
+        new GossipCodec(Integer.SIZE - Integer.numberOfLeadingZeros(count) + CODEC_BITS_PER_HOST);
     for (int i = 0; i < count; i++) {
       GossipHost host = new GossipHost(world, network, directory, config, codec, false, i);
       network.attach(host);
       hosts.add(host);
-      // A handful of seeds, as operators give them, and not one that all lean on.
+      // Several seeds, as in a real deployment.
       List<PeerAddress> seeds = new ArrayList<>();
       for (int j = 0; j < Math.min(3, count); j++) {
         if (j != i) {
@@ -91,7 +85,9 @@ public final class GossipCrowd {
     return some;
   }
 
-  /** Runs so many hosts for so long, from the time on when nobody knows anybody but seeds. */
+  /**
+   * Runs from a cold start, in which hosts know only their seeds.
+   */
   public static Outcome run(
       long seed, int count, GossipConfig config, NetworkProfile profile, long virtualNanos) {
     GossipCrowd crowd = new GossipCrowd(seed, count, config, profile, 0);
@@ -99,17 +95,20 @@ public final class GossipCrowd {
     return crowd.outcome();
   }
 
-  /** Somebody who is told what hosts believe and send from now on. */
   public void observe(CrowdObserver observer) {
     hosts.forEach(host -> host.observe(observer));
   }
 
-  /** The process of a host, from 1, ends without a word. */
+  /**
+   * Crashes a host, numbered from 1.
+   */
   public void kill(int host) {
     hosts.get(host - 1).crash();
   }
 
-  /** Nothing goes between the hosts up to this number and the others; with 0 all is open. */
+  /**
+   * Partitions the first {@code upTo} hosts from the rest; 0 heals.
+   */
   public void cut(int upTo) {
     boolean[][] blocked = new boolean[hosts.size()][hosts.size()];
     for (int from = 0; from < blocked.length; from++) {
@@ -120,17 +119,15 @@ public final class GossipCrowd {
     network.block(blocked);
   }
 
-  /** Goes on up to this time. */
   public void runUntil(long virtualNanos) {
     world.runUntil(virtualNanos);
   }
 
-  /** How it went so far. */
   public Outcome outcome() {
     long known = 0;
-    int asked = Math.min(ASKED, hosts.size());
-    for (int i = 0; i < asked; i++) {
-      for (Member member : hosts.get(i * hosts.size() / asked).members()) {
+    int sampled = Math.min(SAMPLED, hosts.size());
+    for (int i = 0; i < sampled; i++) {
+      for (Member member : hosts.get(i * hosts.size() / sampled).members()) {
         known += member.state() == MemberState.ALIVE ? 1 : 0;
       }
     }
@@ -139,6 +136,6 @@ public final class GossipCrowd {
         world.events(),
         network.datagramsSent(),
         network.datagramBytes(),
-        1 - (double) known / ((long) asked * hosts.size()));
+        1 - (double) known / ((long) sampled * hosts.size()));
   }
 }

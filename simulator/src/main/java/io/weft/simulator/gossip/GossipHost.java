@@ -29,8 +29,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One simulated host: the production cores of membership and links, wired as the agent wires them.
- * The keyring is left out: what arrives counts as opened.
+ * A simulated host with the production gossip and link cores, wired as in the agent but without
+ * encryption.
  */
 final class GossipHost implements Endpoint {
   private static final long NEVER = Long.MAX_VALUE;
@@ -51,14 +51,12 @@ final class GossipHost implements Endpoint {
   private final Map<Long, NodeId> peerOf = new TreeMap<>();
 
   /**
-   * Told by the cores in the midst of a step; worked off after it, so that no step is re-entered.
-   * Only in a mesh does anything follow from them.
+   * Events deferred until after the step, to avoid reentrancy. Used only in a mesh.
    */
   private final Deque<GossipEvent> events = new ArrayDeque<>();
 
   private Runnable watcher = () -> {};
 
-  /** Null where nobody looks. */
   private @Nullable CrowdObserver observer;
 
   private boolean running;
@@ -66,15 +64,14 @@ final class GossipHost implements Endpoint {
   private long armedNanos = NEVER;
   private long armings;
 
-  // When each core wants its timer; only a step changes it.
+  // Each core's deadline, cached between steps.
   private long gossipNanos = NEVER;
   private long linksNanos = NEVER;
 
   /**
-   * A host that does not run yet.
-   *
-   * @param codec shared by all hosts of a world
-   * @param mesh whether it keeps a link to everybody, as the agent does, or to its seeds only
+   * Creates a stopped host.
+   * @param codec shared by all hosts
+   * @param mesh whether it links to all members, or only to its seeds
    */
   GossipHost(
       World world,
@@ -97,13 +94,17 @@ final class GossipHost implements Endpoint {
     this.links = newLinks();
   }
 
-  /** Starts the process, for the first time or again, with nothing remembered but its identity. */
+  /**
+   * Starts or restarts the process, keeping only its identity.
+   */
   void start(List<PeerAddress> seeds) {
     boot();
     join(seeds);
   }
 
-  /** Makes the process, which does nothing yet. */
+  /**
+   * Creates the cores without stepping them.
+   */
   void boot() {
     generation++;
     gossip = newGossip();
@@ -114,17 +115,17 @@ final class GossipHost implements Endpoint {
     peerOf.clear();
   }
 
-  /** Lets the process, which was made but has done nothing yet, know others. */
+  /**
+   * Preloads peers; call between {@link #boot} and {@link #join}.
+   */
   void assume(List<Known> others) {
     gossip.assume(others);
   }
 
-  /** This host as others may assume it. */
   Known known() {
     return gossip.known();
   }
 
-  /** Lets the process begin. */
   void join(List<PeerAddress> seeds) {
     running = true;
     gossip(new GossipInput.Join(seeds));
@@ -134,29 +135,27 @@ final class GossipHost implements Endpoint {
     settle();
   }
 
-  /** Somebody to look at this host after each step of its gossip. */
+  /**
+   * Sets a callback for after each gossip step.
+   */
   void watch(Runnable newWatcher) {
     watcher = newWatcher;
   }
 
-  /** Somebody who is told what this host believes and sends. */
   void observe(CrowdObserver newObserver) {
     observer = newObserver;
   }
 
-  /** The host writes one of its records. */
   void put(String key, byte[] value) {
     gossip(new GossipInput.PutRecord(key, value));
     settle();
   }
 
-  /** The host deletes one of its records. */
   void remove(String key) {
     gossip(new GossipInput.RemoveRecord(key));
     settle();
   }
 
-  /** The process ends without a word. */
   void crash() {
     running = false;
     armedNanos = NEVER;
@@ -165,7 +164,6 @@ final class GossipHost implements Endpoint {
     network.crashed(number);
   }
 
-  /** What the host holds of another, or of itself. */
   Optional<Member> member(NodeId id) {
     return gossip.member(id);
   }
@@ -174,12 +172,10 @@ final class GossipHost implements Endpoint {
     return gossip.members();
   }
 
-  /** What it knows of the round trip between two. */
   Optional<RoundTrip> roundTrip(NodeId a, NodeId b) {
     return gossip.roundTrip(a, b);
   }
 
-  /** What the host says of itself. */
   Member self() {
     return gossip.self();
   }
@@ -259,13 +255,15 @@ final class GossipHost implements Endpoint {
     linksNanos = links.nextDeadlineNanos();
   }
 
-  /** Works off what the cores told each other, and sets the timer. */
+  /**
+   * Processes deferred events and sets the timer.
+   */
   private void settle() {
     while (mesh && !events.isEmpty()) {
-      tellLinks(events.removeFirst().member());
+      updateLinks(events.removeFirst().member());
     }
     long next = Math.min(gossipNanos, linksNanos);
-    // An earlier timer that turns out to be needless costs less than many that are set anew.
+    // A spurious early timer is cheaper than frequent rescheduling.
     if (next < armedNanos) {
       armedNanos = next;
       long arming = ++armings;
@@ -288,9 +286,11 @@ final class GossipHost implements Endpoint {
     settle();
   }
 
-  /** As the agent does: a link to everybody who has not left, dialled soon when heard of alive. */
-  private void tellLinks(Member told) {
-    Member member = gossip.member(told.id()).orElse(told);
+  /**
+   * Links to every member that has not left, and redials promptly when it is alive.
+   */
+  private void updateLinks(Member reported) {
+    Member member = gossip.member(reported.id()).orElse(reported);
     if (member.id().equals(directory.id(number))) {
       return;
     }
@@ -304,7 +304,7 @@ final class GossipHost implements Endpoint {
     }
   }
 
-  private void tell(CrowdObserver to, GossipEvent event) {
+  private void notifyObserver(CrowdObserver to, GossipEvent event) {
     int other = directory.hostAt(event.member().address());
     boolean ofState =
         switch (event) {
@@ -353,7 +353,7 @@ final class GossipHost implements Endpoint {
             events.addLast(event);
           }
           if (observer != null) {
-            tell(observer, event);
+            notifyObserver(observer, event);
           }
         }
       };

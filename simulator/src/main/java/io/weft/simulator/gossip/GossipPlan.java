@@ -6,15 +6,13 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * All that decides a run: the same plan takes the same way every time.
- *
- * @param seed whatever is drawn is drawn from it
- * @param hosts how many hosts, at least 1
- * @param config the cores' configuration, the same on every host
- * @param network how every path behaves
- * @param faults what happens, in order of time
- * @param durationNanos how long the run takes in virtual time
- * @param boundNanos how far beliefs may lag behind the truth after each fault
+ * The parameters of a deterministic run.
+ * @param hosts at least 1
+ * @param config the same on every host
+ * @param network the same on every path
+ * @param faults sorted by time
+ * @param durationNanos in virtual time
+ * @param boundNanos how long views may lag each fault
  */
 public record GossipPlan(
     long seed,
@@ -27,7 +25,6 @@ public record GossipPlan(
   /** Beyond this, host addresses would need more than the last two bytes. */
   public static final int MAX_HOSTS = 60_000;
 
-  /** Checks and sorts. */
   public GossipPlan {
     if (hosts < 1 || hosts > MAX_HOSTS) {
       throw new IllegalArgumentException("1 to " + MAX_HOSTS + " hosts, not " + hosts);

@@ -5,15 +5,14 @@ import io.weft.simulator.history.Operation;
 import java.util.List;
 
 /**
- * What came of a run.
- *
- * @param traceHash 32 hex digits; the same plan gives the same
- * @param events how many events ran
- * @param verdict of the membership checker over all that the observer saw
- * @param violations of invariants that a history does not show, found by the observer
- * @param history what the observer saw, and what the nemesis did
- * @param datagrams how many datagrams were sent
- * @param datagramBytes how many bytes were in them
+ * The result of a run.
+ * @param traceHash 32 hex digits, identical for the same plan
+ * @param events the number of events executed
+ * @param verdict the membership checker's result
+ * @param violations found by the observer, and not visible in the history
+ * @param history the observed views and the faults
+ * @param datagrams datagrams sent
+ * @param datagramBytes their total size
  */
 public record GossipResult(
     String traceHash,

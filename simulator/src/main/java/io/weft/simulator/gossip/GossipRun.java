@@ -11,12 +11,18 @@ import io.weft.simulator.world.World;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs a plan from its beginning to its end. */
+/**
+ * Runs a {@link GossipPlan}.
+ */
 public final class GossipRun {
-  /** The observer looks this often. */
+  /**
+   * The observer's sampling interval.
+   */
   private static final long LOOK_NANOS = 250_000_000L;
 
-  /** Hosts start within this time of each other, in an order drawn from the seed. */
+  /**
+   * Hosts start at random times within this period.
+   */
   private static final long START_SPREAD_NANOS = 1_000_000_000L;
 
   private final GossipPlan plan;
@@ -42,7 +48,6 @@ public final class GossipRun {
     this.observer = new Observer(hosts, directory, recorder);
   }
 
-  /** Runs it. */
   public static GossipResult of(GossipPlan plan) {
     return new GossipRun(plan).run();
   }
@@ -72,7 +77,9 @@ public final class GossipRun {
         network.datagramBytes());
   }
 
-  /** Everybody joins through the first host, the first through the second. */
+  /**
+   * All hosts join through the first, which joins through the second.
+   */
   private List<PeerAddress> seeds(int host) {
     if (hosts.size() == 1) {
       return List.of();

@@ -12,8 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Sees into every host at once, between two events: writes down what each believes, and judges what
- * only somebody with the whole truth can judge.
+ * Records all hosts' views between events, and checks the invariants that need global knowledge.
  */
 final class Observer {
   private final List<GossipHost> hosts;

@@ -1,6 +1,6 @@
 /**
- * Simulated gossip: the production cores of membership and links on many hosts in one world, with a
- * schedule of faults and an observer who knows the truth.
+ * Simulates the production gossip and link cores on many hosts, with scheduled faults and a global
+ * observer.
  */
 @NullMarked
 package io.weft.simulator.gossip;

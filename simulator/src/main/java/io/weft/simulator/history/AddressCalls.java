@@ -1,35 +1,38 @@
 package io.weft.simulator.history;
 
 /**
- * The names of what histories say of addresses, and what their values hold. An endpoint is {@code
- * {"id","network","ip","host"}}, a lease {@code {"network","block","holder","state"}}; hosts are
- * named alike in both.
+ * Names and values of the address operations in a history. An endpoint is {@code
+ * {"id","network","ip","host"}} and a lease is {@code {"network","block","holder","state"}}; both
+ * use the same host names.
  */
 public final class AddressCalls {
-  /** Attaches an endpoint; answers it. */
+  /**
+   * Attaches an endpoint and returns it.
+   */
   public static final String ATTACH = "attach";
 
   /** Detaches the endpoint {@code {"id"}}. */
   public static final String DETACH = "detach";
 
   /**
-   * What a host believes of a network once all is healed: answers {@code
+   * Reads a host's final view of a network: {@code
    * {"network","observer","endpoints":[],"leases":[]}}.
    */
   public static final String READ = "addresses";
 
-  /** Which endpoints a host shows, at any time: answers {@code {"observer","ids":[]}}. */
+  /**
+   * Lists a host's visible endpoints at any time: {@code {"observer","ids":[]}}.
+   */
   public static final String SHOWN = "endpoints";
 
   /**
-   * The registry's leases, at any time and not stale: answers {@code {"observer","leases":[]}},
-   * each with its {@code "fence"}.
+   * Reads the leases linearizably: {@code {"observer","leases":[]}}, each with its {@code "fence"}.
    */
   public static final String LEASES = "leases";
 
   /**
-   * The key, in the value of a nemesis' act, of the hosts that leave or are removed by it: their
-   * endpoints may end from then on.
+   * In a nemesis operation, lists the hosts that leave or are removed. Their endpoints may then
+   * vanish.
    */
   public static final String PARTING = "parting";
 

@@ -10,8 +10,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the nemesis does, as its operations' {@code f} and {@code value} say it. An operation of the
- * nemesis is invoked before the fault is put in place and ends {@code ok} once it was seen to hold.
+ * A nemesis operation. It is invoked before the fault is injected, and completes once the fault is
+ * verified.
  */
 public sealed interface Fault {
 
@@ -23,7 +23,6 @@ public sealed interface Fault {
 
   /** The run begins with these hosts, all of them running and connected. */
   record Cluster(List<String> hosts) implements Fault {
-    /** Copies the list. */
     public Cluster {
       hosts = List.copyOf(hosts);
     }
@@ -40,11 +39,10 @@ public sealed interface Fault {
   }
 
   /**
-   * Only hosts that share a group reach each other, in place of any partition before. Groups may
-   * overlap (a bridge); a host in no group is cut off.
+   * Replaces any earlier partition, so that only hosts in a common group are connected. Groups may
+   * overlap; a host in none is isolated.
    */
   record Partition(List<List<String>> groups) implements Fault {
-    /** Copies the lists. */
     public Partition {
       groups = groups.stream().map(List::copyOf).toList();
     }
@@ -79,9 +77,10 @@ public sealed interface Fault {
     }
   }
 
-  /** The hosts' processes end without a word. */
+  /**
+   * The hosts' processes crash.
+   */
   record Crash(List<String> hosts) implements Fault {
-    /** Copies the list. */
     public Crash {
       hosts = List.copyOf(hosts);
     }
@@ -99,7 +98,6 @@ public sealed interface Fault {
 
   /** Crashed hosts run again. */
   record Restart(List<String> hosts) implements Fault {
-    /** Copies the list. */
     public Restart {
       hosts = List.copyOf(hosts);
     }
@@ -115,7 +113,9 @@ public sealed interface Fault {
     }
   }
 
-  /** Reads an operation of the nemesis; empty when it is none that is known here. */
+  /**
+   * Parses a nemesis operation; empty for an unknown type.
+   */
   static Optional<Fault> of(Operation operation) {
     JsonNode value = operation.value();
     return switch (operation.f()) {

@@ -10,18 +10,23 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * One fault in a history, from when it began to be put in place until it was seen to be gone.
- *
- * @param lines of the nemesis: two that strike, and two that lift unless the round ended before
+ * One fault in a history, from the start of its injection until its verified removal.
+ * @param lines two that inject it, and two that lift it unless the round ended first
  */
 public record FaultSpan(List<Operation> lines) {
-  /** The key in a striking act's value that has the fault's kind. */
+  /**
+   * The key of the fault's kind in an injection's value.
+   */
   public static final String STRIKES = "strikes";
 
-  /** The same in a lifting act's. */
+  /**
+   * The same in a removal's value.
+   */
   public static final String LIFTS = "lifts";
 
-  /** The key in both that has a fault's number, where faults are lifted in any order. */
+  /**
+   * The key that pairs an injection with its removal, if faults can end in any order.
+   */
   public static final String NUMBER = "fault";
 
   /** Set on a fault injected while frames may depend on relays, links or NAT keepalives. */
@@ -30,7 +35,9 @@ public record FaultSpan(List<Operation> lines) {
   /** Set on a partition that the agents must route around. */
   public static final String ROUTABLE = "routable";
 
-  /** What lifts a fault in histories whose values do not say so. */
+  /**
+   * Operations that end a fault in histories without {@link #LIFTS}.
+   */
   private static final Set<String> ENDS =
       Set.of(
           "restart",
@@ -44,7 +51,9 @@ public record FaultSpan(List<Operation> lines) {
           "clock-right",
           "disk-has-room");
 
-  /** Acts that end no agent and keep no packet from arriving. */
+  /**
+   * Faults that neither stop an agent nor drop packets.
+   */
   private static final Set<String> HARMLESS =
       Set.of(
           "none",
@@ -56,7 +65,9 @@ public record FaultSpan(List<Operation> lines) {
           "duplicate",
           "replay");
 
-  /** Kinds that strike agents or their links, and leave alone what carries frames (INV-NET-4). */
+  /**
+   * Faults of agents or their links, which must not affect the data plane (INV-NET-4).
+   */
   private static final Pattern SPARES_FRAMES =
       Pattern.compile(
           "(kill|stop|storm|pause|starve|roll|slow|full|enospc|bitrot|truncate)(-.*)?|partition-tcp|messages-lost");
@@ -64,7 +75,7 @@ public record FaultSpan(List<Operation> lines) {
   private static final int ALL_LINES = 4;
 
   /**
-   * All of a history, in the order in which they struck; without numbers the last is lifted first.
+   * Lists the faults in injection order. Unnumbered ones are lifted last in, first out.
    */
   public static List<FaultSpan> of(List<Operation> history) {
     List<List<Operation>> all = new ArrayList<>();
@@ -104,7 +115,9 @@ public record FaultSpan(List<Operation> lines) {
     return value == null ? JsonNodeFactory.instance.objectNode() : value;
   }
 
-  /** The act's name, such as "crash". */
+  /**
+   * The operation's name, such as "crash".
+   */
   public String f() {
     return lines.getFirst().f();
   }
@@ -114,19 +127,25 @@ public record FaultSpan(List<Operation> lines) {
     return value(lines.getFirst()).path(STRIKES).asText(f());
   }
 
-  /** The hosts that it names one by one, when it strikes or when it is lifted. */
+  /**
+   * The hosts named by its injection or removal.
+   */
   public List<String> hosts() {
     List<String> named = new ArrayList<>();
     lines.forEach(line -> value(line).path("hosts").forEach(host -> named.add(host.asText())));
     return named.stream().distinct().toList();
   }
 
-  /** Whether the host leaves the cluster by it, or is removed. */
+  /**
+   * Whether this fault makes the host leave or be removed.
+   */
   public boolean parts(String host) {
     return value(lines.getFirst()).has(AddressCalls.PARTING) && hosts().contains(host);
   }
 
-  /** Whether there is nothing to lift, so that its end comes before the cluster has mended it. */
+  /**
+   * Whether the cluster must repair it, so that its recorded end precedes the recovery.
+   */
   public boolean isLeftToTheCluster() {
     return Set.of("mended", "renumbered").contains(lines.getLast().f());
   }
@@ -136,19 +155,25 @@ public record FaultSpan(List<Operation> lines) {
     return lines.getFirst().timeNanos();
   }
 
-  /** When it was gone; the greatest number if it never was. */
+  /**
+   * When it ended; {@link Long#MAX_VALUE} if it never did.
+   */
   public long untilNanos() {
     return lines.size() == ALL_LINES && lines.getLast().type() == OperationType.OK
         ? lines.getLast().timeNanos()
         : Long.MAX_VALUE;
   }
 
-  /** Whether it was seen to hold, and then to be gone. */
+  /**
+   * Whether both its injection and its removal were verified.
+   */
   public boolean proven() {
     return untilNanos() != Long.MAX_VALUE && lines.get(1).type() == OperationType.OK;
   }
 
-  /** Whether it ends no agent and keeps no packet from arriving. */
+  /**
+   * Whether it neither stops an agent nor drops packets.
+   */
   public boolean harmless() {
     return HARMLESS.contains(f());
   }
@@ -158,20 +183,23 @@ public record FaultSpan(List<Operation> lines) {
     return value(lines.getFirst()).has(flag);
   }
 
-  /** Whether it loses large packets only. */
+  /**
+   * Whether it drops only large packets.
+   */
   public boolean sparesSmallPackets() {
     return f().equals("mtu-narrow");
   }
 
   /**
-   * Whether it loses packets for a moment only, which a stream outlasts
-   * (docs/internals/data-plane.md).
+   * Whether it causes only brief loss, which streams survive (docs/internals/data-plane.md).
    */
   public boolean isHandover() {
     return f().equals("upgrade") || f().equals("downgrade");
   }
 
-  /** Whether it may lose packets between two hosts; one that names nobody may do so anywhere. */
+  /**
+   * Whether it may drop packets between two hosts. A fault without hosts affects all.
+   */
   public boolean comesBetween(String one, String other) {
     JsonNode value = value(lines.getFirst());
     if (value.has(DETOURS)) {

@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
  * written, as null when there is none, so that every line has the same keys.
  */
 public final class HistoryCodec {
-  /** A history longer than this is refused: no run of ours comes near it. */
+  /**
+   * Far above any real run.
+   */
   public static final int MAX_OPERATIONS = 10_000_000;
 
   private static final ObjectMapper JSON =
@@ -36,7 +38,9 @@ public final class HistoryCodec {
 
   private HistoryCodec() {}
 
-  /** One operation as one line, without the line's end. */
+  /**
+   * Formats one line, without a terminator.
+   */
   public static String format(Operation operation) {
     ObjectNode node = JSON.createObjectNode();
     node.put("index", operation.index());
@@ -50,10 +54,9 @@ public final class HistoryCodec {
   }
 
   /**
-   * Reads one line.
-   *
-   * @param lineNumber the line's number from 1, for the error
-   * @throws MalformedHistoryException when the line is no operation
+   * Parses one line.
+   * @param lineNumber from 1, for error messages
+   * @throws MalformedHistoryException if it is not a valid operation
    */
   public static Operation parse(String line, int lineNumber) {
     JsonNode node;
@@ -82,7 +85,9 @@ public final class HistoryCodec {
         error == null || error.isNull() ? null : error.asText());
   }
 
-  /** Writes a whole history to a file, which is made or replaced. */
+  /**
+   * Creates or replaces a history file.
+   */
   public static void write(Path file, List<Operation> history) throws IOException {
     try (Writer writer = Files.newBufferedWriter(file, StandardCharsets.UTF_8)) {
       for (Operation operation : history) {
@@ -121,15 +126,16 @@ public final class HistoryCodec {
   }
 
   /**
-   * The same for a file whose writer may have been cut off: a last line without an end is left out.
-   *
-   * @throws MalformedHistoryException naming the first whole line that is wrong
+   * Like {@link #read(Path, Consumer)}, but ignores an unterminated last line.
+   * @throws MalformedHistoryException naming the first invalid line
    */
   public static void readWholeLines(Path file, Consumer<Operation> each) throws IOException {
     read(file, endsInHalfALine(file), each);
   }
 
-  /** Whether something follows the end of its last whole line. */
+  /**
+   * Whether the last line is unterminated.
+   */
   public static boolean endsInHalfALine(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       in.skipNBytes(Math.max(0, Files.size(file) - 1));

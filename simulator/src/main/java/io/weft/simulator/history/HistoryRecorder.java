@@ -7,8 +7,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects a history. Several clients may record at once (each under a process id of its own);
- * lines are numbered in the order in which they arrive.
+ * Records a history in arrival order. Thread-safe; each client needs its own process ID.
  */
 public final class HistoryRecorder {
   private final LongSupplier clockNanos;
@@ -17,46 +16,53 @@ public final class HistoryRecorder {
   private long drained;
 
   /**
-   * A recorder that stamps each line.
-   *
-   * @param clockNanos nanoseconds since the run began, never going back
+   * Creates a recorder.
+   * @param clockNanos monotonic time since the run began
    */
   public HistoryRecorder(LongSupplier clockNanos) {
     this.clockNanos = clockNanos;
   }
 
-  /** The process asks for something. */
   public void invoke(String process, String f, @Nullable JsonNode value) {
     add(process, OperationType.INVOKE, f, value, null);
   }
 
-  /** It was done. */
   public void ok(String process, String f, @Nullable JsonNode value) {
     add(process, OperationType.OK, f, value, null);
   }
 
-  /** It was surely not done. */
+  /**
+   * The operation definitely had no effect.
+   */
   public void fail(String process, String f, String error) {
     add(process, OperationType.FAIL, f, null, error);
   }
 
-  /** It may or may not have been done; no process but the nemesis may be used again. */
+  /**
+   * The outcome is indeterminate. The process ID must not be reused, unless it is the nemesis.
+   */
   public void info(String process, String f, String error) {
     add(process, OperationType.INFO, f, null, error);
   }
 
-  /** The nemesis has done something. */
+  /**
+   * Records a completed nemesis operation.
+   */
   public void fault(String f, JsonNode value) {
     invoke(Operation.NEMESIS, f, value);
     ok(Operation.NEMESIS, f, value);
   }
 
-  /** The time that a line would be stamped with now, in nanoseconds. */
+  /**
+   * The current time on the history's clock.
+   */
   public long nowNanos() {
     return clockNanos.getAsLong();
   }
 
-  /** Hands over what was recorded and forgets it; the lines that follow are numbered on. */
+  /**
+   * Returns and clears the recorded lines. Numbering continues.
+   */
   public synchronized List<Operation> drain() {
     List<Operation> taken = history();
     drained += taken.size();
@@ -65,7 +71,9 @@ public final class HistoryRecorder {
     return taken;
   }
 
-  /** What was recorded so far, and not drained. */
+  /**
+   * The lines not yet drained.
+   */
   public synchronized List<Operation> history() {
     return List.copyOf(operations);
   }

@@ -4,7 +4,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The rules a history keeps from line to line. Fed in order; remembers what it has seen. */
+/**
+ * Validates a history's structure, line by line.
+ */
 final class HistoryRules {
   private static final String RETIRED = "";
 
@@ -12,12 +14,16 @@ final class HistoryRules {
   private long nextIndex;
   private long lastTimeNanos = Long.MIN_VALUE;
 
-  /** Keeps a history without end from growing here. */
+  /**
+   * Bounds memory for endless histories.
+   */
   void forgetRetired() {
     openByProcess.values().removeIf(RETIRED::equals);
   }
 
-  /** Says which rule the next operation breaks, or null when it keeps them all. */
+  /**
+   * Returns the rule that the next operation violates, or null.
+   */
   @Nullable String broken(Operation operation) {
     if (operation.index() != nextIndex) {
       return "has index " + operation.index() + " where " + nextIndex + " comes next";
@@ -38,7 +44,7 @@ final class HistoryRules {
       if (!operation.f().equals(open)) {
         return "ends '" + operation.f() + "', which its process did not invoke";
       }
-      // A call may be done at any later time. The nemesis has ceased to act, and must yet lift.
+      // An indeterminate call retires its process, except the nemesis, which must still heal.
       if (operation.type() == OperationType.INFO
           && !operation.process().equals(Operation.NEMESIS)) {
         openByProcess.put(operation.process(), RETIRED);

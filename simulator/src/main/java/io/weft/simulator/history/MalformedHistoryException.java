@@ -1,6 +1,8 @@
 package io.weft.simulator.history;
 
-/** A history file that does not keep to the format; the message names the line and the mend. */
+/**
+ * A malformed history file. The message names the line and the problem.
+ */
 public final class MalformedHistoryException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -10,16 +10,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to the operation {@value #F}: what one host believes of all.
- *
- * @param observer the host that was asked
- * @param states each member's name and its state: alive, suspect, failed or left
+ * One host's membership view: the result of the operation {@value #F}.
+ * @param observer the queried host
+ * @param states by member name: alive, suspect, failed or left
  */
 public record MembersRead(String observer, SortedMap<String, String> states) {
   /** The operation's name in a history. */
   public static final String F = "members";
 
-  /** Copies, so that a view once recorded stays as it was. */
   public MembersRead {
     states = Collections.unmodifiableSortedMap(new TreeMap<>(states));
   }
@@ -33,7 +31,9 @@ public record MembersRead(String observer, SortedMap<String, String> states) {
     return node;
   }
 
-  /** Reads an operation's value; empty when it is no membership view. */
+  /**
+   * Parses an operation's value; empty if it is not a membership view.
+   */
   public static Optional<MembersRead> of(@Nullable JsonNode value) {
     if (value == null || !value.path("observer").isTextual() || !value.path("members").isObject()) {
       return Optional.empty();

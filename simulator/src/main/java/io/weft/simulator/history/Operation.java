@@ -6,14 +6,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One line of a history.
- *
- * @param index the line's number, from 0, without gaps
- * @param timeNanos nanoseconds since the run began; virtual in the simulator, monotonic in chaos
- * @param process who asks: a client, or {@link #NEMESIS}
- * @param type how far the operation has come
- * @param f what is asked for, such as {@code members} or {@code partition}
- * @param value the argument of an invocation, or the answer; null when there is none
- * @param error why it failed or is unknown; null when nothing went wrong
+ * @param index consecutive, from 0
+ * @param timeNanos since the run began; virtual in the simulator, monotonic in chaos runs
+ * @param process a client ID, or {@link #NEMESIS}
+ * @param type invocation or outcome
+ * @param f the operation's name, such as {@code members} or {@code partition}
+ * @param value the argument or result; may be null
+ * @param error the cause of a failed or indeterminate outcome; otherwise null
  */
 @PublicApi
 public record Operation(

@@ -4,19 +4,31 @@ import io.weft.security.PublicApi;
 import java.util.Locale;
 import java.util.Optional;
 
-/** How far an operation has come. */
+/**
+ * The type of a history line, as in Jepsen.
+ */
 @PublicApi
 public enum OperationType {
-  /** The process asks; the answer is not known yet. */
+  /**
+   * The operation started.
+   */
   INVOKE,
-  /** It was done, and this is the answer. */
+  /**
+   * It succeeded.
+   */
   OK,
-  /** It was surely not done. */
+  /**
+   * It definitely had no effect.
+   */
   FAIL,
-  /** It may or may not have been done; the process never uses its id again. */
+  /**
+   * Its outcome is indeterminate; the process ID is never reused.
+   */
   INFO;
 
-  /** The word that stands in a history file. */
+  /**
+   * The spelling in a history file.
+   */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
 /**
- * The act that each round's history begins with, so that it can be judged alone: these hosts run
- * and are connected. Older runs have one for a whole part, without a number.
+ * A round's first operation, which lists the running, connected hosts so that the round can be
+ * checked alone. Older runs have one unnumbered mark per part.
  */
 public final class RoundMark {
   private static final String F = new Fault.Cluster(List.of()).f();
@@ -15,7 +15,6 @@ public final class RoundMark {
 
   private RoundMark() {}
 
-  /** Writes it down. */
   public static void record(HistoryRecorder recorder, List<String> hosts, int round) {
     JsonNode value = ((ObjectNode) new Fault.Cluster(hosts).toJson()).put(ROUND, round);
     recorder.fault(F, value);
@@ -26,12 +25,16 @@ public final class RoundMark {
     return line.process().equals(Operation.NEMESIS) && line.f().equals(F);
   }
 
-  /** Which round a history is of; 0 where it does not say. */
+  /**
+   * The history's round number; 0 if it has none.
+   */
   public static int number(List<Operation> history) {
     return value(history).path(ROUND).asInt();
   }
 
-  /** Of how many hosts it is. */
+  /**
+   * The history's number of hosts.
+   */
   public static int hosts(List<Operation> history) {
     return value(history).path("hosts").size();
   }

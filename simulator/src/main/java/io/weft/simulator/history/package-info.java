@@ -1,8 +1,6 @@
 /**
- * Histories: what was asked and what came back, in order of time, one JSON object a line.
- *
- * <p>The simulator and the chaos suite write the same format, so that one set of checkers judges
- * both, and an independent checker can read them.
+ * Operation histories in JSON Lines. The simulator and the chaos suite share the format and its
+ * checkers, and independent checkers can read it.
  */
 @NullMarked
 package io.weft.simulator.history;

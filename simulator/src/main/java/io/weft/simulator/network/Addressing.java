@@ -14,8 +14,7 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has which address, and what NATs make of a packet. Every LAN uses the same private addresses,
- * and no NAT hairpins.
+ * Assigns addresses and applies NAT. All LANs use the same private addresses, and no NAT hairpins.
  */
 public final class Addressing {
   private static final InetAddress CARRIER_CUSTOMER = InetAddress.ofLiteral("100.64.0.2");
@@ -109,9 +108,8 @@ public final class Addressing {
   }
 
   /**
-   * Routes a UDP packet; null if it reaches nobody.
-   *
-   * @param sent false only asks, and neither creates nor refreshes mappings
+   * Routes a UDP packet; null if it is undeliverable.
+   * @param sent false for a dry run, which neither creates nor refreshes mappings
    */
   public @Nullable Arrival udp(int from, int sourcePort, PeerAddress to, boolean sent) {
     PeerAddress source = new PeerAddress(addresses[from].ip(), sourcePort);

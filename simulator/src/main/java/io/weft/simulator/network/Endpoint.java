@@ -2,7 +2,9 @@ package io.weft.simulator.network;
 
 /** A host as the network sees it. All calls come at the network's virtual time. */
 public interface Endpoint {
-  /** Whether the host runs; one that does not hears nothing and answers nothing. */
+  /**
+   * A stopped host receives nothing.
+   */
   boolean running();
 
   /** A datagram from another host. */
@@ -20,6 +22,8 @@ public interface Endpoint {
   /** A message on a link, in the order in which it was sent. */
   void message(long linkId, byte[] payload);
 
-  /** A link is gone. */
+  /**
+   * A link closed.
+   */
   void closed(long linkId, String cause);
 }

@@ -6,21 +6,27 @@ import io.weft.security.identity.NodeId;
 
 /** A host as the {@link Fabric} sees it. All calls come at the network's virtual time. */
 public interface FabricHost {
-  /** What becomes of somebody who knocks. */
+  /**
+   * How a host responds to a connection attempt.
+   */
   enum Door {
-    /** The machine is off: nobody answers. */
+    /**
+     * The machine is off, so it times out.
+     */
     DEAD,
-    /** The machine runs, the process does not: refused at once. */
+    /**
+     * The process is down, so it is refused.
+     */
     CLOSED,
-    /** The process stands still: the kernel takes the connection, nobody shakes hands. */
+    /**
+     * The process is paused: the kernel accepts, but the handshake stalls.
+     */
     FROZEN,
     OPEN
   }
 
-  /** How the host is to be found now. */
   Door door();
 
-  /** Who answers there. */
   NodeId identity();
 
   /** A datagram to a UDP port of this host. */
@@ -35,12 +41,16 @@ public interface FabricHost {
   /** A member opened a link. */
   void accepted(long linkId, NodeId peer, PeerAddress from);
 
-  /** Somebody without a certificate opened a link. */
+  /**
+   * A peer without a certificate opened a link.
+   */
   void joinerAccepted(long linkId, PeerAddress from);
 
   /** A message on a link, in the order in which it was sent. */
   void message(long linkId, Channel channel, byte[] bytes);
 
-  /** A link is gone. */
+  /**
+   * A link closed.
+   */
   void closed(long linkId, String cause);
 }

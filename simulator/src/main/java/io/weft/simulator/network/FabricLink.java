@@ -5,15 +5,21 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** One open link: two ends, each with its own id of it, and what is on its way. */
+/**
+ * A link's two ends, each with its own link ID, and its messages in flight.
+ */
 final class FabricLink {
   static final int DIALLER = 0;
   static final int ACCEPTOR = 1;
 
-  /** How many bytes one direction holds while there is no path; more closes the link. */
+  /**
+   * The send buffer per direction; an overflow closes the link.
+   */
   static final int MAX_BYTES_ON_THE_WAY = 4 << 20;
 
-  /** A message; without a channel it stands where the sending end closed the link. */
+  /**
+   * A message, or the end of the stream if the channel is null.
+   */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Sent(@Nullable Channel channel, byte[] bytes, int weight, long sentNanos) {
     static final Sent END = new Sent(null, new byte[0], 0, 0);
@@ -22,7 +28,9 @@ final class FabricLink {
   final int[] hosts;
   final long[] linkIds;
 
-  /** Which life of its host each end belongs to: a restarted host knows nothing of the link. */
+  /**
+   * Each end's process generation, since a link does not survive a restart.
+   */
   final long[] lives;
 
   final boolean anonymous;
@@ -30,10 +38,14 @@ final class FabricLink {
   final long[] lastArrivalNanos = {0, 0};
   final int[] bytesOnTheWay = {0, 0};
 
-  /** When each end last had a sign of life from the other. */
+  /**
+   * When each end last received anything.
+   */
   final long[] heardNanos = {0, 0};
 
-  /** By sending end: how many arrivals fell due while there was no path. */
+  /**
+   * Per sender, the deliveries delayed by a partition.
+   */
   final int[] stalled = {0, 0};
 
   private final Deque<Sent> fromDialler = new ArrayDeque<>();
@@ -59,7 +71,9 @@ final class FabricLink {
     this.anonymous = anonymous;
   }
 
-  /** What an end has sent and the other has not got yet, in order. */
+  /**
+   * An end's undelivered messages, in order.
+   */
   Deque<Sent> onTheWay(int end) {
     return end == DIALLER ? fromDialler : fromAcceptor;
   }

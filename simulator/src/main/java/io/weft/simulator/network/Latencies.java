@@ -35,7 +35,9 @@ final class Latencies {
     return nanos[QUANTILES / 2];
   }
 
-  /** Quantiles of the standard normal distribution, by adding up its density in small steps. */
+  /**
+   * Standard normal quantiles, by numerical integration.
+   */
   private static double[] normal() {
     double[] quantiles = new double[QUANTILES];
     double step = 1.0 / 4_096;

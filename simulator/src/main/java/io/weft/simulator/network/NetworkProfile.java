@@ -1,14 +1,12 @@
 package io.weft.simulator.network;
 
 /**
- * How every path between two hosts behaves.
- *
- * @param minLatencyNanos the shortest way, above 0
- * @param maxLatencyNanos the longest way; each packet draws its own time between the two, so that
- *     datagrams overtake each other
- * @param loss the share of datagrams that get lost, from 0 to below 1
- * @param dialTimeoutNanos after this time a dial that nobody answers has failed
- * @param deadLinkNanos after this time without a path both ends of a link give it up
+ * The behaviour of every path.
+ * @param minLatencyNanos must be positive
+ * @param maxLatencyNanos latency is uniform per packet, so datagrams can be reordered
+ * @param loss the datagram loss rate, in [0, 1)
+ * @param dialTimeoutNanos the connect timeout
+ * @param deadLinkNanos how long a link survives a partition
  */
 public record NetworkProfile(
     long minLatencyNanos,
@@ -18,7 +16,6 @@ public record NetworkProfile(
     long deadLinkNanos) {
   private static final long MILLI = 1_000_000L;
 
-  /** Checks the ranges. */
   public NetworkProfile {
     if (minLatencyNanos <= 0 || maxLatencyNanos < minLatencyNanos) {
       throw new IllegalArgumentException(
@@ -36,12 +33,13 @@ public record NetworkProfile(
     }
   }
 
-  /** One site: 0.2 to 2 ms, no loss; links are given up after 15 s. */
+  /**
+   * One site: 0.2 to 2 ms, no loss, and a 15 s link timeout.
+   */
   public static NetworkProfile site() {
     return new NetworkProfile(MILLI / 5, 2 * MILLI, 0, 3_000 * MILLI, 15_000 * MILLI);
   }
 
-  /** The same with this share of datagrams lost. */
   public NetworkProfile withLoss(double share) {
     return new NetworkProfile(
         minLatencyNanos, maxLatencyNanos, share, dialTimeoutNanos, deadLinkNanos);

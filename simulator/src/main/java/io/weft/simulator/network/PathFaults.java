@@ -4,8 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What is wrong with the paths now. Each fault is put on and taken off by itself; several on one
- * path add up.
+ * The active path faults. They are added and removed independently, and accumulate.
  */
 public final class PathFaults {
   private final int[][] udp;
@@ -26,14 +25,18 @@ public final class PathFaults {
     }
   }
 
-  /** Which protocols a directed block is about. */
+  /**
+   * The protocols that a block affects.
+   */
   public enum Scope {
     UDP,
     TCP,
     BOTH
   }
 
-  /** Blocks a directed path, or takes one such block off again. */
+  /**
+   * Adds or removes one block of a directed path.
+   */
   void block(int from, int to, Scope scope, boolean on) {
     int step = on ? 1 : -1;
     switch (scope) {
@@ -50,27 +53,31 @@ public final class PathFaults {
     return udp[from][to] == 0;
   }
 
-  /** What a link sends must be acknowledged: it needs both directions. */
+  /**
+   * TCP needs both directions.
+   */
   boolean tcpPasses(int one, int other) {
     return tcp[one][other] == 0 && tcp[other][one] == 0;
   }
 
-  /** A further share of datagrams from and to a host is lost, or one such is taken off. */
+  /**
+   * Adds or removes a loss rate for a host's datagrams, in both directions.
+   */
   void loss(int host, double rate, boolean on) {
     change(loss.get(host), rate, on);
   }
 
-  /** A further share of datagrams from and to a host comes twice, or one such is taken off. */
   void duplicate(int host, double rate, boolean on) {
     change(duplicate.get(host), rate, on);
   }
 
-  /** A further share of datagrams from and to a host is held back, or one such is taken off. */
   void reorder(int host, double rate, boolean on) {
     change(reorder.get(host), rate, on);
   }
 
-  /** All from and to a host takes longer by this; a negative number takes it off. */
+  /**
+   * Adds latency in both directions; a negative value removes it.
+   */
   void delay(int host, long nanos) {
     delayNanos[host] += nanos;
   }

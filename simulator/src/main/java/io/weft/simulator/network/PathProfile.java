@@ -1,14 +1,13 @@
 package io.weft.simulator.network;
 
 /**
- * How one directed path behaves when no fault is in the way.
- *
- * @param medianMicros half of the packets take no longer
- * @param p99Micros 99 of 100 packets take no longer
- * @param loss the share of datagrams lost; a link's message that is lost comes later instead
- * @param duplicate the share of datagrams that come twice
- * @param reorder the share of datagrams that are held back
- * @param bitsPerSecond 0: no limit
+ * A directed path's behaviour without faults.
+ * @param medianMicros median latency
+ * @param p99Micros 99th percentile latency
+ * @param loss the datagram loss rate; on links, loss becomes delay
+ * @param duplicate the fraction of datagrams duplicated
+ * @param reorder the fraction of datagrams delayed
+ * @param bitsPerSecond 0 for unlimited
  * @param mtu the largest IP packet
  */
 public record PathProfile(

@@ -9,9 +9,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network between hosts 0 to N-1. A datagram is lost by chance, or when there is no path at
- * either end of its way. A link is like TCP: in order, nothing lost; while there is no path its
- * messages wait, and when the path stays away for too long both ends give it up.
+ * The network between hosts 0 to N-1. Datagrams are lost randomly, or if the path is blocked at
+ * sending or arrival. Links behave like TCP: a partition delays their messages and eventually
+ * closes them.
  */
 public final class SimNetwork {
   private final World world;
@@ -20,9 +20,13 @@ public final class SimNetwork {
   private final List<Host> hosts = new ArrayList<>();
   private final List<SimLink> links = new ArrayList<>();
 
-  /** How far it is from one host to another. */
+  /**
+   * Per-pair latency.
+   */
   public interface Distance {
-    /** What a datagram takes on the way, above what the profile says. */
+    /**
+     * The datagram latency added to the profile's.
+     */
     long nanos(int from, int to);
   }
 
@@ -31,8 +35,10 @@ public final class SimNetwork {
     final RandomGenerator latency;
     final RandomGenerator loss;
 
-    /** How often its process ended. */
-    long lives;
+    /**
+     * The number of crashes so far.
+     */
+    long generations;
 
     /** By the host's own id of the link. */
     final Map<Long, SimLink> links = new TreeMap<>();
@@ -51,19 +57,19 @@ public final class SimNetwork {
   private long datagramsSent;
   private long datagramBytes;
 
-  /** A network without hosts, all of which will be near each other. */
   public SimNetwork(World world, NetworkProfile profile) {
     this(world, profile, (from, to) -> 0);
   }
 
-  /** A network without hosts; they will be so far from each other. */
   public SimNetwork(World world, NetworkProfile profile, Distance distance) {
     this.world = world;
     this.profile = profile;
     this.distance = distance;
   }
 
-  /** Adds the next host; its number is how many there were. */
+  /**
+   * Adds a host and returns its number.
+   */
   public int attach(Endpoint endpoint) {
     int host = hosts.size();
     hosts.add(
@@ -72,18 +78,16 @@ public final class SimNetwork {
     return host;
   }
 
-  /** How many datagrams hosts have sent. */
   public long datagramsSent() {
     return datagramsSent;
   }
 
-  /** How many bytes were in them. */
   public long datagramBytes() {
     return datagramBytes;
   }
 
   /**
-   * Blocks and opens directed paths: {@code blocked[from][to]}; what was set before is forgotten.
+   * Replaces the blocked paths, indexed as {@code [from][to]}.
    */
   public void block(boolean[][] paths) {
     boolean[][] copy = new boolean[paths.length][];
@@ -96,9 +100,11 @@ public final class SimNetwork {
     }
   }
 
-  /** The host's process ends: its ends of all links are gone without a word to the others. */
+  /**
+   * Drops a crashed host's links without notifying its peers.
+   */
   public void crashed(int host) {
-    hosts.get(host).lives++;
+    hosts.get(host).generations++;
     for (SimLink link : hosts.get(host).links.values()) {
       int end = link.hosts[SimLink.DIALLER] == host ? SimLink.DIALLER : SimLink.ACCEPTOR;
       link.open[end] = false;
@@ -128,26 +134,28 @@ public final class SimNetwork {
         });
   }
 
-  /** Opens a link; the answer comes as {@code dialed} or {@code dialFailed}. */
+  /**
+   * Opens a link, resulting in {@code dialed} or {@code dialFailed}.
+   */
   public void dial(int from, long linkId, int to) {
-    long life = hosts.get(from).lives;
+    long generation = hosts.get(from).generations;
     long there = latency(from);
     if (!path(from, to)) {
-      world.after(profile.dialTimeoutNanos(), () -> refuse(from, life, linkId, "no response"));
+      world.after(profile.dialTimeoutNanos(), () -> refuse(from, generation, linkId, "no response"));
       return;
     }
-    world.after(there, () -> arrive(from, life, linkId, to));
+    world.after(there, () -> arrive(from, generation, linkId, to));
   }
 
-  private void arrive(int from, long life, long linkId, int to) {
+  private void arrive(int from, long generation, long linkId, int to) {
     if (!path(from, to) || !hosts.get(to).endpoint.running()) {
-      world.after(profile.dialTimeoutNanos(), () -> refuse(from, life, linkId, "no response"));
+      world.after(profile.dialTimeoutNanos(), () -> refuse(from, generation, linkId, "no response"));
       return;
     }
     long acceptedId = nextAcceptedId;
     nextAcceptedId += 2;
     SimLink link =
-        new SimLink(from, to, linkId, acceptedId, new long[] {life, hosts.get(to).lives});
+        new SimLink(from, to, linkId, acceptedId, new long[] {generation, hosts.get(to).generations});
     link.open[SimLink.ACCEPTOR] = true;
     links.add(link);
     hosts.get(to).links.put(acceptedId, link);
@@ -159,10 +167,10 @@ public final class SimNetwork {
   private void answer(SimLink link) {
     int from = link.hosts[SimLink.DIALLER];
     long linkId = link.linkIds[SimLink.DIALLER];
-    if (hosts.get(from).lives != link.lives[SimLink.DIALLER]) {
+    if (hosts.get(from).generations != link.generations[SimLink.DIALLER]) {
       cut(link);
     } else if (!link.open[SimLink.ACCEPTOR]) {
-      refuse(from, link.lives[SimLink.DIALLER], linkId, "closed by the peer");
+      refuse(from, link.generations[SimLink.DIALLER], linkId, "closed by the peer");
     } else {
       link.open[SimLink.DIALLER] = true;
       hosts.get(from).links.put(linkId, link);
@@ -172,8 +180,8 @@ public final class SimNetwork {
     }
   }
 
-  private void refuse(int from, long life, long linkId, String cause) {
-    if (hosts.get(from).lives == life) {
+  private void refuse(int from, long generation, long linkId, String cause) {
+    if (hosts.get(from).generations == generation) {
       trace(4, from, from, null);
       hosts.get(from).endpoint.dialFailed(linkId, cause);
     }
@@ -186,14 +194,16 @@ public final class SimNetwork {
       return;
     }
     int end = end(link, from, linkId);
-    if (link.onTheWay(end).size() >= SimLink.MAX_ON_THE_WAY) {
+    if (link.inFlight(end).size() >= SimLink.MAX_IN_FLIGHT) {
       closeEnd(link, end, "the peer is reading too slowly");
     } else {
       transmit(link, end, payload);
     }
   }
 
-  /** Closes a link of this host; the other end hears of it when there is a path. */
+  /**
+   * Closes a link. The peer is notified once a path exists.
+   */
   public void close(int from, long linkId) {
     SimLink link = hosts.get(from).links.remove(linkId);
     if (link != null) {
@@ -204,7 +214,7 @@ public final class SimNetwork {
   }
 
   private void transmit(SimLink link, int end, byte[] payload) {
-    link.onTheWay(end).addLast(payload);
+    link.inFlight(end).addLast(payload);
     world.at(arrival(link, end), () -> arrive(link, end));
   }
 
@@ -214,13 +224,15 @@ public final class SimNetwork {
     return link.lastArrivalNanos[end];
   }
 
-  /** One arrival fell due: the oldest message on the way gets through, if there is a path. */
+  /**
+   * Delivers the oldest message in flight, unless the link is partitioned.
+   */
   private void arrive(SimLink link, int end) {
     if (link.cut) {
       link.stalled[end]++;
       return;
     }
-    byte[] payload = link.onTheWay(end).removeFirst();
+    byte[] payload = link.inFlight(end).removeFirst();
     int other = 1 - end;
     if (payload == SimLink.END) {
       closeEnd(link, other, "closed by the peer");
@@ -233,7 +245,7 @@ public final class SimNetwork {
 
   private void closeEnd(SimLink link, int end, String cause) {
     int host = link.hosts[end];
-    if (link.open[end] && hosts.get(host).lives == link.lives[end]) {
+    if (link.open[end] && hosts.get(host).generations == link.generations[end]) {
       link.open[end] = false;
       hosts.get(host).links.remove(link.linkIds[end]);
       if (!link.open[1 - end]) {
@@ -247,7 +259,7 @@ public final class SimNetwork {
   private void pathChanged(SimLink link) {
     int a = link.hosts[SimLink.DIALLER];
     int b = link.hosts[SimLink.ACCEPTOR];
-    boolean bothRun = hosts.get(a).lives == link.lives[0] && hosts.get(b).lives == link.lives[1];
+    boolean bothRun = hosts.get(a).generations == link.generations[0] && hosts.get(b).generations == link.generations[1];
     if (!path(a, b) || !bothRun) {
       cut(link);
     } else if (link.cut) {
@@ -278,7 +290,9 @@ public final class SimNetwork {
         });
   }
 
-  /** A link needs both directions: what is sent must be acknowledged. */
+  /**
+   * A link needs both directions.
+   */
   private boolean path(int from, int to) {
     return !isBlocked(from, to) && !isBlocked(to, from);
   }

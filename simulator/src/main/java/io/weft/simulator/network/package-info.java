@@ -1,4 +1,6 @@
-/** The network between simulated hosts: datagrams that get lost, links that hang, partitions. */
+/**
+ * The simulated network: loss, latency, NAT, stalled links and partitions.
+ */
 @NullMarked
 package io.weft.simulator.network;
 

@@ -7,18 +7,19 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What each host believes of each other now: a byte a pair, so that thousands of hosts fit. */
+/**
+ * Each host's view of every other, at one byte per pair.
+ */
 final class BeliefTable {
-  /** By code, from 1 on; 0 is a host that was not heard of. */
+  /**
+   * Codes start at 1; 0 means unknown.
+   */
   private static final List<String> STATES = List.of("alive", "suspect", "failed", "left");
 
   private final Map<Integer, byte[]> rows = new TreeMap<>();
 
   /**
-   * A host believes this of another from now on.
-   *
-   * @param state null when it does not know it
-   * @return what it believed before; null when it did not know it
+   * Sets a state and returns the previous one. Null means unknown.
    */
   @Nullable String put(int host, int other, @Nullable String state) {
     byte[] row = rows.getOrDefault(host, new byte[0]);
@@ -39,7 +40,6 @@ final class BeliefTable {
         : STATES.get(row[other] - 1);
   }
 
-  /** Whom a host knows. */
   List<Integer> knownTo(int host) {
     byte[] row = rows.getOrDefault(host, new byte[0]);
     List<Integer> known = new ArrayList<>();

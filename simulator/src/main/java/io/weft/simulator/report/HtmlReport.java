@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** One HTML file that shows a run to a person; it needs no network and no other file. */
+/**
+ * Renders a run as a self-contained HTML file.
+ */
 public final class HtmlReport {
   private static final String TEMPLATE = "/io/weft/simulator/report/report.html";
   private static final String DATA_MARK = "/*DATA*/null";
@@ -30,20 +32,17 @@ public final class HtmlReport {
   private HtmlReport() {}
 
   /**
-   * What a report is of.
-   *
-   * @param text all that was set, as a person would write it
-   * @param notJudged the invariants that nobody looked at; null: none was judged
+   * The reported scenario.
+   * @param text its settings in readable form
+   * @param notJudged the unchecked invariants; null if none was checked
    */
   public record Subject(
       String name, List<ScenarioHost> hosts, String text, @Nullable List<String> notJudged) {
-    /** Copies the lists. */
     public Subject {
       hosts = List.copyOf(hosts);
       notJudged = notJudged == null ? null : List.copyOf(notJudged);
     }
 
-    /** A run of a scenario. */
     public static Subject of(Scenario scenario) {
       return new Subject(
           scenario.name(),
@@ -54,16 +53,15 @@ public final class HtmlReport {
   }
 
   /**
-   * Draws it.
-   *
-   * @param replay the command that runs it again
+   * Renders the report.
+   * @param replay the command that repeats the run
    */
   public static String of(Subject subject, RunResult result, Recording recording, String replay) {
     ObjectNode data = JsonNodeFactory.instance.objectNode();
     summary(data, subject, result, replay);
     recorded(data, recording, result.virtualNanos());
     try {
-      // No text in it may end the script, whatever it says.
+      // Escape '<', so that no text can close the script element.
       String json = new ObjectMapper().writeValueAsString(data).replace("<", "\\u003c");
       String title = subject.name() + ", seed " + result.seed();
       return template(TEMPLATE).replace(TITLE_MARK, title).replace(DATA_MARK, json);

@@ -7,27 +7,32 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What each host was to the others over time: the worst that any of them believed. Kept as changes,
- * so that thousands of hosts that are well cost nothing.
+ * Each host's worst state in any peer's view, over time. Stored as changes, so healthy hosts cost
+ * little.
  */
 final class Lanes {
-  /** The worst first; "unknown" where nobody has heard of a host. */
+  /**
+   * Worst first.
+   */
   private static final List<String> RANKS = List.of("failed", "suspect", "left", "alive");
 
   private static final String UNKNOWN = "unknown";
   private static final int MAX_CHANGES = 200_000;
 
-  /** From here on a host was this to the others. */
   record Change(long atNanos, int host, String state) {}
 
-  /** By host and state: how many believe so. */
+  /**
+   * The number of observers, by host and state.
+   */
   private final Map<Integer, Map<String, Integer>> beliefs = new TreeMap<>();
 
   private final Map<Integer, String> worst = new TreeMap<>();
   private final List<Change> changes = new ArrayList<>();
   private long leftOut;
 
-  /** So many others believe this of a host from the beginning on. */
+  /**
+   * Sets a host's initial state in this many views.
+   */
   void begin(int host, String state, int others) {
     beliefs.computeIfAbsent(host, _ -> new TreeMap<>()).put(state, others);
     worst.put(host, state);
@@ -35,10 +40,7 @@ final class Lanes {
   }
 
   /**
-   * Somebody believes something else of a host.
-   *
-   * @param before null when it had not heard of it
-   * @param now null when it has forgotten it
+   * Records a change in one observer's view. Null means unknown.
    */
   void changed(long atNanos, int host, @Nullable String before, @Nullable String now) {
     Map<String, Integer> counts = beliefs.computeIfAbsent(host, _ -> new TreeMap<>());
@@ -60,7 +62,9 @@ final class Lanes {
     }
   }
 
-  /** How many later changes there was no room for. */
+  /**
+   * The number of changes dropped at the limit.
+   */
   long leftOut() {
     return leftOut;
   }

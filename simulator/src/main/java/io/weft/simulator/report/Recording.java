@@ -10,11 +10,13 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is seen of a run, as much as a report shows: all faults, events and changes of belief up to
- * a bound, and traffic summed up by host and second. With many hosts beliefs are only counted.
+ * Records a run for its report: faults, a bounded number of events and view changes, and traffic
+ * per second. In large fleets, views are only counted.
  */
 public final class Recording implements RunObserver {
-  /** With more hosts than this no one can read a matrix. */
+  /**
+   * A larger matrix is unreadable.
+   */
   static final int MAX_MATRIX_HOSTS = 120;
 
   private static final int MAX_EVENTS = 20_000;
@@ -37,19 +39,29 @@ public final class Recording implements RunObserver {
   private long arrowsLeftOut;
   private long arrowsFromNanos;
 
-  /** Something that happened; host 0 is none. */
+  /**
+   * Host 0 means none.
+   */
   record Event(long atNanos, String kind, int host, String detail) {}
 
-  /** A host came to believe something else of another. */
+  /**
+   * A change in one host's view of another.
+   */
   record Belief(long atNanos, int host, int other, String state) {}
 
-  /** A fault; until 0: for good, or an instant. */
+  /**
+   * A fault; {@code untilNanos} is 0 if it is permanent or instantaneous.
+   */
   record Band(long atNanos, long untilNanos, String kind, String detail) {}
 
-  /** A message on its way. */
+  /**
+   * A sent message.
+   */
   record Arrow(long atNanos, int from, int to, String channel, int bytes) {}
 
-  /** How long what arrived in one second was on its way. */
+  /**
+   * Latency statistics for one second.
+   */
   record Latency(long messages, long totalNanos, long worstNanos) {
     Latency and(Latency other) {
       return new Latency(
@@ -59,7 +71,6 @@ public final class Recording implements RunObserver {
     }
   }
 
-  /** For a run of so many hosts. */
   public Recording(int hosts) {
     this.matrix = hosts <= MAX_MATRIX_HOSTS;
     this.sides = new Sides(hosts);
@@ -88,9 +99,8 @@ public final class Recording implements RunObserver {
   }
 
   /**
-   * What a host believes of another; it may be what it believed before.
-   *
-   * @param state null when it does not know it
+   * Records a host's view of another, changed or not.
+   * @param state null if unknown
    */
   public void believed(long atNanos, int host, int other, @Nullable String state) {
     String before = table.put(host, other, state);
@@ -106,17 +116,23 @@ public final class Recording implements RunObserver {
     }
   }
 
-  /** A host's process is gone: it believes nothing any more. */
+  /**
+   * Clears a stopped host's view.
+   */
   public void stopped(long atNanos, int host) {
     table.knownTo(host).forEach(other -> believed(atNanos, host, other, null));
   }
 
-  /** Of what is sent before this only the sum is kept. */
+  /**
+   * Earlier messages count only towards the totals.
+   */
   public void keepMessagesFrom(long nanos) {
     arrowsFromNanos = nanos;
   }
 
-  /** From the beginning on all hosts, 1 to as many as there are, know each other to be alive. */
+  /**
+   * Starts with every host alive in every view.
+   */
   public void allKnowEachOther(int hosts) {
     String alive = "alive";
     for (int host = 1; host <= hosts; host++) {
@@ -177,7 +193,9 @@ public final class Recording implements RunObserver {
         .merge(second(atNanos), new Latency(1, tookNanos, tookNanos), Latency::and);
   }
 
-  /** By second, of datagrams or of what came by links. */
+  /**
+   * Per second, for either datagrams or links.
+   */
   Map<Integer, Latency> latencies(boolean ofDatagrams) {
     return latencies.getOrDefault(ofDatagrams, Map.of());
   }
@@ -210,7 +228,9 @@ public final class Recording implements RunObserver {
     return bytesByChannel;
   }
 
-  /** How many beliefs of each state there were at the end of each second up to this time. */
+  /**
+   * View entries by state at the end of each second.
+   */
   Map<Integer, Map<String, Long>> counts(long untilNanos) {
     return counts.until(second(untilNanos));
   }

@@ -1,4 +1,6 @@
-/** Pictures of runs: what was seen of a run, and one HTML file that shows it. */
+/**
+ * Run recordings and their HTML reports.
+ */
 @NullMarked
 package io.weft.simulator.report;
 

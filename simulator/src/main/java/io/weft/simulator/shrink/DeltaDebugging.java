@@ -5,17 +5,15 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Finds a list from which nothing can be left out: Zeller and Hildebrandt's ddmin (Simplifying and
- * Isolating Failure-Inducing Input, 2002).
+ * Zeller and Hildebrandt's ddmin (Simplifying and Isolating Failure-Inducing Input, 2002).
  */
 final class DeltaDebugging {
   private DeltaDebugging() {}
 
   /**
-   * A sublist that still fails, and of which no single item can be left out while it does.
-   *
-   * @param items a list that fails
-   * @param fails asked of sublists in their order; may give up by saying no
+   * Returns a 1-minimal failing sublist.
+   * @param items a failing list
+   * @param fails tests an ordered sublist; may return false to give up
    */
   static <T> List<T> minimal(List<T> items, Predicate<List<T>> fails) {
     if (items.isEmpty() || fails.test(List.of())) {
@@ -37,7 +35,9 @@ final class DeltaDebugging {
     return current;
   }
 
-  /** With one part left out, or empty when all of them are needed. */
+  /**
+   * Removes one part, or returns empty if all are needed.
+   */
   private static <T> List<T> reduced(List<T> items, int parts, Predicate<List<T>> fails) {
     for (int i = 0; i < parts; i++) {
       int from = items.size() * i / parts;

@@ -13,11 +13,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Scenarios with fewer hosts, and faults that do less. */
+/**
+ * Shrinks scenarios by removing hosts and weakening faults.
+ */
 final class HostCut {
   private HostCut() {}
 
-  /** The scenario with these of its hosts only; what concerns only others goes with them. */
+  /**
+   * Keeps only these hosts, and the faults and work that involve them.
+   */
   static Scenario to(Scenario scenario, List<ScenarioHost> kept) {
     List<Integer> numbers = kept.stream().map(ScenarioHost::number).toList();
     List<FaultSpec> faults =
@@ -109,7 +113,9 @@ final class HostCut {
     };
   }
 
-  /** The same fault with one host less, or less harm done, the greatest relief first. */
+  /**
+   * Weaker variants of a fault, largest reduction first.
+   */
   static List<FaultSpec> milder(FaultSpec fault) {
     List<FaultSpec> milder = new ArrayList<>();
     List<Integer> hosts = FaultHosts.of(fault);

@@ -7,14 +7,20 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The same work of users, but less of it. */
+/**
+ * Shrinks workload steps.
+ */
 final class LessWork {
-  /** Users who ask more rarely than this are no relief any more. */
+  /**
+   * Longer request intervals simplify nothing further.
+   */
   private static final long RAREST_MILLIS = 30_000;
 
   private LessWork() {}
 
-  /** Each a step smaller in one way, the greatest relief first; none when there is no less. */
+  /**
+   * Variants that are each smaller in one way, largest reduction first.
+   */
   static List<Work> of(Work work) {
     List<Work> less = new ArrayList<>();
     switch (work) {

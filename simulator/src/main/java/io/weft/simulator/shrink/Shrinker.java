@@ -18,13 +18,11 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Takes away from a scenario what a violation does not need: faults, then hosts, then duration,
- * then users' work, settings and the network's bad habits; again, as long as that makes it smaller.
- * The seed stays, and since each host and purpose draws from a stream of its own, so does much of
- * what happens.
+ * Minimizes a failing scenario by repeatedly reducing its faults, hosts, duration, workload,
+ * settings and network impairments. The seed is fixed, and independent random streams keep most of
+ * the run unchanged.
  */
 public final class Shrinker {
-  /** More trials are not made, however much time there is. */
   private static final int MAX_RUNS = 5_000;
 
   private static final long SECOND_MILLIS = 1_000;
@@ -45,10 +43,9 @@ public final class Shrinker {
   }
 
   /**
-   * What is left.
-   *
-   * @param violation as the smaller scenario shows it
-   * @param runs how many trials it took
+   * The minimized scenario.
+   * @param violation as it occurs there
+   * @param runs the number of trials
    */
   public record Shrunk(Scenario scenario, Violation violation, int runs) {}
 
@@ -61,19 +58,18 @@ public final class Shrinker {
   }
 
   /**
-   * Shrinks a scenario whose faults are concrete.
-   *
-   * @param violation what its run showed first; a smaller one must violate the same invariant
-   * @param timeLeft whether to go on; what has been reached by then is the result
+   * Shrinks a scenario with concrete faults.
+   * @param violation its first violation; candidates must violate the same invariant
+   * @param timeLeft once false, the best result so far is returned
    */
   public static Shrunk shrink(
       Scenario scenario, Violation violation, Trial trial, BooleanSupplier timeLeft) {
     Shrinker shrinker = new Shrinker(scenario, violation, trial, timeLeft);
-    shrinker.untilNothingHelps();
+    shrinker.shrinkToFixedPoint();
     return new Shrunk(shrinker.best, shrinker.violation, shrinker.runs);
   }
 
-  private void untilNothingHelps() {
+  private void shrinkToFixedPoint() {
     Scenario before;
     do {
       before = best;
@@ -81,20 +77,22 @@ public final class Shrinker {
       hosts();
       duration();
       workload();
-      surroundings();
-    } while (!best.equals(before) && goOn());
+      environment();
+    } while (!best.equals(before) && hasBudget());
   }
 
-  private boolean goOn() {
+  private boolean hasBudget() {
     return runs < MAX_RUNS && timeLeft.getAsBoolean();
   }
 
-  /** Whether a candidate shows the same; if so, it is the best so far. */
-  private boolean shows(Scenario candidate) {
+  /**
+   * Adopts the candidate if it reproduces the violation.
+   */
+  private boolean reproduces(Scenario candidate) {
     if (candidate.equals(best)) {
       return true;
     }
-    if (!goOn() || candidate.founder().isEmpty()) {
+    if (!hasBudget() || candidate.founder().isEmpty()) {
       return false;
     }
     runs++;
@@ -108,15 +106,15 @@ public final class Shrinker {
   }
 
   private void faults() {
-    // What begins after the violation cannot have led to it; most often that shows at once.
+    // First try dropping the faults that begin after the violation.
     long at = violation.atNanos() / NANOS_PER_MILLI;
-    shows(best.withFaults(best.faults().stream().filter(f -> f.atMillis() <= at).toList()));
-    DeltaDebugging.minimal(best.faults(), kept -> shows(best.withFaults(kept)));
+    reproduces(best.withFaults(best.faults().stream().filter(f -> f.atMillis() <= at).toList()));
+    DeltaDebugging.minimal(best.faults(), kept -> reproduces(best.withFaults(kept)));
     for (FaultSpec fault : best.faults()) {
       for (FaultSpec milder : HostCut.milder(fault)) {
         List<FaultSpec> replaced =
             best.faults().stream().map(f -> f.equals(fault) ? milder : f).toList();
-        if (shows(best.withFaults(replaced))) {
+        if (reproduces(best.withFaults(replaced))) {
           break;
         }
       }
@@ -124,7 +122,7 @@ public final class Shrinker {
   }
 
   private void hosts() {
-    DeltaDebugging.minimal(best.hosts(), kept -> !kept.isEmpty() && shows(HostCut.to(best, kept)));
+    DeltaDebugging.minimal(best.hosts(), kept -> !kept.isEmpty() && reproduces(HostCut.to(best, kept)));
   }
 
   private void duration() {
@@ -141,7 +139,7 @@ public final class Shrinker {
     }
     candidates.sort(null);
     for (long candidate : candidates) {
-      if (candidate < best.durationMillis() && shows(shorter(candidate))) {
+      if (candidate < best.durationMillis() && reproduces(shorter(candidate))) {
         return;
       }
     }
@@ -170,24 +168,26 @@ public final class Shrinker {
   }
 
   private void workload() {
-    DeltaDebugging.minimal(best.workload(), kept -> shows(best.withWorkload(consistent(kept))));
+    DeltaDebugging.minimal(best.workload(), kept -> reproduces(best.withWorkload(consistent(kept))));
     for (int i = 0; i < best.workload().size(); i++) {
-      while (goOn() && showsWithLess(i)) {}
+      while (hasBudget() && reproducesWithLess(i)) {}
     }
   }
 
-  private boolean showsWithLess(int index) {
+  private boolean reproducesWithLess(int index) {
     for (Work less : LessWork.of(best.workload().get(index))) {
       List<Work> work = new ArrayList<>(best.workload());
       work.set(index, less);
-      if (shows(best.withWorkload(work))) {
+      if (reproduces(best.withWorkload(work))) {
         return true;
       }
     }
     return false;
   }
 
-  /** Without what concerns networks that nobody creates. */
+  /**
+   * Drops steps that refer to networks that are never created.
+   */
   private static List<Work> consistent(List<Work> work) {
     List<String> created =
         work.stream()
@@ -212,7 +212,7 @@ public final class Shrinker {
         .toList();
   }
 
-  private void surroundings() {
+  private void environment() {
     DeltaDebugging.minimal(
         List.copyOf(best.config().entrySet()),
         kept -> {
@@ -220,29 +220,29 @@ public final class Shrinker {
           for (Map.Entry<String, String> entry : kept) {
             config.put(entry.getKey(), entry.getValue());
           }
-          return shows(best.configured(config));
+          return reproduces(best.configured(config));
         });
     if (!best.links().isEmpty()) {
-      shows(best.across(best.network(), List.of()));
+      reproduces(best.across(best.network(), List.of()));
     }
     NetworkSpec n = best.network();
     boolean clean =
-        shows(
+        reproduces(
             best.across(
                 new NetworkSpec(n.latencyMedianMicros(), n.latencyP99Micros(), 0, 0, 0, 0, n.mtu()),
                 best.links()));
     if (clean) {
-      shows(best.across(NetworkSpec.site(), best.links()));
+      reproduces(best.across(NetworkSpec.site(), best.links()));
     }
     for (NatProfile nat : best.nats()) {
-      shows(best.withNats(best.nats().stream().filter(other -> !other.equals(nat)).toList()));
+      reproduces(best.withNats(best.nats().stream().filter(other -> !other.equals(nat)).toList()));
     }
     List<ScenarioHost> plain =
         best.hosts().stream()
             .map(h -> new ScenarioHost(h.number(), h.name(), null, new TreeMap<>(), 1))
             .toList();
     if (best.links().isEmpty()) {
-      shows(HostCut.to(best, plain));
+      reproduces(HostCut.to(best, plain));
     }
   }
 }

@@ -1,4 +1,6 @@
-/** Makes scenarios smaller while they still show what they show. */
+/**
+ * Minimizes failing scenarios.
+ */
 @NullMarked
 package io.weft.simulator.shrink;
 

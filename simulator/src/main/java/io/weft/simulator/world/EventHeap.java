@@ -4,9 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Events ordered by (time, sequence), so that two at one instant come out in the order in which
- * they went in. A heap in parallel arrays: no object is made per event. Four children a place: half
- * as deep as with two, and the four lie side by side.
+ * A 4-ary heap ordered by (time, sequence), so simultaneous events are FIFO. Parallel arrays avoid
+ * allocation, and four adjacent children halve the depth.
  */
 final class EventHeap {
   private static final int INITIAL_CAPACITY = 1_024;
@@ -21,12 +20,13 @@ final class EventHeap {
     return size == 0;
   }
 
-  /** The first event's time; only when there is one. */
+  /**
+   * Like the other accessors, requires a non-empty heap.
+   */
   long firstTime() {
     return times[0];
   }
 
-  /** The first event's sequence number; only when there is one. */
   long firstSequence() {
     return sequences[0];
   }
@@ -50,7 +50,6 @@ final class EventHeap {
     put(hole, timeNanos, sequence, event);
   }
 
-  /** Takes the first event out; only when there is one. */
   SimEvent take() {
     SimEvent first = event(0);
     size--;

@@ -4,8 +4,8 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * One seed, many streams. A stream is named by its purpose and the host it serves, so that drawing
- * more from one, or adding a fault with a stream of its own, does not shift any other.
+ * Derives independent random streams from one seed, by purpose and host, so that using or adding
+ * one does not affect the others.
  */
 public final class RandomStreams {
   private static final long FNV_OFFSET = 0xcbf29ce484222325L;
@@ -13,16 +13,14 @@ public final class RandomStreams {
 
   private final long seed;
 
-  /** The streams of one seed. */
   public RandomStreams(long seed) {
     this.seed = seed;
   }
 
   /**
-   * A stream from its beginning. Asking twice gives the same numbers twice: ask once and keep it.
-   *
-   * @param purpose what the numbers decide, such as {@code latency}
-   * @param host the host they decide it for, or -1 for the world
+   * Returns a new stream. The same arguments repeat the same numbers, so keep the result.
+   * @param purpose such as {@code latency}
+   * @param host a host number, or -1 for global use
    */
   public RandomGenerator stream(String purpose, int host) {
     long hash = FNV_OFFSET;

@@ -1,8 +1,12 @@
 package io.weft.simulator.world;
 
-/** Something that happens at one instant of virtual time. */
+/**
+ * An action at one instant of virtual time.
+ */
 @FunctionalInterface
 public interface SimEvent {
-  /** Happens. May schedule others at the same instant or later. */
+  /**
+   * May schedule further events, now or later.
+   */
   void run();
 }

@@ -5,8 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * A rolling 128-bit hash of everything that happened, in order. Two runs with the same hash took
- * the same way; it is no protection against forgery.
+ * A rolling, non-cryptographic 128-bit hash of a run's events, for checking determinism.
  */
 public final class TraceHash {
   private static final long C1 = 0x87c37b91114253d5L;
@@ -17,13 +16,14 @@ public final class TraceHash {
   private long high = 0x9e3779b97f4a7c15L;
   private long low = 0xc2b2ae3d27d4eb4fL;
 
-  /** Takes in a number. */
   public void add(long value) {
     high = Long.rotateLeft(high ^ (value * C1), 27) * 5 + low;
     low = Long.rotateLeft(low ^ (value * C2), 31) * 5 + high;
   }
 
-  /** Takes in bytes, their number first. */
+  /**
+   * Adds length-prefixed bytes.
+   */
   public void add(byte[] bytes) {
     add(bytes.length);
     int i = 0;
@@ -37,7 +37,9 @@ public final class TraceHash {
     add(rest);
   }
 
-  /** Takes in text, its length first. */
+  /**
+   * Adds length-prefixed text.
+   */
   public void add(String text) {
     add(text.length());
     for (int i = 0; i < text.length(); i++) {

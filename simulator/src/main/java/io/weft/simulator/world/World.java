@@ -1,12 +1,13 @@
 package io.weft.simulator.world;
 
 /**
- * The deterministic world: one thread, virtual time, events in the order of (time, sequence).
- * Nothing in it sees a real clock, so that the same seed takes the same way on every run and
- * machine.
+ * A single-threaded discrete-event simulation in virtual time. The same seed gives the same run on
+ * every machine.
  */
 public final class World {
-  /** A run beyond this many events is taken for one that never comes to rest. */
+  /**
+   * Guards against a run that never becomes idle.
+   */
   public static final long MAX_EVENTS = 2_000_000_000L;
 
   private final EventQueue queue = new EventQueue();
@@ -16,23 +17,25 @@ public final class World {
   private long events;
   private boolean halted;
 
-  /** A world at time 0 in which nothing is about to happen. */
   public World(long seed) {
     this.random = new RandomStreams(seed);
     trace.add(seed);
   }
 
-  /** Virtual nanoseconds since the world began. */
+  /**
+   * Virtual time since the start.
+   */
   public long nowNanos() {
     return nowNanos;
   }
 
-  /** The random streams of this world's seed. */
   public RandomStreams random() {
     return random;
   }
 
-  /** The hash of what happened; whoever makes something happen adds to it. */
+  /**
+   * The trace hash, to which every event source contributes.
+   */
   public TraceHash trace() {
     return trace;
   }
@@ -42,29 +45,33 @@ public final class World {
     return events;
   }
 
-  /** Lets something happen at a time; one that has passed already means now. */
+  /**
+   * Schedules an event; a past time means now.
+   */
   public void at(long timeNanos, SimEvent event) {
     queue.add(Math.max(timeNanos, nowNanos), event);
   }
 
-  /** Lets something happen after a delay of 0 or more nanoseconds. */
+  /**
+   * Schedules an event after a non-negative delay.
+   */
   public void after(long delayNanos, SimEvent event) {
     at(nowNanos + delayNanos, event);
   }
 
-  /** Lets nothing more happen: the rest of the run stays where it is. */
+  /**
+   * Stops the simulation, leaving pending events unexecuted.
+   */
   public void halt() {
     halted = true;
   }
 
-  /** Whether the world was halted. */
   public boolean halted() {
     return halted;
   }
 
   /**
-   * Runs all events up to a time, which is then now, unless the world is halted before.
-   *
+   * Runs all events up to a time and advances the clock to it, unless halted.
    * @throws IllegalStateException after {@link #MAX_EVENTS} events
    */
   public void runUntil(long timeNanos) {

@@ -1,4 +1,6 @@
-/** Virtual time: an ordered heap of events, random streams by name, and a hash of all that ran. */
+/**
+ * The simulation kernel: an event queue, named random streams and the trace hash.
+ */
 @NullMarked
 package io.weft.simulator.world;
 

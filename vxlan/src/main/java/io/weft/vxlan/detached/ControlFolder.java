@@ -14,13 +14,15 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Where an encryptor listens. Keys go there, so it belongs to this user alone. */
+/**
+ * The directory of an encryptor's control socket. It is owner-only, since the socket carries keys.
+ */
 record ControlFolder(Path path) {
   private static final String OWNER_ONLY = "rwx------";
   private static final long PATIENCE_MILLIS = 10_000;
 
   Path socket() {
-    return path.resolve("s"); // the path of a socket has 107 bytes at most
+    return path.resolve("s"); // socket paths are limited to 107 bytes
   }
 
   ServerSocketChannel listen() throws IOException {
@@ -44,7 +46,9 @@ record ControlFolder(Path path) {
     return SocketChannel.open(UnixDomainSocketAddress.of(socket()));
   }
 
-  /** Whether somebody greets there; the kernel takes connections for a frozen process too. */
+  /**
+   * Waits for a greeting, since the kernel also accepts connections for a frozen process.
+   */
   boolean isAnsweredAt() {
     try (SocketChannel channel = channel();
         Selector selector = Selector.open()) {
@@ -65,7 +69,9 @@ record ControlFolder(Path path) {
     }
   }
 
-  /** As far as it can be: what stays is in nobody's way. */
+  /**
+   * Best effort; leftovers are harmless.
+   */
   void remove() {
     boolean _ = socket().toFile().delete() && path.toFile().delete();
   }

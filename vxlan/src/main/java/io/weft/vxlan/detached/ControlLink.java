@@ -32,32 +32,34 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an agent and its encryptor say to each other. The encryptor greets; then the agent asks and
- * it answers. Both are of one build; only the greeting and the handover pass between two builds. No
- * key ever goes to the agent.
+ * The protocol between an agent and its encryptor: a greeting, then requests and responses. Only
+ * the greeting and handover must be compatible across builds. Keys are never sent to the agent.
  */
 final class ControlLink implements AutoCloseable {
 
-  /** To be raised when the form of the greeting or of the handover changes, except at its end. */
+  /**
+   * Increment on any change to the greeting or handover, other than appending fields.
+   */
   static final int HANDOVER_VERSION = 1;
 
-  /** What is wanted of the encryptor. */
   enum Request {
-    /** A state follows. Answered by a text: why it is refused, if it is. */
+    /**
+     * Followed by a state. The response is an optional error message.
+     */
     APPLY,
     REPORT,
-    /** By its successor. It stops, answers and ends. */
+    /**
+     * Sent by a successor. The encryptor stops, responds and exits.
+     */
     HAND_OVER
   }
 
   /**
-   * The encryptor's first words.
-   *
-   * @param inside the descriptor by which it holds its private namespace
+   * The encryptor's first message.
+   * @param inside its descriptor of the private namespace
    */
   record Greeting(int inside, String description) {}
 
-  /** What an encryptor leaves to its successor. */
   record HandoverState(List<Handover> tunnels, DesiredForwarding forwarding) {}
 
   @FunctionalInterface
@@ -80,7 +82,6 @@ final class ControlLink implements AutoCloseable {
     out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
   }
 
-  /** Sends what has been written. */
   void flush() throws IOException {
     out.flush();
   }
@@ -110,7 +111,9 @@ final class ControlLink implements AutoCloseable {
     return readOptional(() -> in.readUTF()).orElse(null);
   }
 
-  /** As far as an encryptor cares: without networks and filters. */
+  /**
+   * Omits networks and filters, which the encryptor does not need.
+   */
   void writeState(DesiredState state) throws IOException {
     writeAddress(state.localVtep());
     writeList(

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * An agent's hold on the encryptor's process: on the one that it finds at work, or on a new one.
+ * The agent's client for an adopted or newly started encryptor process.
  */
 public final class DetachedEncryptor implements Encryptor {
   private static final long PATIENCE_SECONDS = 30;
@@ -31,7 +31,9 @@ public final class DetachedEncryptor implements Encryptor {
   private final NetworkNamespace inside;
   private final String description;
 
-  /** All talk is on this thread: a caller that is interrupted would close the link for good. */
+  /**
+   * All I/O runs on this thread, since interrupting a caller would close the channel.
+   */
   private final ExecutorService talk =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().name("weft-esp-link").daemon(true).factory());
@@ -54,16 +56,15 @@ public final class DetachedEncryptor implements Encryptor {
   }
 
   /**
-   * The one that a former run left in the calling thread's network namespace, if it carries frames
-   * at this address and these ports. One of another build or tuning hands over to a new one.
-   *
-   * @throws IOException when the new one cannot begin; the former one is still at work then
+   * Adopts a running encryptor with the same address and ports in the calling thread's network
+   * namespace. One with another build or tuning hands over to a new process.
+   * @throws IOException if the new process cannot start; the old one keeps running
    */
   public static Optional<Encryptor> adopt(Path place, EncryptorSettings settings)
       throws IOException {
     ControlFolder folder = new ControlFolder(place);
     List<EncryptorProcess> all = EncryptorProcess.all();
-    // Of two, in the midst of a handover, nobody can tell which has the socket.
+    // With two, a handover is in progress and the socket's owner is unknown.
     if (all.size() != 1 || !all.getFirst().handsOverTo(settings)) {
       return Optional.empty();
     }
@@ -94,15 +95,14 @@ public final class DetachedEncryptor implements Encryptor {
       found.close();
       return Optional.empty();
     } catch (IOException e) {
-      return Optional.empty(); // One that does not answer is as good as none.
+      return Optional.empty(); // treat an unresponsive one as absent
     }
   }
 
   /**
-   * Starts one in the calling thread's network namespace.
-   *
-   * @param place the folder that it makes for its socket
-   * @throws IOException with the words in which it says why it cannot begin
+   * Starts an encryptor in the calling thread's network namespace.
+   * @param place the directory to create for its socket
+   * @throws IOException with the process's error message
    */
   public static Encryptor start(Path place, EncryptorSettings settings) throws IOException {
     ControlFolder folder = new ControlFolder(place);
@@ -165,7 +165,7 @@ public final class DetachedEncryptor implements Encryptor {
   private <T> T call(Callable<T> exchange) throws IOException {
     try {
       Future<T> answer = talk.submit(exchange);
-      // Second by second: the time for which this process was frozen itself counts as one.
+      // Wait in one-second steps, so that a pause of this process counts as only one.
       for (int second = 1; ; second++) {
         try {
           return answer.get(1, TimeUnit.SECONDS);

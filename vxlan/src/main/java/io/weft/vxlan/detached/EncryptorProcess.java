@@ -17,19 +17,22 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
- * An encryptor's process as /proc shows it. No file tells of it, so none can be stale.
- *
- * @param command says all by which two differ: JDK, build and settings
+ * An encryptor process, found through /proc so that there is no PID file to go stale.
+ * @param command identifies its JDK, build and settings
  */
 public record EncryptorProcess(ProcessHandle handle, List<String> command) {
-  /** Its first argument, followed by the installation's place; install.sh knows it too. */
+  /**
+   * The first argument, followed by the installation path. Also matched by install.sh.
+   */
   private static final String MARK = "-Dweft.encryptor=";
 
   private static final long START_SECONDS = 120;
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /** Those of this user in the calling thread's network namespace. */
+  /**
+   * This user's encryptors in the calling thread's network namespace.
+   */
   public static List<EncryptorProcess> all() {
     return ProcessHandle.allProcesses().flatMap(process -> of(process).stream()).toList();
   }
@@ -47,18 +50,22 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
           ? Optional.of(new EncryptorProcess(process, command))
           : Optional.empty();
     } catch (IOException e) {
-      return Optional.empty(); // Gone meanwhile, or not ours to see.
+      return Optional.empty(); // exited, or not accessible
     }
   }
 
-  /** The real one too: anybody can start a program that runs as root, with any arguments. */
+  /**
+   * Includes the real UID, since anyone can run a setuid program with arbitrary arguments.
+   */
   private static List<String> users(Path process) throws IOException {
     return Files.readAllLines(process.resolve("status")).stream()
         .filter(line -> line.startsWith("Uid:"))
         .toList();
   }
 
-  /** Whether one of this build and with these settings can take over from it. */
+  /**
+   * Whether this build can take over from it with these settings.
+   */
   boolean handsOverTo(EncryptorSettings settings) {
     return command.contains(handover(settings));
   }
@@ -72,7 +79,9 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
             to.vxlanPort());
   }
 
-  /** Starts another, which takes over from this one. */
+  /**
+   * Starts a successor and ends this process.
+   */
   EncryptorProcess succeededBy(List<String> next) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(next);
     builder.environment().put(Succession.VARIABLE, folder().toString());
@@ -81,7 +90,9 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
     return successor;
   }
 
-  /** What starts an encryptor of this build. */
+  /**
+   * The command line for an encryptor of this build.
+   */
   static List<String> commandFor(ControlFolder folder, EncryptorSettings settings)
       throws IOException {
     CRC32 build = new CRC32();
@@ -129,7 +140,7 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
   }
 
   /**
-   * It needs no library; but classes in folders may stand in for ours, as they do in this process.
+   * No dependencies are needed, but class directories take precedence, as in this process.
    */
   public static String classPath() {
     Stream<Path> folders =
@@ -157,7 +168,7 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
         if (line.equals(EncryptorMain.READY)) {
           return new EncryptorProcess(process.toHandle(), builder.command());
         }
-        last = line.startsWith("\t") ? last : line; // not the frames of a stack
+        last = line.startsWith("\t") ? last : line; // skip stack frames
       }
     } finally {
       heard.complete(process);
@@ -165,7 +176,9 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
     throw new IOException(last);
   }
 
-  /** Its folder in /proc. */
+  /**
+   * Its directory in /proc.
+   */
   public Path folder() {
     return folderOf(handle);
   }
@@ -174,7 +187,9 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
     return Path.of("/proc", Long.toString(process.pid()));
   }
 
-  /** Ends it, and waits until its port is free. */
+  /**
+   * Kills the process and waits until its port is free.
+   */
   public void end() {
     handle.destroyForcibly();
     long since = System.nanoTime();
@@ -183,7 +198,9 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
     }
   }
 
-  /** They go with the last thread; the first stays as a zombie until a parent takes note. */
+  /**
+   * Descriptors close with the last thread; the main thread stays a zombie until reaped.
+   */
   private boolean hasDescriptors() {
     try {
       String status = Files.readString(folder().resolve("status"));

@@ -14,7 +14,9 @@ import java.net.InetAddress;
 public final class EncryptorTraining {
   private EncryptorTraining() {}
 
-  /** Entry point. The argument says that this process has a network namespace to itself. */
+  /**
+   * Pass any argument if this process has its own network namespace.
+   */
   public static void main(String[] args) {
     NativeHeap.keepLittle();
     AeadProvider crypto = CryptoLadder.choose(Tuning.FASTEST).orElseThrow();

@@ -17,10 +17,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The keys that a former agent has left, and that peers still use (INV-NET-4). They stay until new
- * ones have taken their place: outbound until there is another to send with, inbound until the peer
- * has sent with another. Those of hosts that have no tunnel go once these are settled, and all go
- * when the plan says so. The kernel's are treated alike.
+ * Keys inherited from a previous agent, which peers still use (INV-NET-4). As with the kernel
+ * driver, an outbound key stays until a new one exists, and an inbound key until the peer has used
+ * a new one. Keys of settled hosts without a tunnel are dropped, as are all if the plan requires
+ * it.
  */
 final class FormerKeys {
   private List<DesiredTunnel> left;
@@ -46,10 +46,9 @@ final class FormerKeys {
   }
 
   /**
-   * The desired tunnels and what is still needed of the former ones. What is left out once never
-   * comes back.
-   *
-   * @param heard whether a packet has come under an inbound SPI
+   * Adds the inherited keys that are still needed to the desired tunnels. A dropped key never
+   * returns.
+   * @param heard whether an inbound SPI has received a packet
    */
   List<DesiredTunnel> addedTo(DesiredState desired, IntPredicate heard) {
     if (!desired.formerKeys()) {

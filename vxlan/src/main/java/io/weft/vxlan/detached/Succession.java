@@ -13,14 +13,20 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** How an encryptor's process takes the place of one of another build, or with another tuning. */
+/**
+ * Replaces a running encryptor that has another build or tuning.
+ */
 final class Succession {
-  /** In the environment of a successor: the folder in /proc of the one before it. */
+  /**
+   * An environment variable with the predecessor's directory in /proc.
+   */
   static final String VARIABLE = "ENCRYPTOR_TO_SUCCEED";
 
   private Succession() {}
 
-  /** Frames stand still from the request until this returns. */
+  /**
+   * Forwarding pauses from the handover request until this returns.
+   */
   static UserEncryptor takeOver(
       Path former, ControlFolder folder, EncryptorSettings settings, AeadProvider crypto)
       throws IOException {
@@ -36,8 +42,8 @@ final class Succession {
   }
 
   /**
-   * On a free port and in an empty namespace: what can fail does so while the former one is at
-   * work, and Java has loaded and linked what it needs.
+   * A dry run on a free port in an empty namespace. It surfaces failures and loads classes while
+   * the predecessor still forwards.
    */
   static void rehearse(EncryptorSettings real, AeadProvider crypto) {
     EncryptorSettings aside =

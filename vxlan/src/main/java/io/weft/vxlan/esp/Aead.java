@@ -3,17 +3,15 @@ package io.weft.vxlan.esp;
 import io.weft.vxlan.ffi.NativeBuffer;
 
 /**
- * AES-256-GCM under one key, with a tag of 16 bytes. One thread at a time. Text and cipher text may
- * lie in the same place, or must not overlap. What would reach outside of a buffer throws {@link
- * IndexOutOfBoundsException}.
+ * AES-256-GCM with one key and a 16-byte tag. Not thread-safe. Input and output must be identical
+ * or disjoint. Out-of-range access throws {@link IndexOutOfBoundsException}.
  */
 public interface Aead {
 
   /**
-   * Encrypts {@code from[at, at + length)} to {@code to[toAt...]} and writes the tag behind it.
-   *
-   * @param nonce 12 bytes, never the same twice under one key (INV-SEC-2)
-   * @param aad what is authenticated only: all of this buffer
+   * Encrypts {@code from[at, at + length)} to {@code to[toAt...]} and appends the tag.
+   * @param nonce 12 bytes, never reused with a key (INV-SEC-2)
+   * @param aad the whole buffer is associated data
    */
   void seal(
       NativeBuffer nonce,
@@ -25,10 +23,9 @@ public interface Aead {
       int toAt);
 
   /**
-   * Decrypts {@code from[at, at + length)} to {@code to[toAt...]} and checks the tag behind the
-   * cipher text.
-   *
-   * @return whether it is authentic; if not, what lies at {@code to} must not be used
+   * Decrypts {@code from[at, at + length)} to {@code to[toAt...]} and verifies the tag that
+   * follows.
+   * @return whether it is authentic; if not, the output must not be used
    */
   boolean open(
       NativeBuffer nonce,

@@ -4,23 +4,27 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** An implementation of AES-256-GCM. All give the same bytes; they differ in speed only. */
+/**
+ * An implementation of AES-256-GCM. Providers differ only in speed.
+ */
 public interface AeadProvider {
 
   /** Name in the configuration: {@code ipsec-mb}, {@code openssl} or {@code jdk}. */
   String id();
 
-  /** Name for people: {@code "OpenSSL (libcrypto.so.3)"}. */
+  /**
+   * A display name, such as {@code "OpenSSL (libcrypto.so.3)"}.
+   */
   String name();
 
   /**
-   * An AEAD under this key.
-   *
-   * @param key32 32 bytes; not kept
+   * Creates a cipher. The 32-byte key array is not retained.
    */
   Aead create(byte[] key32);
 
-  /** All that this machine has, the JDK's last; never empty. */
+  /**
+   * The available providers, always ending with the JDK's.
+   */
   static List<AeadProvider> available() {
     List<AeadProvider> found = new ArrayList<>();
     Optional<IpsecMbAead.Provider> mb = IpsecMbAead.Provider.load();
@@ -31,7 +35,9 @@ public interface AeadProvider {
     return List.copyOf(found);
   }
 
-  /** The one that is fastest on most machines; nothing is measured. */
+  /**
+   * The provider that is usually fastest, without benchmarking.
+   */
   static AeadProvider best() {
     return available().getFirst();
   }

@@ -1,10 +1,14 @@
 package io.weft.vxlan.esp;
 
-/** What became of an ESP packet that arrived. */
+/**
+ * The result of processing an inbound ESP packet.
+ */
 public enum EspVerdict {
   /** Authentic, fresh, UDP inside. */
   ACCEPTED,
-  /** Authentic and empty: traffic-flow padding, dropped in silence (RFC 4303, section 2.6). */
+  /**
+   * Authentic traffic flow padding, silently dropped (RFC 4303, section 2.6).
+   */
   DUMMY,
   /** Shorter than an ESP packet can be, or not aligned. */
   MALFORMED,

@@ -4,8 +4,8 @@ import io.weft.vxlan.ffi.NativeBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The receiving end of a security association, with its replay window. Opening is for one thread;
- * the counters can be read by any.
+ * An inbound security association and its replay window. One thread decrypts; any may read the
+ * counters.
  */
 public final class InboundSa {
   private static final int LEAST_BYTES = Esp.HEADER_BYTES + Esp.ALIGNMENT_BYTES + Esp.ICV_BYTES;
@@ -24,7 +24,9 @@ public final class InboundSa {
     this(spi, salt4, aead, new ReplayWindow());
   }
 
-  /** An SA under a key that may have been used before, with what is known of its packets. */
+  /**
+   * Resumes a previously used key with its replay window.
+   */
   public InboundSa(int spi, byte[] salt4, Aead aead, ReplayWindow window) {
     this.window = window;
     if (salt4.length != Esp.SALT_BYTES) {
@@ -52,25 +54,27 @@ public final class InboundSa {
     return bytes.get();
   }
 
-  /** The highest sequence number that was authentic; for the thread that opens. */
+  /**
+   * The highest authenticated sequence number. Call only from the decrypting thread.
+   */
   public long highest() {
     return window.highest();
   }
 
-  /** Length of the payload of the packet accepted last; it lies where open was told to put it. */
+  /**
+   * The payload length of the last accepted packet.
+   */
   public int payloadBytes() {
     return payloadBytes;
   }
 
   /**
-   * Opens a packet. Its SPI must be this one's (the caller has looked it up by it). Only after
-   * {@link EspVerdict#ACCEPTED} may what lies at {@code to} be used; as much as {@code length} may
-   * have been overwritten there in any case.
-   *
+   * Decrypts a packet with this SA's SPI. Up to {@code length} output bytes may be overwritten, and
+   * are valid only after {@link EspVerdict#ACCEPTED}.
    * @param at offset of the SPI in {@code from}
-   * @param length from the SPI to the ICV, in bytes
-   * @param toAt offset in {@code to} where the payload goes; in place when it is the same buffer,
-   *     {@link Esp#HEADER_BYTES} behind {@code at}
+   * @param length from the SPI through the ICV
+   * @param toAt the payload's offset in {@code to}; for in-place use, {@code at} plus {@link
+   * Esp#HEADER_BYTES}
    */
   public EspVerdict open(NativeBuffer from, int at, int length, NativeBuffer to, int toAt) {
     if (length < LEAST_BYTES || length % Esp.ALIGNMENT_BYTES != 0) {
@@ -86,7 +90,7 @@ public final class InboundSa {
     if (!aead.open(nonce, aad, from, at + Esp.HEADER_BYTES, body, to, toAt)) {
       return EspVerdict.NOT_AUTHENTIC;
     }
-    // Only now: a forged number must not move the window (RFC 4303, section 3.4.3).
+    // After authentication, so that a forgery cannot move the window (RFC 4303, section 3.4.3).
     if (!window.accept(number)) {
       return EspVerdict.REPLAYED;
     }

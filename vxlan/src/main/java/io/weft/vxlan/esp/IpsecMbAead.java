@@ -20,16 +20,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * AES-256-GCM of Intel's multi-buffer library (intel-ipsec-mb.h), by its direct functions: one call
- * a packet. With VAES several times faster than OpenSSL 3.0.
+ * AES-256-GCM through the direct API of Intel's multi-buffer library (intel-ipsec-mb.h), with one
+ * call per packet. With VAES it is several times faster than OpenSSL 3.0.
  */
 @SuppressWarnings("restricted")
 final class IpsecMbAead implements Aead {
-  /** Newest first; the second version has brought VAES without AVX-512. */
+  /**
+   * Newest first; version 2 adds VAES without AVX-512.
+   */
   private static final List<String> LIBRARIES = List.of("libIPSec_MB.so.2", "libIPSec_MB.so.1");
 
   /**
-   * The library's functions that end alike, and the CPU features without which they would fault.
+   * A function name suffix, and the CPU features that those functions require.
    */
   private record Variant(String suffix, List<String> flags) {}
 
@@ -47,7 +49,9 @@ final class IpsecMbAead implements Aead {
 
   private static final int CONTEXT_BYTES = 512;
 
-  /** Constants for the compiler's sake; where the library is missing, the first use fails. */
+  /**
+   * Static, so that the JIT treats the handles as constants. Fails to load without the library.
+   */
   private static final class Library {
     private static final SymbolLookup SYMBOLS =
         LIBRARIES.stream()
@@ -157,7 +161,7 @@ final class IpsecMbAead implements Aead {
     } finally {
       Reference.reachabilityFence(this); // the key must not be freed meanwhile
     }
-    // Both halves always: the time taken must not tell how much of a guess was right.
+    // Compare in constant time.
     long wrong =
         (tag.host64(0) ^ from.host64(at + length)) | (tag.host64(8) ^ from.host64(at + length + 8));
     return wrong == 0;

@@ -4,12 +4,16 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.SymbolLookup;
 import java.util.Optional;
 
-/** A library that a machine may not have. */
+/**
+ * Loads optional native libraries.
+ */
 @SuppressWarnings("restricted")
 final class NativeLibrary {
   private NativeLibrary() {}
 
-  /** Loads it for good, by its name for dlopen(3); empty where that fails. */
+  /**
+   * Loads a library permanently with dlopen(3); empty on failure.
+   */
   static Optional<SymbolLookup> open(String name) {
     try {
       return Optional.of(SymbolLookup.libraryLookup(name, Arena.global()));

@@ -23,7 +23,9 @@ import java.util.Optional;
 final class OpenSslAead implements Aead {
   private static final int CONTEXT_UNKNOWN_SIZE = 1;
 
-  /** OSSL_PARAM (openssl/core.h): name 0, type 8, data 16, its size 24, the size given back 32. */
+  /**
+   * OSSL_PARAM (openssl/core.h) offsets: key 0, type 8, data 16, size 24, return size 32.
+   */
   private static final int PARAMETER_BYTES = 40;
 
   private static final int OCTET_STRING = 5;
@@ -34,7 +36,9 @@ final class OpenSslAead implements Aead {
   private final MemorySegment opening;
   private final MemorySegment written = arena.allocate(JAVA_LONG);
 
-  /** A list of one parameter, the tag, and the empty one that ends it. */
+  /**
+   * A parameter list with the tag and a terminator.
+   */
   private final NativeBuffer tag = new NativeBuffer(2 * PARAMETER_BYTES);
 
   private OpenSslAead(byte[] key32) throws Throwable {
@@ -71,7 +75,9 @@ final class OpenSslAead implements Aead {
         });
   }
 
-  /** Where the tag is, or goes; as the parameters that the cipher takes. */
+  /**
+   * Points the tag parameter at an address, and returns the list.
+   */
   private long tagAt(long address) {
     tag.putHost64(DATA_AT, address);
     return tag.address();

@@ -15,17 +15,13 @@ import java.util.Collections;
 import java.util.stream.Stream;
 
 /**
- * The functions of AES-256-GCM (provider-cipher(7)) in the provider that OpenSSL chooses for it, as
- * it is configured. EVP calls the same, but on the way it looks up lengths by name for each packet
- * (docs/internals/data-plane.md).
- *
- * <p>Constants, because the compiler makes a direct call of a handle only when it knows it; where
- * the library or the cipher is missing, the first use of this class fails. Pointers and lengths are
- * {@code long}, but for the cipher's context.
+ * Calls the configured OpenSSL provider's AES-256-GCM directly (provider-cipher(7)). EVP would look
+ * up parameters by name for every packet (docs/internals/data-plane.md).
+ * <p>The handles are constants so that the JIT can inline them; class initialization fails without
+ * the library or cipher. Pointers and lengths are {@code long}, except for the cipher context.
  */
 @SuppressWarnings("restricted")
 final class OpenSslCipher {
-  /** Of OpenSSL 4 or 3, the newer first. */
   static final String LIBRARY =
       Stream.of("libcrypto.so.4", "libcrypto.so.3")
           .filter(name -> NativeLibrary.open(name).isPresent())
@@ -47,7 +43,9 @@ final class OpenSslCipher {
 
   private static final SymbolLookup SYMBOLS = NativeLibrary.open(LIBRARY).orElseThrow();
 
-  /** The cipher that is fetched for it is never freed: so the provider stays loaded. */
+  /**
+   * The fetched cipher is never freed, which keeps the provider loaded.
+   */
   private static final long PROVIDER =
       pointer(
           "EVP_CIPHER_get0_provider",
@@ -55,10 +53,14 @@ final class OpenSslCipher {
 
   private static final MemorySegment FUNCTIONS = functions();
 
-  /** What {@link #NEW} takes. */
+  /**
+   * The argument of {@link #NEW}.
+   */
   static final long PROVIDER_CONTEXT = pointer("OSSL_PROVIDER_get0_provider_ctx", PROVIDER);
 
-  /** The numbers are those of OSSL_FUNC_CIPHER_NEWCTX and its like. */
+  /**
+   * Function numbers are the OSSL_FUNC_CIPHER_* constants.
+   */
   static final MethodHandle NEW = function(1, FunctionDescriptor.of(ADDRESS, JAVA_LONG));
 
   static final MethodHandle FREE = function(7, FunctionDescriptor.ofVoid(ADDRESS));
@@ -68,10 +70,14 @@ final class OpenSslCipher {
 
   static final MethodHandle DECRYPT_INIT = step(3, 5);
 
-  /** Context, output, where its length goes, room for it, input and its length. */
+  /**
+   * Context, output, output length pointer, output capacity, input and its length.
+   */
   static final MethodHandle UPDATE = step(4, 5);
 
-  /** Context, output, where its length goes, room for it. */
+  /**
+   * Context, output, output length pointer, output capacity.
+   */
   static final MethodHandle FINAL = step(5, 3);
 
   /** Context, parameters. */
@@ -79,7 +85,9 @@ final class OpenSslCipher {
 
   private OpenSslCipher() {}
 
-  /** Calls a function of the library that takes numbers and pointers, and must give a pointer. */
+  /**
+   * Calls a library function, and throws if it returns a null pointer.
+   */
   private static long pointer(String name, Object... arguments) {
     MemoryLayout[] shape =
         Stream.of(arguments)
@@ -100,7 +108,9 @@ final class OpenSslCipher {
     return result;
   }
 
-  /** Memory whose end only its content tells. */
+  /**
+   * Wraps memory whose end is marked by a terminator.
+   */
   private static MemorySegment open(long address) {
     return MemorySegment.ofAddress(address).reinterpret(Integer.MAX_VALUE);
   }
@@ -117,7 +127,9 @@ final class OpenSslCipher {
     throw new IllegalStateException("OpenSSL: its provider does not list " + NAME);
   }
 
-  /** It takes some microseconds at most: so without a thread state transition. Gives 1 if done. */
+  /**
+   * These calls take microseconds, so they skip the thread state transition. 1 means success.
+   */
   private static MethodHandle step(int number, int arguments) {
     MemoryLayout[] rest = Collections.nCopies(arguments, JAVA_LONG).toArray(MemoryLayout[]::new);
     return function(

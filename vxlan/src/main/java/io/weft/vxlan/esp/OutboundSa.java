@@ -4,14 +4,13 @@ import io.weft.vxlan.ffi.NativeBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The sending end of a security association. There must be one counter only for a key in all the
- * time that the key lives: it is what keeps nonces from repeating (INV-SEC-2). Sealing is for one
- * thread; the counters can be read by any.
+ * An outbound security association. A key must have one counter for its whole lifetime, so that
+ * nonces never repeat (INV-SEC-2). One thread encrypts; any may read the counters.
  */
 public final class OutboundSa {
   /**
-   * Where a counter ends: far below GCM's bound for a deterministic IV (NIST SP 800-38D, section
-   * 8.3), and never reached, as keys are renewed long before.
+   * Far below GCM's limit for deterministic IVs (NIST SP 800-38D, section 8.3). Keys rotate long
+   * before.
    */
   private static final long LAST_SEQUENCE = 1L << 48;
 
@@ -32,10 +31,8 @@ public final class OutboundSa {
   }
 
   /**
-   * An SA under a key that may have been used before.
-   *
-   * @param sequence the key's counter, the same object for all users of the key: 0, or what was
-   *     sent last
+   * Resumes a previously used key.
+   * @param sequence the last number sent, or 0; all users of the key must share this object
    */
   public OutboundSa(int spi, byte[] salt4, Aead aead, AtomicLong sequence) {
     this.sequence = sequence;
@@ -54,24 +51,27 @@ public final class OutboundSa {
     return spi;
   }
 
-  /** The sequence number sent last; 0 before the first. Also how many packets were sealed. */
+  /**
+   * The last sequence number sent, which is also the packet count.
+   */
   public long sequence() {
     return sequence.get();
   }
 
-  /** Bytes of all ESP packets sealed. */
+  /**
+   * Total size of the ESP packets produced.
+   */
   public long bytes() {
     return bytes.get();
   }
 
   /**
-   * Seals a payload into an ESP packet elsewhere. Up to {@link Esp#BEHIND_BYTES} behind the payload
-   * must be there; they are overwritten and put back.
-   *
-   * @param payloadAt offset of the payload (a UDP header) in {@code from}
-   * @param packetAt offset in {@code to} where the packet goes; the two must not overlap
-   * @return length of the ESP packet in bytes
-   * @throws IllegalStateException when the counter has ended
+   * Encrypts a payload into an ESP packet. The payload needs {@link Esp#BEHIND_BYTES} of tailroom,
+   * which are overwritten and restored.
+   * @param payloadAt offset of the UDP header in {@code from}
+   * @param packetAt output offset in {@code to}; must not overlap the input
+   * @return the ESP packet's length
+   * @throws IllegalStateException if the sequence numbers are exhausted
    */
   public int seal(
       NativeBuffer from, int payloadAt, int payloadBytes, NativeBuffer to, int packetAt) {
@@ -81,7 +81,7 @@ public final class OutboundSa {
     }
     to.put32(packetAt, spi);
     to.put32(packetAt + 4, (int) number);
-    // The whole sequence number is the IV: a counter is what never repeats (RFC 4106, section 3.1).
+    // The 64-bit sequence number is the IV, so it never repeats (RFC 4106, section 3.1).
     to.put64(packetAt + 8, number);
     nonce.put64(Esp.SALT_BYTES, number);
     aad.put64(4, number);

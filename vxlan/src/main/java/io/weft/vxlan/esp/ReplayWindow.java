@@ -3,26 +3,31 @@ package io.weft.vxlan.esp;
 import java.util.Arrays;
 
 /**
- * Which of the last sequence numbers have been seen (RFC 4303, section 3.4.3 and appendix A2; the
- * ring of words is RFC 6479's). Numbers are 64 bits, of which the wire carries the lower 32.
- *
- * <p>The order of use is: {@link #infer} the whole number, {@link #fresh} to drop cheaply what has
- * been seen, authenticate, and only then {@link #accept}.
+ * The anti-replay window (RFC 4303, section 3.4.3 and appendix A2), as a ring of words (RFC 6479).
+ * Packets carry the low 32 bits of a 64-bit sequence number.
+ * <p>Call {@link #infer}, then {@link #fresh} as a cheap filter, then authenticate, and only then
+ * {@link #accept}.
  */
 public final class ReplayWindow {
   private static final int WORDS = 64;
   private static final int WORD_BITS = 64;
 
-  /** How far behind the highest a number may be and still be told apart: 4,032. */
+  /**
+   * The window size: 4,032 packets.
+   */
   public static final int SIZE = (WORDS - 1) * WORD_BITS;
 
-  /** No sequence number: outside of what the window can take. */
+  /**
+   * An invalid sequence number.
+   */
   public static final long NONE = -1;
 
   private final long[] seen = new long[WORDS];
   private long highest;
 
-  /** One that takes nothing up to this number: which of those have come is no longer known. */
+  /**
+   * A window that rejects everything up to this number, for when the bitmap is lost.
+   */
   public static ReplayWindow after(long highest) {
     ReplayWindow window = new ReplayWindow();
     Arrays.fill(window.seen, -1L);
@@ -37,10 +42,9 @@ public final class ReplayWindow {
   }
 
   /**
-   * The whole number that its lower half stands for, given what has been accepted so far (RFC 4303,
-   * appendix A2.2): the one that lies in the window or ahead of it by less than 2^32.
-   *
-   * @return {@link #NONE} when it would lie before the very first
+   * Infers the high 32 bits (RFC 4303, appendix A2.2), placing the number in the window or less
+   * than 2^32 ahead of it.
+   * @return {@link #NONE} if it would be negative
    */
   public long infer(int low) {
     long lower = Integer.toUnsignedLong(low);
@@ -50,14 +54,16 @@ public final class ReplayWindow {
     if (bottom >= 0) {
       return (lower >= bottom ? topHigh : topHigh + 1) << 32 | lower;
     }
-    // The window reaches back into the former 2^32 numbers.
+    // The window spans a 2^32 boundary.
     if (lower >= (bottom & 0xffff_ffffL)) {
       return topHigh == 0 ? NONE : (topHigh - 1) << 32 | lower;
     }
     return topHigh << 32 | lower;
   }
 
-  /** Whether the number has not been accepted yet and is not too old to know. */
+  /**
+   * Whether the number is unseen and not behind the window.
+   */
   public boolean fresh(long sequence) {
     if (sequence <= 0) {
       return false;
@@ -69,9 +75,7 @@ public final class ReplayWindow {
   }
 
   /**
-   * Takes note of an authenticated number.
-   *
-   * @return whether it was fresh
+   * Records an authenticated number, and returns whether it was fresh.
    */
   public boolean accept(long sequence) {
     if (!fresh(sequence)) {

@@ -7,11 +7,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable map from addresses, as two longs, to values: looked up for every packet without an
- * object made. Open addressing, at most half full.
+ * An immutable address map with allocation-free lookups, keyed by two longs. Uses open addressing,
+ * at most half full.
  */
 final class AddressTable<T> {
-  /** Upper half of an IPv4 address's key; the lower is the IPv4-mapped one's (RFC 4291). */
+  /**
+   * IPv4 addresses use their IPv4-mapped form as the key (RFC 4291).
+   */
   static final long IPV4_HIGH = 0;
 
   static final long IPV4_LOW = 0xffff_0000_0000L;

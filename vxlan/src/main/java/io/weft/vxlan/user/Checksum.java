@@ -6,9 +6,8 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /**
- * The Internet's checksum (RFC 1071). Sums are of 16-bit words in network order, folded, not
- * complemented; the bulk is added eight bytes at a time in the machine's order, which only swaps
- * the bytes of the sum (section 2 B).
+ * The Internet checksum (RFC 1071). Results are folded but not complemented. Bulk data is summed
+ * eight bytes at a time in host order, which only byte-swaps the result (section 2 B).
  */
 final class Checksum {
   private static final ValueLayout.OfLong WORDS = ValueLayout.JAVA_LONG_UNALIGNED;
@@ -18,7 +17,7 @@ final class Checksum {
 
   /** The sum over {@code length} bytes, an odd last one padded with zero. */
   static int sum(NativeBuffer data, int at, int length) {
-    // One index, one sum: in this shape the compiler adds by vectors.
+    // Keep one index and one accumulator, so that the JIT vectorizes the loop.
     MemorySegment words = data.segment();
     int count = length / Long.BYTES;
     long sum = 0;
@@ -27,7 +26,7 @@ final class Checksum {
     }
     int i = count * Long.BYTES;
     long rest = 0;
-    if (i < length && count > 0) { // the last eight bytes, without those that have been added
+    if (i < length && count > 0) { // reread the last eight bytes, and shift out those already summed
       long last = data.host64(at + length - Long.BYTES);
       int added = (i + Long.BYTES - length) * Byte.SIZE;
       rest = SWAPPED ? last >>> added : last << added;
@@ -41,7 +40,9 @@ final class Checksum {
     return SWAPPED ? Short.toUnsignedInt(Short.reverseBytes((short) folded)) : folded;
   }
 
-  /** The same for a header, a multiple of four bytes: too short to pay for setting up vectors. */
+  /**
+   * For headers, which are too short to vectorize. The length must be a multiple of four.
+   */
   static int ofHeader(NativeBuffer data, int at, int length) {
     long sum = 0;
     for (int i = 0; i < length; i += Integer.BYTES) {
@@ -50,7 +51,9 @@ final class Checksum {
     return fold(sum);
   }
 
-  /** The same for an IPv4 header without options, for which even a loop does not pay. */
+  /**
+   * Unrolled for an IPv4 header without options.
+   */
   static int ofPlainIpv4(NativeBuffer data, int at) {
     return fold(
         halves(data.u64(at))
@@ -62,7 +65,9 @@ final class Checksum {
     return (value & 0xffff_ffffL) + (value >>> 32);
   }
 
-  /** A sum of sums, as one. */
+  /**
+   * Folds the carries into 16 bits.
+   */
   static int fold(long sum) {
     long folded = halves(sum);
     folded = (folded & 0xffff) + (folded >>> 16);

@@ -9,17 +9,20 @@ import io.weft.vxlan.ffi.NativeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens packets and gives them to the TAP, those of one flow that follow each other as one frame.
- *
- * <p>Each is opened to where its payload would follow the payloads before it: its own headers come
- * to lie over the end of what is there, which is kept aside and put back. If the packet turns out
- * not to belong there, it is moved to the other buffer.
+ * Decrypts packets and merges consecutive ones of a flow into one TAP frame, like GRO.
+ * <p>Each packet is decrypted so that its payload directly follows the previous one. Its headers
+ * overwrite the earlier payload's tail, which is saved and restored. A packet of another flow is
+ * copied to the spare buffer.
  */
 final class Coalescer {
-  /** Where an opened payload begins: room before it for the headers it will get. */
+  /**
+   * Headroom for the outer headers.
+   */
   private static final int AT = 128;
 
-  /** Outer IP's length field bounds what goes up at once, from the outer UDP header on. */
+  /**
+   * Limited by the outer IP length field; measured from the outer UDP header.
+   */
   private static final int MAX_BYTES = 65_535 - Packets.IPV6_BYTES;
 
   private static final int MAX_PACKETS = 64;
@@ -38,7 +41,9 @@ final class Coalescer {
   private int length;
   private int packets;
 
-  /** Without {@code superFrames} each packet goes up by itself. */
+  /**
+   * Without {@code superFrames}, packets are not merged.
+   */
   Coalescer(TapWriter tap, boolean superFrames, int vxlanPort, Drops drops) {
     this.tap = tap;
     this.superFrames = superFrames;
@@ -49,8 +54,10 @@ final class Coalescer {
     spare = new NativeBuffer(BUFFER_BYTES);
   }
 
-  /** Opens the ESP packet at {@code at}, {@code bytes} long, and delivers it at last. */
-  @SuppressWarnings("ReferenceEquality") // the same entry of one table, not one like it
+  /**
+   * Decrypts an ESP packet, and delivers it no later than the next flush.
+   */
+  @SuppressWarnings("ReferenceEquality") // compares table entries by identity
   void take(TunnelTable.Entrance entrance, NativeBuffer in, int at, int bytes) {
     if (from != entrance || length + bytes > MAX_BYTES) {
       flush();
@@ -103,7 +110,6 @@ final class Coalescer {
     }
   }
 
-  /** Delivers what has been gathered. */
   void flush() {
     TunnelTable.Entrance entrance = from;
     if (entrance == null) {
@@ -119,7 +125,9 @@ final class Coalescer {
     length = 0;
   }
 
-  /** The length of the UDP datagram that was in it; 0 when it was dropped. */
+  /**
+   * Returns the length of the decrypted UDP datagram, or 0 if the packet was dropped.
+   */
   private int open(TunnelTable.Entrance entrance, NativeBuffer in, int at, int bytes, int place) {
     InboundSa sa = entrance.sa();
     PeerCounters peer = entrance.counters();
@@ -128,7 +136,7 @@ final class Coalescer {
       case ACCEPTED -> {
         int payload = sa.payloadBytes();
         int datagram = payload < UDP_BYTES ? 0 : buffer.u16(place + 4);
-        // Behind the UDP datagram there may be traffic-flow padding (RFC 4303, section 2.7).
+        // Traffic flow padding may follow the UDP datagram (RFC 4303, section 2.7).
         if (datagram >= UDP_BYTES + VXLAN_BYTES
             && datagram <= payload
             && buffer.u16(place + 2) == vxlanPort) {

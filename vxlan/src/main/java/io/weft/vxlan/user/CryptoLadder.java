@@ -11,36 +11,38 @@ import java.util.function.LongSupplier;
 
 /** Chooses the implementation of AES-GCM: which library is faster depends on version and CPU. */
 public final class CryptoLadder {
-  /** By one call: packet by packet a cold JVM would measure how far its compiler has come. */
+  /**
+   * One large call per round; with small packets, a cold JVM would measure its own warm-up.
+   */
   private static final int ROUND_BYTES = 65_000;
 
   private static final int ROUNDS = 100;
 
   /**
-   * A lower rung takes more calls for a packet, which a round does not show
-   * (docs/internals/data-plane.md).
+   * Later providers need more calls per packet, which a round hides (docs/internals/data-plane.md).
    */
   private static final double LEAD_NEEDED = 1.5;
 
   private CryptoLadder() {}
 
   /**
-   * The implementation to use; empty when this machine has not the one that is asked for.
-   *
-   * @param wanted as {@link Tuning#crypto}
+   * Returns empty if the requested provider is unavailable.
+   * @param wanted see {@link Tuning#crypto}
    */
   public static Optional<AeadProvider> choose(String wanted) {
     List<AeadProvider> all = AeadProvider.available();
     if (!wanted.equals(Tuning.FASTEST)) {
       return all.stream().filter(provider -> provider.id().equals(wanted)).findFirst();
     }
-    // The JDK's, which is last, does not compete: it makes objects for each packet.
+    // Exclude the last one, the JDK's, which allocates per packet.
     List<AeadProvider> libraries = all.subList(0, all.size() - 1);
     return Optional.of(
         libraries.size() < 2 ? all.getFirst() : fastest(libraries, System::nanoTime));
   }
 
-  /** They seal in turn and best rounds count: whatever disturbs a round only makes it longer. */
+  /**
+   * Interleaves the providers and compares their best rounds, since noise only adds time.
+   */
   static AeadProvider fastest(List<AeadProvider> rungs, LongSupplier nanos) {
     List<OutboundSa> sas =
         rungs.stream().map(r -> new OutboundSa(1, new byte[4], r.create(new byte[32]))).toList();

@@ -2,7 +2,9 @@ package io.weft.vxlan.user;
 
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** What was not passed on, by cause. Written by one queue's thread, read by any. */
+/**
+ * Drop counters by cause. Written by one queue's thread, read by any.
+ */
 final class Drops {
   private final AtomicLongArray counts = new AtomicLongArray(DropCause.values().length);
 
@@ -18,7 +20,9 @@ final class Drops {
     counts.setOpaque(index(cause), counts.getPlain(index(cause)) + packets);
   }
 
-  /** With a line for people, kept with the peer. */
+  /**
+   * Also records the peer's last error.
+   */
   void add(DropCause cause, int packets, PeerCounters peer, String error) {
     add(cause, packets);
     peer.lastError = error;

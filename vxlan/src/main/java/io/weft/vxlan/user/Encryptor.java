@@ -7,13 +7,14 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What seals and opens for the {@code user} driver, in this process or in another. */
+/**
+ * The {@code user} driver's encryptor, in this process or another.
+ */
 public interface Encryptor extends AutoCloseable {
 
   /**
-   * What went to and came from one peer, through all its keys. Bytes are of ESP packets.
-   *
-   * @param roamedTo where its packets are sent; null while that is as its tunnel says
+   * A peer's traffic across all its keys. Byte counts are of ESP packets.
+   * @param roamedTo the current destination; null if it is the configured one
    */
   record PeerStats(
       long txPackets,
@@ -26,32 +27,38 @@ public interface Encryptor extends AutoCloseable {
       @Nullable String lastError) {}
 
   /**
-   * How it is doing.
-   *
-   * @param peers all that it has a tunnel to
-   * @param drops packets that were not passed on since the start; every cause is in it
-   * @param failure why nothing passes any more; null while all is well
+   * The encryptor's status.
+   * @param peers every peer with a tunnel
+   * @param drops totals since startup, for every cause
+   * @param failure why forwarding has stopped; null if healthy
    */
   record Report(
       Map<InetAddress, PeerStats> peers, Map<DropCause, Long> drops, @Nullable String failure) {}
 
-  /** The namespace in which VXLAN devices must be made; stays this object's. */
+  /**
+   * The namespace in which to create VXLAN devices. This object keeps ownership.
+   */
   NetworkNamespace inside();
 
-  /** Its AES-GCM and how packets pass the kernel, for people. */
+  /**
+   * Describes the AES-GCM provider and offloads.
+   */
   String description();
 
   /**
-   * The tunnels of this state from the next packet on. For one thread at a time.
-   *
-   * @throws IllegalArgumentException when they would break INV-SEC-2; then nothing changes
+   * Switches to these tunnels from the next packet on. Not thread-safe.
+   * @throws IllegalArgumentException if they would violate INV-SEC-2; nothing changes
    */
   void apply(DesiredState desired);
 
-  /** For any thread. */
+  /**
+   * Thread-safe.
+   */
   Report report();
 
-  /** Whether it would go on carrying frames if this were closed now. */
+  /**
+   * Whether forwarding would continue after {@link #close}.
+   */
   boolean goesOnAlone();
 
   @Override

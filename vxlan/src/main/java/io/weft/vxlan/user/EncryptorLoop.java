@@ -24,23 +24,19 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * One queue of the encryptor, on a thread of its own: packets from the TAP to the socket and back,
- * each run to completion. Everything it reads of others is the published {@link TunnelTable};
- * everything it writes for others are counters. Nothing is allocated and nothing is locked on the
- * way, but for {@link Strays}.
- *
- * <p>What makes it fast is that a system call and a trip through the kernel's stack carry many
- * packets. Outwards the TAP says that it can segment, so the kernel hands over frames of up to 64
- * KiB; {@link Segmenter} cuts them without moving the payload, {@link SendBatch} seals the pieces
- * side by side and lets the kernel cut them apart again behind its stack (UDP_SEGMENT). Inwards
- * {@link Receiver} takes trains of datagrams as one (UDP_GRO), {@link Coalescer} opens each to
- * where its payload belongs and writes them to the TAP as one frame. Each packet on the wire stays
- * an ESP packet of its own, so that a lost one is one lost packet, and any other ESP can read it.
- * Where the kernel knows no segmentation inside of tunnels (before Linux 6.17) frames are smaller,
- * and everything else is the same.
+ * The run-to-completion packet loop of one queue, between a TAP and a socket. It shares only the
+ * published {@link TunnelTable} and its counters, and neither allocates nor locks except for {@link
+ * Strays}.
+ * <p>Batching makes it fast. Outbound, the TAP delivers GSO frames of up to 64 KiB, {@link
+ * Segmenter} splits them without copying the payload, and {@link SendBatch} encrypts the segments
+ * and sends them with UDP_SEGMENT. Inbound, {@link Receiver} reads with UDP_GRO, and {@link
+ * Coalescer} decrypts the packets into one TAP frame. Each packet on the wire is still standard,
+ * independent ESP. Before Linux 6.17, which added tunnel GSO, the TAP frames are just smaller.
  */
 final class EncryptorLoop {
-  /** How many frames one direction may take before the other gets its turn. */
+  /**
+   * Frames handled in one direction before switching to the other.
+   */
   private static final int BURST = 16;
 
   /** Small frames take less time, so a turn reads up to a full batch of them. */
@@ -48,7 +44,9 @@ final class EncryptorLoop {
 
   private static final int BUFFER_BYTES = 68 * 1024;
 
-  /** Where a frame's header is read to: in the middle of nothing, as headers only get shorter. */
+  /**
+   * Offset of a frame's virtio header. Headers only shrink, so little headroom is needed.
+   */
   private static final int READ_AT = 64;
 
   private static final int FRAME_AT = READ_AT + VnetHeader.BYTES;
@@ -85,11 +83,10 @@ final class EncryptorLoop {
   private int longestTrainBytes;
 
   /**
-   * Takes descriptors, owns none of them.
-   *
-   * @param offloads those that the TAP and the socket have
-   * @param strays this queue's
-   * @param others those of the other queues
+   * Does not take ownership of the descriptors.
+   * @param offloads those enabled on the TAP and socket
+   * @param strays this queue's inbox
+   * @param others the other queues' inboxes
    */
   EncryptorLoop(
       int tap,
@@ -135,9 +132,8 @@ final class EncryptorLoop {
   }
 
   /**
-   * Runs until stopped; throws when a descriptor is broken for good.
-   *
-   * @param first whether this thread comes before all others, and has to leave them some time
+   * Runs until stopped; throws if a descriptor fails permanently.
+   * @param first whether this thread has real-time priority, and so must pause regularly
    */
   void run(boolean first) {
     int[] descriptors = {tap, socket, strays.bell()};
@@ -172,14 +168,16 @@ final class EncryptorLoop {
       fromOtherQueues();
       sendHeld(table);
     }
-    // The TAP is read in any case: what has just been written to it is often answered by now.
+    // Always read the TAP: a frame just written to it often has a response already.
     boolean onlyTap = ready > 0 && polled.host16(SOCKET_EVENTS_AT) == 0;
     boolean _ = onlyTap ? fromTap(table) : turn();
     pace.sent(superFrameBytes, nowNanos);
     moderation.handled(packets, Math.max(longestTrainBytes, superFrameBytes), nowNanos);
   }
 
-  /** Passes on some of what waits on both sides, if anything does. */
+  /**
+   * Forwards one burst in each direction; returns whether there were packets.
+   */
   boolean turn() {
     boolean moved = fromSocket();
     moved |= fromTap(table);
@@ -302,10 +300,10 @@ final class EncryptorLoop {
         if (messages == -Errno.EBADF) {
           throw new IllegalStateException("the encryptor's socket is gone");
         }
-        // Anything else is about a packet of the past (ICMP errors): poll says when there is more.
+        // Other errors concern earlier packets (ICMP); wait for the next poll.
         break;
       }
-      TunnelTable now = table; // only now: they may be under a key that is newer than this turn
+      TunnelTable now = table; // read after receiving, since the packets may use a newer key
       for (int i = 0; i < messages; i++) {
         incoming(now, i);
       }

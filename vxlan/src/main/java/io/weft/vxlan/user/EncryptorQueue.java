@@ -56,8 +56,7 @@ final class EncryptorQueue implements AutoCloseable {
 
   private void work(boolean mayGoFirst) {
     try {
-      // Packets of others wait while this thread does, and beside full traffic it would wait for
-      // some milliseconds each time.
+      // Under load, normal scheduling would delay packets by milliseconds.
       boolean first = mayGoFirst && Processes.tryRealTime() >= 0;
       refusedToGoFirst.complete(mayGoFirst && !first);
       loop.run(first);
@@ -69,7 +68,9 @@ final class EncryptorQueue implements AutoCloseable {
     }
   }
 
-  /** Whether the thread, which has been started, was refused a place before other threads. */
+  /**
+   * Whether real-time priority was denied. Call after {@link #start}.
+   */
   boolean hasToWait() {
     return refusedToGoFirst.join();
   }
@@ -82,7 +83,9 @@ final class EncryptorQueue implements AutoCloseable {
     return loop;
   }
 
-  /** Those that were wanted, as far as the kernel has them. */
+  /**
+   * The requested offloads that the kernel supports.
+   */
   Offloads offloads() {
     return offloads;
   }
@@ -100,7 +103,7 @@ final class EncryptorQueue implements AutoCloseable {
         thread.join();
         break;
       } catch (InterruptedException e) {
-        // Its descriptors must not be closed, and reused by others, while it still uses them.
+        // Keep waiting: the thread's descriptors must not be closed and reused while it runs.
         interrupted = true;
       }
     }

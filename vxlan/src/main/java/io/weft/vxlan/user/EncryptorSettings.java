@@ -3,10 +3,9 @@ package io.weft.vxlan.user;
 import java.net.InetAddress;
 
 /**
- * What an encryptor is opened with.
- *
- * @param local the host's underlay address, which is also the VTEP's
- * @param espPort UDP port of the socket
- * @param vxlanPort UDP port of the VXLAN devices; nothing else is let through
+ * An encryptor's settings.
+ * @param local the host's underlay and VTEP address
+ * @param espPort the socket's UDP port
+ * @param vxlanPort the VXLAN devices' UDP port; all other traffic is dropped
  */
 public record EncryptorSettings(InetAddress local, int espPort, int vxlanPort, Tuning tuning) {}

@@ -23,7 +23,9 @@ final class EspSocket implements AutoCloseable {
   private static final int SOL_UDP = 17;
   private static final int UDP_GRO = 104;
 
-  /** A link that takes nothing for so long loses packets, and does not stop the encryptor. */
+  /**
+   * Send timeout, so that a stalled link drops packets instead of blocking the encryptor.
+   */
   private static final long SEND_LIMIT_MICROS = 100_000;
 
   private final int fd;
@@ -51,7 +53,7 @@ final class EspSocket implements AutoCloseable {
     try (Arena arena = Arena.ofConfined()) {
       UdpOptions.apply(made.fd, six);
       if (offloads != Offloads.NONE) {
-        // Before Linux 5.0 there is none; datagrams come one by one then.
+        // Unsupported before Linux 5.0, where datagrams arrive singly.
         int _ =
             Sockets.trySetsockopt(
                 made.fd, SOL_UDP, UDP_GRO, arena.allocateFrom(ValueLayout.JAVA_INT, 1));

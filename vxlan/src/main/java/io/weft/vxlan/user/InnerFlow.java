@@ -19,11 +19,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * What a packet must have in common with the one before it, so that both can go up as one. Stricter
- * than the kernel's GRO: whatever is unusual (tags, options of IP, fragments, flags other than ACK
- * and PSH, a checksum that is absent or wrong) goes up as it came.
- *
- * <p>All offsets are from the outer UDP header on, which is also where the opened payload begins.
+ * Decides whether consecutive packets can be merged. Stricter than the kernel's GRO: it excludes
+ * VLAN tags, IP options, fragments, TCP flags other than ACK and PSH, and missing or invalid
+ * checksums.
+ * <p>Offsets are relative to the outer UDP header, where the decrypted payload starts.
  */
 final class InnerFlow {
   private static final int ETHERNET = UDP_BYTES + VXLAN_BYTES;
@@ -33,7 +32,9 @@ final class InnerFlow {
   private static final int PSH = 0x08;
   private static final int RIGHT = 0xffff;
 
-  /** Up to the end of TCP's longest header behind IPv6. */
+  /**
+   * Covers IPv6 and the longest TCP header.
+   */
   private static final int MOST_WORDS = (IP + IPV6_BYTES + 60) / Long.BYTES + 1;
 
   private static final long[][] FIXED_BITS = {
@@ -50,7 +51,9 @@ final class InnerFlow {
   private boolean fixedId;
   private boolean pushed;
 
-  /** Whether the packet can be the first of several; then this describes it. */
+  /**
+   * Starts a flow with this packet, if it can be merged.
+   */
   boolean begin(NativeBuffer buffer, int at, int length) {
     int type = length < IP + IPV4_BYTES ? 0 : buffer.u16(at + ETHERNET + 12);
     if (type == ETHERTYPE_IPV4) {
@@ -103,14 +106,13 @@ final class InnerFlow {
 
   private boolean checksumIsRight(NativeBuffer buffer, int at, int length) {
     int bytes = length - transport;
-    int addresses = six ? 32 : 8; // of the pseudo-header: they stand right before the transport
+    int addresses = six ? 32 : 8; // the pseudo-header's addresses precede the transport header
     long sum = Checksum.sum(buffer, at + transport - addresses, addresses + bytes);
     return Checksum.fold(sum + (tcp ? TCP : UDP) + bytes) == RIGHT;
   }
 
   /**
-   * Whether the packet is the next of the flow whose first one lies at {@code first}; then it is
-   * counted in.
+   * Adds the packet if it continues the flow that starts at offset {@code first}.
    */
   boolean takes(NativeBuffer buffer, int first, int at, int length) {
     int payload = length - headerBytes;
@@ -132,8 +134,8 @@ final class InnerFlow {
   }
 
   /**
-   * By words from the outer UDP header on, the bits that must be the same in all packets of a flow:
-   * all but lengths, checksums, IPv4's identification, TCP's sequence number and PSH.
+   * A mask of the header bits that must match within a flow: all except lengths, checksums, the
+   * IPv4 ID, and TCP's sequence number and PSH.
    */
   private static long[] fixedBits(boolean six, boolean tcp) {
     byte[] bits = new byte[MOST_WORDS * Long.BYTES];
@@ -154,7 +156,9 @@ final class InnerFlow {
     return words;
   }
 
-  /** Headers never end with a word, so it reads some bytes behind them, which do not count. */
+  /**
+   * Headers never end on a word boundary, so the last word's extra bytes are shifted out.
+   */
   private boolean sameHeaders(NativeBuffer buffer, int a, int b) {
     long[] fixed = FIXED_BITS[(six ? 2 : 0) + (tcp ? 1 : 0)];
     int last = headerBytes / Long.BYTES;
@@ -171,21 +175,21 @@ final class InnerFlow {
     return buffer.u64(a + word * Long.BYTES) ^ buffer.u64(b + word * Long.BYTES);
   }
 
-  /** Whether nothing may follow: the sender pushed, or the segment was a shorter one. */
+  /**
+   * Whether PSH or a short segment ends the merge.
+   */
   boolean isLast(int payload) {
     return pushed || payload < segmentBytes;
   }
 
-  /** Bytes up to the payload. */
   int headerBytes() {
     return headerBytes;
   }
 
   /**
-   * Makes the headers those of one frame with all payloads, and writes its {@link VnetHeader}.
-   *
-   * @param frame where the outer Ethernet header begins
-   * @param length of all, from the outer UDP header on
+   * Rewrites the headers for the merged frame, and writes its {@link VnetHeader}.
+   * @param frame offset of the outer Ethernet header
+   * @param length total length from the outer UDP header
    */
   void finish(NativeBuffer buffer, int frame, int at, int length, int tunnelBit) {
     int ip = at + IP;

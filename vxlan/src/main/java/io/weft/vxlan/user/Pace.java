@@ -1,23 +1,30 @@
 package io.weft.vxlan.user;
 
 /**
- * When a thread that comes before all others leaves them its processor
- * (docs/internals/data-plane.md). All times are of {@link System#nanoTime}.
+ * Decides when a real-time thread yields its CPU (docs/internals/data-plane.md). Times are from
+ * {@link System#nanoTime}.
  */
 final class Pace {
-  /** After so long without a pause ... */
+  /**
+   * Maximum run time without a pause.
+   */
   static final long STINT_NANOS = 1_000_000;
 
-  /** ... it takes one of this length. */
   static final long BREAK_NANOS = 100_000;
 
-  /** So many at first are as long as a stint: among the others is the compiler of its own code. */
+  /**
+   * The first pauses last a whole time slice, to leave CPU for the JIT compiler.
+   */
   static final int LONG_BREAKS = 2_500;
 
-  /** So much in one turn is a stream, and no conversation. */
+  /**
+   * This much in one turn indicates bulk traffic.
+   */
   private static final int STREAM_BYTES = 16 * 1024;
 
-  /** A stream whose frames lie further apart is slow: looking for them costs more than waking. */
+  /**
+   * With longer gaps between frames, polling costs more than wake-ups.
+   */
   static final long STREAM_GAP_NANOS = 250_000;
 
   private long begunNanos;
@@ -29,7 +36,9 @@ final class Pace {
     streamedNanos = nowNanos - STREAM_GAP_NANOS;
   }
 
-  /** The length of the break that has to be taken now; 0 for none. */
+  /**
+   * The length of the pause that is due; 0 for none.
+   */
   long breakDue(long nowNanos) {
     if (nowNanos - begunNanos <= STINT_NANOS) {
       return 0;
@@ -43,13 +52,17 @@ final class Pace {
     return breaks <= LONG_BREAKS ? STINT_NANOS : BREAK_NANOS;
   }
 
-  /** Counts by its length: where something waits all the time, asking for it is no rest. */
+  /**
+   * Credits idle time by its length, since a poll that returns immediately is no pause.
+   */
   void rested(long fromNanos, long nowNanos) {
     begunNanos =
         Math.min(nowNanos, begunNanos + (nowNanos - fromNanos) * (STINT_NANOS / breakNanos()));
   }
 
-  /** Of what endpoints sent in a turn. What arrives for them pushes no sender of ours aside. */
+  /**
+   * Records outbound bytes. Inbound traffic does not preempt a local sender.
+   */
   void sent(long bytes, long nowNanos) {
     if (bytes >= STREAM_BYTES) {
       streamedNanos = nowNanos;
@@ -57,8 +70,7 @@ final class Pace {
   }
 
   /**
-   * Whether it had better take a break than be woken by the next packet, as a network card holds
-   * its interrupts back: it would push the sender aside for each frame.
+   * Whether to poll instead of waking per packet, which would preempt the sender for each frame.
    */
   boolean isStreaming(long nowNanos) {
     return nowNanos - streamedNanos < STREAM_GAP_NANOS;

@@ -2,7 +2,9 @@ package io.weft.vxlan.user;
 
 import io.weft.vxlan.ffi.NativeBuffer;
 
-/** The sizes and fields of headers that more than one part of the encryptor looks at. */
+/**
+ * Header sizes and fields shared by the encryptor's classes.
+ */
 final class Packets {
   static final int ETHERNET_BYTES = 14;
   static final int UDP_BYTES = 8;
@@ -14,7 +16,6 @@ final class Packets {
   static final int TCP = 6;
   static final int UDP = 17;
 
-  /** Where the checksum stands in a TCP, and in a UDP header. */
   static final int TCP_CHECKSUM_AT = 16;
 
   static final int UDP_CHECKSUM_AT = 6;

@@ -4,7 +4,9 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** What went to and came from one peer, through all its keys. Written by its queue's thread. */
+/**
+ * A peer's traffic across all its keys. Written by its queue's thread.
+ */
 final class PeerCounters {
   final AtomicLong txPackets = new AtomicLong();
   final AtomicLong txBytes = new AtomicLong();

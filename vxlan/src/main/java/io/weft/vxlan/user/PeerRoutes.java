@@ -29,7 +29,7 @@ final class PeerRoutes {
     Set<Route> wanted = new HashSet<>();
     for (DesiredTunnel tunnel : tunnels) {
       int queue = steering.queueOf(tunnel.peer());
-      // The first has the default route; to the other family there is none at all.
+      // Queue 0 has the default route, and the other address family has none.
       if (queue > 0 && (tunnel.peer() instanceof Inet6Address) == six) {
         wanted.add(new Route(IpPrefix.host(tunnel.peer()), null, TapDevice.name(queue)));
       }

@@ -6,11 +6,13 @@ import io.weft.vxlan.ffi.Sockets;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Takes many datagrams from the socket by one system call, each of which may be several that came
- * in a row from one sender and have one length (UDP_GRO, udp(7)); only the last may be shorter.
+ * Receives with recvmmsg. Each message may hold several equally sized datagrams from one sender, of
+ * which the last may be shorter (UDP_GRO, udp(7)).
  */
 final class Receiver {
-  /** How many the kernel hands over at once; more would not stay in the processor's cache. */
+  /**
+   * A larger batch would not fit the CPU cache.
+   */
   static final int MESSAGES = 4;
 
   private static final int BUFFER_BYTES = 65_536;
@@ -50,9 +52,7 @@ final class Receiver {
   }
 
   /**
-   * Takes what is there.
-   *
-   * @return how many messages, or the error number negated
+   * Returns the number of messages, or -errno. Does not block.
    */
   int receive() {
     for (int i = 0; i < MESSAGES; i++) {

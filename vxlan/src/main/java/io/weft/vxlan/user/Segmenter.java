@@ -13,11 +13,8 @@ import io.weft.vxlan.esp.OutboundSa;
 import io.weft.vxlan.ffi.NativeBuffer;
 
 /**
- * Cuts a super-frame, as the kernel hands it to a device that says it can do so, into the packets
- * that go on the wire.
- *
- * <p>The payload never moves: the headers of each segment are written over the end of the one
- * before, which has been sealed elsewhere by then.
+ * Splits a GSO frame into packets without copying the payload. Each segment's headers overwrite the
+ * tail of the previous one, which has already been encrypted into the batch.
  */
 final class Segmenter {
   /** Outer UDP and VXLAN, Ethernet with two tags, IP, TCP with all its options. */
@@ -37,11 +34,10 @@ final class Segmenter {
   }
 
   /**
-   * Completes the checksum of a packet that is none of several.
-   *
-   * @param vnet where its {@link VnetHeader} is; the frame follows
-   * @param end behind the packet's last byte
-   * @return whether the header makes sense
+   * Completes a non-GSO packet's checksum.
+   * @param vnet offset of the {@link VnetHeader} that precedes the frame
+   * @param end the packet's end offset
+   * @return false if the header is invalid
    */
   static boolean completeChecksum(NativeBuffer buffer, int vnet, int end) {
     int start = vnet + VnetHeader.BYTES + VnetHeader.checksumStart(buffer, vnet);
@@ -50,17 +46,16 @@ final class Segmenter {
       return false;
     }
     int sum = ~Checksum.sum(buffer, start, end - start) & 0xffff;
-    // Zero means "none" in UDP (RFC 768); ones are the same number.
+    // In UDP, zero means no checksum (RFC 768); 0xffff is equivalent.
     buffer.put16(field, sum == 0 ? 0xffff : sum);
     return true;
   }
 
   /**
-   * Cuts and seals; the last packets stay in the batch, which those of the next frame may fill.
-   *
-   * @param udp where the outer UDP header is
-   * @param end behind the super-frame's last byte
-   * @return whether its headers make sense
+   * Segments and encrypts a frame. The last packets may stay in the batch.
+   * @param udp offset of the outer UDP header
+   * @param end the frame's end offset
+   * @return false if its headers are invalid
    */
   boolean split(
       NativeBuffer buffer, int vnet, int udp, int end, TunnelTable.Path path, OutboundSa sa) {
@@ -78,7 +73,7 @@ final class Segmenter {
       return false;
     }
     boolean six = buffer.u8(ip) >> 4 == 6;
-    // An endpoint may write any length into its headers: none may reach into the next.
+    // Header lengths come from the endpoint and are untrusted.
     int ipBytes = six ? IPV6_BYTES : (buffer.u8(ip) & 0xf) * 4;
     if (ipBytes < IPV4_BYTES || transport < ip + ipBytes) {
       return false;
@@ -98,7 +93,9 @@ final class Segmenter {
     return true;
   }
 
-  /** The frame at hand; offsets are from the outer UDP header on. */
+  /**
+   * The current frame's layout, relative to the outer UDP header.
+   */
   private static final class Cut {
     boolean six;
     boolean tcp;
@@ -127,7 +124,7 @@ final class Segmenter {
     int flags = cut.tcp ? headers.u8(cut.transport + 13) : 0;
     int id = cut.six ? 0 : headers.u16(cut.ip + 4);
     clearWhatDiffers();
-    // What all segments have in common is summed once.
+    // Sum the shared header fields once.
     int transportBytes = cut.headerBytes - cut.transport;
     long common = Checksum.pseudo(headers, cut.ip, cut.six, cut.protocol(), transportBytes);
     common += Checksum.ofHeader(headers, cut.transport, transportBytes);
@@ -137,7 +134,7 @@ final class Segmenter {
       int bytes = Math.min(size, payloadBytes - offset);
       int at = udp + offset;
       buffer.put(at, headers, 0, cut.headerBytes);
-      buffer.put16(at + 4, cut.headerBytes + bytes); // outer UDP, as if it were alone
+      buffer.put16(at + 4, cut.headerBytes + bytes); // outer UDP length
       network(buffer, at + cut.ip, bytes, (id + i) & 0xffff, ipSum);
       long sum = common + bytes;
       if (cut.tcp) {

@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * ESP packets to one peer that go out by one system call, which cuts them apart by their common
- * size (UDP_SEGMENT, udp(7)); only the last one may be shorter.
+ * Batches equally sized ESP packets to one peer into one system call (UDP_SEGMENT, udp(7)). Only
+ * the last may be shorter.
  */
 final class SendBatch {
   private final GsoSender sender;
@@ -34,11 +34,13 @@ final class SendBatch {
     packets = new NativeBuffer(MAX_BYTES + 64);
   }
 
-  /** Seals a payload and adds it; what cannot go in one batch with it is sent before. */
-  @SuppressWarnings("ReferenceEquality") // the same entry of one table, not one like it
+  /**
+   * Encrypts and adds a payload, flushing first if it cannot join the batch.
+   */
+  @SuppressWarnings("ReferenceEquality") // compares table entries by identity
   void add(TunnelTable.Path to, OutboundSa sa, NativeBuffer from, int payloadAt, int payloadBytes) {
     int sealed = Esp.sealedBytes(payloadBytes);
-    if (sealed > MAX_BYTES) { // no datagram holds it, nor is there room to seal it
+    if (sealed > MAX_BYTES) { // exceeds both a datagram and the buffer
       drops.add(DropCause.TOO_BIG, 1, to.counters(), "a packet was too big for ESP in UDP");
       return;
     }
@@ -60,7 +62,6 @@ final class SendBatch {
     }
   }
 
-  /** Sends what there is. */
   void flush() {
     if (segments == 0 || path == null) {
       return;

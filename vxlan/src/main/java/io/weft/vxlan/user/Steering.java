@@ -17,13 +17,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Which queue a peer belongs to: a function of its address alone, here once for us and once for the
- * kernel. Safety does not rest on the two agreeing: a queue has the keys of its own peers only.
- *
+ * Maps a peer's address to a queue, in Java and as a BPF filter. Safety does not depend on the two
+ * agreeing, since each queue holds only its own peers' keys.
  * @param queues at least 1
  */
 record Steering(int queues) {
-  /** Modulo this each byte counts alike: hosts take turns, whichever byte numbers them. */
+  /**
+   * Modulo 255 weights all bytes equally, so hosts spread evenly whichever byte numbers them.
+   */
   private static final int BYTES_ALIKE = 255;
 
   // Classic BPF (linux/bpf_common.h, linux/filter.h): A and X are registers, K is the constant.

@@ -15,19 +15,22 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The packets that other queues have received for one. The kernel sorts by the source's address
- * ({@link Steering}), so those of a peer that has roamed may come to a queue that has not its keys.
- * They are copied and handed over; no others pass here.
+ * A queue's inbox for packets that other queues received. The kernel steers by source address
+ * ({@link Steering}), so a roamed peer's packets can reach a queue without its keys.
  */
 final class Strays implements AutoCloseable {
-  /** As much as a socket's buffer; anybody who has seen an SPI can fill it, so no more. */
+  /**
+   * The size of a socket buffer. Bounded, since anyone who has seen an SPI can fill it.
+   */
   private static final int ROOM_BYTES = 4 << 20;
 
-  /** What a packet takes beside its bytes, generously. */
+  /**
+   * A generous per-packet overhead.
+   */
   private static final int OVERHEAD_BYTES = 256;
 
   /** An ESP packet, and the {@code struct sockaddr} that it came from. */
-  @SuppressWarnings("ArrayRecordComponent") // in passing: never compared
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   record Stray(byte[] source, byte[] packet) {}
 
   private final Queue<Stray> waiting = new ConcurrentLinkedQueue<>();
@@ -38,9 +41,11 @@ final class Strays implements AutoCloseable {
   private final MemorySegment rung = Arena.ofAuto().allocate(JAVA_LONG);
   private volatile TunnelTable table = TunnelTable.empty();
 
-  /** Of these, the one whose queue has keys for the SPI. */
+  /**
+   * Returns the inbox of the queue that holds this SPI, or null.
+   */
   static @Nullable Strays ofOwner(List<Strays> all, int spi) {
-    for (int i = 0; i < all.size(); i++) { // without an iterator: a flood must make no garbage
+    for (int i = 0; i < all.size(); i++) { // no iterator, so a flood allocates nothing
       if (all.get(i).table.inbound().get(spi) != null) {
         return all.get(i);
       }
@@ -48,22 +53,30 @@ final class Strays implements AutoCloseable {
     return null;
   }
 
-  /** The table of this one's queue, of which only the SPIs are looked at. */
+  /**
+   * Sets the queue's table, which is used only for SPI lookups.
+   */
   void publish(TunnelTable next) {
     table = next;
   }
 
-  /** Readable when the queue is to wake up (eventfd(2)). */
+  /**
+   * An eventfd that wakes the queue.
+   */
   int bell() {
     return bell;
   }
 
-  /** For any thread. */
+  /**
+   * Thread-safe.
+   */
   void ring() {
     long _ = Descriptors.tryWrite(bell, one, Long.BYTES);
   }
 
-  /** For any thread; false when there is no room. */
+  /**
+   * Thread-safe; returns false if full.
+   */
   boolean offer(MemorySegment source, NativeBuffer in, int at, int length) {
     if (!room.tryAcquire(length + OVERHEAD_BYTES)) {
       return false;
@@ -73,7 +86,9 @@ final class Strays implements AutoCloseable {
     return true;
   }
 
-  /** All that wait, in their order; the bell is silent until more come. */
+  /**
+   * Drains the inbox in order, and resets the eventfd.
+   */
   List<Stray> take() {
     long _ = Descriptors.tryRead(bell, rung, Long.BYTES);
     List<Stray> all = new ArrayList<>();
@@ -82,11 +97,13 @@ final class Strays implements AutoCloseable {
       all.add(next);
       bytes += next.packet().length + OVERHEAD_BYTES;
     }
-    room.release(bytes); // only now, so that a flood cannot keep this going
+    room.release(bytes); // released last, so that a flood cannot prolong the loop
     return all;
   }
 
-  /** Once no queue runs any more. */
+  /**
+   * Call after all queues have stopped.
+   */
   @Override
   public void close() {
     Descriptors.close(bell);

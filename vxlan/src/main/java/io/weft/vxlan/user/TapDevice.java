@@ -22,17 +22,20 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The private namespace's only way out: a TAP device (linux/if_tun.h) that carries the VTEP's
- * address; each queue has one, and the first has the default route. It does no neighbour discovery
- * (IFF_NOARP), so that every address behind it is reached without asking. It lives as long as its
- * descriptor is open.
+ * A TAP device (linux/if_tun.h) with the VTEP address: the private namespace's only exit. Each
+ * queue has one, and the first has the default route. IFF_NOARP makes all destinations reachable
+ * without neighbour discovery. It exists while its descriptor is open.
  */
 final class TapDevice implements AutoCloseable {
 
-  /** Longest frame: a TAP's greatest MTU and its Ethernet header. */
+  /**
+   * The largest TAP MTU: 65,535 minus the Ethernet header.
+   */
   static final int MTU = 65_521;
 
-  /** Ours, and that of everybody behind it; locally administered. */
+  /**
+   * Locally administered MACs for the device and for all its peers.
+   */
   static final long OWN_MAC = 0x0277_6566_7401L;
 
   static final long FAR_MAC = 0x0277_6566_7402L;
@@ -65,7 +68,9 @@ final class TapDevice implements AutoCloseable {
     return "weft-tap" + queue;
   }
 
-  /** Whether several packets of one flow pass as one frame, both ways. */
+  /**
+   * Whether tunnel GSO is enabled, in both directions.
+   */
   boolean takesSuperFrames() {
     return superFrames;
   }
@@ -75,11 +80,9 @@ final class TapDevice implements AutoCloseable {
   }
 
   /**
-   * Makes the device in a namespace and sets it up.
-   *
-   * @param local the VTEP's address
-   * @param offload whether to ask for super-frames; without it, or where the kernel has none, each
-   *     packet passes by itself
+   * Creates and configures the device in a namespace.
+   * @param local the VTEP address
+   * @param offload whether to request tunnel GSO, if the kernel supports it
    * @throws MissingCapabilityException without /dev/net/tun or CAP_NET_ADMIN
    */
   static TapDevice open(NetworkNamespace in, int queue, InetAddress local, boolean offload) {
@@ -133,9 +136,11 @@ final class TapDevice implements AutoCloseable {
     }
   }
 
-  /** Kernels that do not know all of these refuse them all. */
+  /**
+   * The kernel rejects the whole set if it lacks any flag.
+   */
   private static boolean superFrames(int fd) {
-    // The argument is the value itself, not where it stands.
+    // The argument is a value, not a pointer.
     return Descriptors.tryIoctl(fd, TUNSETOFFLOAD, MemorySegment.ofAddress(SUPER_FRAMES)) >= 0;
   }
 
@@ -186,12 +191,11 @@ final class TapDevice implements AutoCloseable {
     try {
       Files.writeString(Path.of("/proc/sys/net/ipv6/conf/all/disable_ipv6"), "0");
     } catch (IOException e) {
-      // Read-only in some containers: if IPv6 is off there, adding the address will say so.
+      // Read-only in some containers. If IPv6 is off, adding the address reports it.
       return;
     }
   }
 
-  /** Whether the error says that the queue is only empty or full for the moment. */
   static boolean isTemporary(long result) {
     return result == -Errno.EAGAIN || result == -Errno.EINTR;
   }

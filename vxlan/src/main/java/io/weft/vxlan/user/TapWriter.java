@@ -13,11 +13,12 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 
 /**
- * Puts before an opened payload what ESP took away, the IP header, and the Ethernet header of the
- * TAP, and writes it there.
+ * Prepends IP and Ethernet headers to a decrypted payload, and writes it to the TAP.
  */
 final class TapWriter {
-  /** Room that is needed before the outer UDP header. */
+  /**
+   * Headroom required before the outer UDP header.
+   */
   static final int ROOM_BYTES = VnetHeader.BYTES + ETHERNET_BYTES + IPV6_BYTES;
 
   private static final int DEFAULT_HOPS = 64;
@@ -36,12 +37,16 @@ final class TapWriter {
     localLow = AddressTable.low(local);
   }
 
-  /** Where the frame begins, whose outer UDP header is there. */
+  /**
+   * The frame's offset, given that of its outer UDP header.
+   */
   int frameOf(int udp) {
     return udp - (six ? IPV6_BYTES : IPV4_BYTES) - ETHERNET_BYTES;
   }
 
-  /** The bit that says in which tunnel a segmented frame is. */
+  /**
+   * The GSO tunnel type for this address family.
+   */
   int tunnelBit() {
     return six ? VnetHeader.TUNNEL6 : VnetHeader.TUNNEL4;
   }
@@ -52,10 +57,12 @@ final class TapWriter {
     write(from, buffer, udp, length);
   }
 
-  /** Writes what has its {@link VnetHeader} already; {@code length} from the UDP header on. */
+  /**
+   * Writes a frame whose {@link VnetHeader} is set; {@code length} starts at the UDP header.
+   */
   void write(TunnelTable.Entrance from, NativeBuffer buffer, int udp, int length) {
     buffer.put16(udp + 4, length);
-    // The ICV has vouched for it; the addresses under the checksum may be another NAT's.
+    // Clear the checksum: the ICV covers the data, and a NAT may have changed the addresses.
     buffer.put16(udp + 6, 0);
     if (six) {
       ipv6(from, buffer, udp - IPV6_BYTES, length);

@@ -1,10 +1,9 @@
 package io.weft.vxlan.user;
 
 /**
- * How the encryptor does its work. Nothing of it shows on the wire, so hosts may differ.
- *
- * @param crypto the id of an {@link io.weft.vxlan.esp.AeadProvider}, or {@value #FASTEST}
- * @param queues how many threads share the peers; 0: by the number of processors
+ * Performance settings. They do not affect the wire format, so hosts may differ.
+ * @param crypto an {@link io.weft.vxlan.esp.AeadProvider} ID, or {@value #FASTEST}
+ * @param queues the number of threads; 0 derives it from the CPU count
  */
 public record Tuning(String crypto, Offloads offloads, int queues) {
   /** Leaves the choice to {@link CryptoLadder}. */
@@ -20,12 +19,16 @@ public record Tuning(String crypto, Offloads offloads, int queues) {
     }
   }
 
-  /** By default half of the processors: the others are for those who send and receive. */
+  /**
+   * Defaults to half the CPUs, leaving the rest to applications.
+   */
   int queuesOn(int processors) {
     return queues > 0 ? queues : Math.clamp(processors / 2, 1, MOST_QUEUES_BY_DEFAULT);
   }
 
-  /** How many of so many processors the kernel is to give associations of their own. */
+  /**
+   * The number of per-CPU SAs for the kernel driver.
+   */
   public int sendersOn(int processors) {
     int senders = Math.min(processors, queues > 0 ? queues : MOST_QUEUES_BY_DEFAULT);
     return senders > 1 ? senders : 0;

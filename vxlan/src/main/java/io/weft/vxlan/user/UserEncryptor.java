@@ -16,17 +16,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The userspace encryptor of one host: a private network namespace whose only links are TAP
- * devices, UDP sockets on one port in the host's namespace, and a thread between each two. VXLAN
- * devices that were made in the private namespace have no other way out than through here
- * (INV-SEC-1); when the threads, this object or the process end, there is none.
- *
- * <p>Each peer belongs to one of these queues ({@link Steering}), and the kernel does the sorting:
- * by routes outwards, by a socket filter inwards. So the threads share neither counter nor replay
- * window, and a peer's packets leave in the order of their numbers (INV-SEC-2). Only {@link Strays}
- * pass between them.
- *
- * <p>{@code publish} is for one thread at a time, the readers for any.
+ * A host's userspace encryptor: a private network namespace whose only links are TAPs, UDP sockets
+ * on one port in the host's namespace, and a thread per pair. VXLAN devices in the private
+ * namespace have no other exit, so it fails closed (INV-SEC-1).
+ * <p>Each peer belongs to one queue ({@link Steering}), selected by routes outbound and a socket
+ * filter inbound. Threads thus share no counters or replay windows, and a peer's packets leave in
+ * sequence (INV-SEC-2). Only {@link Strays} passes packets between them.
+ * <p>{@code publish} is not thread-safe; the read methods are.
  */
 public final class UserEncryptor implements Encryptor {
   private final NetworkNamespace inside;
@@ -63,18 +59,19 @@ public final class UserEncryptor implements Encryptor {
   }
 
   /**
-   * Makes the private namespace, its devices and the sockets, the latter in the calling thread's
-   * namespace; starts the threads. Nothing passes before the first {@link #publish}.
-   *
-   * @param crypto what {@link CryptoLadder} has made of the tuning
-   * @throws io.weft.vxlan.ffi.MissingCapabilityException when the process may not
-   * @throws io.weft.vxlan.ffi.LibcException when the socket cannot be had
+   * Creates the namespace and devices, binds the sockets in the calling thread's namespace, and
+   * starts the threads. Nothing is forwarded before the first {@link #publish}.
+   * @param crypto the provider from {@link CryptoLadder}
+   * @throws io.weft.vxlan.ffi.MissingCapabilityException without the required privileges
+   * @throws io.weft.vxlan.ffi.LibcException if a socket cannot be bound
    */
   public static UserEncryptor open(EncryptorSettings settings, AeadProvider crypto) {
     return open(settings, crypto, NetworkNamespace.createPrivate());
   }
 
-  /** The same in the namespace of one that has stopped, which is this one's from now on. */
+  /**
+   * Takes over a stopped encryptor's namespace and tunnels.
+   */
   public static UserEncryptor succeed(
       EncryptorSettings settings,
       AeadProvider crypto,
@@ -114,7 +111,7 @@ public final class UserEncryptor implements Encryptor {
           }
           throw e;
         }
-        // Before other threads only where a processor is left for those.
+        // Use real-time priority only if a CPU remains for other threads.
         queues.getLast().start(steering.queues() < processors);
       }
       return new UserEncryptor(inside, queues, strays, forwarding, steering, crypto, settings);
@@ -127,9 +124,8 @@ public final class UserEncryptor implements Encryptor {
   }
 
   /**
-   * Tries whether one could be opened, but for its port; leaves nothing behind.
-   *
-   * @throws io.weft.vxlan.ffi.MissingCapabilityException when the process may not
+   * Checks that the namespace and a TAP can be created, and removes them again.
+   * @throws io.weft.vxlan.ffi.MissingCapabilityException without the required privileges
    */
   public static void requireDevices(InetAddress local) {
     try (NetworkNamespace trial = NetworkNamespace.createPrivate()) {
@@ -157,9 +153,8 @@ public final class UserEncryptor implements Encryptor {
   }
 
   /**
-   * These tunnels and no others from the next packet on.
-   *
-   * @throws IllegalArgumentException when they would break INV-SEC-2; then nothing changes
+   * Replaces the tunnels from the next packet on.
+   * @throws IllegalArgumentException if they would violate INV-SEC-2; nothing changes
    */
   public void publish(List<DesiredTunnel> tunnels, DesiredForwarding desired) {
     List<TunnelTable> tables = store.build(tunnels);
@@ -199,17 +194,23 @@ public final class UserEncryptor implements Encryptor {
     return queues.size() == 1 ? how : how + "; " + queues.size() + " queues";
   }
 
-  /** For the thread that publishes. */
+  /**
+   * Call only from the publishing thread.
+   */
   public List<DesiredTunnel> published() {
     return published;
   }
 
-  /** For the thread that publishes. */
+  /**
+   * Call only from the publishing thread.
+   */
   public DesiredForwarding forwarded() {
     return forwarded;
   }
 
-  /** Closes this one, and says where another may go on. */
+  /**
+   * Closes this encryptor, and returns the state for its successor.
+   */
   public List<Handover> handOver() {
     close();
     return published.stream().map(store::handOver).toList();

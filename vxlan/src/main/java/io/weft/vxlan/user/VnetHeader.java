@@ -3,9 +3,9 @@ package io.weft.vxlan.user;
 import io.weft.vxlan.ffi.NativeBuffer;
 
 /**
- * What a TAP with IFF_VNET_HDR puts before each frame and wants before each frame (linux/
- * virtio_net.h, {@code struct virtio_net_hdr_v1_hash_tunnel}), in the machine's byte order. Offsets
- * in it are counted from the frame's first byte.
+ * The header before each frame on a TAP with IFF_VNET_HDR: {@code struct
+ * virtio_net_hdr_v1_hash_tunnel} of linux/virtio_net.h, in host byte order. Its offsets are
+ * relative to the frame.
  */
 final class VnetHeader {
   static final int BYTES = 24;
@@ -18,12 +18,16 @@ final class VnetHeader {
   static final int TCP6 = 4;
   static final int UDP = 5;
 
-  /** The frame that is to be segmented is inside of a UDP tunnel over IPv4, or over IPv6. */
+  /**
+   * GSO inside a UDP tunnel over IPv4; the next is for IPv6.
+   */
   static final int TUNNEL4 = 0x20;
 
   static final int TUNNEL6 = 0x40;
 
-  /** The first segment tells of congestion. */
+  /**
+   * The first segment has CWR set.
+   */
   private static final int ECN = 0x80;
 
   private static final int TYPE = 1;
@@ -54,7 +58,9 @@ final class VnetHeader {
     return buffer.host16(at + SEGMENT_SIZE);
   }
 
-  /** Where the transport header begins, which the checksum covers from there on. */
+  /**
+   * Offset of the transport header, where the checksum starts.
+   */
   static int checksumStart(NativeBuffer buffer, int at) {
     return buffer.host16(at + CHECKSUM_START);
   }
@@ -68,7 +74,9 @@ final class VnetHeader {
     return buffer.host16(at + INNER_NETWORK);
   }
 
-  /** An ordinary frame, whose checksums are right. */
+  /**
+   * Writes the header for a non-GSO frame with complete checksums.
+   */
   static void plain(NativeBuffer buffer, int at) {
     for (int i = 0; i < BYTES; i += Long.BYTES) {
       buffer.put64(at + i, 0);
@@ -76,9 +84,8 @@ final class VnetHeader {
   }
 
   /**
-   * A frame of several segments inside of a tunnel.
-   *
-   * @param headerLength bytes up to the payload
+   * Writes the header for a tunnelled GSO frame.
+   * @param headerLength the payload's offset
    */
   static void segmented(
       NativeBuffer buffer,

@@ -1,10 +1,10 @@
 package io.weft.vxlan.xfrm;
 
-/** Which packets a policy is about (XFRM_POLICY_IN, XFRM_POLICY_OUT). */
+/**
+ * XFRM_POLICY_IN or XFRM_POLICY_OUT.
+ */
 public enum Direction {
-  /** Those that arrive for this host. */
   IN(0),
-  /** Those that this host sends. */
   OUT(1);
 
   private final int code;
@@ -13,12 +13,10 @@ public enum Direction {
     this.code = code;
   }
 
-  /** The kernel's number. */
   int code() {
     return code;
   }
 
-  /** The direction with the kernel's number, which is 0 or 1. */
   static Direction of(int code) {
     return code == IN.code ? IN : OUT;
   }

@@ -57,8 +57,8 @@ public final class LinuxXfrm implements Xfrm {
   }
 
   /**
-   * Gives the policies that an earlier build left the present priorities, each in its place. Blocks
-   * come last: one that stood before a tunnel's policy would stop its frames (INV-NET-4).
+   * Updates an older release's policies to the current priorities, in place. Block policies go
+   * last, or they would briefly outrank the tunnels' and drop frames (INV-NET-4).
    */
   public void takeOverFormerPolicies() {
     dump("dump IPsec policies", XfrmCodec.dumpPolicies(), XfrmCodec::decodeFormerPolicy).stream()
@@ -66,7 +66,9 @@ public final class LinuxXfrm implements Xfrm {
         .forEachOrdered(this::put);
   }
 
-  /** A line for people about each policy of others that may beat Weft's for this UDP port. */
+  /**
+   * Describes each foreign policy that may override Weft's for this UDP port.
+   */
   public List<String> rivals(int udpPort) {
     return dump(
             "dump IPsec policies", XfrmCodec.dumpPolicies(), m -> XfrmCodec.decodeRival(m, udpPort))

@@ -5,17 +5,15 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * An authentic packet of ESP in UDP, no replay, came from another address or port than its
- * association names ({@code struct xfrm_user_mapping} of {@code linux/xfrm.h}).
- *
- * @param peer the association's source
- * @param from the packet's, for which nothing vouches
+ * A NAT mapping change: an authentic, fresh ESP-in-UDP packet came from an unexpected address or
+ * port ({@code struct xfrm_user_mapping} of {@code linux/xfrm.h}).
+ * @param peer the SA's source
+ * @param from the packet's source, which is not authenticated
  */
 public record Mapping(InetAddress peer, InetSocketAddress from) {
   /**
-   * One; none where the families differ, as when IPv6 has a source that stands for one of IPv4.
-   *
-   * @throws IllegalArgumentException when there is no such port
+   * Empty if the families differ, as with an IPv4-mapped source.
+   * @throws IllegalArgumentException if the port is out of range
    */
   public static Optional<Mapping> of(InetAddress peer, InetAddress from, int port) {
     return peer.getAddress().length == from.getAddress().length

@@ -5,8 +5,8 @@ import io.weft.vxlan.netlink.NetlinkNews;
 import java.util.List;
 
 /**
- * The {@link Mapping}s of Weft's associations in the network namespace that this was made in. For
- * one thread at a time.
+ * Receives {@link Mapping} notifications for Weft's SAs in the namespace where it was created. Not
+ * thread-safe.
  */
 public final class Mappings implements AutoCloseable {
   /** XFRMNLGRP_MAPPING of {@code linux/xfrm.h}, as a bit. */
@@ -14,7 +14,9 @@ public final class Mappings implements AutoCloseable {
 
   private final NetlinkNews news = new NetlinkNews(Netlink.PROTOCOL_XFRM, GROUP);
 
-  /** Those since the last time, the oldest first; of very many some are lost. Does not wait. */
+  /**
+   * Returns pending notifications in order, without blocking. An overflow loses some.
+   */
   public List<Mapping> take() {
     return news.take().stream().flatMap(m -> m.read(XfrmCodec::decodeMapping).stream()).toList();
   }

@@ -7,15 +7,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A security association to add: transport mode, AES-256-GCM with a 16-octet ICV, extended sequence
- * numbers, for UDP to one port between two hosts.
- *
+ * An SA to add: transport mode, AES-256-GCM with a 16-byte ICV and extended sequence numbers.
  * @param source the sender's underlay address
  * @param destination the receiver's underlay address
- * @param udpPort destination port of what it protects: VXLAN's
+ * @param udpPort the protected VXLAN port
  * @param keys SPI, key and salt
- * @param encapsulation ports when ESP travels in UDP; null for IP protocol 50
- * @param sender the only processor that sends with it (XFRMA_SA_PCPU); null for any, and inbound
+ * @param encapsulation the ports for ESP in UDP; null for raw ESP
+ * @param sender the CPU that sends with it (XFRMA_SA_PCPU); null for any CPU, and for inbound SAs
  */
 public record SaSpec(
     InetAddress source,
@@ -25,7 +23,9 @@ public record SaSpec(
     @Nullable UdpEncapsulation encapsulation,
     @Nullable Integer sender) {
 
-  /** One for any processor. */
+  /**
+   * An SA for any CPU.
+   */
   public SaSpec(
       InetAddress source,
       InetAddress destination,
@@ -35,7 +35,9 @@ public record SaSpec(
     this(source, destination, udpPort, keys, encapsulation, null);
   }
 
-  /** This one, and then those of its processors, as the host with that address adds them. */
+  /**
+   * This SA followed by its per-CPU SAs, as the host at {@code local} installs them.
+   */
   List<SaSpec> withProcessors(InetAddress local) {
     List<SaSpec> all = new ArrayList<>(List.of(this));
     for (int i = 0; i < keys.processors(); i++) {

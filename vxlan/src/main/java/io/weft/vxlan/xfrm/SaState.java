@@ -6,17 +6,13 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A security association of Weft's as the kernel reports it.
- *
+ * One of Weft's SAs, as the kernel reports it.
  * @param source the sender's underlay address
  * @param destination the receiver's underlay address
- * @param spi as on the wire
- * @param encapsulation ports of ESP in UDP; null for IP protocol 50
- * @param packets carried so far
- * @param bytes carried so far
+ * @param encapsulation the ports for ESP in UDP; null for raw ESP
  * @param replayDrops packets dropped as replayed or too old
- * @param authDrops packets dropped because their ICV did not fit
- * @param larval it has no key: the kernel has put it in the place of one that was missing
+ * @param authDrops packets dropped for an invalid ICV
+ * @param larval whether it is the kernel's keyless placeholder for a missing SA
  */
 public record SaState(
     InetAddress source,

@@ -1,9 +1,6 @@
 package io.weft.vxlan.xfrm;
 
 /**
- * Ports of ESP in UDP (RFC 3948).
- *
- * @param sourcePort of the packets that the association is about
- * @param destinationPort of the packets that the association is about
+ * The ports of an SA's ESP-in-UDP packets (RFC 3948).
  */
 public record UdpEncapsulation(int sourcePort, int destinationPort) {}

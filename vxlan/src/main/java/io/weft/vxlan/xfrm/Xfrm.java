@@ -5,27 +5,33 @@ import java.net.InetAddress;
 import java.util.List;
 
 /**
- * The IPsec of one network namespace, as far as it is Weft's: associations and policies that carry
- * {@link #REQUEST_ID}. Not safe for use by several threads at once.
+ * Weft's SAs and policies in one network namespace: those with {@link #REQUEST_ID}. Not
+ * thread-safe.
  */
 public interface Xfrm extends AutoCloseable {
 
-  /** By this Weft knows its associations and policies ("Weft" in ASCII). */
+  /**
+   * The reqid that marks Weft's SAs and policies ("Weft" in ASCII).
+   */
   int REQUEST_ID = 0x57656674;
 
-  /** Priority of policies that protect; a lower number wins, so none comes before them. */
+  /**
+   * The highest priority, since lower numbers win.
+   */
   int PROTECT_PRIORITY = 0;
 
-  /** Priority of policies that block what nothing protects. */
+  /**
+   * Priority of the catch-all policies that block plaintext.
+   */
   int BLOCK_PRIORITY = 1;
 
-  /** Packets of the replay window (RFC 4303, section 3.4.3). */
+  /**
+   * The replay window's size (RFC 4303, section 3.4.3).
+   */
   int REPLAY_WINDOW_PACKETS = 2048;
 
-  /** Weft's associations. */
   List<SaState> associations();
 
-  /** Weft's policies. */
   List<Policy> policies();
 
   /**
@@ -35,13 +41,17 @@ public interface Xfrm extends AutoCloseable {
    */
   void add(SaSpec association);
 
-  /** Removes an association; it is no error when it is not there. */
+  /**
+   * Removes an SA if it exists.
+   */
   void removeAssociation(InetAddress destination, int spi);
 
   /** Adds or replaces a policy. */
   void put(Policy policy);
 
-  /** Removes a policy; it is no error when it is not there. */
+  /**
+   * Removes a policy if it exists.
+   */
   void remove(Policy policy);
 
   /** Frees resources; associations and policies stay in force. */

@@ -53,7 +53,7 @@ final class XfrmCodec {
   private static final int AF_INET = 2;
   private static final int AF_INET6 = 10;
 
-  // Earlier builds knew their policies by these priorities, and a kernel may still have them.
+  // Older releases identified their policies by these priorities, which may still be installed.
   private static final int FORMER_PROTECT_PRIORITY = 0x57656600;
   private static final int FORMER_BLOCK_PRIORITY = 0x57656680;
 
@@ -74,7 +74,7 @@ final class XfrmCodec {
     if (sender != null) {
       message.attributeU8(XFRMA_SA_DIR, SA_DIR_OUT).attributeU32(XFRMA_SA_PCPU, sender);
     }
-    // One that is said to be outbound must have no window.
+    // An SA marked as outbound must have no replay window.
     replayState(message, sender == null ? Xfrm.REPLAY_WINDOW_PACKETS : 0);
     UdpEncapsulation udp = sa.encapsulation();
     if (udp != null) {
@@ -82,7 +82,7 @@ final class XfrmCodec {
       message.u16(UDP_ENCAP_ESPINUDP).be16(udp.sourcePort()).be16(udp.destinationPort());
       message.u16(0).zeros(ADDRESS_BYTES).end(mark);
       if (sender == null) {
-        // The same mapping is told every other second; before Linux 5.17, with each packet.
+        // Limits repeated mapping notifications to one per two seconds (Linux 5.17 and later).
         message.attributeU32(XFRMA_MTIMER_THRESH, 1);
       }
     }
@@ -122,7 +122,7 @@ final class XfrmCodec {
   }
 
   static MessageWriter putPolicy(Policy policy) {
-    // UPDPOLICY adds what is not there, and swaps what is without a gap.
+    // UPDPOLICY adds or atomically replaces.
     MessageWriter message = new MessageWriter(UPDPOLICY, Netlink.ACK);
     selector(message, policy.source(), policy.destination(), policy.udpPort());
     lifetime(message);
@@ -130,7 +130,7 @@ final class XfrmCodec {
     switch (policy.rule()) {
       case Policy.Block _ -> {
         policyTail(message, policy, Xfrm.BLOCK_PRIORITY, ACTION_BLOCK);
-        template(message, policy, 0); // never used, but by its request id the policy is known
+        template(message, policy, 0); // unused, but its reqid marks the policy as Weft's
       }
       case Policy.Protect protect -> {
         policyTail(message, policy, Xfrm.PROTECT_PRIORITY, ACTION_ALLOW);
@@ -193,7 +193,7 @@ final class XfrmCodec {
   static Optional<SaState> decodeAssociation(NetlinkMessage message) {
     ByteBuffer sa = message.payload();
     if (sa.limit() < SA_BYTES
-        || sa.getInt(72) == 0 // larval, and by no SPI to be removed
+        || sa.getInt(72) == 0 // larval, with no SPI to delete it by
         || sa.getInt(208) != Xfrm.REQUEST_ID
         || Byte.toUnsignedInt(sa.get(76)) != IPPROTO_ESP) {
       return Optional.empty();
@@ -235,8 +235,8 @@ final class XfrmCodec {
   }
 
   /**
-   * Somebody else's policy that lets UDP to this port pass and may be chosen before one of Weft's,
-   * in words; empty for any other. Addresses do not matter, as Weft blocks the port for all.
+   * Describes a foreign policy that allows UDP to this port and may take precedence; otherwise
+   * empty. Addresses are ignored, since Weft blocks the port for all of them.
    */
   static Optional<String> decodeRival(NetlinkMessage message, int udpPort) {
     ByteBuffer policy = message.payload();
@@ -249,7 +249,7 @@ final class XfrmCodec {
             && policy.get(161) == ACTION_ALLOW
             && (protocol == 0 || protocol == IPPROTO_UDP)
             && ((be16(policy, 32) ^ udpPort) & be16(policy, 34)) == 0
-            // One of an XFRM interface is only about what is routed through that.
+            // A policy bound to an XFRM interface affects only that interface.
             && message.attributes(POLICY_BYTES).find(XFRMA_IF_ID) == null;
     return rival ? Optional.of(policy(message).words()) : Optional.empty();
   }
@@ -285,7 +285,7 @@ final class XfrmCodec {
     if (policy.get(161) == ACTION_ALLOW) {
       Attributes all = message.attributes(POLICY_BYTES);
       ByteBuffer template = all.find(XFRMA_TMPL);
-      // Without a template it would let clear frames through: a rule that equals no desired one.
+      // Without a template it allows plaintext, so use an SPI that matches no desired rule.
       rule = new Policy.Protect(template == null ? -1 : be32(template, 16));
     }
     return new Policy(

@@ -7,8 +7,8 @@ import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether this kernel can encrypt. Found out by adding an association and deleting it: a policy
- * would be accepted also by a kernel without ESP, and then swallow all frames.
+ * Detects kernel ESP support by adding and deleting an SA. A policy is no test: a kernel without
+ * ESP accepts it and then drops all frames.
  */
 public final class XfrmProbe {
 
@@ -20,23 +20,24 @@ public final class XfrmProbe {
   private static final int PROBE_SPI = 0x57656674;
 
   /**
-   * What was found.
-   *
-   * @param usable whether ESP with AES-256-GCM and ESN is there
-   * @param reason one line
+   * The probe's result.
+   * @param usable whether ESP with AES-256-GCM and ESN works
+   * @param reason a one-line explanation
    */
   public record Result(boolean usable, String reason) {}
 
   private XfrmProbe() {}
 
-  /** Tries it; leaves nothing behind. */
+  /**
+   * Leaves no state in the kernel.
+   */
   public static Result probe(Xfrm xfrm, int vxlanPort) {
     return probe(xfrm, vxlanPort, null);
   }
 
   /**
-   * Whether an association can belong to a processor (Linux 6.13). An older kernel overlooks the
-   * attribute, and so takes a processor that no machine has.
+   * Whether per-CPU SAs are supported (Linux 6.13). Older kernels ignore the attribute, and so
+   * accept an impossible CPU number.
    */
   public static boolean knowsProcessors(Xfrm xfrm, int vxlanPort) {
     return probe(xfrm, vxlanPort, 0).usable()
@@ -63,7 +64,7 @@ public final class XfrmProbe {
     InetAddress address = InetAddress.ofLiteral(nowhere);
     SecurityAssociation keys = new SecurityAssociation(PROBE_SPI, new byte[32], new byte[4]);
     try {
-      xfrm.removeAssociation(address, PROBE_SPI); // of a probe that was cut off
+      xfrm.removeAssociation(address, PROBE_SPI); // left by an interrupted probe
       xfrm.add(new SaSpec(address, address, vxlanPort, keys, udp, sender));
       xfrm.removeAssociation(address, PROBE_SPI);
       return new Result(true, "the kernel has ESP with AES-GCM");

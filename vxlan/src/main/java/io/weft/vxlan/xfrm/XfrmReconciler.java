@@ -23,28 +23,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings the kernel's associations and policies to the desired tunnels. Not safe for use by several
- * threads at once.
- *
- * <p>It fails closed (INV-SEC-1): {@link #guard} blocks VXLAN's port in both directions and
- * families before any device comes up; a tunnel only ever adds an exception above that. What takes
- * an exception away leaves the block.
- *
- * <p>An association that this object added once is never added again under the same SPI
- * (INV-SEC-2): its sequence would begin anew, which repeats nonces outbound and forgets the replay
- * window inbound. When somebody has removed it, the report says so until keys are agreed anew.
- *
- * <p>What a former run left is no longer known by its keys, but still in use by the peers
- * (INV-NET-4). It stays until new keys have taken its place: outbound until there is another to
- * send with, inbound until the peer has sent with another. Of hosts that have no tunnel it goes
- * once they are settled.
+ * Reconciles the kernel's SAs and policies with the desired tunnels. Not thread-safe.
+ * <p>It fails closed (INV-SEC-1): {@link #guard} blocks the VXLAN port in both directions and
+ * families before any device is up, and tunnels only add exceptions.
+ * <p>An SA is never re-added under the same SPI (INV-SEC-2), since resetting its sequence would
+ * repeat nonces or clear the replay window. A removed SA is reported until it is rekeyed.
+ * <p>SAs inherited from a previous run stay until replaced (INV-NET-4): outbound until a new one
+ * exists, inbound until the peer has used a new one. Those of hosts without a tunnel are removed
+ * once the host is settled.
  */
 public final class XfrmReconciler {
 
   private static final IpPrefix ANY_IPV4 = IpPrefix.parse("0.0.0.0/0");
   private static final IpPrefix ANY_IPV6 = IpPrefix.parse("::/0");
 
-  /** What names an association on the wire. */
   private record Id(InetAddress destination, int spi) {
     String words() {
       return "the security association 0x%08x to %s".formatted(spi, destination.getHostAddress());
@@ -66,11 +58,10 @@ public final class XfrmReconciler {
   private boolean looked;
 
   /**
-   * Makes one.
-   *
+   * Creates a reconciler.
    * @param local this host's underlay address
-   * @param vxlanPort what is protected
-   * @param espUdpPort this host's port of ESP in UDP
+   * @param vxlanPort the port to protect
+   * @param espUdpPort this host's port for ESP in UDP
    */
   public XfrmReconciler(Xfrm xfrm, InetAddress local, int vxlanPort, int espUdpPort) {
     this.xfrm = xfrm;
@@ -81,10 +72,9 @@ public final class XfrmReconciler {
   }
 
   /**
-   * Blocks clear frames, in and out, IPv4 and IPv6. Before the first VXLAN device comes up. Says
-   * which blocks were not there.
-   *
-   * @throws KernelException when it cannot: then no device may come up
+   * Blocks plaintext VXLAN in both directions and families, and returns the blocks that were
+   * missing.
+   * @throws KernelException on failure; no VXLAN device may then come up
    */
   public List<String> guard() {
     List<String> missing = new ArrayList<>();
@@ -103,13 +93,17 @@ public final class XfrmReconciler {
     return missing;
   }
 
-  /** Takes all of Weft's associations away and leaves the policies: nothing passes any more. */
+  /**
+   * Removes Weft's SAs but keeps the policies, which blocks all traffic.
+   */
   public void removeKeys() {
     twinsBefore = Map.of();
     xfrm.associations().forEach(sa -> xfrm.removeAssociation(sa.destination(), sa.spi()));
   }
 
-  /** Takes all of Weft's associations and policies away; after the last VXLAN device is gone. */
+  /**
+   * Removes Weft's SAs and policies. Call only after the last VXLAN device is gone.
+   */
   public void removeAll() {
     removeKeys();
     xfrm.policies().forEach(xfrm::remove);
@@ -129,7 +123,9 @@ public final class XfrmReconciler {
     return blocks;
   }
 
-  /** Applies a state's tunnels, and what it says of a former run's keys. */
+  /**
+   * Applies the tunnels, and drops inherited SAs if the state disallows them.
+   */
   public XfrmReport reconcile(DesiredState desired) {
     if (!desired.formerKeys()) {
       inherited.clear();
@@ -139,12 +135,10 @@ public final class XfrmReconciler {
   }
 
   /**
-   * Applies the difference: blocks, then what we accept, then what we send with, then what is stale
-   * goes. Every change is tried, also after one has failed.
-   *
-   * @param settled the hosts that need no keys when they have no tunnel; any other may be about to
-   *     come back to those of a former run
-   * @throws KernelException when the kernel does not answer at all
+   * Applies blocks, inbound SAs, outbound SAs and removals, in that order. Continues after a failed
+   * change.
+   * @param settled hosts whose inherited SAs can go if they have no tunnel
+   * @throws KernelException if the kernel's state cannot be read
    */
   public XfrmReport reconcile(List<DesiredTunnel> tunnels, Predicate<InetAddress> settled) {
     Run run = new Run();
@@ -179,7 +173,7 @@ public final class XfrmReconciler {
         if (send.equals(named) || present.containsKey(new Id(tunnel.peer(), outbound.spi()))) {
           run.put(send, presentPolicies);
         } else {
-          // Left to choose, the kernel might take a former one just as that is removed.
+          // Name the SPI first, or the kernel might pick an old SA just as it is removed.
           run.put(named, presentPolicies);
           afterwards.add(send);
         }
@@ -219,7 +213,9 @@ public final class XfrmReconciler {
         .collect(Collectors.toSet());
   }
 
-  /** What a former run left and is still needed. */
+  /**
+   * The inherited SAs that are still needed.
+   */
   private List<SaState> stillInherited(
       List<DesiredTunnel> tunnels,
       Predicate<InetAddress> settled,
@@ -338,14 +334,14 @@ public final class XfrmReconciler {
     }
 
     /**
-     * Sees to it that the association is there, and those of its processors; false if it is not.
+     * Ensures that an SA and its per-CPU SAs exist; returns whether the base SA does.
      */
     private boolean add(SaSpec agreed, Map<Id, SaState> present, Map<Id, SaSpec> wanted) {
       List<Boolean> there = new ArrayList<>();
       for (SaSpec spec : agreed.withProcessors(local)) {
         there.add(addOne(spec, agreed.keys().spi(), present, wanted));
       }
-      return there.getFirst(); // it serves each processor that has none
+      return there.getFirst(); // the fallback for CPUs without their own
     }
 
     /**

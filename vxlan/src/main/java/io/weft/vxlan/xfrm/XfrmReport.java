@@ -6,13 +6,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a reconcile of IPsec did.
- *
- * @param found what was not as desired, in words, one line for each change that was tried
- * @param damage the part of it about policies that the reconcile before had wanted too
- * @param failures one line for each that failed, and for each association that must be replaced
- * @param lost SPIs of the associations that must be replaced, by peer
- * @param refused the peers for which the kernel did not take an association or its policy
+ * The result of an XFRM reconcile.
+ * @param found one line per attempted change
+ * @param damage the subset that repaired previously applied policies
+ * @param failures one line per failed change or SA that needs a rekey
+ * @param lost the SPIs that need a rekey, by peer
+ * @param refused peers whose SA or policy the kernel rejected
  */
 public record XfrmReport(
     List<String> found,
@@ -21,7 +20,6 @@ public record XfrmReport(
     Map<InetAddress, Set<Integer>> lost,
     Set<InetAddress> refused) {
 
-  /** Copies them all. */
   public XfrmReport {
     found = List.copyOf(found);
     damage = List.copyOf(damage);

@@ -1,6 +1,5 @@
 /**
- * Classes of ours that stand in the place of Atomix's: they keep everything in {@link
- * io.weft.raft.store}.
+ * Replaces Atomix's storage statistics with fixed values.
  */
 @NullMarked
 package io.atomix.storage.statistics;

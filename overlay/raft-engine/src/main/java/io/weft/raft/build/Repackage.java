@@ -23,14 +23,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Run by the build once our own classes are compiled: copies those classes of Atomix that the Raft
- * core needs, mended, into this module's output, so that modules downstream see only the mended
- * ones. What is needed is found by following references from {@link #ROOTS}; what {@link #LEFT_OUT}
- * names is referred to only from code that Weft never runs, and of {@link #REPLACED} we have our
- * own.
+ * A build step, run after compilation, that patches the required Atomix classes and copies them
+ * into this module's output. It follows references from {@link #ROOTS}, skipping the unused {@link
+ * #LEFT_OUT} and the reimplemented {@link #REPLACED}.
  */
 public final class Repackage {
-  /** Where the search begins. */
   static final List<String> ROOTS =
       List.of(
           "io/atomix/protocols/raft/impl/RaftContext",
@@ -41,7 +38,9 @@ public final class Repackage {
 
   private static final String STORAGE = "io/atomix/protocols/raft/storage/";
 
-  /** The classes, with those inside them, in whose place this module has one of the same name. */
+  /**
+   * Classes, including their nested ones, that this module reimplements under the same name.
+   */
   static final Set<String> REPLACED =
       Set.of(
           STORAGE + "RaftStorage",
@@ -53,7 +52,9 @@ public final class Repackage {
           STORAGE + "system/MetaStore",
           "io/atomix/storage/statistics/StorageStatistics");
 
-  /** Prefixes of what is never followed. */
+  /**
+   * Prefixes of classes referenced only by code that Weft never runs.
+   */
   static final List<String> LEFT_OUT =
       List.of(
           "io/atomix/utils/serializer/Namespace",
@@ -126,7 +127,6 @@ public final class Repackage {
     return found;
   }
 
-  /** Whether we have a class of our own in the place of this one. */
   public static boolean isReplaced(String name) {
     return REPLACED.contains(name.split("\\$", 2)[0]);
   }

@@ -1,4 +1,6 @@
-/** The build step that writes the mended classes. */
+/**
+ * The build step that writes the patched classes.
+ */
 @NullMarked
 package io.weft.raft.build;
 

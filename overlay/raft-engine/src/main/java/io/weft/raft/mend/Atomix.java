@@ -3,7 +3,9 @@ package io.weft.raft.mend;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 
-/** Names in Atomix 3.1.12 that several mends need. */
+/**
+ * Names in Atomix 3.1.12 that several patches share.
+ */
 final class Atomix {
   static final String ROLES = "io.atomix.protocols.raft.roles.";
   static final String PROTOCOL = "io.atomix.protocols.raft.protocol.";

@@ -11,7 +11,9 @@ import java.lang.classfile.MethodModel;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** A mend of named classes, which insists on finding what it came to change. */
+/**
+ * A patch of specific classes, which fails unless it changes the expected number of sites.
+ */
 abstract class ClassMend implements Mend {
   @Override
   public final byte[] apply(ClassFile classFile, ClassModel model, byte[] original) {
@@ -34,16 +36,18 @@ abstract class ClassMend implements Mend {
     return mended;
   }
 
-  /** Whether this class has the fault. */
+  /**
+   * Whether to patch this class.
+   */
   abstract boolean concerns(String className);
 
-  /** How many places of that class are to be changed. */
   abstract int expectedHits(String className);
 
-  /** The change, which counts each place. */
+  /**
+   * The transform must count each changed site.
+   */
   abstract ClassTransform transform(String className, Hits hits);
 
-  /** Counts the places that were changed. */
   static final class Hits {
     private int count;
 

@@ -4,11 +4,9 @@ import java.lang.classfile.ClassTransform;
 import java.lang.classfile.instruction.InvokeInstruction;
 
 /**
- * Mend 11: a leader that never commits. It counts who has what only when an append that carried
- * entries is answered. When that answer is lost, a heartbeat's answer tells the same, and is not
- * counted; if it was the first entry of the term, nothing more is accepted from clients and the
- * cluster stands still for good. Found by the simulated clusters of the overlay (two of five links
- * lossy, all restarted). The mend counts after every successful answer.
+ * Patch 11: a leader can stop committing. Atomix advances the commit index only on responses to
+ * non-empty appends. If such a response is lost for the term's first entry, the cluster stalls
+ * permanently. This recounts after every successful response, including heartbeats.
  */
 public final class CommitOnHeartbeat extends ClassMend {
   @Override
@@ -28,7 +26,7 @@ public final class CommitOnHeartbeat extends ClassMend {
         (code, element) -> {
           if (element instanceof InvokeInstruction call && call.name().equalsString("isEmpty")) {
             hits.hit();
-            code.pop().iconst_0(); // the list of entries, as if there always were some
+            code.pop().iconst_0(); // treat the entry list as non-empty
           } else {
             code.with(element);
           }

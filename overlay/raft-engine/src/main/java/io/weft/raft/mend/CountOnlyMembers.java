@@ -9,11 +9,9 @@ import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 
 /**
- * Mend 12: a leader that takes itself out counts itself all the same. {@code
- * RaftClusterContext.getQuorum} adds one for the server itself, whether or not the configuration
- * has it: of three voters, the leader that leaves and one other commit what the third never saw,
- * and the leader is gone. Raft paper, section 6: it replicates entries but does not count itself in
- * majorities. Found by the simulator, seed 20063.
+ * Patch 12: a leader that removes itself still counts itself in {@code
+ * RaftClusterContext.getQuorum}. With three voters, it and one other can commit an entry that the
+ * third never sees. It must replicate without counting itself (Raft paper, section 6).
  */
 public final class CountOnlyMembers extends ClassMend {
   @Override
@@ -44,7 +42,7 @@ public final class CountOnlyMembers extends ClassMend {
 
           @Override
           public void accept(CodeBuilder code, CodeElement element) {
-            // All that stood there is replaced.
+            // Drop the original body.
           }
         });
   }

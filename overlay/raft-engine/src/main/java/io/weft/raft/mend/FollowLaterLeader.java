@@ -5,12 +5,10 @@ import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 
 /**
- * Mend 13: a configuration is ignored when its index is not above the known one's, whatever its
- * term. A member that was told of a configuration by a leader whose log it never got, and then
- * leads by a shorter log, commits changes at lower indices and goes by none of them: it takes a
- * voter out, says so, and goes on counting it in; and what it was told first, if that is on its
- * disk, is back after a restart. Raft paper, figure 7: what a leader of a later term says stands in
- * place of what an earlier one's log had there. Found by the simulator, seed 616200277860.
+ * Patch 13: Atomix ignores a configuration without a higher index, whatever its term. A member that
+ * received a configuration but not its log, and then leads with a shorter log, ignores its own
+ * changes: it confirms a removal but keeps counting that voter, and may reload the stale
+ * configuration on restart. A later term must override an earlier one (Raft paper, figure 7).
  */
 public final class FollowLaterLeader extends ClassMend {
   private static final ClassDesc CONFIGURATION =

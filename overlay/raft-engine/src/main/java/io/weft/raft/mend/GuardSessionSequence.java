@@ -8,11 +8,10 @@ import java.lang.classfile.MethodModel;
 import java.util.Set;
 
 /**
- * Mend 8: pipelined commands of one session hang. {@code RaftSession.requestSequence} and the
- * commands that wait for it are written by the Raft thread and by the state thread, without a lock;
- * a lost update leaves the next command waiting for a number that never comes (6 of 12 runs). The
- * mend makes the methods synchronised. Weft also runs both on one thread ({@link
- * io.weft.raft.EngineContext}), where the lock costs nothing.
+ * Patch 8: a session's pipelined commands can hang. The Raft and state threads update {@code
+ * RaftSession.requestSequence} without a lock, and a lost update blocks the next command forever.
+ * This synchronizes the methods; {@link io.weft.raft.EngineContext} also runs both on one thread,
+ * so the lock is uncontended.
  */
 public final class GuardSessionSequence extends ClassMend {
   private static final Set<String> METHODS =

@@ -6,10 +6,9 @@ import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 
 /**
- * Mend 2: a second vote in one term. {@code RaftContext.setLeader} forgets the vote, in memory and
- * on disk, whenever the leader becomes known or is lost, so that a follower whose leader falls
- * silent votes again in the same term. Raft paper, figure 2: one vote a term, until the term
- * changes. The mend drops both writes; {@code setTerm} still clears the vote.
+ * Patch 2: a node can vote twice in one term. {@code RaftContext.setLeader} clears the vote, in
+ * memory and on disk, whenever a leader is found or lost, contrary to figure 2 of the Raft paper.
+ * This drops both writes; {@code setTerm} still clears the vote.
  */
 public final class KeepVote extends ClassMend {
   @Override

@@ -6,10 +6,9 @@ import java.lang.classfile.CodeElement;
 import java.lang.classfile.CodeTransform;
 
 /**
- * Mend 16: who is no voter by what it knows cuts its log back to what it knows to be committed, and
- * after a start that is nothing. It may be wrong about both, and was counted on for all of it: with
- * an empty log it then votes for anybody. What does not fit a leader's log is cut off when that one
- * sends its own.
+ * Patch 16: a node that considers itself a non-voter truncates its log to the commit index, which
+ * is 0 after a restart. It may have acknowledged those entries, and would then vote for any
+ * candidate. This keeps them; the leader's appends truncate any conflicts.
  */
 public final class KeepWhatWasPromised extends ClassMend {
   @Override
@@ -35,7 +34,7 @@ public final class KeepWhatWasPromised extends ClassMend {
 
           @Override
           public void accept(CodeBuilder code, CodeElement element) {
-            // All that stood there is replaced.
+            // Drop the original body.
           }
         });
   }

@@ -3,18 +3,20 @@ package io.weft.raft.mend;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 
-/** One change to Atomix's class files. */
+/**
+ * A patch to Atomix's class files.
+ */
 public interface Mend {
-  /** A short name, for the build's log and for tests that leave one mend out. */
+  /**
+   * Identifies the patch in build errors and in tests that omit it.
+   */
   default String name() {
     return getClass().getSimpleName();
   }
 
   /**
-   * The rewritten class, or the same bytes when the class does not concern this mend.
-   *
-   * @throws IllegalStateException when the class should have the fault but does not look as
-   *     expected
+   * Returns the patched class, or the original bytes if the patch does not apply.
+   * @throws IllegalStateException if the target class does not look as expected
    */
   byte[] apply(ClassFile classFile, ClassModel model, byte[] original);
 

@@ -5,16 +5,14 @@ import java.lang.classfile.ClassHierarchyResolver;
 import java.util.List;
 
 /**
- * All mends, in the order in which they are applied, numbered as in the list of what is wrong in
- * Atomix 3.1.12: 1 {@link StepDownOnConfigure}, 2 {@link KeepVote}, 3 {@link ReadAfterFirstEntry},
- * 4 {@link RefuseStaleConfigure}, 8 {@link GuardSessionSequence}; and 11 {@link CommitOnHeartbeat},
- * 12 {@link CountOnlyMembers}, 13 {@link FollowLaterLeader}, 14 {@link VoteForUnknown}, 15 {@link
- * VoteAfterForgetting}, 16 {@link KeepWhatWasPromised}, 17 {@link OneChangeAtATime} and 18 {@link
- * StandOnlyWithAll}, found since. Numbers 5, 6, 7, 9 and 10 were faults of its storage, which
- * {@link io.weft.raft.store} stands in place of.
+ * The patches to Atomix 3.1.12, in the order applied. Their numbers match
+ * docs/internals/atomix-patches.md. Defects 5, 6, 7, 9 and 10 were in the storage layer, which
+ * {@link io.weft.raft.store} replaces.
  */
 public final class Mends {
-  /** What makes Atomix fit for use: faults repaired. */
+  /**
+   * Bug fixes.
+   */
   public static final List<Mend> REPAIRS =
       List.of(
           new StepDownOnConfigure(),
@@ -31,18 +29,19 @@ public final class Mends {
           new OneChangeAtATime(),
           new StandOnlyWithAll());
 
-  /** What makes it fit into Weft: no libraries it hardly uses, our clock, times and thread. */
+  /**
+   * Adaptations: injected clock, timeouts and thread, and fewer dependencies.
+   */
   public static final List<Mend> FITTINGS =
       List.of(new ReadElectionTimeout(), new InjectRuntime(), new RenameLibraries());
 
   private Mends() {}
 
   /**
-   * Applies mends to a class file.
-   *
+   * Patches a class file.
    * @param original the bytes as Atomix ships them
-   * @param mends which to apply, in order
-   * @param classes finds the superclasses that stack maps need
+   * @param mends the patches, in order
+   * @param classes resolves the superclasses that stack maps need
    */
   public static byte[] apply(byte[] original, List<Mend> mends, ClassLoader classes) {
     ClassFile classFile =

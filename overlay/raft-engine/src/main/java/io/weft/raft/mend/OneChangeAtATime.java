@@ -6,11 +6,10 @@ import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 
 /**
- * Mend 17: two changes of the members at once. {@code LeaderRole.configure} appends the new
- * configuration at once, and goes by it only when its thread comes to that: behind other requests,
- * of which one may be the next change, made from the members as they were. Two that leave at the
- * same time both hear that they are out, and one of them is counted on for ever. Raft's
- * dissertation, section 4.1: each change waits for the one before.
+ * Patch 17: membership changes can overlap. {@code LeaderRole.configure} appends a configuration
+ * but adopts it asynchronously, so a second change can start from the old one. Two concurrent
+ * leaves then both succeed, yet one member stays. Changes must be serial (Raft dissertation,
+ * section 4.1).
  */
 public final class OneChangeAtATime extends ClassMend {
   private static final ClassDesc FUNCTION = ClassDesc.of("java.util.function.Function");

@@ -7,10 +7,9 @@ import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 
 /**
- * Mend 3: stale linearizable reads. A new leader answers queries before the first entry of its own
- * term is committed, so it may not know yet what its predecessor committed. Reproduced in 59 of 100
- * runs. Raft paper, section 8: a leader commits a blank entry first. The mend makes a query wait
- * for that entry to be applied.
+ * Patch 3: a new leader serves stale linearizable reads, since it may not know what its predecessor
+ * committed. This makes queries wait until its term's first entry is applied (Raft paper, section
+ * 8).
  */
 public final class ReadAfterFirstEntry extends ClassMend {
   @Override

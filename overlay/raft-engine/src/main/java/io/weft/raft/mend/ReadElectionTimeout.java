@@ -8,8 +8,8 @@ import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 
 /**
- * A leader goes by the election timeout as it is, not as it was at its election: Weft changes it
- * with how slow the answers are (docs/internals/registry.md).
+ * Makes a leader use the current election timeout, which adapts to latency, rather than the value
+ * at its election (docs/internals/registry.md).
  */
 public final class ReadElectionTimeout extends ClassMend {
   private static final ClassDesc DURATION = ClassDesc.of("java.time.Duration");

@@ -7,9 +7,8 @@ import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 
 /**
- * Mend 4: a configure request of an old term is accepted. {@code InactiveRole.onConfigure} never
- * compares terms, so a deposed leader can still change its followers' idea of who votes. Raft
- * paper, figure 2: refuse what has a lower term.
+ * Patch 4: {@code InactiveRole.onConfigure} never compares terms, so a deposed leader can change
+ * its followers' configuration. This rejects lower terms (Raft paper, figure 2).
  */
 public final class RefuseStaleConfigure extends ClassMend {
   @Override

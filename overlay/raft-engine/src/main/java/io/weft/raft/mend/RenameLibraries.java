@@ -12,10 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Keeps Kryo and a statistics library out: each is used in one narrow place, where a small class of
- * ours has the same methods. Kryo's deserialiser is attack surface on bytes from peers and disks,
- * and needs the JDK's insides opened. Works on the names in the constant pool, through which every
- * other part of a class file refers to types.
+ * Replaces Kryo and a statistics library with small local classes, by renaming constant pool
+ * entries. Kryo would deserialize untrusted bytes from peers and disks, and needs access to JDK
+ * internals.
  */
 public final class RenameLibraries implements Mend {
   private static final Map<String, String> NAMES = new LinkedHashMap<>();
@@ -61,14 +60,16 @@ public final class RenameLibraries implements Mend {
         case 3, 4, 9, 10, 11, 12, 17, 18 -> out.write(in.readNBytes(4));
         case 5, 6 -> {
           out.write(in.readNBytes(8));
-          i++; // long and double take two places
+          i++; // long and double take two slots
         }
         default -> throw new IllegalStateException("unknown constant " + tag);
       }
     }
   }
 
-  /** JVMS 4.3.2: in a descriptor a class stands as L name ; and in a class constant bare. */
+  /**
+   * Handles both bare class names and descriptors (JVMS 4.3.2).
+   */
   static String rename(String text) {
     String renamed = text;
     for (Map.Entry<String, String> name : NAMES.entrySet()) {

@@ -6,9 +6,9 @@ import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 
 /**
- * Mend 18: who forgot its log and has not got all of it back stands for election. Others that lack
- * as much would vote for it. It waits for a leader, as long as its log ends before the one that it
- * forgot; see {@link VoteAfterForgetting}.
+ * Patch 18: a node that discarded its log can campaign before catching up, and win the votes of
+ * equally stale nodes. This makes it wait until its log reaches the discarded one's end; see {@link
+ * VoteAfterForgetting}.
  */
 public final class StandOnlyWithAll extends ClassMend {
   @Override

@@ -7,12 +7,9 @@ import java.lang.constant.ClassDesc;
 import java.util.Set;
 
 /**
- * Mend 1: two leaders in one term. {@code LeaderRole} and {@code CandidateRole} inherit the
- * handling of a configure request from the inactive role, which takes over the request's higher
- * term but not the role: a stale leader goes on leading, now in the new leader's term, and two
- * histories are committed. Found by running it (docs/internals/atomix-patches.md); Raft paper,
- * section 5.1: whoever sees a higher term becomes a follower. The mend steps down first and lets
- * the follower handle the request.
+ * Patch 1: a term can have two leaders. On a configure request, {@code LeaderRole} and {@code
+ * CandidateRole} adopt the higher term but keep their role, so two histories get committed. This
+ * steps down first (Raft paper, section 5.1), and lets the follower handle the request.
  */
 public final class StepDownOnConfigure extends ClassMend {
   private static final Set<String> CLASSES =

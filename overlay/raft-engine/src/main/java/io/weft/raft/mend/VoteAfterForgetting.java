@@ -6,11 +6,9 @@ import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 
 /**
- * Mend 15: who begins anew votes for anybody. A voter that was taken out forgets its log, and with
- * an empty one finds each candidate's log good enough. A former voter that had slept through it all
- * still counts both in, and with that vote it led: entries were committed in the place of others
- * that had been. So a vote also heeds how far the forgotten log went. Raft paper, section 5.4.1;
- * found by the simulator, seed 404841547296.
+ * Patch 15: a removed voter discards its log and would then vote for any candidate. A stale former
+ * voter could win with that vote and overwrite committed entries. This also compares candidates
+ * with the discarded log's end (Raft paper, section 5.4.1).
  */
 public final class VoteAfterForgetting extends ClassMend {
   @Override

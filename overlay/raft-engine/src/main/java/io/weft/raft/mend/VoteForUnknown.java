@@ -6,14 +6,11 @@ import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 
 /**
- * Mend 14: no vote for who is not in one's own configuration. That one may never have been
- * committed: a leader took c out, was cut off from b before b had it, and b and c went on. When b
- * leaves in good order, c has the longer log and needs the vote of the former leader, which refused
- * it for ever. Raft paper, section 6: a server answers candidates whatever its configuration says.
- * Who may ask at all is decided before. Found by the simulator, seed 30000202.
- *
- * <p>Atomix also looks up whom it has voted for, to name it in its log, whenever another asks in
- * the same term; that one need be no member either (seed 630982457232).
+ * Patch 14: Atomix denies votes to candidates outside the local configuration, which may be
+ * uncommitted. Suppose leader a removes c but is partitioned before b learns of it. If b later
+ * leaves, c needs a's vote and never gets it. A server must respond regardless of its configuration
+ * (Raft paper, section 6); senders are authorized earlier.
+ * <p>Atomix also looks up its earlier vote for logging, and that candidate may be unknown too.
  */
 public final class VoteForUnknown extends ClassMend {
   private static final String ACTIVE_ROLE = Atomix.ROLES + "ActiveRole";
@@ -38,7 +35,9 @@ public final class VoteForUnknown extends ClassMend {
         : anyMember("setLastVotedFor", hits);
   }
 
-  /** The candidate counts as one of those that are known. */
+  /**
+   * Skips the membership check.
+   */
   private static ClassTransform anyCandidate(Hits hits) {
     return inMethods(
         method -> method.methodName().equalsString("handleVote"),
@@ -52,7 +51,9 @@ public final class VoteForUnknown extends ClassMend {
         });
   }
 
-  /** Whoever has the vote is found in that method, also when it is no member. */
+  /**
+   * Makes the method's member lookups succeed for non-members.
+   */
   private static ClassTransform anyMember(String methodName, Hits hits) {
     return inMethods(
         method -> method.methodName().equalsString(methodName),

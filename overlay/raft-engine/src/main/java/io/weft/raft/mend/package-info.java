@@ -1,6 +1,5 @@
 /**
- * The mends: each a small class that says what is wrong in Atomix 3.1.12, and rewrites the class
- * file that has the fault. Nothing here runs in production; the build runs it once.
+ * Build-time bytecode patches, one class per defect in Atomix 3.1.12.
  */
 @NullMarked
 package io.weft.raft.mend;

@@ -11,14 +11,17 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A directory of the system's, made when it is first written to. */
+/**
+ * A file system directory, created on first write.
+ */
 public final class DirectoryDisk implements Disk {
   private final Path directory;
 
-  /** Whether its name is safe. */
-  private boolean named;
+  /**
+   * Whether its entry in the parent directory has been synced.
+   */
+  private boolean entrySynced;
 
-  /** The files of this directory. */
   public DirectoryDisk(Path directory) {
     this.directory = directory;
   }
@@ -34,11 +37,10 @@ public final class DirectoryDisk implements Disk {
   }
 
   /**
-   * Makes the directory where there is none. Its name, and that of each directory made above it, is
-   * an entry in the next one, and what is in it is lost with that.
+   * Creates the directory and syncs its parents, without which a power loss could lose it.
    */
-  private void make() throws IOException {
-    if (named && Files.exists(directory)) {
+  private void create() throws IOException {
+    if (entrySynced && Files.exists(directory)) {
       return;
     }
     Path above = directory.toAbsolutePath().getParent();
@@ -48,10 +50,10 @@ public final class DirectoryDisk implements Disk {
     }
     Files.createDirectories(directory);
     while (above != null) {
-      sync(above); // also where it is there: whoever made it may have been killed before that
+      sync(above); // even if it existed: its creator may have crashed first
       above = above.equals(present) ? null : above.getParent();
     }
-    named = true;
+    entrySynced = true;
   }
 
   private static void sync(Path directory) throws IOException {
@@ -62,7 +64,7 @@ public final class DirectoryDisk implements Disk {
 
   @Override
   public OpenFile open(String name) throws IOException {
-    make();
+    create();
     return new Channel(
         FileChannel.open(
             directory.resolve(name),
@@ -93,7 +95,7 @@ public final class DirectoryDisk implements Disk {
 
   @Override
   public void sync() throws IOException {
-    make();
+    create();
     sync(directory);
   }
 
@@ -135,7 +137,7 @@ public final class DirectoryDisk implements Disk {
 
     @Override
     public void sync() throws IOException {
-      channel.force(false); // the length goes with it; times do not matter
+      channel.force(false); // fdatasync includes the length
     }
 
     @Override

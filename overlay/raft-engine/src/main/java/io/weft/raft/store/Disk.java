@@ -5,16 +5,17 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The files of one directory, without directories in it. What is written, made, renamed or deleted
- * is safe from a power cut only once the file, or for its name the directory, was synced.
+ * A flat directory. Content is durable only after the file is synced, and creations, renames and
+ * deletions only after the directory is.
  */
 public interface Disk {
-  /** What stands behind a file's name while it is written; such a file counts for nothing. */
+  /**
+   * Suffix of temporary files, which are safe to delete.
+   */
   String UNFINISHED = ".tmp";
 
   /** One open file. */
   interface OpenFile extends AutoCloseable {
-    /** The length, in bytes. */
     long size() throws IOException;
 
     /** Reads from a position on until the buffer is full or the file ends. */
@@ -23,35 +24,47 @@ public interface Disk {
     /** Writes all that remains in the buffer. */
     void write(long at, ByteBuffer from) throws IOException;
 
-    /** Cuts the file off. */
     void truncate(long size) throws IOException;
 
-    /** What was written so far survives a power cut. */
+    /**
+     * Makes earlier writes durable.
+     */
     void sync() throws IOException;
 
     @Override
     void close() throws IOException;
   }
 
-  /** The names of all files, in order. */
+  /**
+   * All file names, sorted.
+   */
   List<String> list() throws IOException;
 
-  /** Opens a file to read and write; makes it when there is none. */
+  /**
+   * Opens or creates a file for reading and writing.
+   */
   OpenFile open(String name) throws IOException;
 
-  /** Gives a file another name, in place of whatever had that. */
+  /**
+   * Renames a file, replacing the target.
+   */
   void rename(String from, String to) throws IOException;
 
-  /** Deletes a file; nothing happens when there is none. */
+  /**
+   * Deletes a file if it exists.
+   */
   void delete(String name) throws IOException;
 
-  /** The names as they are now survive a power cut. */
+  /**
+   * Makes the directory entries durable.
+   */
   void sync() throws IOException;
 
-  /** The file's name for people, with its directory. */
+  /**
+   * The file's path, for messages.
+   */
   String describe(String name);
 
-  /** All that is in a file. */
   default byte[] read(String name) throws IOException {
     try (OpenFile file = open(name)) {
       ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
@@ -60,7 +73,9 @@ public interface Disk {
     }
   }
 
-  /** Puts this in place of a file's content, on disk when it returns: all of it, or nothing. */
+  /**
+   * Replaces a file atomically and durably.
+   */
   default void replace(String name, byte[] content) throws IOException {
     String unfinished = name + UNFINISHED;
     delete(unfinished);

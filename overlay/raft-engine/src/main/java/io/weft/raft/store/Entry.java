@@ -3,11 +3,7 @@ package io.weft.raft.store;
 import java.util.Arrays;
 
 /**
- * One entry of the log.
- *
- * @param index its place, from 1 on
- * @param term of the leader who made it, from 1 on
- * @param content what the engine made of it
+ * A log entry. Index and term start at 1, and the content is opaque.
  */
 @SuppressWarnings("ArrayRecordComponent") // compared below
 public record Entry(long index, long term, byte[] content) {

@@ -6,16 +6,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log: entries that follow each other without a gap, in several files. What was appended is
- * safe from a power cut once {@link #sync} has returned; what was truncated never returns. After
- * any failure nothing is taken any more, for nobody knows then what is on the disk.
+ * A segmented log without gaps. Appends are durable after {@link #sync}, and truncations
+ * immediately. After an I/O error it rejects all writes, since the disk's state is unknown.
  */
 public final class EntryLog implements AutoCloseable {
   private final Disk disk;
   private final int segmentBytes;
   private final List<Segment> segments = new ArrayList<>();
   private final SafeMark mark;
-  private long safe;
+  private long syncedIndex;
   private @Nullable IOException failure;
 
   private EntryLog(Disk disk, int segmentBytes, SafeMark mark) {
@@ -25,17 +24,16 @@ public final class EntryLog implements AutoCloseable {
   }
 
   /**
-   * Opens the log, or begins one. A last write that the power cut off is removed.
-   *
-   * @param segmentBytes a file that is so long is followed by another
-   * @throws DamagedException when anything else is not as it was written
+   * Opens or creates the log, dropping a torn last write.
+   * @param segmentBytes the size at which a new segment starts
+   * @throws DamagedException on any other corruption
    */
   static EntryLog open(Disk disk, int segmentBytes) throws IOException {
     List<String> names = new ArrayList<>(disk.list().stream().filter(Segment::isSegment).toList());
     String newest = names.isEmpty() ? "" : names.getLast();
     if (!names.isEmpty() && Segment.isBlank(disk, newest)) {
-      disk.delete(names.removeLast()); // the power failed as it was made, and all before is safe
-      disk.sync(); // it would say so again when that holds no more
+      disk.delete(names.removeLast()); // power was lost at creation; earlier segments are synced
+      disk.sync(); // if it reappeared, it would imply that later appends were synced
     }
     EntryLog log = new EntryLog(disk, segmentBytes, SafeMark.open(disk));
     try {
@@ -46,13 +44,13 @@ public final class EntryLog implements AutoCloseable {
         log.segments.add(Segment.create(disk, 1, 0));
       }
       log.checkEnd();
-      log.last().sync(); // whoever wrote it may have been killed before that
+      log.last().sync(); // the writer may have crashed before syncing
       log.mark.raise(log.lastIndex());
     } catch (IOException e) {
       log.close();
       throw e;
     }
-    log.safe = log.lastIndex();
+    log.syncedIndex = log.lastIndex();
     return log;
   }
 
@@ -82,7 +80,9 @@ public final class EntryLog implements AutoCloseable {
     return segments.getLast();
   }
 
-  /** The index before the first entry: what is up to it was compacted away, or never there. */
+  /**
+   * The index before the first retained entry.
+   */
   public long baseIndex() {
     return segments.getFirst().first - 1;
   }
@@ -92,7 +92,9 @@ public final class EntryLog implements AutoCloseable {
     return last().next() - 1;
   }
 
-  /** The term of the last entry; after compaction that of the entry before the first, too. */
+  /**
+   * The last entry's term, even if it was compacted.
+   */
   public long lastTerm() {
     return last().lastTerm();
   }
@@ -102,7 +104,6 @@ public final class EntryLog implements AutoCloseable {
     return index == baseIndex() ? segments.getFirst().termBefore : read(index).term();
   }
 
-  /** An entry that is in the log. */
   public Entry read(long index) throws IOException {
     if (index <= baseIndex() || index > lastIndex()) {
       throw new IllegalArgumentException(
@@ -120,34 +121,40 @@ public final class EntryLog implements AutoCloseable {
     return found;
   }
 
-  /** Appends an entry; answers its index. */
+  /**
+   * Returns the new entry's index.
+   */
   public long append(long term, byte[] content) throws IOException {
     Entry entry = new Entry(lastIndex() + 1, term, content);
-    trying(
+    guarded(
         () -> {
           if (last().end() >= segmentBytes) {
             last().sync();
             segments.add(Segment.create(disk, entry.index(), last().lastTerm()));
-            safe = lastIndex();
+            syncedIndex = lastIndex();
           }
-          last().append(entry, safe);
+          last().append(entry, syncedIndex);
         });
     return entry.index();
   }
 
-  /** All that was appended is safe when this returns. */
+  /**
+   * Makes all appends durable.
+   */
   public void sync() throws IOException {
-    if (safe < lastIndex()) {
-      trying(
+    if (syncedIndex < lastIndex()) {
+      guarded(
           () -> {
             last().sync();
-            safe = lastIndex();
-            mark.raise(safe);
+            syncedIndex = lastIndex();
+            mark.raise(syncedIndex);
           });
     }
   }
 
-  /** Removes all entries behind this one, which is not before {@link #baseIndex}. */
+  /**
+   * Removes the entries after an index, which must be at least {@link #baseIndex}.
+   */
   public void truncate(long index) throws IOException {
     if (index < baseIndex()) {
       throw new IllegalArgumentException("entry " + index + " was compacted away");
@@ -155,27 +162,29 @@ public final class EntryLog implements AutoCloseable {
     if (index >= lastIndex()) {
       return;
     }
-    trying(
+    guarded(
         () -> {
           mark.lower(index);
           while (last().first > index && segments.size() > 1) {
             drop(segments.size() - 1);
           }
           last().truncate(index);
-          safe = lastIndex();
+          syncedIndex = lastIndex();
         });
   }
 
-  /** Removes all entries; the next one follows the given one, which is in a snapshot. */
+  /**
+   * Removes all entries, and continues after a snapshot's last one.
+   */
   void beginAfter(long index, long term) throws IOException {
-    trying(
+    guarded(
         () -> {
           mark.lower(0);
           while (!segments.isEmpty()) {
             drop(segments.size() - 1);
           }
           segments.add(Segment.create(disk, index + 1, term));
-          safe = index;
+          syncedIndex = index;
         });
   }
 
@@ -184,15 +193,19 @@ public final class EntryLog implements AutoCloseable {
     return index <= baseIndex() ? baseIndex() : segments.get(segmentOf(index)).first - 1;
   }
 
-  /** Removes the files in which all entries are before this one, which is in a snapshot. */
+  /**
+   * Removes the segments entirely before this index, which a snapshot must cover.
+   */
   public void compact(long index) throws IOException {
     long base = baseAfterCompacting(index);
     while (baseIndex() < base) {
-      trying(() -> drop(0));
+      guarded(() -> drop(0));
     }
   }
 
-  /** One file at a time, and safely: a power cut must leave no gap. */
+  /**
+   * Syncs each deletion, so that a power loss cannot leave a gap.
+   */
   private void drop(int which) throws IOException {
     try (Segment dropped = segments.remove(which)) {
       disk.delete(dropped.name);
@@ -204,7 +217,7 @@ public final class EntryLog implements AutoCloseable {
     void run() throws IOException;
   }
 
-  private void trying(Step step) throws IOException {
+  private void guarded(Step step) throws IOException {
     if (failure != null) {
       throw new IOException("the log is unusable after an earlier failure", failure);
     }

@@ -3,22 +3,24 @@ package io.weft.raft.store;
 import java.nio.ByteBuffer;
 
 /**
- * How far a log went that this server had and has forgotten. It may have been counted on for what
- * was in it, so nobody with less may have its vote (Raft paper, section 5.4.1).
- *
- * @param index of the last entry, 0 for none
- * @param term of that entry
+ * The end of a log that this server discarded. It may have acknowledged those entries, so it must
+ * not vote for a candidate with less (Raft paper, section 5.4.1).
+ * @param index the last index; 0 for none
+ * @param term that entry's term
  */
 public record Forgotten(long index, long term) {
-  /** Nothing was forgotten. */
   public static final Forgotten NOTHING = new Forgotten(0, 0);
 
-  /** Whether a log that ends there lacks something of this one. */
+  /**
+   * Whether a log with this end is less up to date.
+   */
   public boolean isLackedBy(long lastIndex, long lastTerm) {
     return lastTerm < term || (lastTerm == term && lastIndex < index);
   }
 
-  /** Whichever goes further. */
+  /**
+   * Returns the more up to date of the two.
+   */
   Forgotten and(Forgotten other) {
     return isLackedBy(other.index, other.term) ? this : other;
   }

@@ -4,43 +4,43 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * How a file of the log is written, and what its bytes say when it is read again.
- *
- * <p>It begins with a header: the letters "weft log", version (4 bytes), CRC-32C of all the header
- * but itself (4), index of the first entry (8), term of the entry before that (8). Records follow:
- * index (8), term (8), length of the content (4), how many entries after the last safe one this is
- * (4), CRC-32C of the content (4), CRC-32C of the record's header so far (4), content, and then one
- * to eight bytes of {@value #FILLING} up to a multiple of eight. Zeros follow the last record.
+ * The format of a log segment.
+ * <p>The header has the magic "weft log", version (4 bytes), header CRC-32C (4), first index (8)
+ * and preceding term (8). Each record has its index (8), term (8), content length (4), distance
+ * from the last synced entry (4), content CRC-32C (4), record header CRC-32C (4), the content, and
+ * 1 to 8 bytes of {@value #PADDING} that pad it to a multiple of eight. Zeros follow the last
+ * record.
  */
 final class Layout {
   static final int HEADER_BYTES = 32;
   static final int RECORD_HEADER_BYTES = 32;
 
-  /** So much a disk writes at once or not at all. */
+  /**
+   * The unit of atomic disk writes.
+   */
   static final int SECTOR_BYTES = 512;
 
   private static final int VERSION = 1;
-  private static final long LETTERS = 0x77656674_206c6f67L; // "weft log"
+  private static final long MAGIC = 0x77656674_206c6f67L; // "weft log"
   private static final int HEADER_CRC_AT = 12;
   private static final int LENGTH_AT = 16;
-  private static final int UNSAFE_AT = 20;
+  private static final int UNSYNCED_AT = 20;
   private static final int CONTENT_CRC_AT = 24;
   private static final int RECORD_CRC_AT = 28;
   private static final int ALIGNMENT = 8;
-  private static final byte FILLING = 0x55;
+  private static final byte PADDING = 0x55;
 
   private Layout() {}
 
   static ByteBuffer header(long first, long termBefore) {
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
-    header.putLong(LETTERS).putInt(VERSION).putInt(0).putLong(first).putLong(termBefore);
+    header.putLong(MAGIC).putInt(VERSION).putInt(0).putLong(first).putLong(termBefore);
     return header.putInt(HEADER_CRC_AT, headerCrc(header)).flip();
   }
 
-  /** Whether the file begins with a whole header. */
   static boolean hasHeader(ByteBuffer file) {
     return file.limit() >= HEADER_BYTES
-        && file.getLong(0) == LETTERS
+        && file.getLong(0) == MAGIC
         && file.getInt(Long.BYTES) == VERSION
         && file.getInt(HEADER_CRC_AT) == headerCrc(file);
   }
@@ -60,15 +60,13 @@ final class Layout {
     return (int) crc.getValue();
   }
 
-  /** How many bytes a record with so long a content takes. */
   static int recordBytes(int content) {
     return (RECORD_HEADER_BYTES + content) / ALIGNMENT * ALIGNMENT + ALIGNMENT;
   }
 
   /**
    * Writes a record at the buffer's position.
-   *
-   * @param safe the last entry that was safe on the disk when this one was made
+   * @param safe the last synced index
    */
   static void put(ByteBuffer into, Entry entry, long safe) {
     int at = into.position();
@@ -79,11 +77,13 @@ final class Layout {
     into.putInt(crc(into.slice(at, RECORD_CRC_AT))).put(content);
     int end = at + recordBytes(content.length);
     while (into.position() < end) {
-      into.put(FILLING);
+      into.put(PADDING);
     }
   }
 
-  /** The length of the record at this place if it is whole and of this entry, else 0. */
+  /**
+   * The record's length if it is valid and has this index; otherwise 0.
+   */
   static int whole(ByteBuffer file, int at, long index) {
     if (!hasRecordHeader(file, at) || file.getLong(at) != index) {
       return 0;
@@ -96,7 +96,7 @@ final class Layout {
       return 0;
     }
     for (int i = content + length; i < at + bytes; i++) {
-      if (file.get(i) != FILLING) {
+      if (file.get(i) != PADDING) {
         return 0;
       }
     }
@@ -110,27 +110,25 @@ final class Layout {
   }
 
   /**
-   * Whether a record that is not whole was being written when the power failed, and not damaged
-   * later. Where it stands there were zeros, and a disk writes whole sectors: so one of its sectors
-   * must be zeros still. And no later record may say that this one was safe. (Damage to the very
-   * last record, in whose content a sector has nothing but zeros, is taken for a write that was cut
-   * off.)
+   * Whether an invalid record is a torn write rather than corruption. Records overwrite zeros in
+   * atomic sectors, so a torn one has a zero sector, and no later record claims it was synced.
+   * Corruption of a last record whose content has a zero sector is mistaken for a torn write.
    */
   static boolean wasCutOff(ByteBuffer file, int at, long index) {
-    boolean legible = hasRecordHeader(file, at);
-    int end = at + (legible ? recordBytes(file.getInt(at + LENGTH_AT)) : RECORD_HEADER_BYTES);
+    boolean validHeader = hasRecordHeader(file, at);
+    int end = at + (validHeader ? recordBytes(file.getInt(at + LENGTH_AT)) : RECORD_HEADER_BYTES);
     boolean missing = false;
     for (int from = at; from < end && !missing; from = sectorEnd(from)) {
       missing = isZero(file, from, sectorEnd(from));
     }
-    return missing && !laterOneKnows(file, at, index);
+    return missing && !isSyncedPerLaterRecord(file, at, index);
   }
 
-  private static boolean laterOneKnows(ByteBuffer file, int after, long index) {
+  private static boolean isSyncedPerLaterRecord(ByteBuffer file, int after, long index) {
     for (int at = after + ALIGNMENT; at + RECORD_HEADER_BYTES <= file.limit(); at += ALIGNMENT) {
       if (file.getLong(at) > index
           && hasRecordHeader(file, at)
-          && file.getLong(at) - file.getInt(at + UNSAFE_AT) >= index) {
+          && file.getLong(at) - file.getInt(at + UNSYNCED_AT) >= index) {
         return true;
       }
     }
@@ -141,7 +139,9 @@ final class Layout {
     return at / SECTOR_BYTES * SECTOR_BYTES + SECTOR_BYTES;
   }
 
-  /** Whether there is nothing but zeros, or no file any more. */
+  /**
+   * Bytes beyond the end of the file count as zero.
+   */
   static boolean isZero(ByteBuffer file, int from, int to) {
     for (int i = from; i < Math.min(to, file.limit()); i++) {
       if (file.get(i) != 0) {

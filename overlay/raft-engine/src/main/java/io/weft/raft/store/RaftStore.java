@@ -6,16 +6,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a Raft server keeps: the files {@code vote}, {@code members}, {@code snapshot}, {@code
- * log-…}, {@code safe} and, where it had a log before this one, {@code forgotten}. For one thread.
- * Whatever is saved is safe from a power cut when the call returns; of the log, what {@link
- * EntryLog#sync} has seen.
+ * A Raft server's persistent state: the files {@code vote}, {@code members}, {@code snapshot},
+ * {@code log-N}, {@code safe} and {@code forgotten}. Saves are durable on return, and log appends
+ * after {@link EntryLog#sync}. Not thread-safe.
  */
 public final class RaftStore implements AutoCloseable {
-  /** The file whose presence says that there is a store. */
+  /**
+   * This file's presence marks an initialized store.
+   */
   public static final String VOTE = "vote";
 
-  /** The file that says how far the logs went that were here before. */
+  /**
+   * Records the end of previously discarded logs.
+   */
   public static final String FORGOTTEN = "forgotten";
 
   static final String MEMBERS = "members";
@@ -43,7 +46,9 @@ public final class RaftStore implements AutoCloseable {
     this.snapshot = snapshot;
   }
 
-  /** The latest vote, of a store that need not be there or whole otherwise. */
+  /**
+   * Reads the vote, even if the rest of the store is missing or corrupt.
+   */
   public static Vote savedVote(Disk disk) throws IOException {
     return Sealed.read(disk, VOTE).map(Vote::decode).orElse(Vote.NONE);
   }
@@ -54,15 +59,14 @@ public final class RaftStore implements AutoCloseable {
   }
 
   /**
-   * Keeps how far a log went that is about to be forgotten; on disk when this returns. What was
-   * kept before stays if it went further.
+   * Durably records the end of a log about to be discarded, unless a later one is recorded.
    */
   public static void keepForgotten(Disk disk, Forgotten log) throws IOException {
     Forgotten before;
     try {
       before = savedForgotten(disk);
     } catch (DamagedException e) {
-      before = Forgotten.NOTHING; // whoever counted on it has taken this server out since
+      before = Forgotten.NOTHING; // superseded by the new removal
     }
     Forgotten both = before.and(log);
     if (!both.equals(before)) {
@@ -74,18 +78,19 @@ public final class RaftStore implements AutoCloseable {
     return Sealed.read(disk, FORGOTTEN).map(Forgotten::decode).orElse(Forgotten.NOTHING);
   }
 
-  /** Whether this directory holds a store, however young or damaged. */
+  /**
+   * Whether the directory holds a store, even an empty or corrupt one.
+   */
   public static boolean exists(Disk disk) throws IOException {
     return disk.list().contains(VOTE);
   }
 
   /**
-   * Opens what is there, or begins anew where nothing is.
-   *
-   * @throws DamagedException when it is not what was saved
+   * Opens or creates a store.
+   * @throws DamagedException if it is corrupt
    */
   public static RaftStore open(Disk disk, int segmentBytes) throws IOException {
-    disk.sync(); // whoever renamed files may have been killed before that
+    disk.sync(); // the last process may have crashed after a rename
     for (String name : disk.list()) {
       if (name.endsWith(Disk.UNFINISHED)) {
         disk.delete(name);
@@ -107,7 +112,7 @@ public final class RaftStore implements AutoCloseable {
       store.check();
       store.followSnapshot();
       if (vote.isEmpty()) {
-        store.saveVote(Vote.NONE); // the sign that there is a store
+        store.saveVote(Vote.NONE); // marks the store as initialized
       }
       return store;
     } catch (IOException e) {
@@ -117,11 +122,9 @@ public final class RaftStore implements AutoCloseable {
   }
 
   /**
-   * Writes a store with all that another kind of store kept, or only a vote. Until all of it is
-   * safe on the disk there {@linkplain #exists is none}, or only the vote, and this can be done
-   * again.
-   *
-   * @param termBefore the term of the entry before the first
+   * Writes a new store from migrated data, or with only a vote. The vote is written last, so an
+   * interrupted call can be repeated.
+   * @param termBefore the term preceding the first entry
    */
   public static void write(
       Disk disk,
@@ -156,7 +159,9 @@ public final class RaftStore implements AutoCloseable {
     replaceVote(disk, vote);
   }
 
-  /** That no file is missing, or older than the others. */
+  /**
+   * Detects a missing or outdated file.
+   */
   private void check() throws IOException {
     long begins = snapshot == null ? 0 : snapshot.index();
     if (log.baseIndex() > begins) {
@@ -175,46 +180,48 @@ public final class RaftStore implements AutoCloseable {
     }
   }
 
-  /** The log. */
   public EntryLog log() {
     return log;
   }
 
-  /** How far the logs went that this server had before this one. */
+  /**
+   * The end of previously discarded logs.
+   */
   public Forgotten forgotten() {
     return forgotten;
   }
 
-  /** The latest term, and the vote in it. */
   public Vote vote() {
     return vote;
   }
 
-  /** Saves a vote; must return before anybody is told of it. */
+  /**
+   * Must return before the vote is sent.
+   */
   public void saveVote(Vote made) throws IOException {
     Sealed.write(disk, VOTE, made.encode());
     vote = made;
   }
 
-  /** The members as they were saved last, in the engine's own form. */
+  /**
+   * The saved configuration, in the engine's encoding.
+   */
   public Optional<byte[]> members() {
     return Optional.ofNullable(members);
   }
 
-  /** Saves the members. */
   public void saveMembers(byte[] encoded) throws IOException {
     Sealed.write(disk, MEMBERS, encoded);
     members = encoded;
   }
 
-  /** The latest snapshot. */
   public Optional<StateSnapshot> snapshot() {
     return Optional.ofNullable(snapshot);
   }
 
   /**
-   * Saves a snapshot of committed entries in place of an earlier one. Where the log does not have
-   * the snapshot's last entry, it begins anew behind it (Raft paper, section 7).
+   * Replaces the snapshot with a newer one. If the log lacks its last entry, the log restarts after
+   * it (Raft paper, section 7).
    */
   public void saveSnapshot(StateSnapshot made) throws IOException {
     if (snapshot == null || snapshot.index() < made.index()) {

@@ -5,11 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * How far the log was safe, in a file beside it: a log that has lost its end, or its newest file,
- * looks like a shorter one by itself. Index (8 bytes) and CRC-32C of it (4).
- *
- * <p>It may say less than is true, never more. So it is raised without waiting for the disk, and
- * one that is missing or cannot be read says nothing.
+ * Stores the last synced index (8 bytes) and its CRC-32C (4), since a log that lost its tail
+ * otherwise just looks shorter.
+ * <p>It is a lower bound, so raising it needs no sync, and a missing or corrupt file counts as 0.
  */
 final class SafeMark implements AutoCloseable {
   static final String NAME = "safe";
@@ -34,13 +32,14 @@ final class SafeMark implements AutoCloseable {
     return index;
   }
 
-  /** The log is safe up to this entry. */
   void raise(long safe) throws IOException {
     file.write(0, encode(safe));
     index = safe;
   }
 
-  /** What is behind this entry is about to be removed; on disk when this returns. */
+  /**
+   * Durably lowers the mark before a truncation.
+   */
   void lower(long kept) throws IOException {
     index = Math.min(index, kept);
     file.write(0, encode(index));

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * A small file that is written whole: eight letters that say what it is, version (4 bytes), CRC-32C
- * of all but itself (4), and the content.
+ * A small checksummed file: an 8-byte magic, version (4 bytes), CRC-32C of the rest (4), and
+ * content.
  */
 final class Sealed {
   private static final int VERSION = 1;
@@ -18,15 +18,19 @@ final class Sealed {
 
   private Sealed() {}
 
-  /** Replaces the file, on disk when this returns. */
+  /**
+   * Replaces the file atomically and durably.
+   */
   static void write(Disk disk, String name, byte[] content) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + content.length);
-    bytes.put(letters(name)).putInt(VERSION).putInt(0).put(content);
+    bytes.put(magic(name)).putInt(VERSION).putInt(0).put(content);
     bytes.putInt(CRC_AT, crc(bytes.array()));
     disk.replace(name, bytes.array());
   }
 
-  /** The content, or nothing when there is no such file. */
+  /**
+   * Empty if the file does not exist.
+   */
   static Optional<byte[]> read(Disk disk, String name) throws IOException {
     if (!disk.list().contains(name)) {
       return Optional.empty();
@@ -35,7 +39,7 @@ final class Sealed {
     ByteBuffer header = ByteBuffer.wrap(bytes);
     if (bytes.length < HEADER_BYTES
         || header.getInt(CRC_AT) != crc(bytes)
-        || !Arrays.equals(bytes, 0, Long.BYTES, letters(name), 0, Long.BYTES)) {
+        || !Arrays.equals(bytes, 0, Long.BYTES, magic(name), 0, Long.BYTES)) {
       throw new DamagedException(disk, name, 0);
     }
     int version = header.getInt(Long.BYTES);
@@ -47,7 +51,7 @@ final class Sealed {
     return Optional.of(Arrays.copyOfRange(bytes, HEADER_BYTES, bytes.length));
   }
 
-  private static byte[] letters(String name) {
+  private static byte[] magic(String name) {
     return Arrays.copyOf(name.getBytes(StandardCharsets.US_ASCII), Long.BYTES);
   }
 

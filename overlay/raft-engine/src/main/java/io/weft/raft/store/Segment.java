@@ -4,11 +4,15 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** One file of the log: entries that follow each other. */
+/**
+ * One log file of consecutive entries.
+ */
 final class Segment implements AutoCloseable {
   private static final String PREFIX = "log-";
 
-  /** The file grows by so much at a time, so that most syncs need not write its length, too. */
+  /**
+   * Preallocation step, so that most syncs need not update the file's length.
+   */
   private static final int GROWTH_BYTES = 64 << 10;
 
   private final Disk.OpenFile file;
@@ -16,15 +20,19 @@ final class Segment implements AutoCloseable {
   final long first;
   final long termBefore;
 
-  /** Where each record begins, and behind them where the next one will. */
+  /**
+   * Each record's offset, followed by the end offset.
+   */
   private int[] starts = new int[64];
 
   private int count;
   private long lastTerm;
   private int fileBytes;
 
-  /** Records that are not in the file yet. */
-  private ByteBuffer waiting = ByteBuffer.allocate(GROWTH_BYTES);
+  /**
+   * The write buffer.
+   */
+  private ByteBuffer buffer = ByteBuffer.allocate(GROWTH_BYTES);
 
   private Segment(Disk.OpenFile file, String name, long first, long termBefore, int fileBytes) {
     this.file = file;
@@ -40,7 +48,9 @@ final class Segment implements AutoCloseable {
     return name.startsWith(PREFIX);
   }
 
-  /** Makes the file for this entry and those that follow; it is on disk when this returns. */
+  /**
+   * Durably creates a segment.
+   */
   static Segment create(Disk disk, long first, long termBefore) throws IOException {
     String name = PREFIX + "%019d".formatted(first);
     Disk.OpenFile file = disk.open(name);
@@ -51,16 +61,17 @@ final class Segment implements AutoCloseable {
     return new Segment(file, name, first, termBefore, Layout.HEADER_BYTES);
   }
 
-  /** Whether the power failed as the file was made: it has nothing in it. */
+  /**
+   * Whether the file is all zeros, as after a power loss during its creation.
+   */
   static boolean isBlank(Disk disk, String name) throws IOException {
     byte[] bytes = disk.read(name);
     return Layout.isZero(ByteBuffer.wrap(bytes), 0, bytes.length);
   }
 
   /**
-   * Reads a file that is there.
-   *
-   * @param last whether no file follows; only there a record may have been cut off, and is removed
+   * Loads a segment.
+   * @param last whether it is the newest, the only one in which a torn record is dropped
    */
   static Segment load(Disk disk, String name, boolean last) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(disk.read(name));
@@ -93,48 +104,56 @@ final class Segment implements AutoCloseable {
     count++;
   }
 
-  /** The index of the entry that would be next. */
+  /**
+   * The next index to append.
+   */
   long next() {
     return first + count;
   }
 
-  /** The term of the last entry here, or of the one before the first. */
+  /**
+   * The last entry's term, or the preceding term if empty.
+   */
   long lastTerm() {
     return lastTerm;
   }
 
-  /** How long all records are, with the header. */
+  /**
+   * The offset after the last record.
+   */
   int end() {
     return starts[count];
   }
 
   void append(Entry entry, long safe) throws IOException {
     int bytes = Layout.recordBytes(entry.content().length);
-    if (waiting.remaining() < bytes) {
+    if (buffer.remaining() < bytes) {
       write();
-      if (waiting.capacity() < bytes) {
-        waiting = ByteBuffer.allocate(bytes);
+      if (buffer.capacity() < bytes) {
+        buffer = ByteBuffer.allocate(bytes);
       }
     }
-    Layout.put(waiting, entry, safe);
+    Layout.put(buffer, entry, safe);
     count(bytes);
     lastTerm = entry.term();
   }
 
-  /** Brings what waits into the file, but not yet safely onto the disk. */
+  /**
+   * Flushes the buffer without syncing.
+   */
   private void write() throws IOException {
-    if (waiting.position() == 0) {
+    if (buffer.position() == 0) {
       return;
     }
-    int at = end() - waiting.position();
+    int at = end() - buffer.position();
     if (end() > fileBytes) {
       int grown = end() / GROWTH_BYTES * GROWTH_BYTES + GROWTH_BYTES;
       ByteBuffer zeros = ByteBuffer.allocate(grown - end());
       file.write(end(), zeros);
       fileBytes = grown;
     }
-    file.write(at, waiting.flip());
-    waiting.clear();
+    file.write(at, buffer.flip());
+    buffer.clear();
   }
 
   void sync() throws IOException {
@@ -145,7 +164,7 @@ final class Segment implements AutoCloseable {
   Entry read(long index) throws IOException {
     int at = starts[(int) (index - first)];
     int end = starts[(int) (index - first) + 1];
-    if (end > end() - waiting.position()) {
+    if (end > end() - buffer.position()) {
       write();
     }
     ByteBuffer record = ByteBuffer.allocate(end - at);
@@ -156,7 +175,9 @@ final class Segment implements AutoCloseable {
     return Layout.entry(record);
   }
 
-  /** Removes all behind this entry; it cannot return once this returns. */
+  /**
+   * Durably removes the entries after this index.
+   */
   void truncate(long index) throws IOException {
     write();
     count = (int) (index + 1 - first);

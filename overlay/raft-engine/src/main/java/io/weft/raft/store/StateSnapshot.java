@@ -4,11 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The state after an entry, which stands for the log up to there.
- *
- * @param index of that entry
- * @param term of that entry; 0 when whoever sent it did not say
- * @param state as the engine wrote it
+ * A state machine snapshot.
+ * @param index the last included index
+ * @param term that entry's term; 0 if the sender omitted it
+ * @param state in the engine's encoding
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record StateSnapshot(long index, long term, byte[] state) {

@@ -5,13 +5,11 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest term that this server knows, and whom it voted for in it.
- *
+ * The current term and the vote cast in it.
  * @param term 0 before the first
- * @param candidate null when it has its vote still
+ * @param candidate null if no vote was cast
  */
 public record Vote(long term, @Nullable String candidate) {
-  /** Before the first term. */
   public static final Vote NONE = new Vote(0, null);
 
   byte[] encode() {

@@ -1,6 +1,6 @@
 /**
- * A Raft server's log, vote and snapshot on disk. Knows nothing of the engine above it, and reaches
- * the disk only through {@link io.weft.raft.store.Disk}.
+ * Engine-independent storage for a Raft log, vote and snapshot. All I/O goes through {@link
+ * io.weft.raft.store.Disk}.
  */
 @NullMarked
 package io.weft.raft.store;

@@ -18,9 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Hosts that are in the cluster no more by an operator's word: those that are shut out, and those
- * that will not come back. They are given up as left once they are found dead, as everybody finds
- * them.
+ * Evicts revoked and removed hosts, and marks them as left once they are detected as failed.
  */
 public final class EvictionController implements Controller {
   private final HostContext context;
@@ -36,8 +34,7 @@ public final class EvictionController implements Controller {
   }
 
   /**
-   * INV-SEC-3: whoever is shut out has neither links nor keys with this host, and is not heard or
-   * counted on any more.
+   * INV-SEC-3: a revoked host loses its links and keys, and its gossip is ignored.
    */
   void registryChanged() {
     // A replica that was far behind may see only the tombstone.
@@ -50,7 +47,7 @@ public final class EvictionController implements Controller {
       if (host.state() == HostState.REVOKED && !directory.isExpelled(peer)) {
         cut(peer);
       } else if (host.state() == HostState.FENCED) {
-        context.gossip(new GossipInput.ForceLeave(peer)); // if it has failed; else nothing happens
+        context.gossip(new GossipInput.ForceLeave(peer)); // no effect unless it has failed
       }
     }
   }
@@ -62,7 +59,7 @@ public final class EvictionController implements Controller {
   }
 
   private void cut(NodeId peer) {
-    context.saveRegistry(); // or the next start would begin with it as a member
+    context.saveRegistry(); // otherwise a restart would readmit it
     context.out().shutOut(peer);
     directory.expel(peer);
     links.cut(peer);

@@ -36,11 +36,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an operator decides about hosts: who votes, who is shut out, and who will not come back. The
- * registry knows its hosts, but not who is alive; so that is looked at here, where it is asked for.
+ * Validates and proposes operator commands on hosts and voters. Liveness is checked here because
+ * the registry does not track it.
  */
 public final class HostAdminController implements Controller {
-  /** After its start a host may not have heard of all others yet. */
+  /**
+   * Membership may be incomplete for this long after startup.
+   */
   static final long ACQUAINTED_MILLIS = 60_000;
 
   private final HostContext context;
@@ -97,8 +99,8 @@ public final class HostAdminController implements Controller {
   }
 
   /**
-   * Why the registry cannot do without a host, or null. Its links are cut at once, so the others
-   * must be a majority by themselves to take it out of the voters.
+   * Returns an error if revoking the host would lose quorum, or null. Its links close at once, so
+   * the other voters must form a majority without it.
    */
   private @Nullable String needed(NodeId host) {
     if (!voters.engineServes()) {
@@ -180,7 +182,7 @@ public final class HostAdminController implements Controller {
   }
 
   /**
-   * Why these hosts cannot be the voters as things are, or null; unknown ones are refused later.
+   * Returns why these hosts cannot be the voters, or null. The registry rejects unknown hosts.
    */
   private @Nullable String noMajority(List<NodeId> pinned) {
     RegistryView view = replica.view();
@@ -215,7 +217,9 @@ public final class HostAdminController implements Controller {
     return directory.member(id).orElse(null);
   }
 
-  /** Why a host cannot be said to be gone, or null. */
+  /**
+   * Returns why the host cannot be removed, or null.
+   */
   private @Nullable String notGone(NodeId id) {
     String name = name(id);
     if (id.equals(context.self)) {

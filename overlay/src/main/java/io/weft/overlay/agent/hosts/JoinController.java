@@ -51,30 +51,39 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Lets new hosts in. A joiner comes over a link on which it has checked the CA's pin but has proven
- * nothing itself; its token is counted by the registry, and a voter, which holds the CA's key,
- * signs its certificate. A host that holds no such key passes the request on to one that does.
+ * Admits new hosts. A joiner has verified the CA pin but is itself unauthenticated. The registry
+ * consumes its token, and a holder of the CA key signs its certificate; other hosts forward the
+ * request.
  */
 public final class JoinController implements Controller {
-  /** The most joins under way. */
   static final int MAX_PENDING = 64;
 
-  /** A join that was passed on and brought no answer is forgotten after this time. */
+  /**
+   * The timeout of a forwarded join.
+   */
   static final long FORWARD_MILLIS = 20_000;
 
-  /** The most links of joiners from one address; as many may join at once from behind one. */
+  /**
+   * Also limits concurrent joins from behind one NAT.
+   */
   public static final int MAX_LINKS_OF_ONE_SOURCE = 8;
 
-  /** The most members that a joiner is told of; gossip tells it the rest. */
+  /**
+   * A joiner learns the other members by gossip.
+   */
   static final int MAX_SEEDS = 32;
 
   /** A joining host dials every seed. */
   private static final int MAX_SPARSE_SEEDS = 4;
 
-  /** A link without a certificate is closed after this time, whatever is under way on it. */
+  /**
+   * The maximum lifetime of an unauthenticated link.
+   */
   public static final long JOINER_MILLIS = 30_000;
 
-  /** The longest token id, secret or host name that is looked at, in characters. */
+  /**
+   * The maximum length of a token ID, secret or host name, in characters.
+   */
   public static final int MAX_TEXT = 255;
 
   private record Pending(
@@ -182,7 +191,6 @@ public final class JoinController implements Controller {
     }
   }
 
-  /** Another member passes on what a joiner sent it. */
   void forwarded(NodeId from, ForwardedJoin message) {
     Consumer<JoinReply> reply =
         answer ->
@@ -201,7 +209,7 @@ public final class JoinController implements Controller {
           refusal("a forwarded join from a source of more than " + MAX_TEXT + " characters"));
       return;
     }
-    // A member may lie about whom it speaks for; then only its own joiners are kept waiting.
+    // A member that forges the source throttles only its own joiners.
     String source = directory.nameOf(from) + " for " + message.getSource();
     if (refused.tooMany(source)) {
       reply.accept(refusal(TOO_MANY_REFUSALS));

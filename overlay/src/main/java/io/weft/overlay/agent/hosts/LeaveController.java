@@ -22,26 +22,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leaving in good order: the host's addresses are given up, then its blocks are given back, its
- * vote goes to another, its peers are told, and only then does it end.
- *
- * <p>Addresses go before blocks: from when a block's release is written down its quarantine runs,
- * and a host that hears of that late, or is frozen, would use them past its end (INV-IPAM-2). It
- * first finds out whether the registry answers, so that where it does not nothing is lost
- * (docs/internals/registry.md).
+ * Leaves gracefully: detaches endpoints, releases blocks, hands over the vote, announces the
+ * departure and exits.
+ * <p>Endpoints go before blocks because quarantine starts when the release commits, and a lagging
+ * or paused host could use the addresses past its end (INV-IPAM-2). The registry is probed first,
+ * so that nothing is lost if it is unavailable (docs/internals/registry.md).
  */
 public final class LeaveController implements Controller {
   /**
-   * How long to wait until another host has taken over this one's vote. After that it goes if the
-   * others have a majority without it, and else stays until it can go: a host that leaves in good
-   * order never takes the registry with it.
+   * The wait for a replacement voter. Afterwards the host leaves as soon as the others have a
+   * quorum without it.
    */
   static final long HANDOVER_MILLIS = 15_000;
 
-  /** How long the endpoints' interfaces may take to be removed. */
+  /**
+   * The timeout for removing the endpoints' interfaces.
+   */
   static final long EMPTY_MILLIS = Detachments.REMOVE_MILLIS;
 
-  /** How often it looks, after that time, whether it can go. */
+  /**
+   * The poll interval after the handover timeout.
+   */
   static final long LOOK_MILLIS = 500;
 
   private enum Phase {
@@ -86,18 +87,18 @@ public final class LeaveController implements Controller {
         });
   }
 
-  /** Goes on where the last run ended. */
   @Override
   public void start() {
     doubt.start();
   }
 
-  /** Whether this host is about to leave, or has left. */
   boolean isUnderWay() {
     return phase != Phase.STAYING;
   }
 
-  /** Answered when this host has left, or stays and why. */
+  /**
+   * Replies once the host has left, or with the reason that it cannot.
+   */
   void begin(Reply<NodeId> whom) {
     if (phase != Phase.STAYING) {
       whom.refused(new Refusal(Refusal.Kind.REFUSED, "this host is already leaving"));
@@ -143,7 +144,7 @@ public final class LeaveController implements Controller {
       return;
     }
     if (!endpoints.hasGivenBack() && emptyDeadlineNanos > context.now()) {
-      return; // what is given back by itself need not rest
+      return; // addresses returned individually skip the quarantine
     }
     phase = Phase.RELEASING;
     doubt.asked();
@@ -194,7 +195,7 @@ public final class LeaveController implements Controller {
 
   private void handOver() {
     phase = Phase.HANDING_OVER;
-    endpoints.close(); // released by another way, such as an earlier run's wish, it has some yet
+    endpoints.close(); // endpoints may remain if an earlier run requested the release
     doubt.end();
     voters.leaving();
     handoverDeadlineNanos = context.inMillis(HANDOVER_MILLIS);
@@ -209,8 +210,7 @@ public final class LeaveController implements Controller {
       releaseIfEmpty();
     }
     if (mayStay() && released()) {
-      // A release whose answer never came, or came to a process that was killed, took effect after
-      // all: others may soon be given the blocks (INV-IPAM-1).
+      // An unacknowledged release has committed, so the blocks may soon be reassigned (INV-IPAM-1).
       context.event(
           "leaving", context.self.shortForm(), "the pending release of its blocks succeeded");
       handOver();
@@ -251,7 +251,9 @@ public final class LeaveController implements Controller {
     }
   }
 
-  /** Whether no release is under way, so that one that took effect is an earlier one. */
+  /**
+   * Whether this attempt has not yet sent a release, so a committed one must be earlier.
+   */
   private boolean mayStay() {
     return phase == Phase.STAYING || phase == Phase.PROBING || phase == Phase.EMPTYING;
   }

@@ -5,19 +5,18 @@ import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.endpoint.EndpointController;
 
 /**
- * A release of this host's blocks was asked for, and no answer came: it may have taken effect, or
- * may yet. No address of them was in use any more when it was asked for, and until this is known
- * none is given out (INV-IPAM-2).
- *
- * <p>It is known once the registry has answered a later request of this host, sent when no voter
- * can have the release before its engine any more: what was not committed before that answer never
- * will be. The doubt outlives the process.
+ * Tracks an unanswered release of this host's blocks, which may have committed or may yet commit.
+ * The blocks were unused, and stay so until the outcome is known (INV-IPAM-2). This state survives
+ * restarts.
+ * <p>The outcome is known once the registry answers a request sent after the release has expired on
+ * every voter: a release not committed by then never will be.
  */
 public final class PendingRelease {
-  /** After this no voter tries to commit the release any more. */
+  /**
+   * After this, no voter still tries to commit the release.
+   */
   public static final long SETTLED_MILLIS = 2 * Proposer.REQUEST_MILLIS;
 
-  /** How often the registry is asked then. */
   static final long ASK_MILLIS = 5_000;
 
   private final HostContext context;
@@ -25,12 +24,13 @@ public final class PendingRelease {
   private final EndpointController endpoints;
   private boolean open;
 
-  /** No voter has the release before its engine any more. */
   private long settledNanos;
 
   private long askNanos;
 
-  /** Rises with each release: what is learnt of an earlier one says nothing of a later one. */
+  /**
+   * Counts releases, so that a stale probe cannot resolve a later one.
+   */
   private long round;
 
   PendingRelease(HostContext context, Proposer proposer, EndpointController endpoints) {
@@ -39,29 +39,34 @@ public final class PendingRelease {
     this.endpoints = endpoints;
   }
 
-  /** Goes on with the doubt that the last run ended in. */
+  /**
+   * Resumes a release left pending by the previous run.
+   */
   void start() {
     if (endpoints.releaseAsked()) {
-      endpoints.close(); // there is none, unless the file is of a version that asked sooner
+      endpoints.close(); // only a file from an older version still has endpoints
       endpoints.open();
       begin();
     }
   }
 
-  /** A release is asked for; kept before that is done. */
+  /**
+   * Persists the intent; call before sending the release.
+   */
   void asked() {
     round++;
     endpoints.releaseAsked(true);
   }
 
-  /** No answer came to it in time, or to an earlier run. */
+  /**
+   * Marks the outcome as unknown.
+   */
   void begin() {
     open = true;
     settledNanos = context.inMillis(SETTLED_MILLIS);
     askNanos = settledNanos;
   }
 
-  /** It is known what came of it. */
   void end() {
     open = false;
     endpoints.releaseAsked(false);

@@ -6,21 +6,21 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 
 /**
- * How often joins from one source were refused lately. Each refusal may have cost an entry in the
- * registry, so a source that is refused again and again is not asked any more for a while; others
- * are not touched by it.
+ * Rate-limits failed joins per source, since each can cost a registry entry.
  */
 public final class RefusedJoins {
-  /** Refusals of one source within the window, after which all further ones go unread. */
+  /**
+   * After this many failures within the window, requests are rejected unchecked.
+   */
   public static final int MAX_OF_ONE_SOURCE = 8;
 
-  /** The window. */
   public static final long WINDOW_MILLIS = 60_000;
 
-  /** Sources that are remembered; the one that was refused longest ago is forgotten first. */
+  /**
+   * The source with the oldest last failure is evicted first.
+   */
   public static final int MAX_SOURCES = 1024;
 
-  /** The longest text of a source that is kept, in characters. */
   private static final int MAX_SOURCE_CHARS = 64;
 
   private final HostContext context;

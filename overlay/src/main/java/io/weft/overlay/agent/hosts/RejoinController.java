@@ -29,13 +29,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An operator said that this host will not come back, and here it is (docs/internals/registry.md).
- * It registers again, which gives it, under a higher fence, those of its blocks that nobody had
- * since; endpoints whose addresses lie elsewhere are given up as soon as that is known here
- * (INV-IPAM-1).
+ * Registers this host again after an operator removed it (docs/internals/registry.md). It regains
+ * its unreassigned blocks under a higher fence, and drops endpoints in other blocks as soon as it
+ * learns of the loss (INV-IPAM-1).
  */
 public final class RejoinController implements Controller {
-  /** How long after a request that was not answered it asks again. */
   static final long RETRY_MILLIS = 1_000;
 
   private final HostContext context;
@@ -56,7 +54,6 @@ public final class RejoinController implements Controller {
     this.departure = departure;
   }
 
-  /** Whether this host is not yet back. */
   boolean isUnderWay() {
     return removed;
   }
@@ -92,8 +89,8 @@ public final class RejoinController implements Controller {
   }
 
   /**
-   * To be called with each change of the registry, before anything else is kept on the disk: a
-   * process that ends in between begins again where it was removed.
+   * Must run on each registry change before anything else is persisted, so that a crash cannot hide
+   * the removal.
    */
   void registryChanged() {
     boolean before = removed;
@@ -109,19 +106,21 @@ public final class RejoinController implements Controller {
           "host-returns",
           context.self.shortForm(),
           "this host was removed from the cluster and is registering again");
-      // The life that was declared over is not listened to once it is forgotten.
+      // Peers ignore the removed generation once they have forgotten it.
       context.gossip(new GossipInput.BeginAnew());
       askNanos = context.now();
     }
   }
 
-  /** Gives up what is not this host's any more, and tells of the rest under its new fence. */
+  /**
+   * Drops endpoints whose lease is gone, and republishes the rest under the new fence.
+   */
   private void heedLeases() {
     RegistryView view = replica.view();
     for (LocalEndpoint endpoint : endpoints.known()) {
       String network = endpoint.record().networkId();
       if (view.networkById(network).isEmpty()) {
-        continue; // removed under it; nobody is given its addresses
+        continue; // the network was deleted, so its addresses cannot be reassigned
       }
       if (hasLostLease(view, endpoint.record())) {
         continue; // LeaseRecovery asks for it
@@ -146,8 +145,7 @@ public final class RejoinController implements Controller {
   }
 
   /**
-   * Whether a block was leased in an earlier era, and the registry knows nothing of it now; of two
-   * it may know one.
+   * Whether any of the endpoint's leases is from an earlier era and missing from the registry.
    */
   private boolean hasLostLease(RegistryView view, EndpointRecord endpoint) {
     List<Lease> known = new ArrayList<>();
@@ -166,7 +164,7 @@ public final class RejoinController implements Controller {
     }
     askNanos = context.inMillis(RETRY_MILLIS);
     if (departure.isUnderWay()) {
-      return; // who leaves does not come back
+      return;
     }
     if (!context.storage.isWritable()) {
       return; // a restart would revive lost endpoints, and never learn of the removal

@@ -33,11 +33,10 @@ import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes this host through a {@link CaRotation}. Each step is on the disk before the registry is
- * told of it, and none is ever taken back, however old the registry's copy is after a crash.
+ * Performs this host's part of a {@link CaRotation}. Each step is persisted before it is reported,
+ * and is never undone by a stale replica after a crash.
  */
 public final class CaController implements Controller {
-  /** A step that is not done is tried so often. */
   static final long AGAIN_MILLIS = 500;
 
   private final HostContext context;
@@ -48,10 +47,11 @@ public final class CaController implements Controller {
   private final Proposer proposer;
   private final LocalCa localCa;
 
-  /** What was last acted on. */
   private CaRotation seen = CaRotation.NONE;
 
-  /** The last rotation that could not be followed; that is told once. */
+  /**
+   * The last rotation whose failure was reported.
+   */
   private int refused = -1;
 
   private long againNanos = Long.MAX_VALUE;
@@ -77,7 +77,10 @@ public final class CaController implements Controller {
     bus.onMessage(BodyCase.RENEWAL, (_, m) -> renewed(m.getRenewal().toByteArray()));
   }
 
-  /** What a CA signs for its successor: else any member that feeds a copy could name one. */
+  /**
+   * The statement that a CA signs for its successor, so that a member serving the replica cannot
+   * substitute its own CA.
+   */
   public static String endorsement(X509Certificate next) {
     return "weft CA is followed by " + ClusterCa.fingerprint(next);
   }
@@ -162,7 +165,6 @@ public final class CaController implements Controller {
     }
   }
 
-  /** A member asks for a new certificate. */
   void asked(NodeId from, byte[] request) {
     byte[] certificate = sign(from, request);
     if (certificate != null) {
@@ -194,7 +196,6 @@ public final class CaController implements Controller {
     return rotation.unaware().isEmpty() && rotation.unrenewed().contains(host);
   }
 
-  /** A voter's answer. */
   void renewed(byte[] certificate) {
     NodeIdentity own = context.identity;
     X509Certificate next = own.otherCa();
@@ -218,14 +219,16 @@ public final class CaController implements Controller {
     }
   }
 
-  /** INV-SEC-3: the former CA opens no door any more, and who came in by it alone is put out. */
+  /**
+   * INV-SEC-3: stops trusting the old CA, and disconnects peers that are not active hosts.
+   */
   private void retire(CaRotation rotation) {
     NodeIdentity own = context.identity;
     boolean believed = is(own.otherCa(), rotation.former());
     if (believed && take(own.believing(null))) {
       context.event(
           "ca-retired", "rotation " + rotation.number(), "all hosts have a new certificate");
-      againNanos = context.inMillis(AGAIN_MILLIS); // for links that this host has not heard of yet
+      againNanos = context.inMillis(AGAIN_MILLIS); // repeat for links that are still being reported
     }
     if (believed || retiring) {
       cutStrangers();

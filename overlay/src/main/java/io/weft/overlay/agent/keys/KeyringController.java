@@ -35,28 +35,28 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps this host's gossip keyring in line with the registry, which says which keys are accepted
- * and which one seals, but holds no key. A key that is missing here is asked for over the links to
- * other members, which need no gossip key; so a host that was away gets in again.
- *
- * <p>What is held is on the disk first, then in use, then told to all in the host's record: what a
- * host says it holds it holds for good. Until a missing key has come, the host stays with what it
- * has.
- *
+ * Reconciles the gossip keyring with the registry, which lists the accepted and active keys but
+ * holds no secrets. Missing keys are fetched over links, which need no gossip key, so a host that
+ * was down can rejoin.
+ * <p>A key is persisted, then used, then advertised in the host record. Until a missing key
+ * arrives, the current keyring stays in use.
  * <p>A peer's keyring that is ahead of the replica cannot be verified, so it is never saved. It is
  * used only while no quorum responds, because the host would otherwise be cut off from gossip.
  */
 public final class KeyringController implements Controller {
-  /** A key that is missing is asked for so often, each time of another peer. */
+  /**
+   * The interval between requests for a missing key, each to a random peer.
+   */
   static final long ASK_MILLIS = 500;
 
-  /** A keyring that is ahead of the registry here for so long is held against a majority's. */
+  /**
+   * A keyring that stays ahead of the replica this long is verified with a quorum.
+   */
   static final long DOUBT_MILLIS = 30_000;
 
   /** How long a quorum has to confirm or refute an offered keyring before it is used. */
   private static final long VERIFY_MILLIS = 2_000;
 
-  /** A longer text is no keyring. */
   static final int MAX_KEYRING_BYTES = 1_024;
 
   private final HostContext context;
@@ -66,18 +66,26 @@ public final class KeyringController implements Controller {
   private final RegistryReplica replica;
   private final Proposer proposer;
 
-  /** When to ask, or to save, again; {@link Long#MAX_VALUE} while nothing is missing. */
+  /**
+   * When to retry the request or save; {@link Long#MAX_VALUE} if nothing is missing.
+   */
   private long againNanos = Long.MAX_VALUE;
 
-  /** Not asked before this, whatever comes. */
+  /**
+   * Rate-limits requests.
+   */
   private long notBeforeNanos = Long.MIN_VALUE;
 
   private boolean unsaved;
 
-  /** When to ask whether the registry has come as far as the keyring says. */
+  /**
+   * When to verify the saved keyring's revision with a quorum.
+   */
   private long doubtNanos = Long.MAX_VALUE;
 
-  /** It has not: the keyring is in use only until there is another. */
+  /**
+   * A quorum refuted that revision; the keyring is used only until it is replaced.
+   */
   private boolean disproved;
 
   private GossipKeys saved;
@@ -92,7 +100,9 @@ public final class KeyringController implements Controller {
   private long useOfferedNanos = Long.MAX_VALUE;
   private boolean verifying;
 
-  /** How many datagrams under unknown keys there were when last looked. */
+  /**
+   * The last observed count of datagrams with unknown keys.
+   */
   private long unknownSeen;
 
   public KeyringController(Cluster cluster, GossipKeyring keyring) {
@@ -124,7 +134,9 @@ public final class KeyringController implements Controller {
     return replica.view().gossipEpochs();
   }
 
-  /** Whether the registry here is as new as the keyring, so that it has the say. */
+  /**
+   * Whether the replica is at least as new as the keyring, and so authoritative.
+   */
   private boolean registryKnows() {
     return replica.view().created() && replica.index() >= revision();
   }
@@ -133,7 +145,9 @@ public final class KeyringController implements Controller {
     return disproved ? -1 : saved.revision();
   }
 
-  /** What this host tells all others that it holds: not what it only proposes. */
+  /**
+   * The keys to advertise, excluding any that is only proposed.
+   */
   public HostRecord.HeldKeys held() {
     int newest = registryKnows() ? epochs().newest() : Integer.MAX_VALUE;
     if (held == null || heldUpTo != newest) {
@@ -144,17 +158,17 @@ public final class KeyringController implements Controller {
     return held;
   }
 
-  /** What a host that joins is given. */
   public GossipKeys forJoiner() {
     return saved.only(held().accepted());
   }
 
-  /** The registry here has changed: be what it says. */
   void follow() {
     settle(Collections.emptySortedMap());
   }
 
-  /** Takes of the told keys what the registry accepts and this host lacks, then follows it. */
+  /**
+   * Adopts the received keys that the registry accepts, and drops those it does not.
+   */
   private void settle(SortedMap<Integer, byte[]> told) {
     if (!registryKnows()) {
       againNanos = Long.MAX_VALUE;
@@ -186,7 +200,9 @@ public final class KeyringController implements Controller {
     return epochs.accepts(key.getKey(), GossipKeys.fingerprint(key.getKey(), key.getValue()));
   }
 
-  /** Puts a keyring to disk and then to use; without the disk it is not used. */
+  /**
+   * Persists a keyring, and uses it only if that succeeds.
+   */
   private boolean take(GossipKeys keys) {
     if (keys.sameAs(saved)) {
       return true;
@@ -208,9 +224,10 @@ public final class KeyringController implements Controller {
     return written;
   }
 
-  // --- between members ---
 
-  /** A peer is there: whichever of the two has the newer keyring gives it to the other. */
+  /**
+   * Both ends ask, so the newer keyring wins.
+   */
   void linkUp(NodeId peer) {
     ask(peer);
   }
@@ -226,7 +243,9 @@ public final class KeyringController implements Controller {
             .toByteArray());
   }
 
-  /** Gives a peer what it lacks, if this host has all that the registry says, and the peer less. */
+  /**
+   * Sends the keyring if it is current and the peer's is older.
+   */
   void asked(NodeId from, KeyringAsk message) {
     GossipKeys own = saved;
     GossipEpochs epochs = epochs();
@@ -243,9 +262,7 @@ public final class KeyringController implements Controller {
   }
 
   /**
-   * A member gives its keyring.
-   *
-   * @return whether it can be read
+   * Handles a peer's keyring; returns false if it is malformed.
    */
   boolean given(ByteString text) {
     if (text.size() > MAX_KEYRING_BYTES) {
@@ -308,7 +325,7 @@ public final class KeyringController implements Controller {
     long claimed = revision();
     proposer.probe(
         () -> {
-          againNanos = context.now(); // the question alone may have brought the registry so far
+          againNanos = context.now(); // the probe itself may have advanced the replica
           if (claimed > replica.index() && revision() >= claimed) {
             disproved = true;
             refused(claimed);
@@ -326,14 +343,14 @@ public final class KeyringController implements Controller {
       doubt();
     }
     if (keyring.unknownKeys() != unknownSeen) {
-      // A datagram came under a key that is not held here: perhaps this host was away.
+      // An unknown key suggests a missed rotation.
       unknownSeen = keyring.unknownKeys();
       againNanos = Math.min(againNanos, Math.max(context.now(), notBeforeNanos));
     }
     if (againNanos > context.now()) {
       return;
     }
-    follow(); // perhaps the disk takes it now
+    follow(); // retries a failed save
     boolean lacks = againNanos != Long.MAX_VALUE;
     List<NodeId> peers = whomToAsk();
     if (!peers.isEmpty()) {
@@ -348,7 +365,9 @@ public final class KeyringController implements Controller {
     return offered != null || keyring.unknownKeys() != unknownSeen;
   }
 
-  /** The linked peers that say they hold what is missing here, or else all. */
+  /**
+   * The connected peers that advertise all accepted keys, or else all connected peers.
+   */
   private List<NodeId> whomToAsk() {
     List<NodeId> peers = links.up();
     List<NodeId> holders = new ArrayList<>();
@@ -366,14 +385,12 @@ public final class KeyringController implements Controller {
     return Math.min(useOfferedNanos, Math.min(againNanos, doubtNanos));
   }
 
-  // --- the operator ---
 
   /**
-   * Begins a rotation. The new key is on this host's disk before the registry hears of it, so that
-   * it is never accepted without being anywhere.
-   *
+   * Starts a rotation. The key is persisted before it is proposed, so an accepted key always has a
+   * holder.
    * @param secret 32 random bytes
-   * @param reply is told the new key's epoch when the registry has it; the rest goes by itself
+   * @param reply receives the new epoch once it is committed; the later phases are automatic
    */
   void rotate(byte[] secret, Reply<Integer> reply) {
     GossipEpochs epochs = epochs();
@@ -389,7 +406,7 @@ public final class KeyringController implements Controller {
       return;
     }
     int epoch = epochs.newest() + 1;
-    // One whose outcome was never known may be in the registry yet: the same is asked for again.
+    // Reuse a key whose proposal had an unknown outcome, since it may still commit.
     byte[] proposed = saved.secrets().getOrDefault(epoch, secret);
     if (!take(saved.with(epoch, proposed))) {
       reply.refused(
@@ -414,7 +431,9 @@ public final class KeyringController implements Controller {
         });
   }
 
-  /** The registry wants none of this key. */
+  /**
+   * Discards a key that the registry rejected.
+   */
   private void withdraw(int epoch) {
     GossipKeys own = saved;
     if (epoch > epochs().newest() && own.secrets().containsKey(epoch)) {

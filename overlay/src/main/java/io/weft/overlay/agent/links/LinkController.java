@@ -46,7 +46,6 @@ public final class LinkController implements Controller {
     return links.nextDeadlineNanos();
   }
 
-  /** A link that this host dialled is open. */
   void dialed(HostInput.Dialed link) {
     if (replica.view().revoked(link.peer())) {
       context.out().closeLink(link.linkId());
@@ -59,7 +58,6 @@ public final class LinkController implements Controller {
     }
   }
 
-  /** A member opened a link. */
   void accepted(HostInput.Accepted link) {
     if (replica.view().revoked(link.peer())) {
       context.reject("LINK_OF_REVOKED");
@@ -71,7 +69,9 @@ public final class LinkController implements Controller {
     }
   }
 
-  /** Who came without a certificate may ask to join, and nothing else. */
+  /**
+   * An unauthenticated peer may only send join requests.
+   */
   void message(long linkId, Channel channel, byte[] bytes) {
     NodeId peer = links.peerOf(linkId);
     if (channel == Channel.JOIN || peer == null || !links.admit(linkId, channel, bytes)) {

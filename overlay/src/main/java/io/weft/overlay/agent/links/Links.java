@@ -45,8 +45,7 @@ public final class Links {
   private final TreeMap<Long, NodeId> peerOf = new TreeMap<>();
 
   /**
-   * A signal leads to further inputs; both wait their turn, so that the core is never stepped from
-   * within its own step.
+   * Inputs and signals are queued so that the core is never re-entered.
    */
   private final Deque<LinkInput> inputs = new ArrayDeque<>();
 
@@ -247,7 +246,9 @@ public final class Links {
     return peerOf.get(linkId);
   }
 
-  /** The members that there is a link to, by id. */
+  /**
+   * The connected peers, sorted by ID.
+   */
   public List<NodeId> up() {
     return List.copyOf(linkOf.keySet());
   }
@@ -304,7 +305,9 @@ public final class Links {
     step(new LinkInput.Closed(linkId, cause));
   }
 
-  /** Ends every link with a peer that is shut out; what still comes on one of them is ignored. */
+  /**
+   * Closes all links to a revoked peer; messages still in flight are ignored.
+   */
   public void cut(NodeId peer) {
     step(new LinkInput.Unwant(peer));
     for (var link : List.copyOf(peerOf.entrySet())) {
@@ -314,14 +317,16 @@ public final class Links {
     }
   }
 
-  /** Sends, or says false when there is no link. */
+  /**
+   * Returns false if there is no link or the message is too large.
+   */
   public boolean send(NodeId peer, Channel channel, byte[] bytes) {
     Long link = linkOf.get(peer);
     if (link == null) {
       return false;
     }
     if (bytes.length > Transport.MAX_MESSAGE_BYTES) {
-      // Never an exception in a step: whoever sends so much has to live without an answer.
+      // A step must not throw, so drop the message.
       context.event(
           "message-too-large", peer.shortForm(), channel + ", " + bytes.length + " bytes");
       return false;

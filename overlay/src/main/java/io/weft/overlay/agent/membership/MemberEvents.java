@@ -3,7 +3,9 @@ package io.weft.overlay.agent.membership;
 import io.weft.gossip.core.GossipEvent;
 import io.weft.overlay.agent.control.HostContext;
 
-/** Tells the operator of the members' comings and goings, in the words of the event stream. */
+/**
+ * Translates membership changes into operator events.
+ */
 final class MemberEvents {
   private MemberEvents() {}
 

@@ -14,15 +14,17 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Who has a name that members with different keys give themselves. All of them stay members, as
- * identity is the key; the name means the same one on every host that has the same view.
+ * Resolves duplicate member names. All members stay, since the key is the identity, and hosts with
+ * the same view pick the same winner.
  */
 public final class NameConflicts {
   /** Not by generation or address: a restart or a move must not hand the name to the other. */
   private static final Comparator<Member> WINNER_FIRST =
       Comparator.comparing(Member::present).reversed().thenComparing(Member::id);
 
-  /** Of each name that several have, what was told last. */
+  /**
+   * The last report for each duplicate name.
+   */
   private final Map<String, String> told = new TreeMap<>();
 
   private boolean changed;
@@ -30,7 +32,7 @@ public final class NameConflicts {
   NameConflicts() {}
 
   /**
-   * Those of this name that have not left; the first has it: one that is present, the lowest id.
+   * The members with this name that have not left, winner first: live, then lowest ID.
    */
   public static List<Member> of(String name, List<Member> members) {
     return members.stream()
@@ -39,12 +41,13 @@ public final class NameConflicts {
         .toList();
   }
 
-  /** Somebody has come, gone or become another. */
   void changed() {
     changed = true;
   }
 
-  /** Tells the operator of each conflict among those who are there, once while it lasts. */
+  /**
+   * Reports each conflict among live members once.
+   */
   void tell(HostContext context, Supplier<List<Member>> members) {
     if (!changed) {
       return;
@@ -57,7 +60,7 @@ public final class NameConflicts {
     }
     Map<String, List<Member>> byName =
         present.stream().collect(groupingBy(Member::name, TreeMap::new, toList()));
-    // At one address it is one host that was set up anew, whose former self is not missed yet.
+    // The same address means a reinstalled host whose old identity has not yet failed.
     byName
         .values()
         .removeIf(

@@ -25,19 +25,21 @@ import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 
 /**
- * Keeps on disk where the other members are, for the next start.
- *
- * <p>One that has begun in a partition knows few of them at first. So whomever it began with stays,
- * as long as there is room, until it is known what has become of him: with others alone, however
- * many, a host that starts twice apart from somebody who cannot find it either, because its own
- * address has changed, would never meet him again (INV-MEM-5). That somebody is held failed tells
- * nothing: whoever says so may know an address from before he moved.
+ * Persists peer addresses for the next start.
+ * <p>A host that starts in a partition sees few members, so the initial peers are kept, space
+ * permitting, until their fate is known. Otherwise a host that changed its address and restarted
+ * twice in a partition could lose them permanently (INV-MEM-5). A failed state is no evidence,
+ * because it may refer to an outdated address.
  */
 public final class PeerStore implements Controller {
-  /** The most addresses that are kept: at a start no more are tried. */
+  /**
+   * Also limits the addresses dialled at startup.
+   */
   public static final int MAX_KEPT = 64;
 
-  /** Who has an address, of a host that was installed anew and its former self. */
+  /**
+   * Picks the current owner of an address shared by a reinstalled host's identities.
+   */
   private static final BinaryOperator<Member> LATER =
       BinaryOperator.maxBy(
           Comparator.comparing(Member::present).thenComparingLong(Member::generation));
@@ -49,12 +51,14 @@ public final class PeerStore implements Controller {
   private final Links links;
   private boolean changed;
 
-  /** Those that this host began with, and of whom it has heard nothing since. */
+  /**
+   * The initial peers that have not been seen since startup.
+   */
   private final List<KnownPeer> unheard;
 
   /**
-   * What is on disk. It is written only when something else is to be there: a host whose file
-   * exists has met others, and founds no cluster any more.
+   * The file's content. It is written only on a change, because its existence prevents
+   * bootstrapping a cluster.
    */
   private List<KnownPeer> saved;
 
@@ -74,12 +78,10 @@ public final class PeerStore implements Controller {
     bus.on(Signal.RegistryChanged.class, _ -> changed());
   }
 
-  /** A member came, went, or has another address, or the registry says something new. */
   void changed() {
     changed = true;
   }
 
-  /** Saves it if something changed. */
   @Override
   public void runDue() {
     if (!changed) {
@@ -93,7 +95,6 @@ public final class PeerStore implements Controller {
     }
     strikeOut(unheard, context.options.former().size(), others, replica.view());
     List<KnownPeer> kept = contacts(others);
-    // Most of what happens to members does not move them.
     if (!kept.equals(saved) && context.out().savePeers(kept)) {
       saved = kept;
     }
@@ -122,10 +123,8 @@ public final class PeerStore implements Controller {
   }
 
   /**
-   * Takes out who is there again, whose address another has, and who has left for good; and an
-   * address whose owner is not known, once as many members are known as this host began with.
-   *
-   * @param began how many this host began with
+   * Removes peers that are back, have left, or whose address was reused. Addresses without an ID
+   * are removed once {@code began}, the initial number of peers, are known.
    */
   public static void strikeOut(
       List<KnownPeer> unheard, int began, List<Member> others, RegistryView registry) {
@@ -154,7 +153,9 @@ public final class PeerStore implements Controller {
         .isPresent();
   }
 
-  /** What to keep; when it is too much, first of all those that are there. */
+  /**
+   * Selects the peers to save, preferring live ones.
+   */
   public static List<KnownPeer> kept(List<Member> others, List<KnownPeer> unheard) {
     List<Member> known = new ArrayList<>(others);
     known.removeIf(member -> member.state() == MemberState.LEFT);

@@ -24,12 +24,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Users' labels, events and queries on this host: what is fired and asked here, and this host's
- * answers. Queries that every host answers itself: {@code ping} with its name and version, as a
- * user's check that it is there and works.
+ * Handles labels, user events and queries.
  */
 public final class UserEventController implements Controller {
-  /** What is answered by every agent. */
+  /**
+   * The built-in query; every agent responds with its name and version.
+   */
   static final String PING = "ping";
 
   private final HostContext context;

@@ -19,12 +19,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the other members say of themselves by gossip, parsed: their hosts, endpoints and public
- * keys. A failed member's are remembered while the member is, because its tunnel must not be taken
- * apart (see {@link io.weft.overlay.planner.PeerKeys}), nor the way to its endpoints.
+ * The peers' parsed gossip records: hosts, endpoints and public keys. A failed member's records are
+ * kept until it is forgotten, to preserve its tunnel (see {@link io.weft.overlay.planner.PeerKeys})
+ * and the routes to its endpoints.
  */
 public final class Directory {
-  /** The key under which a member gossips its public key: SubjectPublicKeyInfo, DER. */
+  /**
+   * The record key of a member's public key, a DER SubjectPublicKeyInfo.
+   */
   public static final String PUBLIC_KEY = "pk";
 
   private final GossipCore gossip;
@@ -54,7 +56,9 @@ public final class Directory {
         .ifPresent(host -> hosts.put(id, host));
   }
 
-  /** From now on as if there were no such member: nothing that it says of itself counts. */
+  /**
+   * Drops a member's records and ignores its future ones.
+   */
   public void expel(NodeId id) {
     expelled.add(id);
     endpoints.remove(id);
@@ -75,7 +79,9 @@ public final class Directory {
     };
   }
 
-  /** All members but this host and those that are expelled, by id. */
+  /**
+   * The peers that are not expelled, sorted by ID.
+   */
   public List<Member> others() {
     List<Member> others = new ArrayList<>(gossip.members());
     others.removeIf(m -> m.id().equals(self) || expelled.contains(m.id()));
@@ -87,27 +93,31 @@ public final class Directory {
     return id.equals(self) || expelled.contains(id) ? Optional.empty() : gossip.member(id);
   }
 
-  /** This host as a member. */
   public Member self() {
     return gossip.self();
   }
 
-  /** All members but this host, by id; those that are expelled too. */
+  /**
+   * All peers, including expelled ones, sorted by ID.
+   */
   public List<Member> everybody() {
     return gossip.members().stream().filter(m -> !m.id().equals(self)).toList();
   }
 
-  /** This host's labels, as they are now. */
   public SortedMap<String, String> ownLabels() {
     return gossip.self().labels();
   }
 
-  /** Whether all that a member has told of itself is here. */
+  /**
+   * Whether all of a member's records have arrived.
+   */
   public boolean isWhole(NodeId id) {
     return gossip.isWhole(id);
   }
 
-  /** Where this host, and all others that have not left, are reached and have their tunnels end. */
+  /**
+   * The control and tunnel addresses of this host and of peers that have not left.
+   */
   public List<InetAddress> addresses(InetAddress own) {
     List<InetAddress> addresses = new ArrayList<>(List.of(own));
     for (Member member : others()) {
@@ -122,17 +132,17 @@ public final class Directory {
     return addresses;
   }
 
-  /** Whether a member is at this address; its host record may still be that of its last life. */
+  /**
+   * Uses the member's address, since its host record may be from an earlier generation.
+   */
   public boolean isAt(NodeId id, InetAddress address) {
     return gossip.member(id).filter(member -> member.address().ip().equals(address)).isPresent();
   }
 
-  /** What is known of the other members' hosts, by id. */
   public SortedMap<NodeId, HostRecord> hosts() {
     return Collections.unmodifiableSortedMap(hosts);
   }
 
-  /** What is known of a member's host, or null. */
   public @Nullable HostRecord host(NodeId id) {
     return hosts.get(id);
   }
@@ -157,7 +167,6 @@ public final class Directory {
     return true;
   }
 
-  /** The other members' endpoints. */
   public RemoteEndpoints endpoints() {
     return endpoints;
   }
@@ -173,7 +182,9 @@ public final class Directory {
     }
   }
 
-  /** A member's public key as it gossips it, unchecked; null when it does not. */
+  /**
+   * A member's gossiped public key, unverified, or null.
+   */
   public byte @Nullable [] publicKey(NodeId id) {
     return gossip.record(id, PUBLIC_KEY).orElse(null);
   }
@@ -183,7 +194,9 @@ public final class Directory {
     return gossip.member(id).map(Member::name).orElse(id.shortForm());
   }
 
-  /** How many records of others could not be read. */
+  /**
+   * The number of malformed peer records.
+   */
   public long malformed() {
     return malformed + endpoints.malformed();
   }

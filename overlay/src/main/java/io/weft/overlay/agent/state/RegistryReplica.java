@@ -20,25 +20,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * This host's own copy of the registry, fed with committed commands in the log's order, be it from
- * the engine on this host or from a voter over a link. Keeps the last entries for those who watch.
+ * The local registry replica. Applies committed commands in log order, from the local engine or a
+ * remote voter, and retains recent entries for watchers.
  */
 public final class RegistryReplica {
-  /** The most entries that are kept for watchers; who is further behind gets the whole state. */
+  /**
+   * A watcher that lags further gets a snapshot.
+   */
   public static final int MAX_KEPT_ENTRIES = 256;
 
   /**
    * A committed command.
-   *
-   * @param afterIndex the index of the command before it; the log's other entries have indexes too
+   * @param afterIndex the previous command's index; command indexes have gaps
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Entry(long afterIndex, long index, long timeMillis, byte[] command) {}
 
   /**
-   * What an entry did here.
-   *
-   * @param changedHosts whether a host is otherwise than before
+   * The result of applying an entry.
    */
   public record Applied(
       Blob key, RegistryCommand command, CommandResult result, boolean changedHosts)
@@ -63,13 +62,15 @@ public final class RegistryReplica {
   }
 
   /**
-   * A majority of the voters is heard of: this copy is as new as theirs, but for what is under way.
+   * Records contact with a quorum: the replica is current except for entries in flight.
    */
   public void isCurrent(long nowNanos) {
     currentNanos = nowNanos;
   }
 
-  /** For how long that has not been so, in milliseconds. */
+  /**
+   * The time since the last contact with a quorum.
+   */
   public long ageMillis(long nowNanos) {
     return (nowNanos - currentNanos) / HostContext.NANOS_PER_MILLI;
   }
@@ -82,7 +83,9 @@ public final class RegistryReplica {
     return state.snapshot();
   }
 
-  /** Applies an entry, unless it is in already; malformed commands leave no {@link Applied}. */
+  /**
+   * Applies an entry. Returns empty for a duplicate or malformed one.
+   */
   public Optional<Applied> apply(long entryIndex, long timeMillis, byte[] command) {
     if (entryIndex <= index) {
       return Optional.empty();
@@ -106,14 +109,16 @@ public final class RegistryReplica {
     }
   }
 
-  /** Takes a whole state, unless the own one is as new. */
+  /**
+   * Installs a snapshot if it is newer than the replica.
+   */
   public boolean restore(long stateIndex, byte[] bytes) throws MalformedRegistryException {
     if (stateIndex <= index) {
       return false;
     }
     RegistryState told = RegistryState.restore(bytes);
     if (told.era() > NewEra.of(stateIndex)) {
-      // What era it is of is proven by its index: voters give up their logs for a later one.
+      // The index must prove the era, because voters discard their logs for a later one.
       throw new MalformedRegistryException("the snapshot's recovery epoch is ahead of its index");
     }
     state = told;
@@ -122,13 +127,17 @@ public final class RegistryReplica {
     return true;
   }
 
-  /** What the last entry changed; it may have begun a new era. */
+  /**
+   * The last entry's changes, which may include a new era.
+   */
   public RegistryUpdate news(long formerEra) {
     boolean same = state.era() == formerEra;
     return new RegistryUpdate(index, state.timeMillis(), !same, same ? state.changes() : List.of());
   }
 
-  /** The entries after an index, or empty when they are not all kept any more. */
+  /**
+   * The entries after an index, or empty if some were evicted.
+   */
   public Optional<List<Entry>> after(long afterIndex) {
     if (afterIndex == index) {
       return Optional.of(List.of());

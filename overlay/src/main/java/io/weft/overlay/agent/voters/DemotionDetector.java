@@ -6,18 +6,23 @@ import io.weft.overlay.agent.replication.Voters;
 import io.weft.overlay.agent.state.RegistryReplica;
 
 /**
- * Finds out that the voters count this one out though it takes itself for one of them: it was taken
- * out while it was away, and nobody tells it. One that asks to be taken out on a wrong guess may
- * take the majority with it; so the proof is a write that is committed without it (INV-MEM-5).
+ * Detects that this voter was removed while it was down, of which nobody notifies it. Leaving on a
+ * wrong guess could lose quorum, so the proof is a write committed without it (INV-MEM-5).
  */
 final class DemotionDetector {
-  /** For so long it has heard nothing of a linked leader when it tries a write. */
+  /**
+   * Silence from a connected leader before the probe write.
+   */
   static final long TRY_MILLIS = 10_000;
 
-  /** And for so long in the end: longer than a link may be dead and seem to be up. */
+  /**
+   * Silence before the verdict; longer than a dead link can appear up.
+   */
   static final long SURE_MILLIS = 20_000;
 
-  /** Who has not looked for so long has stood still, and seen nothing either. */
+  /**
+   * A longer gap between checks is a local pause, and restarts the measurement.
+   */
   private static final long STALL_MILLIS = 2_000;
 
   private static final long NOT_TRIED = Long.MAX_VALUE;
@@ -43,7 +48,9 @@ final class DemotionDetector {
     sinceNanos = context.now();
   }
 
-  /** To be called a few times a second. */
+  /**
+   * Must be called several times a second.
+   */
   void look() {
     if (!voters.missesLinkedLeader() || isOver(lookedNanos, STALL_MILLIS)) {
       sinceNanos = context.now();

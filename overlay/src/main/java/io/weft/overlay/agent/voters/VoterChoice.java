@@ -14,40 +14,38 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Who should vote: a pure function of the hosts, of who votes now, and of what operators said.
- *
- * <p>One votes for one or two hosts (two would stop when either fails), three for three and more,
- * five from seven on: then two hosts are left to take a failed voter's place. As many as there are
- * stay five until there are fewer than five hosts. They are spread over regions, then over zones,
- * so that no single one holds a majority where that is possible. Hosts that all can reach directly
- * come before that.
- *
- * <p>Of several voters a majority always stays, and one that votes stays for as long as it may.
- * What only improves the choice is done one voter at a time, and never while a voter is missing.
- * Failures alone never leave the registry to one voter's disk, as long as three hosts belong to the
- * cluster: one that has failed for long is replaced, but not dropped.
+ * Selects the voters: a pure function of the hosts, the current voters and the operator's policy.
+ * <p>One or two hosts have one voter, since two voters would tolerate no failure. Three hosts have
+ * three. Seven have five, which leaves two spares; five voters remain until there are fewer than
+ * five hosts. Directly reachable hosts are preferred, then an even spread over regions and zones.
+ * <p>A change among several voters keeps a majority of them. Optional improvements swap one voter
+ * at a time, and only while all voters are healthy. With three or more hosts, failures never reduce
+ * the registry to one disk: a failed voter is replaced but not dropped.
  */
 final class VoterChoice {
-  /** From so many hosts on there are five voters. */
   static final int HOSTS_FOR_FIVE = 7;
 
-  /** How a host stands with its vote; one that is not told of is gone for good. */
+  /**
+   * A host's eligibility. A host that is not a candidate has gone permanently.
+   */
   enum Standing {
-    /** It is there. */
     FIT,
-    /** It is suspected, or failed a short time ago: it keeps its place, but is given none. */
+    /**
+     * Suspect or recently failed: stays a voter, but is not promoted.
+     */
     AWAY,
-    /** It failed long ago: another takes its place, if there is one. */
+    /**
+     * Failed long ago: replaced if possible.
+     */
     LOST,
-    /** It is about to leave, and votes until another has taken over. */
+    /**
+     * Votes until it is replaced.
+     */
     LEAVING
   }
 
   /**
-   * A host of the cluster.
-   *
-   * @param region where it is, or empty
-   * @param zone where in the region, or empty
+   * A host; region and zone may be empty.
    * @param unreachableFrom how many hosts cannot connect to it directly
    */
   record Candidate(NodeId id, Standing standing, String region, String zone, int unreachableFrom) {}
@@ -66,11 +64,10 @@ final class VoterChoice {
   }
 
   /**
-   * The voters from now on, by id.
-   *
-   * @param voters who should vote until now
-   * @param leader is not taken out for the sake of a better spread, as that costs an election
-   * @param settled whether all of them do vote, and nobody else
+   * Returns the next voters, sorted by ID.
+   * @param voters the currently selected voters
+   * @param leader never swapped out to improve the spread, which would cost an election
+   * @param settled whether the actual voters equal the selected ones
    */
   static List<NodeId> of(
       List<Candidate> hosts,
@@ -99,7 +96,9 @@ final class VoterChoice {
     return host != null && host.standing() == standing;
   }
 
-  /** How many should vote, if there are as many. */
+  /**
+   * The target number of voters.
+   */
   private int count() {
     if (!policy.pinned().isEmpty()) {
       return policy.pinned().size();
@@ -113,7 +112,9 @@ final class VoterChoice {
     return five ? 5 : there + lost >= 3 ? 3 : 1;
   }
 
-  /** With what must change: voters that go, and how many there are. */
+  /**
+   * Applies the mandatory changes: removals and the voter count.
+   */
   private SortedSet<NodeId> needed() {
     TreeSet<NodeId> next = new TreeSet<>(voters);
     next.removeIf(id -> !mayStay(id));
@@ -132,7 +133,7 @@ final class VoterChoice {
     while (next.size() > size) {
       next.remove(worst(next));
     }
-    // A majority of the former ones stays, be they about to go: their turn comes next.
+    // Keep a majority of the old voters, even departing ones; the next change removes those.
     int staying = size == 1 ? 0 : Math.min(size, voters.size() / 2 + 1);
     voters.stream()
         .sorted(Comparator.comparing(id -> !hosts.containsKey(id)))
@@ -146,7 +147,9 @@ final class VoterChoice {
     return next;
   }
 
-  /** Who is missed least: not who is pinned, not the leader, rather who is away. */
+  /**
+   * The voter to drop: preferably unpinned, not the leader, and unavailable.
+   */
   private NodeId worst(SortedSet<NodeId> among) {
     return among.reversed().stream()
         .min(
@@ -158,7 +161,9 @@ final class VoterChoice {
         .orElseThrow();
   }
 
-  /** Who is to come next; there is somebody, as no more are wanted than there are. */
+  /**
+   * The host to promote. One exists, because the size is capped by the candidates.
+   */
   private NodeId best(SortedSet<NodeId> present) {
     return hosts.keySet().stream()
         .filter(id -> fit(id) && !present.contains(id))
@@ -170,7 +175,9 @@ final class VoterChoice {
         .orElseThrow();
   }
 
-  /** With one voter in another's place, if that is better. */
+  /**
+   * Swaps one voter if that improves the selection.
+   */
   private SortedSet<NodeId> improved(SortedSet<NodeId> present) {
     SortedSet<NodeId> best = present;
     Collection<NodeId> newcomers = distinctNewcomers(present);
@@ -209,7 +216,9 @@ final class VoterChoice {
     return first.values();
   }
 
-  /** How many vote although others are pinned. */
+  /**
+   * Counts the unpinned voters, if any host is pinned.
+   */
   private long misplaced(SortedSet<NodeId> chosen) {
     return policy.pinned().isEmpty()
         ? 0
@@ -224,7 +233,9 @@ final class VoterChoice {
         .sum();
   }
 
-  /** How uneven voters lie: less is better, and regions count before zones. */
+  /**
+   * Lower is more even; regions take precedence over zones.
+   */
   private record Spread(long regions, long zones) implements Comparable<Spread> {
     @Override
     public int compareTo(Spread other) {
@@ -239,7 +250,9 @@ final class VoterChoice {
         unevenness(chosen, host -> host.region() + '\n' + host.zone()));
   }
 
-  /** The sum of the squares of how many are at each place: least when they are spread evenly. */
+  /**
+   * The sum of squared counts per location, which an even spread minimizes.
+   */
   private long unevenness(SortedSet<NodeId> chosen, Function<Candidate, String> place) {
     TreeMap<String, Long> counts = new TreeMap<>();
     for (NodeId id : chosen) {

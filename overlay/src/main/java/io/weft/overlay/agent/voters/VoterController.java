@@ -30,9 +30,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's part in who votes: it knows how the hosts are, has {@link VoterChoice} choose, and
- * brings the choice before the registry. Nothing changes without a majority, because the choice is
- * a command.
+ * Runs {@link VoterChoice} on the leader and proposes the result, so every change needs a quorum.
  */
 public final class VoterController implements Controller {
 
@@ -43,7 +41,9 @@ public final class VoterController implements Controller {
   private final Proposer proposer;
   private final BrokenPaths paths;
 
-  /** Since when hosts have been held failed, or missed by this one. */
+  /**
+   * When each failed or unknown host was first noticed.
+   */
   private final TreeMap<NodeId, Long> awaySince = new TreeMap<>();
 
   private boolean asked;
@@ -70,7 +70,9 @@ public final class VoterController implements Controller {
     }
   }
 
-  /** To be called now and then while this host leads. */
+  /**
+   * Called periodically on the leader.
+   */
   void choose() {
     RegistryView view = replica.view();
     if (!view.created() || asked) {
@@ -111,7 +113,9 @@ public final class VoterController implements Controller {
         .isPresent();
   }
 
-  /** Whether those who should vote do, and each could stand in for the others altogether. */
+  /**
+   * Whether exactly the selected voters vote, and each holds the CA key.
+   */
   private boolean settled(RegistryView view) {
     List<NodeId> wanted = view.wantedVoters();
     return new TreeSet<>(voters.status().voterIds()).equals(new TreeSet<>(wanted))
@@ -145,7 +149,9 @@ public final class VoterController implements Controller {
     return candidates;
   }
 
-  /** How another host stands, or null when it is gone. */
+  /**
+   * Returns null for a host that has left.
+   */
   private @Nullable Standing standing(Host host, @Nullable Member member) {
     MemberState state = member == null ? MemberState.FAILED : member.state();
     return switch (state) {
@@ -163,7 +169,7 @@ public final class VoterController implements Controller {
         long since = awaySince.computeIfAbsent(host.id(), any -> context.now());
         long patience = replica.view().voterPolicy().replaceAfterMillis();
         boolean lately = context.now() - since < patience * HostContext.NANOS_PER_MILLI;
-        // Whom an operator has pinned no clock replaces.
+        // A pinned voter is never replaced automatically.
         boolean pinned = replica.view().voterPolicy().pinned().contains(host.id());
         yield lately || pinned ? Standing.AWAY : Standing.LOST;
       }

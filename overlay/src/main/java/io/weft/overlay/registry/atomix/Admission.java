@@ -10,10 +10,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One join of the voters, from its beginning to its end. It is over when this node is a voter in
- * the newest configuration that it was told of, though that may not be committed: its vote may be
- * what is wanting for that, and the leader that asked may be no more. Were it given up then, a
- * cluster that grows from one voter to two would never have a leader again.
+ * One attempt to join the voters. It succeeds once the newest known configuration makes this node a
+ * voter, even if uncommitted: the commit may need this node's vote, and the leader may be gone.
+ * Giving up then would leave a cluster growing from one voter to two without a leader forever.
  */
 final class Admission {
   private final EngineConfig config;
@@ -26,14 +25,12 @@ final class Admission {
   private final CompletableFuture<Void> done = new CompletableFuture<>();
   private RaftRuntime.@Nullable Cancellable timer;
 
-  /** Whether being counted in ends it no more. */
   private boolean over;
 
   /**
-   * A join that is about to begin.
-   *
-   * @param others who is asked
-   * @param stop stops the voter, and says why
+   * Prepares an attempt.
+   * @param others the voters to contact
+   * @param stop stops the voter with a reason
    */
   Admission(
       EngineConfig config,
@@ -52,7 +49,9 @@ final class Admission {
     this.stop = stop;
   }
 
-  /** Asks; ends with the admission, or fails when there was none in time. */
+  /**
+   * Completes on admission, or fails after the membership timeout.
+   */
   CompletableFuture<Void> begin() {
     timer = runtime.schedule(Duration.ofMillis(config.membershipTimeoutMillis()), this::giveUp);
     var _ = joining.join(others).whenComplete((none, error) -> answered(error));
@@ -71,14 +70,16 @@ final class Admission {
     }
   }
 
-  /** This node is a voter in the newest configuration that it was told of. */
+  /**
+   * Called when the newest known configuration makes this node a voter.
+   */
   void counted() {
     if (over) {
       return;
     }
     over = true;
     cancelTimer();
-    // First the configuration: a voter that does not know itself for one answers no candidate.
+    // Save the configuration first, or a restarted voter would ignore candidates.
     joining.keepConfiguration();
     directory.becomeVoter();
     done.complete(null);

@@ -19,10 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The consensus engine on Atomix's mended Raft core.
- *
- * <p>Every public method hands its work to the runtime's one thread. A {@link Voter} exists there
- * from bootstrap, restart or join until leave or close; an engine can join again after it left.
+ * The consensus engine, built on the patched Atomix Raft core.
+ * <p>Public methods delegate to the runtime's single thread. A {@link Voter} exists from bootstrap,
+ * restart or join until leave or close. An engine can rejoin after leaving.
  */
 public final class AtomixEngine implements ConsensusEngine {
   private static final Logger LOG = LoggerFactory.getLogger(AtomixEngine.class);
@@ -39,13 +38,17 @@ public final class AtomixEngine implements ConsensusEngine {
   private final Joins joins;
   private volatile EngineStatus status = EngineStatus.STOPPED;
 
-  /** Whether it is under way to leave the voters at its host's word. */
+  /**
+   * Whether a locally requested leave is in progress.
+   */
   private boolean leaves;
 
   private @Nullable Voter voter;
   private volatile boolean closed;
 
-  /** An engine on a real thread of its own. */
+  /**
+   * Creates an engine with its own thread.
+   */
   public AtomixEngine(EngineConfig config, StateMachine machine, ConsensusListener listener) {
     this(config, new DirectoryDisk(config.directory()), machine, listener);
   }
@@ -67,7 +70,9 @@ public final class AtomixEngine implements ConsensusEngine {
     this(config, runtime, new DirectoryDisk(config.directory()), machine, listener);
   }
 
-  /** An engine on the given runtime and disk, which stands for the configured directory. */
+  /**
+   * Uses the given disk instead of the configured directory.
+   */
   public AtomixEngine(
       EngineConfig config,
       RaftRuntime runtime,
@@ -162,8 +167,8 @@ public final class AtomixEngine implements ConsensusEngine {
   }
 
   /**
-   * A leader may commit its own removal for another, who asked for it and is gone: then nobody
-   * waits here to end it, and it could never join again.
+   * Stops a leader that committed its own removal at another node's request. No local caller is
+   * waiting to clean up, so it could otherwise never rejoin.
    */
   private void dropIfOut() {
     Voter present = voter;
@@ -266,7 +271,7 @@ public final class AtomixEngine implements ConsensusEngine {
   @Override
   public void close() {
     if (closed) {
-      return; // its thread may be gone, and would never answer
+      return; // the thread may have exited
     }
     if (!tasks.finish(this::closeNow, CLOSE_SECONDS)) {
       LOG.warn("the Raft engine did not close within {} s", CLOSE_SECONDS);
@@ -309,8 +314,8 @@ public final class AtomixEngine implements ConsensusEngine {
   }
 
   /**
-   * In the midst of a task that met a fault: from here on nothing may leave this node. The rest is
-   * done after that task, for Atomix is not to be stopped from within itself.
+   * Mutes the node immediately on a fatal error. Shutdown runs as a later task, since Atomix cannot
+   * be stopped reentrantly.
    */
   private void broken(Throwable cause) {
     String why =
@@ -326,7 +331,7 @@ public final class AtomixEngine implements ConsensusEngine {
         () -> {
           try {
             stop(why);
-          } catch (RuntimeException | Error e) { // whoever owns it has to hear of it in any case
+          } catch (RuntimeException | Error e) { // the listener must still be notified
             LOG.warn("the Raft engine did not shut down cleanly", e);
           }
           publish(EngineStatus.STOPPED);
@@ -366,7 +371,7 @@ public final class AtomixEngine implements ConsensusEngine {
       joins.counted();
     }
     if (present != null && present.out() != null) {
-      runtime.always(this::dropIfOut); // Atomix is not to be stopped from within itself
+      runtime.always(this::dropIfOut); // Atomix cannot be stopped reentrantly
     }
     if (before.role() != now.role()
         || before.term() != now.term()

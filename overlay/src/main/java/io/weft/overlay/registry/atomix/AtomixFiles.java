@@ -17,8 +17,8 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes over a directory that Atomix's own storage wrote. The new files are written beside the old
- * ones, which go only when those are whole and safe.
+ * Migrates a directory from Atomix's storage format. The old files are deleted only once the new
+ * ones are complete and synced.
  */
 final class AtomixFiles {
   private static final String PREFIX = RegistryType.SERVICE;
@@ -26,7 +26,9 @@ final class AtomixFiles {
   private static final String MEMBERS = PREFIX + ".conf";
   private static final String LOCK = "." + PREFIX + ".lock";
 
-  /** Before a segment's entries and a snapshot's state. */
+  /**
+   * The same for segments and snapshots.
+   */
   private static final int HEADER_BYTES = 64;
 
   private static final int ENTRY_HEAD_BYTES = 2 * Integer.BYTES;
@@ -40,9 +42,8 @@ final class AtomixFiles {
   }
 
   /**
-   * Does nothing where there is no such directory.
-   *
-   * @throws DamagedException when it does not have all that this voter may have promised to keep
+   * Does nothing unless the directory has the old format.
+   * @throws DamagedException if acknowledged entries may be missing
    */
   static void takeOver(Disk disk, int segmentBytes) throws IOException {
     if (!RaftStore.exists(disk) && disk.list().contains(META)) {
@@ -68,15 +69,16 @@ final class AtomixFiles {
           "is missing: the log begins at entry %d only".formatted(begins));
     }
     StateSnapshot snapshot = saved.index() == 0 ? null : withTerm(saved);
-    // The term before the first entry is not known. No later one can have been that entry's, and
-    // that the leader of this one had another there cannot be: so it is as good.
+    // The term before the first entry is unknown. The first entry's term is a safe substitute: it
+    // is an upper bound, and that term's leader cannot have had a different entry there.
     long termBefore = entries.isEmpty() ? 0 : entries.getFirst().term();
     RaftStore.write(disk, segmentBytes, readVote(), readMembers(), snapshot, termBefore, entries);
   }
 
-  // --- the log ---
 
-  /** A segment's file with the number of the segment and the index of its first entry. */
+  /**
+   * A segment file; {@code first} is the index of its first entry.
+   */
   private record Segment(String name, long number, long first, ByteBuffer bytes) {}
 
   private void readLog() throws IOException {
@@ -84,7 +86,7 @@ final class AtomixFiles {
     for (String name : disk.list()) {
       if (name.startsWith(PREFIX) && name.endsWith(".log")) {
         ByteBuffer bytes = ByteBuffer.wrap(disk.read(name));
-        if (bytes.limit() >= HEADER_BYTES && bytes.getLong(4) != 0) { // else made as power failed
+        if (bytes.limit() >= HEADER_BYTES && bytes.getLong(4) != 0) { // blank after a power loss
           segments.add(new Segment(name, bytes.getLong(4), bytes.getLong(12), bytes));
         }
       }
@@ -106,7 +108,9 @@ final class AtomixFiles {
     }
   }
 
-  /** An entry that the power cut off is the last one: where whole ones follow, it is damage. */
+  /**
+   * Only the last entry can be torn; an invalid entry followed by valid ones is corruption.
+   */
   private void readEntries(Segment segment) throws IOException {
     ByteBuffer bytes = segment.bytes();
     int at = HEADER_BYTES;
@@ -142,9 +146,10 @@ final class AtomixFiles {
     return (int) crc.getValue() == bytes.getInt(at + Integer.BYTES);
   }
 
-  // --- the snapshot, the vote, the members ---
 
-  /** A snapshot, of which Atomix did not write the term; index 0 for none. */
+  /**
+   * An Atomix snapshot, which has no term; index 0 means none.
+   */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Saved(String name, long index, byte[] state) {}
 
@@ -165,7 +170,7 @@ final class AtomixFiles {
   }
 
   private StateSnapshot withTerm(Saved saved) throws DamagedException {
-    // The entry itself, or the one behind it; see above.
+    // Falls back to the next entry's term, as in rewrite().
     for (Entry entry : entries) {
       if (entry.index() >= saved.index()) {
         return new StateSnapshot(saved.index(), entry.term(), saved.state());

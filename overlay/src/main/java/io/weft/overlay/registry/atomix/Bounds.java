@@ -2,9 +2,13 @@ package io.weft.overlay.registry.atomix;
 
 import com.google.protobuf.ByteString;
 
-/** Checks on numbers and lengths that came from a peer or a disk. */
+/**
+ * Range checks for values from a peer or a disk.
+ */
 final class Bounds {
-  /** Terms, indices and times stay far from where adding to them would overflow. */
+  /**
+   * Keeps terms, indexes and times safe from overflow.
+   */
   static final long MAX_COUNT = 1L << 56;
 
   private Bounds() {}

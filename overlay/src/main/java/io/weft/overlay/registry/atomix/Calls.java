@@ -14,19 +14,24 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * Sends frames that want an answer, and matches the answers. Each call ends: by its answer, by its
- * time, or by the loss of the link.
+ * Matches Raft responses to requests. Every call ends with a response, a timeout or link loss.
  */
 final class Calls {
-  /** No honest engine has more calls open: two appends a voter, and the submissions. */
+  /**
+   * Above a correct engine's maximum: two appends per voter, plus submissions.
+   */
   static final int MAX_OPEN_CALLS = 4096;
 
   static final int VERSION = 1;
 
-  /** So many calls whose time is over are remembered, to learn from their answers. */
+  /**
+   * Timed-out calls are retained, so that late responses still give latency samples.
+   */
   private static final int MAX_OVERDUE_CALLS = 256;
 
-  /** Answers that wait for nothing but the way and the peer; others wait for a commit. */
+  /**
+   * Responses that do not wait for a commit, and so measure latency.
+   */
   private static final List<Frame.BodyCase> AT_ONCE =
       List.of(Frame.BodyCase.POLL_REPLY, Frame.BodyCase.VOTE_REPLY, Frame.BodyCase.APPEND_REPLY);
 
@@ -48,31 +53,38 @@ final class Calls {
     this.runtime = runtime;
     this.patience = patience;
     this.send = send;
-    // An answer to a call of an earlier life must not match one of this life.
+    // A random start keeps responses from before a restart from matching.
     this.lastCall = runtime.random().nextLong() >>> 8;
   }
 
-  /** How long one of Raft's own messages to that peer may go unanswered. */
+  /**
+   * The timeout for Raft requests to this peer.
+   */
   long timeoutMillis(MemberId to) {
     return patience.millis(to);
   }
 
-  /** That of the slowest peer: for what may be passed on to any. */
+  /**
+   * For requests that may be forwarded to any peer.
+   */
   long slowestTimeoutMillis() {
     return patience.slowestMillis();
   }
 
-  /** The most that {@link #timeoutMillis} becomes. */
+  /**
+   * The upper bound of {@link #timeoutMillis}.
+   */
   long longestTimeoutMillis() {
     return patience.mostMillis();
   }
 
-  /** As {@link Patience#led}. */
   void leaderIsHeard(MemberId leader) {
     patience.led(leader, runtime.monotonicNanos());
   }
 
-  /** Sends the frame; the future fails when no valid answer of that kind comes in time. */
+  /**
+   * Sends a request; the future fails without a timely, valid response of the expected type.
+   */
   <R> CompletableFuture<R> call(
       MemberId to,
       Frame.Builder frame,
@@ -98,7 +110,9 @@ final class Calls {
     return answer.thenApply(read);
   }
 
-  /** Waits for the answer to no poll any more; it is still learnt from when it comes. */
+  /**
+   * Abandons all pending pre-votes. Their responses still give latency samples.
+   */
   void giveUpPolls() {
     for (var entry : new TreeMap<>(open).entrySet()) {
       Call call = entry.getValue();
@@ -120,7 +134,9 @@ final class Calls {
     }
   }
 
-  /** Whether the frame answers an open call to that peer; if so, the call ends. */
+  /**
+   * Completes the matching call; returns false if there is none.
+   */
   boolean answered(MemberId from, Frame frame) {
     Call late = overdue.get(frame.getCall());
     if (late != null && Frames.sameMember(late.to(), from)) {
@@ -155,7 +171,6 @@ final class Calls {
     end(call -> Frames.sameMember(call.to(), peer), "the link to " + peer + " is down");
   }
 
-  /** Ends all calls. */
   void failAll() {
     end(call -> true, "the engine is stopping");
   }

@@ -13,19 +13,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a reading of the log's clock for the next process. It counts as long as the machine runs,
- * for then the monotonic clock goes on; the kernel's boot id tells (random(4)). So it is never
- * synced: a power cut makes it void in any case.
+ * Saves the log clock across agent restarts. A reading relies on the monotonic clock, so it is
+ * valid only for the same kernel boot ID (random(4)) and needs no fsync.
  */
 final class ClockFile {
-  /** Beside the log. */
+  /**
+   * Stored next to the log directory.
+   */
   static final String NAME = "raft-clock";
 
   private static final Logger LOG = LoggerFactory.getLogger(ClockFile.class);
   private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  /** By so much a reading may be off before it is written anew. */
+  /**
+   * Drift allowed before the file is rewritten.
+   */
   private static final long TOLERANCE_MILLIS = 250;
 
   private static final long FAR_MILLIS = 60_000;
@@ -38,7 +41,6 @@ final class ClockFile {
     this(file, BOOT_ID);
   }
 
-  /** With another file to take the boot id from. */
   ClockFile(Path file, Path bootId) {
     this.file = file;
     this.boot = firstLine(bootId);
@@ -48,11 +50,13 @@ final class ClockFile {
     try {
       return Files.readAllLines(file, StandardCharsets.US_ASCII).getFirst().strip();
     } catch (IOException | RuntimeException e) {
-      return null; // no such kernel, or not to be read in here: then every start is a new one
+      return null; // no boot ID, so readings are never reused
     }
   }
 
-  /** The former process's last reading; nothing when the machine was started since. */
+  /**
+   * The previous process's last reading; empty after a reboot.
+   */
   Optional<LogClock.Reading> read() {
     if (boot == null || !Files.exists(file)) {
       return Optional.empty();
@@ -86,7 +90,9 @@ final class ClockFile {
     }
   }
 
-  /** Writes a reading if the one on the disk would tell another time. */
+  /**
+   * Saves a reading if the stored one has drifted.
+   */
   void keep(LogClock.Reading now) {
     LogClock.Reading last = kept;
     if (boot == null || (last != null && Math.abs(offset(now) - offset(last)) < TOLERANCE_MILLIS)) {
@@ -98,7 +104,7 @@ final class ClockFile {
       Files.writeString(fresh, "%s %d %d%n".formatted(boot, now.millis(), now.nanos()));
       Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
-      LOG.debug("cannot save the registry clock", e); // the next start has the wall clock
+      LOG.debug("cannot save the registry clock", e); // falls back to the wall clock
     }
   }
 

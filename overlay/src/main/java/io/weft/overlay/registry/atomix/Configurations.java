@@ -15,9 +15,8 @@ import io.weft.security.identity.NodeId;
 import java.util.List;
 
 /**
- * The members that a voter goes by. Atomix is told of them by a message beside the log, and keeps
- * on disk only what is committed; a server goes by the newest configuration in its log (Raft paper,
- * section 6).
+ * Tracks the effective Raft configuration. Atomix sends configurations outside the log and persists
+ * only committed ones, but a server must use the newest one in its log (Raft paper, section 6).
  */
 final class Configurations {
   private final RaftContext raft;
@@ -28,7 +27,9 @@ final class Configurations {
     this.self = self;
   }
 
-  /** The voters by the newest configuration, in order. */
+  /**
+   * The voters in the newest configuration, sorted.
+   */
   List<NodeId> voters() {
     Configuration configuration = raft.getCluster().getConfiguration();
     if (configuration == null) {
@@ -41,7 +42,6 @@ final class Configurations {
         .toList();
   }
 
-  /** Whether the newest configuration has this node in it. */
   boolean haveSelf() {
     Configuration configuration = raft.getCluster().getConfiguration();
     return configuration != null
@@ -49,8 +49,8 @@ final class Configurations {
   }
 
   /**
-   * Whether a member votes by the configuration on disk. A newer one that has it no more may never
-   * be committed, and it may then lead (Raft paper, section 6).
+   * Whether the stored configuration has this member. Its removal may never commit, and it may then
+   * become leader (Raft paper, section 6).
    */
   boolean committedHave(MemberId member) {
     Configuration kept = raft.getMetaStore().loadConfiguration();
@@ -58,7 +58,9 @@ final class Configurations {
         && kept.members().stream().anyMatch(m -> Frames.sameMember(m.memberId(), member));
   }
 
-  /** Keeps the configuration on disk as it is now, though it may not be committed. */
+  /**
+   * Persists the current configuration, even if uncommitted.
+   */
   void keep() {
     Configuration configuration = raft.getCluster().getConfiguration();
     if (configuration != null) {
@@ -67,9 +69,8 @@ final class Configurations {
   }
 
   /**
-   * After a restart: goes by the newest configuration in the log, unless the one that was kept is
-   * newer still. The log's is newer by its index, or by its term where a later leader's entries
-   * stand in place of what an earlier one had told.
+   * After a restart, adopts the log's last configuration if it is newer than the stored one: by
+   * index, or by term if a later leader overwrote the log.
    */
   void recall() {
     Configuration newest = null;
@@ -83,15 +84,15 @@ final class Configurations {
       }
     }
     Configuration kept = raft.getCluster().getConfiguration();
-    // One of an earlier term was overruled, and the power failed before its entry was truncated.
+    // An earlier term's entry is obsolete: power was lost before it was truncated.
     if (newest != null && kept != null && newest.term() >= kept.term()) {
-      raft.getCluster().configure(newest); // which compares them
+      raft.getCluster().configure(newest); // ignores an older one
     }
   }
 
   /**
-   * Goes by what was just appended. A member that had a configuration only by message, started
-   * again, and gets the entry now, would never hear of it otherwise.
+   * Adopts newly appended configurations. A member that received one only as a message and then
+   * restarted would otherwise never apply it.
    */
   void appended(AppendRequest request, AppendResponse response) {
     if (response.status() != RaftResponse.Status.OK || !response.succeeded()) {

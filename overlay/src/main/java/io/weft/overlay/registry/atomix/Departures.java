@@ -12,16 +12,22 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Answers wishes that a member be taken out: the leader decides, the others pass them on. */
+/**
+ * Handles requests to remove a member. Followers forward them to the leader.
+ */
 final class Departures {
-  /** More than wait at once for honest hosts; a member may name whom it likes. */
+  /**
+   * Above any legitimate load; bounded because a member can name arbitrary nodes.
+   */
   static final int MAX_PROOFS = 256;
 
   private final RaftContext raft;
   private final Proposer proposer;
   private final Peers peers;
 
-  /** For whom a proof is under way in one term: one of an earlier term may never end. */
+  /**
+   * Members with a pending leadership barrier. Per term, since an old barrier may never complete.
+   */
   private record Proofs(long term, Set<String> members) {}
 
   private Proofs proofs = new Proofs(0, new HashSet<>());
@@ -32,12 +38,13 @@ final class Departures {
     this.peers = peers;
   }
 
-  /** The last entry that this voter knows to be committed. */
   long committedIndex() {
     return raft.getCommitIndex();
   }
 
-  /** Takes a member out; an answer without a refusal says that this is committed. */
+  /**
+   * Removes a member. A reply without a refusal means that the removal is committed.
+   */
   CompletableFuture<MembershipReply> leave(MembershipCall wish) {
     RaftMember member = Members.read(wish.getMember());
     long knownIndex = Bounds.count(wish.getIndex(), "index");
@@ -47,7 +54,7 @@ final class Departures {
     if (!isIn(member)) {
       return confirmOut(member);
     }
-    // It may be older than the member's last join. 0: of a version that does not say.
+    // The request may predate the member's last join. Older releases send 0.
     if (knownIndex != 0 && knownIndex < configuration().index()) {
       return CompletableFuture.completedFuture(
           withCommitted(refusal(RaftError.Type.CONFIGURATION_ERROR)));
@@ -57,7 +64,9 @@ final class Departures {
         .thenApply(Frames::writeMembership);
   }
 
-  /** Not by Atomix, whose request has no place for the index. */
+  /**
+   * Bypasses Atomix, whose request cannot carry the index.
+   */
   private CompletableFuture<MembershipReply> passOn(MembershipCall wish) {
     RaftMember leader = raft.getLeader();
     MembershipReply none = refusal(RaftError.Type.NO_LEADER);
@@ -67,10 +76,10 @@ final class Departures {
   }
 
   /**
-   * A repeated wish finds the member out already, and Atomix fails to build its answer to that. The
-   * asker forgets its log on this word, and a later leader may have taken it in and count on that
-   * log: so this one first proves that there is none (INV-RAFT-1). Any host may wish itself out, as
-   * often as it likes: there is one proof at a time for each.
+   * Confirms a repeated request, for which Atomix fails to build a response. The requester will
+   * discard its log, on which a later leader may rely after readmitting it, so a barrier first
+   * proves that this node still leads (INV-RAFT-1). Any host can repeat the request, hence one
+   * barrier at a time per member.
    */
   private CompletableFuture<MembershipReply> confirmOut(RaftMember member) {
     if (proofs.term() != raft.getTerm()) {
@@ -91,7 +100,9 @@ final class Departures {
                     : refusal(RaftError.Type.PROTOCOL_ERROR));
   }
 
-  /** A configuration that is not committed is not told: a later join might get its index. */
+  /**
+   * Omits an uncommitted configuration, since a later join might reuse its index.
+   */
   private MembershipReply withCommitted(MembershipReply reply) {
     return isCommitted()
         ? reply.toBuilder().setConfiguration(Members.write(configuration())).build()

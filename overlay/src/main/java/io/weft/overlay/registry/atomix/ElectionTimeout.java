@@ -7,16 +7,17 @@ import io.weft.raft.RaftRuntime;
 import java.time.Duration;
 
 /**
- * Keeps a voter's election timeout at twice the time that {@link Patience} gives an answer, as
- * {@link EngineConfig} has it. When that falls, timers that were set by the longer one are not
- * waited out: the late answers may have come from the end of a cut, or from a leader that has died.
+ * Keeps the election timeout at twice the longest {@link Patience}. When it drops, longer timers
+ * are cut short, since the slow responses may have come from a healed partition or a dead leader.
  */
 final class ElectionTimeout {
   private final RaftContext raft;
   private final RaftRuntime runtime;
   private final EngineConfig config;
 
-  /** The longest by which a timer may still be running. */
+  /**
+   * The longest timeout that a running timer may have.
+   */
   private long runningMillis;
 
   ElectionTimeout(RaftContext raft, RaftRuntime runtime, EngineConfig config) {
@@ -26,7 +27,9 @@ final class ElectionTimeout {
     follow(config.requestTimeoutMillis());
   }
 
-  /** From now on answers are waited for so long. */
+  /**
+   * Adapts to a new response timeout.
+   */
   void follow(long answerMillis) {
     long more = answerMillis - config.requestTimeoutMillis();
     long millis = config.electionTimeoutMillis() + 2 * more;

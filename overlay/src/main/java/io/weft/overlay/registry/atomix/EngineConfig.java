@@ -5,16 +5,14 @@ import io.weft.security.identity.NodeId;
 import java.nio.file.Path;
 
 /**
- * How an engine runs.
- *
- * @param directory holds the log, the snapshots, term and vote; nobody else may use it
+ * Raft engine settings.
+ * @param directory for the log, snapshots, term and vote; must not be shared
  * @param self this node
- * @param electionTimeoutMillis a follower that hears no leader for one to two of these asks for
- *     votes
- * @param heartbeatMillis how often a leader is heard, at most a third of the election timeout
- * @param submitTimeoutMillis after this a command that is not committed fails
- * @param membershipTimeoutMillis after this a join, leave or removal that is not committed fails
- * @param segmentBytes the length of one file of the log; compaction removes whole files
+ * @param electionTimeoutMillis a follower campaigns after one to two of these without a leader
+ * @param heartbeatMillis at most a third of the election timeout
+ * @param submitTimeoutMillis time limit for committing a command
+ * @param membershipTimeoutMillis time limit for committing a join, leave or removal
+ * @param segmentBytes the size of a log file; compaction removes whole files
  */
 public record EngineConfig(
     Path directory,
@@ -30,7 +28,6 @@ public record EngineConfig(
 
   private static final int MEMBERSHIP_ELECTIONS = 10;
 
-  /** Refuses what cannot work. */
   public EngineConfig {
     require(electionTimeoutMillis >= 50, "electionTimeoutMillis must be at least 50");
     require(
@@ -73,8 +70,7 @@ public record EngineConfig(
   }
 
   /**
-   * How long one message may go unanswered: short of an election timeout, so that one lost
-   * heartbeat is repeated before a follower misses it.
+   * Below the election timeout, so that a lost heartbeat is retried before a follower campaigns.
    */
   long requestTimeoutMillis() {
     return electionTimeoutMillis / 2;

@@ -7,9 +7,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Hands an engine's work to its one thread, until the engine has ended. */
+/**
+ * Submits work to the engine thread until the engine ends.
+ */
 final class EngineTasks {
-  /** Messages from peers that may wait for the engine's thread; more are dropped, as if lost. */
+  /**
+   * Further peer messages are dropped.
+   */
   static final int MAX_QUEUED_MESSAGES = 8192;
 
   private final GuardedRuntime runtime;
@@ -20,7 +24,9 @@ final class EngineTasks {
     this.runtime = runtime;
   }
 
-  /** Begins a task there; its future, or what it throws, is passed on. */
+  /**
+   * Runs an asynchronous task on the engine thread, and propagates its result or exception.
+   */
   <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> task) {
     CompletableFuture<T> result = new CompletableFuture<>();
     runtime.always(
@@ -48,7 +54,6 @@ final class EngineTasks {
     return result;
   }
 
-  /** Handles a message there, if there are not too many. */
   void message(Runnable handling) {
     if (queuedMessages.incrementAndGet() > MAX_QUEUED_MESSAGES) {
       queuedMessages.decrementAndGet();
@@ -61,14 +66,18 @@ final class EngineTasks {
         });
   }
 
-  /** From here on every task fails, for this reason. On the engine's thread. */
+  /**
+   * Fails all later tasks with this reason. Call on the engine thread.
+   */
   void end(String why) {
     if (ended == null) {
       ended = why;
     }
   }
 
-  /** Runs this and waits until it is done; says whether it was within this time. */
+  /**
+   * Runs a task and waits for it; returns false on timeout.
+   */
   boolean finish(Runnable task, long seconds) {
     if (runtime.isCurrent()) {
       task.run();
@@ -87,7 +96,7 @@ final class EngineTasks {
       return done.await(seconds, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return true; // whoever interrupts does not want to know
+      return true; // an interrupt is not a timeout
     }
   }
 }

@@ -17,9 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * Writes the log with which an era begins: this node as its only voter, and the state as commands.
- * It is a log like any other, so whoever joins takes it over in the usual way. It counts only once
- * {@link EraLogs#begin} says so.
+ * Writes the first log of a recovery epoch, with this node as the only voter and the state encoded
+ * as commands. Joiners replicate it like any log. It takes effect with {@link EraLogs#begin}.
  */
 public final class EraFounder implements AutoCloseable {
   private final RegistryMachine machine = new RegistryMachine();
@@ -28,24 +27,24 @@ public final class EraFounder implements AutoCloseable {
   private long index;
 
   /**
-   * The registry as the new era has it.
-   *
-   * @param index of the log's last entry
+   * The new epoch's registry.
+   * @param index the log's last index
    */
-  @SuppressWarnings("ArrayRecordComponent") // in passing: never compared
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Founded(long index, byte[] state) {}
 
   /**
-   * On a log that is not there yet.
-   *
-   * @param random for the commands' idempotency keys
+   * The epoch's log must not exist yet.
+   * @param random generates idempotency keys
    */
   public EraFounder(EraLogs logs, long era, RandomGenerator random) {
     this.random = random;
     this.engine = new EraEngine(logs, era, () -> machine, new Listener());
   }
 
-  /** Writes it; completes when all is committed, and so on the disk. */
+  /**
+   * Writes the log; completes once it is committed and durable.
+   */
   public CompletableFuture<Founded> found(NewEra era, byte[] state)
       throws MalformedRegistryException {
     List<RegistryCommand> commands = era.begin(state);
@@ -73,7 +72,6 @@ public final class EraFounder implements AutoCloseable {
             });
   }
 
-  /** Ends the engine, whatever came of it. */
   @Override
   public void close() {
     engine.close();

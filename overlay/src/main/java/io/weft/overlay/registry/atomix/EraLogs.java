@@ -26,24 +26,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The logs of the registry's eras on one disk. With an engine's directory {@code raft} the founding
- * era's log is in {@code raft}, a later one's in {@code raft-ERA}, and {@code raft.era} says which
- * one counts; where there is no such file it is the first.
+ * Stores one log per recovery epoch. For the directory {@code raft}, the initial log is in {@code
+ * raft} and later ones in {@code raft-EPOCH}. The file {@code raft.era} names the active epoch,
+ * which defaults to the initial one.
  */
 public final class EraLogs implements EraEngine.Logs {
   private final EngineConfig config;
   private final @Nullable RaftRuntime runtime;
   private LongConsumer fsyncNanos = _ -> {};
 
-  /** Logs whose engines run on threads of their own. */
+  /**
+   * Each engine gets its own thread.
+   */
   public EraLogs(EngineConfig config) {
     this(config, null);
   }
 
   /**
-   * Logs whose engines run on the given runtime.
-   *
-   * @param config its directory is that of the founding era
+   * Engines use the given runtime.
+   * @param config names the initial epoch's directory
    */
   public EraLogs(EngineConfig config, @Nullable RaftRuntime runtime) {
     this.config = config;
@@ -101,7 +102,9 @@ public final class EraLogs implements EraEngine.Logs {
     }
   }
 
-  /** Removes the logs of all eras, and their clock; the directory is that of the founding one. */
+  /**
+   * Deletes all logs and the clock file, given the initial epoch's directory.
+   */
   public static void purge(Path directory) throws IOException {
     for (Path log : all(directory)) {
       delete(log);
@@ -110,23 +113,22 @@ public final class EraLogs implements EraEngine.Logs {
     Files.deleteIfExists(directory.resolveSibling(ClockFile.NAME));
   }
 
-  /** A command as a log has it, with its index among those of all eras. */
+  /**
+   * A logged command; its index includes the epoch offset.
+   */
   public record Logged(long index, long timeMillis, Blob command) {}
 
   /**
-   * The end of a log. It does not say which of its last commands were committed: all may have been.
-   *
-   * @param term of its last entry
+   * The end of a log. Any of its commands may have been committed.
+   * @param term the last entry's term
    */
   public record Tail(long term, List<Logged> commands) {
-    /** Where there is no log. */
     public static final Tail NONE = new Tail(0, List.of());
   }
 
   /**
-   * What follows an index in the log that counts, whose engine does not run.
-   *
-   * @throws IOException when the log is damaged, or begins later
+   * Reads the active log after an index. The engine must be stopped.
+   * @throws IOException if the log is corrupt or starts later
    */
   public Tail tail(long after) throws IOException {
     long era = era();
@@ -152,7 +154,9 @@ public final class EraLogs implements EraEngine.Logs {
     }
   }
 
-  /** Removes what was begun of an era that does not count. */
+  /**
+   * Deletes the log of an epoch that was never activated.
+   */
   public void discard(long era) throws IOException {
     delete(directory(era));
   }
@@ -206,7 +210,7 @@ public final class EraLogs implements EraEngine.Logs {
       engine.close();
       return;
     }
-    RaftRuntime.install(runtime); // in virtual time everything is done by one thread, here and now
+    RaftRuntime.install(runtime); // closes synchronously in virtual time
     try {
       engine.close();
     } finally {

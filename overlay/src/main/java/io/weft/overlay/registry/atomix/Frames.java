@@ -36,23 +36,30 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Atomix's requests and responses as protobuf and back. Reading checks every number and length, and
- * throws IllegalArgumentException for what no honest voter sends.
+ * Converts Atomix's requests and responses to and from protobuf. Reading validates every number and
+ * length, and throws IllegalArgumentException for invalid ones.
  */
 final class Frames {
-  /** More entries than one append ever has: Atomix stops a batch at 32 KiB. */
+  /**
+   * Never reached, since Atomix limits a batch to 32 KiB.
+   */
   static final int MAX_ENTRIES = 16_384;
 
-  /** Longer than one chunk of a snapshot ever is: Atomix cuts at 32 KiB. */
+  /**
+   * Atomix sends 32 KiB chunks.
+   */
   static final int MAX_CHUNK_BYTES = 64 << 10;
 
-  /** More chunks than a snapshot has: half a gigabyte. */
+  /**
+   * Limits a snapshot to 512 MiB.
+   */
   static final int MAX_CHUNKS = 16_384;
 
-  /** A refusal says no more than this many characters. */
   private static final int MAX_MESSAGE_CHARS = 200;
 
-  /** Their places in this list are what goes over the wire. */
+  /**
+   * The order defines the wire codes.
+   */
   private static final List<RaftError.Type> ERRORS =
       List.of(
           RaftError.Type.NO_LEADER,
@@ -141,7 +148,7 @@ final class Frames {
   }
 
   static ConfigureCall write(ConfigureRequest in) {
-    // The configuration's own term is not told; its request's is, as in Atomix's own message.
+    // As in Atomix, this carries the request's term rather than the configuration's.
     return ConfigureCall.newBuilder()
         .setTerm(in.term())
         .setLeader(in.leader().id())
@@ -220,7 +227,9 @@ final class Frames {
     return out.build();
   }
 
-  /** The cluster's time, if the voter that answers knows it. */
+  /**
+   * The log time, if the responder knows it.
+   */
   static OptionalLong readTime(BallotReply in) {
     long millis = Bounds.count(in.getTimeMillis(), "time");
     return millis == 0 ? OptionalLong.empty() : OptionalLong.of(millis);
@@ -347,7 +356,6 @@ final class Frames {
     }
   }
 
-  /** Whether the member named inside a message is the one that sent it. */
   static boolean sameMember(MemberId named, MemberId from) {
     return named.id().equals(from.id());
   }

@@ -12,12 +12,13 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs an engine's tasks on another runtime until one of them shows that the disk or the JVM cannot
- * be trusted. From then on no task runs any more: neither Atomix's, which would go on with a log
- * that is not what it takes it for, nor any timer.
+ * Wraps a runtime, and stops all tasks and timers after a fatal disk or JVM error. Otherwise Atomix
+ * would continue with a log in an unknown state.
  */
 final class GuardedRuntime implements RaftRuntime {
-  /** So deep a chain of causes is looked at. */
+  /**
+   * Depth limit for cause chains.
+   */
   static final int MAX_CAUSES = 16;
 
   private final RaftRuntime runtime;
@@ -26,8 +27,7 @@ final class GuardedRuntime implements RaftRuntime {
 
   /**
    * Wraps a runtime.
-   *
-   * @param onFault hears of the first fault, in the midst of the task that met it
+   * @param onFault called once, from within the failing task
    */
   GuardedRuntime(RaftRuntime runtime, Consumer<Throwable> onFault) {
     this.runtime = runtime;
@@ -35,8 +35,7 @@ final class GuardedRuntime implements RaftRuntime {
   }
 
   /**
-   * Whether the engine must not go on after this. Atomix throws also where a message makes no sense
-   * to it: then whoever asked times out, and nothing is lost.
+   * Whether an error is fatal. Atomix also throws on invalid messages, which just time out.
    */
   static boolean isFault(@Nullable Throwable thrown) {
     boolean fault = false;
@@ -56,7 +55,9 @@ final class GuardedRuntime implements RaftRuntime {
     return fault;
   }
 
-  /** Stops everything, if this is a fault; says whether it is. */
+  /**
+   * Stops the engine and returns true if the error is fatal.
+   */
   boolean check(@Nullable Throwable thrown) {
     boolean fault = isFault(thrown);
     if (fault && thrown != null) {
@@ -73,7 +74,9 @@ final class GuardedRuntime implements RaftRuntime {
     }
   }
 
-  /** Runs a task of the engine's own, also after a fault. */
+  /**
+   * Runs a task even after a fatal error.
+   */
   void always(Runnable task) {
     runtime.execute(() -> run(task));
   }
@@ -95,7 +98,7 @@ final class GuardedRuntime implements RaftRuntime {
   }
 
   private void run(Runnable task) {
-    // Atomix takes what is installed here for the threads that it makes: they are guarded, too.
+    // New Atomix contexts capture the installed runtime, so they are guarded too.
     RaftRuntime.install(this);
     try {
       task.run();

@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How this node becomes a voter beside others, from whatever is on its disk. */
+/**
+ * Joins an existing set of voters, from any state on disk.
+ */
 final class Joins {
   private static final Logger LOG = LoggerFactory.getLogger(Joins.class);
 
@@ -24,14 +26,15 @@ final class Joins {
   private final Consumer<String> stop;
   private @Nullable Retreat retreat;
 
-  /** The join that was begun last. */
+  /**
+   * The latest attempt.
+   */
   private @Nullable Admission admission;
 
   /**
-   * None yet.
-   *
-   * @param open makes the engine's voter from what is in the directory
-   * @param stop stops that voter, and says why
+   * Creates the helper.
+   * @param open opens the engine's voter from the directory
+   * @param stop stops that voter with a reason
    */
   Joins(
       EngineConfig config,
@@ -50,7 +53,9 @@ final class Joins {
     this.stop = stop;
   }
 
-  /** Joins through one of these; a voter whose log is damaged is taken out first. */
+  /**
+   * A voter with a corrupt log has itself removed first.
+   */
   CompletableFuture<Void> join(List<NodeId> voters) {
     Optional<StateFile.Content> state = directory.state();
     if (state.isPresent() && directory.damage(state.get().stage()).isPresent()) {
@@ -63,12 +68,16 @@ final class Joins {
     return resume(voters);
   }
 
-  /** Sees that nobody counts on this node, of which no voter runs. */
+  /**
+   * Ensures that this node is not in the configuration, without a running voter.
+   */
   CompletableFuture<Void> withdraw(List<NodeId> voters) {
     return directory.isOut() ? CompletableFuture.completedFuture(null) : retreat(voters);
   }
 
-  /** Has the others take this node out, and then forgets its log, which is damaged or lost. */
+  /**
+   * Has the others remove this node, then discards its corrupt or lost log.
+   */
   private CompletableFuture<Void> retreat(List<NodeId> voters) {
     Retreat begun = new Retreat(config, runtime, listener, others(voters));
     retreat = begun;
@@ -96,8 +105,8 @@ final class Joins {
   }
 
   /**
-   * Joins, or goes on joining. A log of a node that no configuration counts in promised nothing to
-   * anybody and is dropped; any other is kept, because this node may be a voter by now.
+   * Starts or resumes a join. An existing log is kept if its configuration includes this node,
+   * which may be a voter by now; otherwise nothing relies on it.
    */
   CompletableFuture<Void> resume(List<NodeId> voters) {
     List<NodeId> others = others(voters);
@@ -118,17 +127,20 @@ final class Joins {
     return begun.begin();
   }
 
-  /** Whether one that needs no voter here is under way. */
   boolean retreats() {
     return retreat != null;
   }
 
-  /** Whether it was an answer that is waited for. */
+  /**
+   * Returns whether the message was an expected response.
+   */
   boolean receive(NodeId from, byte[] message) {
     return retreat != null && retreat.receive(from, message);
   }
 
-  /** This node is a voter in the newest configuration that it was told of. */
+  /**
+   * Called when the newest known configuration makes this node a voter.
+   */
   void counted() {
     if (admission != null) {
       admission.counted();
@@ -140,7 +152,6 @@ final class Joins {
     admission = null;
   }
 
-  /** Asks nobody any more to take this node out. */
   void stopRetreat() {
     if (retreat != null) {
       retreat.stop();

@@ -8,8 +8,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The failure detector that Atomix wants to ask. Weft gives it none: who is alive is gossip's
- * business, and Raft finds out by itself who answers.
+ * An empty membership service for Atomix. Gossip tracks liveness, and Raft has its own timeouts.
  */
 final class LocalMembership implements ClusterMembershipService {
   private final MemberId self;

@@ -25,7 +25,9 @@ final class LogCodec extends EntryCodec {
   /** The one operation of our state machine. */
   static final OperationId APPLY = OperationId.command("apply");
 
-  /** The longest encoded entry, in bytes: the longest command and what stands around it. */
+  /**
+   * The largest command plus its framing.
+   */
   static final int MAX_ENTRY_BYTES = ConsensusEngine.MAX_COMMAND_BYTES + 1024;
 
   @Override

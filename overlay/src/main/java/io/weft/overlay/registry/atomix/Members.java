@@ -13,12 +13,18 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
-/** Members of the Raft cluster, as Atomix knows them and as they are written. */
+/**
+ * Converts Raft members between Atomix and protobuf.
+ */
 final class Members {
-  /** More members than any configuration has, voters and joining ones together. */
+  /**
+   * Above any real configuration, including joining members.
+   */
   static final int MAX_MEMBERS = 64;
 
-  /** Their places in this list are what is written. */
+  /**
+   * The order defines the stored codes.
+   */
   private static final List<RaftMember.Type> TYPES =
       List.of(
           RaftMember.Type.INACTIVE,
@@ -33,9 +39,8 @@ final class Members {
   }
 
   /**
-   * Checks a name from outside.
-   *
-   * @throws IllegalArgumentException when it is no node's id
+   * Validates an untrusted name.
+   * @throws IllegalArgumentException if it is not a node ID
    */
   static MemberId id(String name) {
     return id(new NodeId(name));

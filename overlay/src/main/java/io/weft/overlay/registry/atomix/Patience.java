@@ -6,37 +6,51 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long each peer's answer is waited for (docs/internals/registry.md). Raft makes no progress
- * unless answers take much less than an election timeout (Raft paper, section 5.6): where they come
- * too late, it is the timeout that is wrong. No safety rests on it.
- *
- * <p>A peer's last answer counts at once and only until the next; what keeps coming late counts for
- * longer.
+ * Per-peer response timeouts that adapt to latency (docs/internals/registry.md). Raft makes
+ * progress only if responses take much less than the election timeout (Raft paper, section 5.6).
+ * Safety does not depend on this.
+ * <p>A slow response raises the timeout until the next one; repeated slowness raises it for longer.
  */
 final class Patience {
-  /** Fewer are a stall or a cut, after which all is as quick as before. */
+  /**
+   * Fewer late responses suggest a transient stall or partition.
+   */
   private static final int LATE_TIMES = 3;
 
-  /** So many timely answers make up for a late one: a starved host gives some of both. */
+  /**
+   * Timely responses that offset a late one; an overloaded host gives a mix.
+   */
   private static final int TIMELY_FOR_A_LATE = 8;
 
-  /** With slower answers no request is done within its 15 s. */
+  /**
+   * With slower responses, no request could meet its 15 s limit.
+   */
   private static final int MOST_TIMES = 16;
 
-  /** Heartbeats that are prompt for so many of the least waits show that a stall is over. */
+  /**
+   * Prompt heartbeats for this many minimum timeouts end a stall.
+   */
   private static final int PROMPT_AFTER_A_STALL = 1;
 
-  /** And for so many, that nobody is slow any more: ten seconds, by default. */
+  /**
+   * After this many (10 s by default), all timeouts are reset.
+   */
   private static final int PROMPT_AFTER_SLOWNESS = 20;
 
   private final class Peer {
-    /** By what has kept coming late. */
+    /**
+     * Based on repeated late responses.
+     */
     long learntMillis = leastMillis;
 
-    /** By its last answer. */
+    /**
+     * Based on the last response.
+     */
     long lastMillis = leastMillis;
 
-    /** How many timely answers it takes until the late ones are made up for. */
+    /**
+     * Timely responses still needed to offset the late ones.
+     */
     int owed;
 
     long lastLateNanos;
@@ -49,7 +63,9 @@ final class Patience {
   private final long leastMillis;
   private final LongConsumer longest;
 
-  /** Only those that were late; by id. */
+  /**
+   * Only peers that have been late, by ID.
+   */
   private final TreeMap<String, Peer> peers = new TreeMap<>();
 
   private @Nullable MemberId leader;
@@ -58,9 +74,8 @@ final class Patience {
   private long promptSinceNanos;
 
   /**
-   * The least at first.
-   *
-   * @param longest hears, in milliseconds, how long the slowest peer is waited for now
+   * Starts at the minimum.
+   * @param longest receives the slowest peer's timeout in milliseconds
    */
   Patience(long leastMillis, LongConsumer longest) {
     this.leastMillis = leastMillis;
@@ -80,7 +95,9 @@ final class Patience {
     return MOST_TIMES * leastMillis;
   }
 
-  /** An answer has come, also one that was no longer waited for. */
+  /**
+   * Records a response, even one that had timed out.
+   */
   void answered(MemberId from, long askedNanos, long nowNanos) {
     long tookMillis = millisBetween(askedNanos, nowNanos);
     if (tookMillis < leastMillis && !peers.containsKey(from.id())) {
@@ -118,7 +135,7 @@ final class Patience {
 
   private void late(Peer peer, long askedNanos, long nowNanos) {
     if (peer.owed > 0 && askedNanos - peer.lastLateNanos < 0) {
-      return; // it has waited out the same stall as the last one
+      return; // delayed by the same stall as the last one
     }
     peer.lastLateNanos = nowNanos;
     peer.owed = Math.min(peer.owed + TIMELY_FOR_A_LATE, LATE_TIMES * TIMELY_FOR_A_LATE);
@@ -128,16 +145,16 @@ final class Patience {
   }
 
   /**
-   * The leader is heard. A follower asks nothing, and so learns from no answer; but the next
-   * heartbeat is sent only once the last is answered, so that the time between two shows the way.
+   * Records a heartbeat. A follower sends no requests, but the leader waits for each response
+   * before the next heartbeat, so their spacing reveals the latency.
    */
   void led(MemberId by, long nowNanos) {
-    // The leader's own pause between two is half the least, and no lateness.
+    // Exclude the heartbeat interval, which is half the minimum timeout.
     long dueNanos = Math.min(ledNanos + leastMillis * 1_000_000 / 2, nowNanos);
     boolean same = leader != null && Frames.sameMember(leader, by);
     boolean late = same && millisBetween(dueNanos, nowNanos) >= leastMillis;
     if (late && !ledLate) {
-      // One alone may be the end of a cut, and the last word of a leader that leaves.
+      // A single late one may follow a partition, and be a departing leader's last.
       var _ = learn(by, dueNanos, nowNanos);
     } else if (same) {
       answered(by, dueNanos, nowNanos);
@@ -157,7 +174,9 @@ final class Patience {
     tell();
   }
 
-  /** Its link is down: nobody waits longer for its sake. */
+  /**
+   * Called when the peer's link goes down.
+   */
   void forget(MemberId peer) {
     peers.remove(peer.id());
     tell();

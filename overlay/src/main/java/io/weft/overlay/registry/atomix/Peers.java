@@ -26,18 +26,19 @@ import io.weft.raft.RaftRuntime;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
-/** The sending half of Raft's protocol: what this voter asks of the others. */
+/**
+ * Sends this voter's Raft requests.
+ */
 final class Peers extends ServerOnlyProtocol {
   private final Calls calls;
   private final RaftRuntime runtime;
   private final LongConsumer term;
 
   /**
-   * Asks through these calls.
-   *
-   * @param runtime has this voter's clock for the log
-   * @param term hears the term of each one that refuses a configuration; Atomix's own answer has
-   *     none, and a leader of an older term would offer its configuration for ever and nothing else
+   * Creates the protocol client.
+   * @param runtime supplies the log clock
+   * @param term receives the term of a peer that rejects a configuration. Atomix's response omits
+   * it, so a stale leader would otherwise retry forever
    */
   Peers(Calls calls, RaftRuntime runtime, LongConsumer term) {
     this.calls = calls;
@@ -45,7 +46,9 @@ final class Peers extends ServerOnlyProtocol {
     this.term = term;
   }
 
-  /** Polls are repeated by a timer of their own, and the first may be the one that is answered. */
+  /**
+   * Uses the longest timeout: a timer repeats pre-votes, and an early one may get the response.
+   */
   @Override
   public CompletableFuture<PollResponse> poll(MemberId to, PollRequest request) {
     return calls.call(
@@ -66,7 +69,9 @@ final class Peers extends ServerOnlyProtocol {
         frame -> Frames.readVote(heed(frame.getVoteReply())));
   }
 
-  /** Who is elected stamps the log's entries: it has to know what time it is to the others. */
+  /**
+   * A candidate needs the log time, since it will timestamp entries if elected.
+   */
   private BallotReply heed(BallotReply reply) {
     Frames.readTime(reply).ifPresent(runtime::told);
     return reply;
@@ -107,7 +112,7 @@ final class Peers extends ServerOnlyProtocol {
         frame -> Frames.readInstall(frame.getInstallReply()));
   }
 
-  // A change of members is answered when it is committed: that takes longer than one message.
+  // Membership changes wait for a commit, so their timeouts are longer.
 
   @Override
   public CompletableFuture<JoinResponse> join(MemberId to, JoinRequest request) {
@@ -120,7 +125,9 @@ final class Peers extends ServerOnlyProtocol {
         frame -> Frames.readMembership(JoinResponse.builder(), frame.getMembershipReply()));
   }
 
-  /** Who wants out asks again by a timer of its own, and hears no leader to learn from. */
+  /**
+   * Uses the longest timeout: the caller retries on a timer, and gets no heartbeats to adapt to.
+   */
   CompletableFuture<MembershipReply> leave(MemberId to, MembershipCall wish) {
     return calls.call(
         to,
@@ -131,7 +138,7 @@ final class Peers extends ServerOnlyProtocol {
   }
 
   private static MembershipReply checked(MembershipReply reply) {
-    var _ = Members.read(reply.getConfiguration()); // throws for what no honest voter sends
+    var _ = Members.read(reply.getConfiguration()); // validates
     return reply;
   }
 
@@ -152,7 +159,9 @@ final class Peers extends ServerOnlyProtocol {
         frame -> Frames.readMembership(ReconfigureResponse.builder(), frame.getMembershipReply()));
   }
 
-  /** Brings a command to the leader. */
+  /**
+   * Forwards a command to the leader.
+   */
   CompletableFuture<SubmitReply> submit(MemberId to, byte[] command, long submitTimeoutMillis) {
     return calls.call(
         to,

@@ -20,22 +20,28 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of submitting. Atomix takes commands only in a session; a leader opens one of
- * its own for its term and numbers all commands in it, those of other voters too.
+ * Submits commands on the leader. Atomix requires a session, so the leader opens one per term and
+ * sequences all commands in it, including forwarded ones.
  */
 final class Proposer {
-  /** A session of a former leader is dropped after this long, by the log's clock. */
+  /**
+   * Expires a former leader's session, in log time.
+   */
   static final long SESSION_TIMEOUT_MILLIS = 600_000;
 
-  /** After so many commands Atomix is told that their cached results are no longer needed. */
+  /**
+   * A keep-alive lets Atomix discard cached results.
+   */
   static final int COMMANDS_BETWEEN_KEEP_ALIVES = 128;
 
-  /** More commands than may wait for a session or a commit. */
+  /**
+   * The limit on queued and in-flight commands.
+   */
   static final int MAX_WAITING = 4096;
 
   /**
-   * Commands that come while others are being committed wait for that, at most so long, and go
-   * together: a message and a sync cost far more than a command in them.
+   * Commands that arrive during a commit are batched for up to this long, to share one message and
+   * sync.
    */
   private static final Duration GATHERING = Duration.ofMillis(5);
 
@@ -89,11 +95,10 @@ final class Proposer {
   }
 
   /**
-   * Has an entry committed that asks for nothing, as a read does (docs/internals/registry.md). It
-   * keeps no session alive: every version reads that, and no state machine sees it.
-   *
-   * @return whether it was; then no later leader had committed anything when this was called. A
-   *     leader that steps down just then may never say
+   * Commits an empty keep-alive as a read barrier (docs/internals/registry.md). Every version can
+   * read it, and no state machine sees it.
+   * @return true if it committed, so no later leader had committed anything before the call; may
+   * never complete if the leader steps down
    */
   CompletableFuture<Boolean> barrier() {
     var handler = server.onKeepAlive;
@@ -111,14 +116,16 @@ final class Proposer {
         .handle(
             (response, error) -> {
               runtime.check(error);
-              // In a later term it may be another leader's entry that was committed in its place.
+              // In a later term, another leader's entry may have replaced it.
               return error == null
                   && response.status() == RaftResponse.Status.OK
                   && raft.getTerm() == term;
             });
   }
 
-  /** Gives up what waits, for example because leadership is lost. */
+  /**
+   * Drops the session and tells queued commands to retry.
+   */
   void forgetSession() {
     session = 0;
     sequence = 0;
@@ -156,7 +163,7 @@ final class Proposer {
   private void opened(
       long term, @Nullable OpenSessionResponse response, @Nullable Throwable error) {
     if (term != sessionTerm || !opening) {
-      return; // of a term that is over
+      return; // stale term
     }
     opening = false;
     runtime.check(error);
@@ -170,15 +177,15 @@ final class Proposer {
 
   private void gather() {
     if (inFlight == 0 && waiting.size() == 1) {
-      runtime.execute(this::drain); // after those that have come with it
+      runtime.execute(this::drain); // deferred, to batch commands that arrived together
     } else if (gathering == null) {
       gathering = runtime.schedule(GATHERING, this::drain);
     }
   }
 
   /**
-   * Followers learn of a commit with the next lot. Where none comes they are told: their hosts
-   * answer only then, and would wait for the next heartbeat.
+   * Followers learn of a commit with the next batch. If none follows, an early heartbeat lets their
+   * hosts respond promptly.
    */
   private void lotEnded() {
     if (waiting.isEmpty()) {
@@ -230,7 +237,7 @@ final class Proposer {
     }
     runtime.check(error);
     if (error != null || response == null || response.status() != RaftResponse.Status.OK) {
-      // Unknown session and the like: a new session is cheap, and the asker asks again.
+      // For example, an unknown session. A new one is cheap, and the caller retries.
       if (raft.getRole() == RaftServer.Role.LEADER) {
         forgetSession();
       }

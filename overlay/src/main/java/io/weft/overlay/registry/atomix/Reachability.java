@@ -6,9 +6,13 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Which voters are there to talk to: by their links, and by when they last said something. */
+/**
+ * Tracks voters' link state and last contact.
+ */
 final class Reachability {
-  /** More peers than ever are voters; beyond, nothing more is remembered. */
+  /**
+   * Far above any number of voters.
+   */
   private static final int MAX_PEERS = 4096;
 
   private final RaftRuntime runtime;
@@ -42,7 +46,9 @@ final class Reachability {
     return !down.contains(peer);
   }
 
-  /** Those of the given nodes that are down, or have been silent for long. */
+  /**
+   * Returns the nodes that are down or have been silent too long.
+   */
   List<NodeId> unreachable(List<NodeId> nodes) {
     long now = runtime.monotonicNanos();
     return nodes.stream()

@@ -22,14 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes what other voters send. Everything is checked before Atomix sees it: the shape, the
- * numbers, and that a message's member is the one whose certificate the link showed (INV-SEC-4).
- * What fails a check is dropped and counted.
+ * Validates incoming messages before Atomix sees them: their structure, ranges, and that the named
+ * sender matches the link's certificate (INV-SEC-4). Invalid ones are counted and dropped.
  */
 final class Receiver {
   /**
-   * How far a message's term may be ahead of ours. A single vote moves a term by one; a peer that
-   * skips millions wants to use the terms up.
+   * An election raises the term by one, so a huge jump is an attempt to exhaust terms.
    */
   static final long MAX_TERM_JUMP = 1L << 20;
 
@@ -45,7 +43,9 @@ final class Receiver {
   private final BiConsumer<MemberId, Frame> send;
   private long refused;
 
-  /** When this voter first gave way, since it last heard a leader; no term when it has not. */
+  /**
+   * When this voter first yielded since it last had a leader; -1 if it has not.
+   */
   private long gaveWayInTerm = -1;
 
   private long gaveWayNanos;
@@ -75,10 +75,9 @@ final class Receiver {
   }
 
   /**
-   * Whether the message was good.
-   *
-   * @param outside it comes from nobody who votes or is to vote, as far as is known: good is its
-   *     wish to be taken out, and all of it if it votes by what is committed here
+   * Returns whether the message was valid.
+   * @param outside the sender is not a known or designated voter. It may only request its own
+   * removal, unless the committed configuration includes it
    */
   boolean receive(MemberId from, byte[] message, boolean outside) {
     try {
@@ -92,7 +91,7 @@ final class Receiver {
       handle(from, frame);
       return true;
     } catch (InvalidProtocolBufferException | IllegalArgumentException | NullPointerException e) {
-      // NullPointerException: Atomix's builders complain so of what is missing.
+      // Atomix's builders throw NullPointerException for missing fields.
       refused++;
       LOG.debug("dropped a message from {}", from, e);
       return false;
@@ -107,8 +106,7 @@ final class Receiver {
   }
 
   /**
-   * Atomix waits ever longer for a member that gave no answer, up to a minute. There is news of it
-   * now: its link is up, its answer comes late, or it asks to be a member, or to be one no more.
+   * Resets Atomix's retry backoff, which grows to a minute, on any sign that the member is alive.
    */
   void heardOf(MemberId member) {
     RaftMemberContext state = raft.getCluster().getMemberState(member);
@@ -150,7 +148,7 @@ final class Receiver {
         calls.leaderIsHeard(from);
         gaveWayInTerm = -1;
         long leaderMillis = Bounds.count(frame.getAppend().getTimeMillis(), "time");
-        // 0: a voter that does not say it yet.
+        // Older releases send 0.
         if (leaderMillis > 0 && request.term() >= raft.getTerm()) {
           runtime.heard(leaderMillis);
         }
@@ -161,7 +159,7 @@ final class Receiver {
             request,
             (out, r) -> {
               if (r.succeeded()) {
-                raft.getLogWriter().flush(); // the leader counts on what is answered for
+                raft.getLogWriter().flush(); // acknowledged entries must be durable
               }
               configurations.appended(request, r);
               out.setAppendReply(Frames.write(r));
@@ -215,9 +213,8 @@ final class Receiver {
   }
 
   /**
-   * Where answers take longer than followers' timers differ, all would stand at once and split the
-   * vote. Of those whose polls cross, the first by its id stands; for a time, as it may be one that
-   * cannot win.
+   * If latency exceeds the spread of election timers, all followers would campaign and split the
+   * vote. So concurrent pre-votes yield to the lowest ID, for a limited time in case it cannot win.
    */
   private void giveWayTo(MemberId poller) {
     if (poller.id().compareTo(raft.getCluster().getMember().memberId().id()) >= 0) {
@@ -243,7 +240,9 @@ final class Receiver {
     }
   }
 
-  /** Who may ask for a change: the member itself, or a member that passes the wish on. */
+  /**
+   * A change may be requested by its subject, or forwarded by a member.
+   */
   private void membership(MemberId from, Frame frame, MembershipCall call) {
     RaftMember member = Members.read(call.getMember());
     if (!Frames.sameMember(member.memberId(), from) && raft.getCluster().getMember(from) == null) {
@@ -253,7 +252,7 @@ final class Receiver {
     heardOf(member.memberId());
     switch (call.getChange()) {
       case JOIN -> {
-        // Only as one that is yet to be promoted: a voter that was removed cannot slip back in.
+        // New members must be promotable, so that a removed voter cannot simply return.
         boolean known = raft.getCluster().getMember(member.memberId()) != null;
         if (!known && member.getType() != RaftMember.Type.PROMOTABLE) {
           throw new IllegalArgumentException(member.memberId() + " was removed");
@@ -283,10 +282,9 @@ final class Receiver {
   }
 
   /**
-   * The term of the configuration that a wish to reconfigure goes by. A leader tells others its
-   * configuration under its own term, but compares wishes with the term that the configuration is
-   * from: a member that was told by a leader who did not make it himself would be refused for ever.
-   * The index says by itself which configuration is meant.
+   * Identifies the configuration by index alone. A leader announces a configuration under its
+   * current term but checks requests against the original term, so it would otherwise reject them
+   * forever.
    */
   private long configurationTerm(MembershipCall call) {
     Configuration ours = raft.getCluster().getConfiguration();

@@ -18,12 +18,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Atomix's view of our state machine: applies, saves, restores, and tells the listener. */
+/**
+ * Adapts the state machine to Atomix, and notifies the listener.
+ */
 final class RegistryService implements PrimitiveService {
-  /** First byte of an answer: the state machine's own answer follows. */
+  /**
+   * Status byte: the state machine's result follows.
+   */
   static final byte ANSWERED = 0;
 
-  /** First byte of an answer: the state machine threw. */
+  /**
+   * Status byte: the state machine threw.
+   */
   static final byte BROKE = 1;
 
   private static final Logger LOG = LoggerFactory.getLogger(RegistryService.class);
@@ -44,7 +50,6 @@ final class RegistryService implements PrimitiveService {
     this.listener = listener;
   }
 
-  /** Back to before the first command. */
   void reset() {
     appliedIndex = 0;
     timeMillis = 0;
@@ -68,7 +73,7 @@ final class RegistryService implements PrimitiveService {
       halt(e);
       return new byte[] {BROKE};
     } catch (RuntimeException e) {
-      // The same on every voter, so the log can go on; whoever submitted it is told.
+      // This fails identically on every voter, so continue and report it to the submitter.
       LOG.error("the state machine failed on the command at index {}", appliedIndex, e);
       return new byte[] {BROKE};
     }
@@ -96,7 +101,7 @@ final class RegistryService implements PrimitiveService {
     long time = input.readLong();
     byte[] state = input.readBytes(input.readInt());
     if (index <= appliedIndex) {
-      return; // our own snapshot, which Atomix installs again over the state it was made of
+      return; // Atomix reinstalls locally taken snapshots
     }
     try {
       machine.restore(state);

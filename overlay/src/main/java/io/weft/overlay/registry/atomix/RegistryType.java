@@ -12,7 +12,9 @@ import io.weft.raft.EntryCodec;
 import java.util.Collection;
 import java.util.List;
 
-/** Tells Atomix of the one state machine that an engine runs. */
+/**
+ * Registers the engine's only state machine with Atomix.
+ */
 @SuppressWarnings("rawtypes") // as Atomix declares it
 final class RegistryType implements PrimitiveType, PrimitiveTypeRegistry {
   static final String NAME = "weft-registry";

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Has members taken out, this voter or another: asks again until that is committed. */
+/**
+ * Requests the removal of this or another member, retrying until it commits.
+ */
 final class Removals {
   private final EngineConfig config;
   private final GuardedRuntime runtime;
@@ -18,11 +20,10 @@ final class Removals {
   private boolean stopped;
 
   /**
-   * None yet.
-   *
-   * @param departures passes a wish to the leader that this voter knows
-   * @param peers asks another voter
-   * @param unreachable the voters to name when there is no majority
+   * Creates the helper.
+   * @param departures routes a request to the known leader
+   * @param peers contacts other voters
+   * @param unreachable the voters to name in a quorum error
    */
   Removals(
       EngineConfig config,
@@ -38,10 +39,8 @@ final class Removals {
   }
 
   /**
-   * Takes a member out; fails when the time is over. By turns with the leader that is known here,
-   * if any, it asks these others.
-   *
-   * @return the entry by which it is out
+   * Removes a member, alternating between the known leader and {@code others} until the timeout.
+   * @return the position of the removal in the log
    */
   CompletableFuture<Forgotten> remove(NodeId member, long timeoutMillis, List<NodeId> others) {
     CompletableFuture<Forgotten> removed = new CompletableFuture<>();
@@ -59,7 +58,7 @@ final class Removals {
       List<NodeId> others,
       int attempt) {
     if (removed.isDone()) {
-      return; // by the late answer to an earlier try; who is out may be joining again by now
+      return; // an earlier attempt succeeded late; the member may already be rejoining
     }
     if (stopped || runtime.monotonicNanos() > deadlineNanos) {
       removed.completeExceptionally(
@@ -67,7 +66,7 @@ final class Removals {
               "no quorum confirmed the removal of " + member.shortForm(), unreachable.get()));
       return;
     }
-    // An answer that never comes must not hold up the next try.
+    // A lost response must not block the next attempt.
     boolean[] ended = {false};
     Runnable again =
         () -> {
@@ -86,7 +85,9 @@ final class Removals {
         });
   }
 
-  /** The next try of each fails. */
+  /**
+   * Makes pending removals fail at their next attempt.
+   */
   void stop() {
     stopped = true;
   }

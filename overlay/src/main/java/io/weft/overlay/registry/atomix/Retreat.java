@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A voter that has lost its log, and with it what it had promised, has itself taken out by the
- * others. After that nobody counts on it, and it may join as if it came for the first time.
+ * Requests the removal of this voter after it lost its log, and thus its acknowledged entries. It
+ * can then join as a new member.
  */
 final class Retreat {
   private final EngineConfig config;
@@ -27,9 +27,8 @@ final class Retreat {
   private int attempts;
 
   /**
-   * One that has not begun.
-   *
-   * @param others whom to ask by turns; the one that leads answers, the rest pass it on
+   * Prepares the removal.
+   * @param others contacted in turn; followers forward to the leader
    */
   Retreat(
       EngineConfig config,
@@ -49,7 +48,9 @@ final class Retreat {
     deadlineNanos = runtime.monotonicNanos() + config.membershipTimeoutMillis() * 1_000_000;
   }
 
-  /** Asks until it is out and that is committed, or the time is over; answers by which entry. */
+  /**
+   * Retries until the removal commits or times out, and returns its position in the log.
+   */
   CompletableFuture<Forgotten> begin() {
     ask(0);
     return out;
@@ -67,7 +68,7 @@ final class Retreat {
               others));
       return;
     }
-    // The next is asked when this one is slow, and whose answer comes first counts.
+    // Try the next voter if this one is slow; the first response wins.
     Runnable next = () -> ask(attempt + 1);
     var _ = runtime.schedule(Duration.ofMillis(config.electionTimeoutMillis() * 2), next);
     MemberId voter = Members.id(others.get(attempt % others.size()));
@@ -78,7 +79,9 @@ final class Retreat {
         });
   }
 
-  /** Whether it was an answer that is waited for. */
+  /**
+   * Returns whether the message was an expected response.
+   */
   boolean receive(NodeId from, byte[] message) {
     try {
       return calls.answered(Members.id(from), Frame.parseFrom(message));

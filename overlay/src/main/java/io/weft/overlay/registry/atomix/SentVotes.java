@@ -9,7 +9,9 @@ import io.weft.security.identity.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Holds what an engine says against its disk, for a judge that knows the form of neither. */
+/**
+ * Lets the simulator compare sent votes with the disk, without knowing either format.
+ */
 public final class SentVotes {
   private SentVotes() {}
 

@@ -44,8 +44,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the handlers that Atomix's server registers, for {@link Receiver} and {@link Proposer} to
- * call, and refuses what belongs to Atomix's clients, which Weft does not have.
+ * Holds the Atomix server's handlers for {@link Receiver} and {@link Proposer}, and rejects the
+ * client protocol, which Weft does not use.
  */
 abstract class ServerOnlyProtocol implements RaftServerProtocol {
   @Nullable Function<OpenSessionRequest, CompletableFuture<OpenSessionResponse>> onOpenSession;
@@ -72,7 +72,9 @@ abstract class ServerOnlyProtocol implements RaftServerProtocol {
     return refused();
   }
 
-  /** {@link Departures} passes these on, with more than Atomix's request holds. */
+  /**
+   * {@link Departures} forwards these itself, with an extra field.
+   */
   @Override
   public CompletableFuture<LeaveResponse> leave(MemberId to, LeaveRequest request) {
     return refused();

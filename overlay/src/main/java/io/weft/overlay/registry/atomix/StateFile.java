@@ -10,25 +10,29 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Says what the directory's log is worth: that of a voter, which must never be forgotten, or that
- * of a node which began to join, or nothing that anybody relies on but a vote. Without this file
- * the node is new, or has lost it.
+ * Records whether the log belongs to a voter (and must be kept), to a joining node, or to a node
+ * that left and keeps only its vote. A missing file means a new node or lost data.
  */
 final class StateFile {
-  /** How far this node came. */
   enum Stage {
     JOINING,
     VOTER,
-    /** The file cannot be read: it may have said either. */
+    /**
+     * The file is unreadable, so the stage is unknown.
+     */
     DAMAGED
   }
 
-  /** A stage, and the voters that are asked while joining. */
+  /**
+   * A stage, and the voters to contact while joining.
+   */
   record Content(Stage stage, List<NodeId> voters) {}
 
   static final String NAME = "state";
 
-  /** What it says where the log was given up in good order. */
+  /**
+   * The content after a clean leave.
+   */
   private static final String OUT = "OUT";
 
   private final Disk disk;
@@ -56,7 +60,9 @@ final class StateFile {
     }
   }
 
-  /** Whether it says that nobody relies on this node. */
+  /**
+   * Whether this node left cleanly.
+   */
   boolean saysOut() {
     try {
       return disk.list().contains(NAME) && read().isEmpty();
@@ -65,7 +71,9 @@ final class StateFile {
     }
   }
 
-  /** Replaces the file in one step, on disk when this returns. */
+  /**
+   * Replaces the file atomically and durably.
+   */
   void write(Stage stage, List<NodeId> voters) {
     StringBuilder text = new StringBuilder(stage.name()).append('\n');
     voters.forEach(voter -> text.append(voter.hex()).append('\n'));
@@ -77,8 +85,8 @@ final class StateFile {
   }
 
   /**
-   * Empties the directory but for these files; the stage goes first, so that a half-emptied one
-   * counts as empty.
+   * Deletes all but the given files. Resets the stage first, so that a partial wipe counts as
+   * complete.
    */
   void wipe(Set<String> kept) {
     try {

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What a voter says of itself and of the others. */
+/**
+ * Builds a voter's {@link EngineStatus}.
+ */
 final class StatusReport {
   private final RaftContext raft;
   private final NodeId self;
@@ -26,21 +28,19 @@ final class StatusReport {
     this.reachability = reachability;
   }
 
-  /** The leader that is known here. */
   @Nullable MemberId leader() {
     DefaultRaftMember leader = raft.getLeader();
     return leader == null ? null : leader.memberId();
   }
 
-  /** The other voters that do not answer. */
   List<NodeId> unreachable() {
     return reachability.unreachable(
         configurations.voters().stream().filter(voter -> !voter.equals(self)).toList());
   }
 
   EngineStatus now() {
-    // One that hears of a newer leader takes over its term first and steps down a moment later: in
-    // between it is no leader, and certainly not of that term (INV-RAFT-1).
+    // A deposed leader adopts the new term just before it steps down. It must not be reported as
+    // that term's leader (INV-RAFT-1).
     MemberId known = leader();
     boolean leads =
         raft.getRole() == RaftServer.Role.LEADER

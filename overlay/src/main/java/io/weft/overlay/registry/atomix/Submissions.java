@@ -16,12 +16,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The asking side of submitting: finds the leader, and asks again while there is time, when there
- * is none, when it changes, or when its link is lost. A command may so be committed more than once:
- * that is why each carries an idempotency key.
+ * Sends commands to the leader, retrying until the deadline if it is missing, changes or
+ * disconnects. A command may thus commit more than once, so each has an idempotency key.
  */
 final class Submissions {
-  /** So many commands of this node may be under way at once. */
   static final int MAX_PENDING = 1024;
 
   private static final Duration PAUSE = Duration.ofMillis(50);
@@ -33,7 +31,6 @@ final class Submissions {
   private final BiFunction<MemberId, Pending, CompletableFuture<SubmitReply>> ask;
   private final Set<Pending> pending = new LinkedHashSet<>();
 
-  /** One command on its way. */
   final class Pending {
     final byte[] command;
     final long deadlineNanos;
@@ -48,7 +45,6 @@ final class Submissions {
       this.timer = runtime.schedule(Duration.ofMillis(timeoutMillis), this::expire);
     }
 
-    /** What is left of its time, at least a millisecond. */
     long remainingMillis() {
       return Math.max(1, (deadlineNanos - runtime.monotonicNanos()) / 1_000_000);
     }
@@ -90,7 +86,9 @@ final class Submissions {
     return made.answer;
   }
 
-  /** A leader was elected: what another leader was asked is asked of the new one. */
+  /**
+   * Resubmits pending commands to the new leader.
+   */
   void leaderChanged() {
     MemberId now = leader.get();
     if (now != null) {
@@ -102,7 +100,6 @@ final class Submissions {
     }
   }
 
-  /** The engine stops. */
   void failAll(String reason) {
     for (Pending each : new ArrayList<>(pending)) {
       each.end();

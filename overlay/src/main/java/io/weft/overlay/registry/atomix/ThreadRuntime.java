@@ -14,7 +14,9 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The real clock, real randomness, and one daemon thread of its own for an engine. */
+/**
+ * The production runtime: the system clock, secure randomness and one daemon thread.
+ */
 public final class ThreadRuntime implements RaftRuntime, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ThreadRuntime.class);
 
@@ -26,8 +28,7 @@ public final class ThreadRuntime implements RaftRuntime, AutoCloseable {
 
   /**
    * Starts the thread.
-   *
-   * @param clockFile where the log's clock is kept for the next process
+   * @param clockFile stores the log clock across restarts
    */
   public ThreadRuntime(String threadName, Path clockFile) {
     this.clockFile = new ClockFile(clockFile);
@@ -124,7 +125,9 @@ public final class ThreadRuntime implements RaftRuntime, AutoCloseable {
     return Thread.currentThread() == thread;
   }
 
-  /** Ends the thread after the task it is in. */
+  /**
+   * Shuts the thread down without interrupting it.
+   */
   @Override
   public void close() {
     executor.shutdown();
@@ -134,10 +137,10 @@ public final class ThreadRuntime implements RaftRuntime, AutoCloseable {
     try {
       task.run();
     } catch (RuntimeException e) {
-      // Atomix throws from its tasks where a message makes no sense to it; the caller times out.
+      // Atomix throws on invalid messages; the sender times out.
       LOG.warn("a Raft engine task failed", e);
     } catch (Error e) {
-      // The engine has stopped itself (see GuardedRuntime); the executor would keep this to itself.
+      // GuardedRuntime has stopped the engine. Log here, since the executor would swallow it.
       LOG.error("JVM error in the Raft engine", e);
     }
   }

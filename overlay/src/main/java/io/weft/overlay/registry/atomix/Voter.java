@@ -27,11 +27,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One running Raft member, from the opening of its log to its stop; lives on the engine's thread.
- *
- * <p>It works on Atomix's {@code RaftContext} and leaves its server, client and partitions aside:
- * the server's start and stop hop to the JDK's common pool, and its restart asks the others to take
- * it in again, by which a removed voter would come back.
+ * A running Raft member, confined to the engine thread.
+ * <p>It uses Atomix's {@code RaftContext} directly. Atomix's server starts and stops on the common
+ * pool, and rejoins on restart, which would bring back a removed voter.
  */
 final class Voter {
   private final EngineConfig config;
@@ -104,7 +102,9 @@ final class Voter {
     electionTimeout.follow(answerMillis);
   }
 
-  /** A leader or candidate of an older term is none any more (Raft paper, figure 2). */
+  /**
+   * Steps down on seeing a higher term (Raft paper, figure 2).
+   */
   private void othersAreInTerm(long term) {
     if (!stopped && term > raft.getTerm() && term <= raft.getTerm() + Receiver.MAX_TERM_JUMP) {
       raft.setTerm(term);
@@ -112,7 +112,9 @@ final class Voter {
     }
   }
 
-  /** Founds a cluster of one; completes when it can commit. */
+  /**
+   * Bootstraps a single-voter cluster; completes when it can commit.
+   */
   CompletableFuture<Void> found() {
     CompletableFuture<Void> founded = new CompletableFuture<>();
     var _ =
@@ -130,14 +132,18 @@ final class Voter {
     return founded;
   }
 
-  /** Goes on as the member that the stored configuration says this is. */
+  /**
+   * Resumes the role in the stored configuration.
+   */
   void resume() {
     configurations.recall();
     raft.transition(raft.getCluster().getMember().getType());
     electSelfIfAlone();
   }
 
-  /** Whether others may rely on the log here: the newest configuration has this node in it. */
+  /**
+   * Whether the newest configuration includes this node, so that others may rely on its log.
+   */
   boolean hasPromised() {
     configurations.recall();
     return configurations.haveSelf();
@@ -151,12 +157,13 @@ final class Voter {
     };
   }
 
-  /** Keeps the configuration on disk as it is now; Atomix itself keeps only committed ones. */
+  /**
+   * Persists the current configuration; Atomix persists only committed ones.
+   */
   void keepConfiguration() {
     configurations.keep();
   }
 
-  /** Becomes a voter through one of these. */
   CompletableFuture<Void> join(List<NodeId> voters) {
     configurations.recall();
     CompletableFuture<Void> joined = new CompletableFuture<>();
@@ -173,8 +180,8 @@ final class Voter {
                   if (error == null) {
                     raft.awaitState(RaftContext.State.READY, state -> joined.complete(null));
                   } else {
-                    // The configuration changed in between, for example; the caller bounds the
-                    // time.
+                    // For example, a concurrent configuration change. The caller enforces the
+                    // timeout.
                     var _ =
                         runtime.schedule(
                             Duration.ofMillis(config.electionTimeoutMillis()),
@@ -196,16 +203,17 @@ final class Voter {
     }
   }
 
-  /** Takes a member out; completes when that is committed, or fails when the time is over. */
+  /**
+   * Completes when the removal commits, or fails on timeout.
+   */
   CompletableFuture<Void> remove(NodeId member, long timeoutMillis) {
     return removals.remove(member, timeoutMillis, List.of()).thenApply(out -> null);
   }
 
   /**
-   * Takes this node out. By turns with the leader that it knows, if any, it asks the voters it
-   * knows and these: one that was taken out while it was away hears of no leader any more.
-   *
-   * @return the entry by which it is out
+   * Removes this node. Also contacts the given voters, since a node removed while offline no longer
+   * hears from a leader.
+   * @return the position of the removal in the log
    */
   CompletableFuture<Forgotten> leave(List<NodeId> voters, long timeoutMillis) {
     TreeSet<NodeId> others = new TreeSet<>(voters());
@@ -230,13 +238,17 @@ final class Voter {
     calls.fail(Members.id(peer));
   }
 
-  /** Sends nothing any more and answers no command: its log cannot be written. */
+  /**
+   * Stops sending and fails pending commands, because the log is unwritable.
+   */
   void mute() {
     muted = true;
     submissions.failAll("the registry's log on this host cannot be written");
   }
 
-  /** Ends everything; what was acknowledged is on disk. */
+  /**
+   * Acknowledged entries are already durable.
+   */
   void stop() {
     if (stopped) {
       return;
@@ -252,12 +264,16 @@ final class Voter {
     raft.close();
   }
 
-  /** The entry with which it had led until it was committed that it votes no more, or null. */
+  /**
+   * The entry with which this node, as leader, committed its own removal; otherwise null.
+   */
   @Nullable Forgotten out() {
     return out;
   }
 
-  /** The voters by the newest configuration, in order. */
+  /**
+   * The voters in the newest configuration, sorted.
+   */
   List<NodeId> voters() {
     return configurations.voters();
   }
@@ -278,8 +294,7 @@ final class Voter {
   }
 
   /**
-   * The entries that a leader has sent are on its own disk, too, when this returns: all disks write
-   * at the same time, and once for all commands that came together.
+   * Syncs the leader's log after sending, in parallel with its followers and once per batch.
    */
   private void saveLog() {
     if (!stopped) {
@@ -298,7 +313,9 @@ final class Voter {
     submissions.leaderChanged();
   }
 
-  /** Looks at what Atomix has no event for: indices, and the members. */
+  /**
+   * Polls indexes and membership, for which Atomix has no events.
+   */
   private void tick() {
     ticker = runtime.schedule(Duration.ofMillis(config.heartbeatMillis()), this::tick);
     boolean removedLeader =

@@ -12,30 +12,37 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** All that a node keeps as a voter: how far it came, and Raft's store. */
+/**
+ * A voter's persistent state: its stage and its Raft store.
+ */
 final class VoterDirectory {
   private final EngineConfig config;
   private final Disk disk;
   private final StateFile stateFile;
 
-  /** What is on this disk, which stands for the configured directory. */
   VoterDirectory(EngineConfig config, Disk disk) {
     this.config = config;
     this.disk = disk;
     this.stateFile = new StateFile(disk);
   }
 
-  /** How far this node came; empty when it is no voter and does not join. */
+  /**
+   * Empty if this node is neither a voter nor joining.
+   */
   Optional<StateFile.Content> state() {
     return stateFile.read();
   }
 
-  /** Whether its log was given up in good order. */
+  /**
+   * Whether this node left cleanly.
+   */
   boolean isOut() {
     return stateFile.saysOut();
   }
 
-  /** From here on this node is a voter; on disk when this returns. */
+  /**
+   * Durably marks this node as a voter.
+   */
   void becomeVoter() {
     stateFile.write(StateFile.Stage.VOTER, List.of());
   }
@@ -49,8 +56,8 @@ final class VoterDirectory {
   }
 
   /**
-   * What is wrong with the log on disk, as a clause for people. A voter must not go on with what is
-   * left of it: it may have promised to keep the rest (INV-RAFT-1).
+   * Describes any corruption. A voter must not use a partial log, since it may have acknowledged
+   * the missing entries (INV-RAFT-1).
    */
   Optional<String> damage(StateFile.Stage stage) {
     if (stage == StateFile.Stage.DAMAGED) {
@@ -70,19 +77,15 @@ final class VoterDirectory {
     }
   }
 
-  /** Forgets everything: what begins here has nothing to do with what was. */
   void wipe() {
     stateFile.wipe(Set.of());
   }
 
   /**
-   * Forgets everything but the latest term, the vote in it, and how far the log went that others
-   * counted on. This node is the same when it joins again: a candidate may still wait for votes of
-   * that term, and one that has less than this node had may not have any (INV-RAFT-1). If the vote
-   * is lost with a damaged log, it counts as given in the term in which the others took this node
-   * out.
-   *
-   * @param out the entry by which they did: nothing that this node had promised came after it
+   * Discards the log, but keeps the term, the vote and the log's end position. After rejoining,
+   * this node must not vote twice in a term, or for a candidate with less than it had (INV-RAFT-1).
+   * A lost vote counts as cast in the term of the removal.
+   * @param out the removal entry, which follows everything that this node acknowledged
    */
   void forgetLog(Forgotten out) {
     try {
@@ -100,7 +103,9 @@ final class VoterDirectory {
     stateFile.wipe(Set.of(RaftStore.VOTE, RaftStore.FORGOTTEN));
   }
 
-  /** Begins a log for a node that joins through these. */
+  /**
+   * Creates an empty log for joining through these voters.
+   */
   void beginJoin(List<NodeId> voters) {
     wipeLog();
     try {

@@ -11,12 +11,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * That one member be taken out, over all tries. A try may reach the leader when the member is in
- * again. So each names an entry that was committed while the wish stood, and a leader refuses it if
- * the members have changed since.
+ * A removal request across its retries. A delayed attempt could arrive after the member rejoined,
+ * so each names a committed index, and the leader rejects it if membership has changed since.
  */
 final class WishToLeave {
-  /** No member joins by the first entry; 0 would stand for any configuration. */
+  /**
+   * No member joins at the first entry, and 0 would match any configuration.
+   */
   private static final long FIRST_INDEX = 1;
 
   private final RaftMember member;
@@ -24,10 +25,9 @@ final class WishToLeave {
   private long knownIndex;
 
   /**
-   * One that nobody has heard yet.
-   *
-   * @param committedIndex the last entry that is known to be committed, 0 for none
-   * @param out gets the entry by which the member is out; the wish stands until it is done
+   * Creates a request.
+   * @param committedIndex the known commit index; 0 for none
+   * @param out completed with the removal's position; the request is active until then
    */
   WishToLeave(NodeId node, long wallMillis, long committedIndex, CompletableFuture<Forgotten> out) {
     this.member =
@@ -38,9 +38,8 @@ final class WishToLeave {
   }
 
   /**
-   * One try; it goes on at once, one time, where a refusal says which configuration to name.
-   *
-   * @param failed is run when the try has ended without success
+   * Makes an attempt, with one immediate retry if the refusal names a newer configuration.
+   * @param failed runs if the attempt fails
    */
   void ask(Function<MembershipCall, CompletableFuture<MembershipReply>> voter, Runnable failed) {
     ask(voter, () -> ask(voter, failed, failed), failed);
@@ -57,7 +56,7 @@ final class WishToLeave {
             .whenComplete(
                 (reply, error) -> {
                   if (out.isDone()) {
-                    return; // what is told now may be the configuration that has it in again
+                    return; // this reply may describe the configuration after a rejoin
                   }
                   if (error != null) {
                     failed.run();

@@ -1,11 +1,9 @@
 /**
- * The replicated log on Atomix's mended Raft core. Only this package may see {@code io.atomix}; the
- * rest of Weft sees {@link io.weft.overlay.consensus}.
- *
- * <p>One engine runs on one thread: Raft, state machine, sessions and messages alike. Voters talk
- * in protobuf frames over whatever carries {@link
- * io.weft.overlay.consensus.ConsensusListener#send}. A command travels to the leader's engine,
- * which proposes it in a session of its own, so that no client session crosses a link.
+ * The replicated log, on the patched Atomix Raft core. Only this package may import {@code
+ * io.atomix}; the rest of Weft uses {@link io.weft.overlay.consensus}.
+ * <p>An engine runs entirely on one thread, and sends protobuf frames through {@link
+ * io.weft.overlay.consensus.ConsensusListener#send}. Commands are forwarded to the leader, which
+ * proposes them in its own session, so no client session crosses a link.
  */
 @NullMarked
 package io.weft.overlay.registry.atomix;

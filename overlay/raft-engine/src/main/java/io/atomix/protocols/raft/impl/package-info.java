@@ -1,4 +1,6 @@
-/** Code of ours that must sit beside Atomix's server to reach what it keeps to its package. */
+/**
+ * Weft code that needs package-private access to Atomix's server.
+ */
 @NullMarked
 package io.atomix.protocols.raft.impl;
 

@@ -28,20 +28,24 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the mended roles call. Weft's own code; it stands in this package because a leader's
- * appender is visible only here. Which mend calls what is said in io.weft.raft.mend.
+ * The code called by the patches in {@code io.weft.raft.mend}. It is in this package to access the
+ * leader's appender.
  */
 public final class WeftHooks {
   private WeftHooks() {}
 
-  /** A leader sends a heartbeat now, which tells its followers what is committed. */
+  /**
+   * Sends an immediate heartbeat, which carries the commit index, if this node leads.
+   */
   public static void heartbeat(RaftContext raft) {
     if (raft.getRaftRole() instanceof LeaderRole leader) {
       var _ = appenderOf(leader).appendEntries();
     }
   }
 
-  /** A follower's time to hear of a leader begins anew, by the election timeout as it is now. */
+  /**
+   * Restarts a follower's election timer with the current timeout.
+   */
   public static void awaitLeaderAnew(RaftContext raft) {
     if (raft.getRaftRole() instanceof FollowerRole follower) {
       try {
@@ -65,17 +69,15 @@ public final class WeftHooks {
   }
 
   /**
-   * Mend 1: on a leader or candidate, a configure request of a higher term makes it a follower, and
-   * the follower handles the request.
-   *
-   * @return the follower's answer, or null when the role is to handle the request itself
+   * Patch 1: a leader or candidate steps down on a configure request with a higher term.
+   * @return the response, or null if the current role should handle the request
    */
   public static @Nullable CompletableFuture<ConfigureResponse> stepDown(
       RaftContext raft, ConfigureRequest request) {
     raft.checkThread();
     boolean leading = raft.getRole() == RaftServer.Role.LEADER;
     if (request.term() < raft.getTerm()) {
-      return null; // mend 4 refuses it
+      return null; // patch 4 rejects it
     }
     if (request.term() == raft.getTerm() && leading) {
       return CompletableFuture.completedFuture(refusal()); // there can be no other leader
@@ -85,7 +87,9 @@ public final class WeftHooks {
     return raft.getRaftRole().onConfigure(request);
   }
 
-  /** Mend 4: the refusal of a request whose term is over, or null when it is not. */
+  /**
+   * Patch 4: returns a refusal for a stale term, otherwise null.
+   */
   public static @Nullable CompletableFuture<ConfigureResponse> refuseStale(
       RaftContext raft, ConfigureRequest request) {
     return request.term() < raft.getTerm() ? CompletableFuture.completedFuture(refusal()) : null;
@@ -99,8 +103,7 @@ public final class WeftHooks {
   }
 
   /**
-   * Mend 3: the answer to a query that has to wait until this leader's first entry is applied, or
-   * null when it need not wait.
+   * Patch 3: defers a query until the leader's first entry is applied; null if it already is.
    */
   static @Nullable CompletableFuture<QueryResponse> awaitFirstEntry(
       RaftRole leader, RaftContext raft, LeaderAppender appender, QueryRequest request) {
@@ -138,7 +141,9 @@ public final class WeftHooks {
     return answer;
   }
 
-  /** Whether this node is about to become a voter, as far as it knows. */
+  /**
+   * Whether this node is catching up to become a voter.
+   */
   public static boolean isJoining(RaftContext raft) {
     return switch (raft.getRole()) {
       case PASSIVE, PROMOTABLE -> true;
@@ -147,22 +152,25 @@ public final class WeftHooks {
   }
 
   /**
-   * A node that is about to become a voter answers candidates, as any server does by the Raft
-   * paper's section 6: the configuration that counts it in may be known only to the one who asks,
-   * and there may be no majority without its vote.
+   * Lets a joining node vote (Raft paper, section 6). The candidate may have a newer configuration
+   * whose quorum needs it.
    */
   public static CompletableFuture<VoteResponse> voteWhileJoining(
       RaftContext raft, VoteRequest request) {
     return CompletableFuture.completedFuture(new Joiner(raft).vote(request));
   }
 
-  /** The same for the question that comes before a vote. */
+  /**
+   * The same for a pre-vote.
+   */
   public static CompletableFuture<PollResponse> pollWhileJoining(
       RaftContext raft, PollRequest request) {
     return CompletableFuture.completedFuture(new Joiner(raft).poll(request));
   }
 
-  /** Votes like a follower, and is none: it never stands for election itself. */
+  /**
+   * Votes like a follower, but never campaigns.
+   */
   private static final class Joiner extends ActiveRole {
     Joiner(RaftContext raft) {
       super(raft);
@@ -178,7 +186,9 @@ public final class WeftHooks {
       return handleVote(request);
     }
 
-    /** An answer of another term than the one that asks counts for nothing. */
+    /**
+     * Adopts the term first, since the candidate ignores responses from other terms.
+     */
     PollResponse poll(PollRequest request) {
       follow(request.term());
       return handlePoll(request);
@@ -186,14 +196,13 @@ public final class WeftHooks {
 
     private void follow(long term) {
       if (term > raft.getTerm()) {
-        raft.setTerm(term); // no leader and no vote is known of it yet
+        raft.setTerm(term); // clears the leader and vote
       }
     }
   }
 
   /**
-   * Mend 12: how many make a majority, this server counted in by whoever asks. One that is not in
-   * the configuration any more makes one more of it, so that the rest is a majority by itself.
+   * Patch 12: the quorum size. Callers always count this server, so add one if it has been removed.
    */
   public static int quorum(RaftClusterContext cluster) {
     int others = cluster.getActiveMemberStates().size();
@@ -202,7 +211,9 @@ public final class WeftHooks {
     return counts ? (others + 1) / 2 + 1 : others / 2 + 2;
   }
 
-  /** Mend 14: whoever gets a vote, as a member; one that is in no configuration here is made up. */
+  /**
+   * Patch 14: looks up a candidate, using a placeholder for an unknown one.
+   */
   public static DefaultRaftMember candidate(RaftClusterContext cluster, MemberId id) {
     DefaultRaftMember known = cluster.getMember(id);
     return known != null || id == null
@@ -210,44 +221,47 @@ public final class WeftHooks {
         : new DefaultRaftMember(id, RaftMember.Type.ACTIVE, Instant.EPOCH);
   }
 
-  /** Mend 15: whether a candidate whose log ends there lacks what this server had and forgot. */
+  /**
+   * Patch 15: whether a candidate's log is behind the one that this server discarded.
+   */
   static boolean hadMore(RaftContext raft, long lastIndex, long lastTerm) {
     return raft.getMetaStore().hadMoreThan(lastIndex, lastTerm);
   }
 
-  /** Mend 18: whether the log here ends before one that this server had and forgot. */
+  /**
+   * Patch 18: whether the local log is still behind the one that this server discarded.
+   */
   public static boolean lacksForgotten(RaftContext raft) {
     Indexed<RaftLogEntry> last = raft.getLogWriter().getLastEntry();
     return last == null ? hadMore(raft, 0, 0) : hadMore(raft, last.index(), last.entry().term());
   }
 
   /**
-   * Mend 13: the known configuration, or null when it has to give way to one of a later term,
-   * though that one's index is not above it. On the disk it gives way at once: Atomix writes only
-   * what is committed, and only over a lower index, so that it would be back after a restart.
+   * Patch 13: returns the current configuration, or null if one with a later term but no higher
+   * index overrides it. Also overwrites it on disk: Atomix stores only committed configurations
+   * with a higher index, so a restart would restore it.
    */
   public static @Nullable Configuration unlessOverruled(
-      RaftClusterContext cluster, Configuration told) {
+      RaftClusterContext cluster, Configuration received) {
     Configuration known = cluster.getConfiguration();
-    if (!overrules(told, known)) {
+    if (!overrules(received, known)) {
       return known;
     }
     RaftContext raft = cluster.getContext();
-    boolean written = raft.getCommitIndex() >= told.index(); // by Atomix, in a moment
-    if (!written && overrules(told, raft.getMetaStore().loadConfiguration())) {
-      raft.getMetaStore().storeConfiguration(told);
+    boolean written = raft.getCommitIndex() >= received.index(); // Atomix will store it
+    if (!written && overrules(received, raft.getMetaStore().loadConfiguration())) {
+      raft.getMetaStore().storeConfiguration(received);
     }
     return null;
   }
 
-  private static boolean overrules(Configuration told, @Nullable Configuration other) {
-    return other != null && told.term() > other.term() && told.index() <= other.index();
+  private static boolean overrules(Configuration received, @Nullable Configuration other) {
+    return other != null && received.term() > other.term() && received.index() <= other.index();
   }
 
   /**
-   * An append as a follower can take it. Up to the last entry that this one knows to be committed
-   * the logs of all leaders are the same, and here that part may be in a snapshot only: so nothing
-   * is compared there, and what the leader sends of it is left out.
+   * Strips the committed prefix from an append. All leaders agree on it, and it may exist here only
+   * as a snapshot, so it is not compared.
    */
   public static AppendRequest beyondCommitted(RaftContext raft, AppendRequest request) {
     long committed = raft.getLog().committed();

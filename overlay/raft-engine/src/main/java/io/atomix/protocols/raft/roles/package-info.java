@@ -1,4 +1,6 @@
-/** Code of ours that must sit beside Atomix's roles to see what they keep to their package. */
+/**
+ * Weft code that needs package-private access to Atomix's roles.
+ */
 @NullMarked
 package io.atomix.protocols.raft.roles;
 

@@ -11,16 +11,17 @@ import io.weft.raft.store.RaftStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** What Atomix opens its log, votes and snapshots through. */
+/**
+ * Atomix's entry point to the log, metadata and snapshots.
+ */
 public final class RaftStorage {
   private final RaftStore store;
   private final EntryCodec codec;
   private final RaftLog log;
 
   /**
-   * Puts a store under Atomix, which closes it.
-   *
-   * @param codec writes the log's entries and the members
+   * Wraps a store, which Atomix will close.
+   * @param codec encodes entries and configurations
    */
   public RaftStorage(RaftStore store, EntryCodec codec) {
     this.store = store;
@@ -29,32 +30,30 @@ public final class RaftStorage {
   }
 
   /**
-   * Says that the disk failed. Told here, because Atomix may keep what is thrown in a future that
-   * nobody looks at.
+   * Reports a disk failure directly, since Atomix may swallow the exception in a future.
    */
   public static UncheckedIOException failed(IOException cause) {
     RaftRuntime.current().diskFailed(cause);
     return new UncheckedIOException(cause);
   }
 
-  /** Term, vote and members. */
   public MetaStore openMetaStore() {
     return new MetaStore(store, codec);
   }
 
-  /** The log. */
   public RaftLog openLog() {
     return log;
   }
 
-  /** The snapshots. */
   public SnapshotStore openSnapshotStore() {
     return new SnapshotStore(store, log);
   }
 
-  // What follows only answers questions that Atomix asks.
+  // The remaining methods return fixed values that Atomix requires.
 
-  /** Nobody else uses the directory: the agent sees to that. */
+  /**
+   * The agent already ensures exclusive use of the directory.
+   */
   public boolean lock(String member) {
     return true;
   }
@@ -64,27 +63,28 @@ public final class RaftStorage {
     return false;
   }
 
-  /** Memory is no reason to compact. */
+  /**
+   * Disables compaction on memory pressure.
+   */
   public StorageLevel storageLevel() {
     return StorageLevel.DISK;
   }
 
-  /** Space is no reason to compact sooner. */
+  /**
+   * Disables early compaction on low disk space.
+   */
   public StorageStatistics statistics() {
     return new StorageStatistics();
   }
 
-  /** As {@link #statistics}. */
   public int maxLogSegmentSize() {
     return 0;
   }
 
-  /** As {@link #statistics}. */
   public double freeDiskBuffer() {
     return 0;
   }
 
-  /** As {@link #statistics}. */
   public double freeMemoryBuffer() {
     return 0;
   }

@@ -1,6 +1,5 @@
 /**
- * Classes of ours that stand in the place of Atomix's: they keep everything in {@link
- * io.weft.raft.store}.
+ * Replaces Atomix's storage classes with adapters to {@link io.weft.raft.store}.
  */
 @NullMarked
 package io.atomix.protocols.raft.storage;

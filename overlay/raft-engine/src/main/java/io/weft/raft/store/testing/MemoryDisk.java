@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * A directory in memory that can lose what was not synced, be full, stop in the midst of anything,
- * and change its bytes. Of writes that were not synced, any sectors may survive a power cut; of
- * names and lengths, the changes up to some point.
+ * An in-memory directory that injects power loss, a full disk, I/O errors and corruption. A power
+ * loss keeps an arbitrary subset of unsynced sectors, and a prefix of the unsynced metadata
+ * changes.
  */
 public final class MemoryDisk implements Disk {
   private interface Change {
@@ -22,8 +22,8 @@ public final class MemoryDisk implements Disk {
 
   private final String place;
   private TreeMap<String, MemoryFile> names = new TreeMap<>();
-  private TreeMap<String, MemoryFile> safeNames = new TreeMap<>();
-  private final List<Change> unsafe = new ArrayList<>();
+  private TreeMap<String, MemoryFile> syncedNames = new TreeMap<>();
+  private final List<Change> unsynced = new ArrayList<>();
   private boolean full;
   private int syncs;
   private int changesLeft = Integer.MAX_VALUE;
@@ -33,56 +33,66 @@ public final class MemoryDisk implements Disk {
     this.place = place;
   }
 
-  // --- what may happen to it ---
 
   /** While it is full, no file grows. */
   public void full(boolean on) {
     full = on;
   }
 
-  /** So many changes succeed from now on; all later ones fail. */
+  /**
+   * Fails all changes after this many more.
+   */
   public void stopAfter(int changes) {
     changesLeft = changes;
   }
 
-  /** The power is cut and comes back: what was not synced is there, or not, or in part. */
+  /**
+   * Simulates a power loss that keeps a random part of the unsynced changes.
+   */
   public void losePower(RandomGenerator random) {
-    names = new TreeMap<>(safeNames);
-    int lasting = random.nextInt(unsafe.size() + 1);
-    unsafe.subList(0, lasting).forEach(change -> change.to(names));
+    names = new TreeMap<>(syncedNames);
+    int lasting = random.nextInt(unsynced.size() + 1);
+    unsynced.subList(0, lasting).forEach(change -> change.to(names));
     names.values().forEach(file -> file.losePower(random));
-    safeNames = new TreeMap<>(names);
-    unsafe.clear();
+    syncedNames = new TreeMap<>(names);
+    unsynced.clear();
     changesLeft = Integer.MAX_VALUE;
   }
 
-  /** The power is cut and comes back, and nothing is there of what was not synced. */
+  /**
+   * Simulates a power loss that drops all unsynced changes.
+   */
   public void loseUnsynced() {
-    names = new TreeMap<>(safeNames);
+    names = new TreeMap<>(syncedNames);
     names.values().forEach(MemoryFile::loseUnsynced);
-    unsafe.clear();
+    unsynced.clear();
     changesLeft = Integer.MAX_VALUE;
   }
 
-  /** Changes a byte; the bits that are 1 in the mask turn over. */
+  /**
+   * XORs a byte with the mask.
+   */
   public void flip(String name, int at, int mask) throws IOException {
     find(name).flip(at, (byte) mask);
   }
 
-  /** How often a file was synced so far. */
+  /**
+   * The number of file syncs.
+   */
   public int syncs() {
     return syncs;
   }
 
-  /** The same files with the same content, all of it safe. */
+  /**
+   * Returns a fully synced copy.
+   */
   public MemoryDisk copy() {
     MemoryDisk copy = new MemoryDisk(place);
     names.forEach((name, file) -> copy.names.put(name, file.copy()));
-    copy.safeNames = new TreeMap<>(copy.names);
+    copy.syncedNames = new TreeMap<>(copy.names);
     return copy;
   }
 
-  // --- the disk ---
 
   @Override
   public List<String> list() {
@@ -118,8 +128,8 @@ public final class MemoryDisk implements Disk {
   @Override
   public void sync() throws IOException {
     count();
-    safeNames = new TreeMap<>(names);
-    unsafe.clear();
+    syncedNames = new TreeMap<>(names);
+    unsynced.clear();
   }
 
   @Override
@@ -138,7 +148,7 @@ public final class MemoryDisk implements Disk {
   private void change(Change change) throws IOException {
     count();
     change.to(names);
-    unsafe.add(change);
+    unsynced.add(change);
   }
 
   private void count() throws IOException {

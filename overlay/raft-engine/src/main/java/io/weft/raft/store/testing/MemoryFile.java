@@ -9,23 +9,24 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/** A file's bytes, and all that was done to them since it was synced. */
+/**
+ * A file's content and its unsynced changes.
+ */
 final class MemoryFile {
   private static final int SECTOR_BYTES = 512;
 
   /**
-   * A change that is not safe yet.
-   *
-   * @param size the file's length before it
-   * @param before the bytes that stood where it begins
-   * @param after what was written there; nothing when the file was cut off there
+   * An unsynced change.
+   * @param size the previous file length
+   * @param before the overwritten bytes
+   * @param after the new bytes; empty for a truncation
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Change(int at, int size, byte[] before, byte[] after) {}
 
   private byte[] bytes = new byte[0];
   private int size;
-  private final List<Change> unsafe = new ArrayList<>();
+  private final List<Change> unsynced = new ArrayList<>();
 
   MemoryFile copy() {
     MemoryFile copy = new MemoryFile();
@@ -47,45 +48,46 @@ final class MemoryFile {
 
   void write(int at, byte[] content) {
     int end = Math.min(size, at + content.length);
-    unsafe.add(new Change(at, size, part(at, end), content));
+    unsynced.add(new Change(at, size, part(at, end), content));
     put(at, content, 0, content.length);
   }
 
   void truncate(int to) {
     if (to < size) {
-      unsafe.add(new Change(to, size, part(to, size), new byte[0]));
+      unsynced.add(new Change(to, size, part(to, size), new byte[0]));
       cut(to);
     }
   }
 
   void sync() {
-    unsafe.clear();
+    unsynced.clear();
   }
 
   void flip(int at, byte mask) {
     bytes[at] ^= mask;
   }
 
-  /** Back to what was safe. */
   void loseUnsynced() {
-    takeBack();
-    unsafe.clear();
+    rollBack();
+    unsynced.clear();
   }
 
-  private void takeBack() {
-    for (Change change : unsafe.reversed()) {
+  private void rollBack() {
+    for (Change change : unsynced.reversed()) {
       put(change.at, change.before, 0, change.before.length);
       cut(change.size);
     }
   }
 
-  /** Back to what was safe, and then some of the changes again. */
+  /**
+   * Rolls back to the synced state, then reapplies a random part of the changes.
+   */
   void losePower(RandomGenerator random) {
-    takeBack();
-    int lastingCuts = random.nextInt(unsafe.size() + 1);
+    rollBack();
+    int lastingCuts = random.nextInt(unsynced.size() + 1);
     TreeMap<Integer, Integer> lasting = new TreeMap<>();
-    for (int i = 0; i < unsafe.size(); i++) {
-      Change change = unsafe.get(i);
+    for (int i = 0; i < unsynced.size(); i++) {
+      Change change = unsynced.get(i);
       if (change.after.length == 0 && i < lastingCuts) {
         cut(change.at);
       }
@@ -93,14 +95,14 @@ final class MemoryFile {
       for (int from = change.at; from < end; ) {
         int sector = from / SECTOR_BYTES;
         int to = Math.min(end, (sector + 1) * SECTOR_BYTES);
-        // A sector has all that was written to it up to some moment.
-        if (i < lasting.computeIfAbsent(sector, s -> random.nextInt(unsafe.size() + 1))) {
+        // Each sector keeps a prefix of its writes.
+        if (i < lasting.computeIfAbsent(sector, s -> random.nextInt(unsynced.size() + 1))) {
           put(from, change.after, from - change.at, to - from);
         }
         from = to;
       }
     }
-    unsafe.clear();
+    unsynced.clear();
   }
 
   private byte[] part(int from, int to) {
@@ -115,7 +117,9 @@ final class MemoryFile {
     size = Math.max(size, at + length);
   }
 
-  /** Sets the length; what is beyond reads as zeros should the file grow again. */
+  /**
+   * Truncates and zeroes the remainder, in case the file grows again.
+   */
   private void cut(int to) {
     if (to < size) {
       Arrays.fill(bytes, to, size, (byte) 0);

@@ -11,12 +11,18 @@ import io.weft.raft.store.EntryLog;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** The log, with entries as Atomix has them. */
+/**
+ * Adapts {@link EntryLog} to Atomix's entry types.
+ */
 public final class RaftLog implements AutoCloseable {
-  /** So many of the last entries are kept in memory, for whoever reads them right after. */
+  /**
+   * Size of the cache of recently appended entries.
+   */
   private static final int RECENT = 1 << 10;
 
-  /** Longer ones are not. */
+  /**
+   * Larger entries are not cached.
+   */
   private static final int MAX_RECENT_BYTES = 4 << 10;
 
   private final EntryLog log;
@@ -28,19 +34,19 @@ public final class RaftLog implements AutoCloseable {
 
   private long committed;
 
-  /** A log whose entries this codec writes. */
   public RaftLog(EntryLog log, EntryCodec codec) {
     this.log = log;
     this.codec = codec;
     this.writer = new RaftLogWriter(this);
   }
 
-  /** The one writer. */
   public RaftLogWriter writer() {
     return writer;
   }
 
-  /** A reader whose next entry is the one of this index. */
+  /**
+   * Opens a reader positioned at this index.
+   */
   public RaftLogReader openReader(long index, JournalReader.Mode mode) {
     return new RaftLogReader(this, index, mode == JournalReader.Mode.COMMITS);
   }
@@ -50,7 +56,9 @@ public final class RaftLog implements AutoCloseable {
     return log.baseAfterCompacting(index) > log.baseIndex();
   }
 
-  /** The first entry that would be left. */
+  /**
+   * The first entry that would remain after compaction.
+   */
   public long getCompactableIndex(long index) {
     return log.baseAfterCompacting(index) + 1;
   }
@@ -72,17 +80,23 @@ public final class RaftLog implements AutoCloseable {
     return log.lastIndex();
   }
 
-  /** Whether this entry is here, or was the last that is not, and no leader can change it. */
+  /**
+   * Whether the index is committed and not below the log's base.
+   */
   public boolean hasCommitted(long index) {
     return index >= base() && index <= committed();
   }
 
-  /** The last entry that no leader can change, as far as is known here. */
+  /**
+   * The known commit index.
+   */
   public long committed() {
     return Math.max(base(), committed);
   }
 
-  /** An entry; for the one before the first, which is gone, an empty one of its term. */
+  /**
+   * Reads an entry. For the compacted base index, returns an empty entry with its term.
+   */
   public Indexed<RaftLogEntry> read(long index) {
     try {
       if (index == base()) {

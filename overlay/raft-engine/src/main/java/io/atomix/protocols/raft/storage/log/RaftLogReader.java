@@ -6,7 +6,9 @@ import io.atomix.storage.journal.JournalReader;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/** A place in the log. Where that was compacted away, it is the place before the first entry. */
+/**
+ * A log cursor. If its position is compacted, it moves to the first remaining entry.
+ */
 public final class RaftLogReader implements JournalReader<RaftLogEntry> {
   private final RaftLog log;
   private final boolean onlyCommitted;
@@ -25,7 +27,7 @@ public final class RaftLogReader implements JournalReader<RaftLogEntry> {
 
   @Override
   public long getNextIndex() {
-    // Not beyond the end either: entries may have been truncated.
+    // Entries may also have been truncated.
     next = Math.clamp(next, log.base() + 1, log.last() + 1);
     return next;
   }

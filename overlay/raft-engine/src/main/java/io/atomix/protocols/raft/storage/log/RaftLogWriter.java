@@ -6,9 +6,8 @@ import io.atomix.storage.journal.JournalWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the log. An entry is safe on the disk once {@link #flush} or {@link #commit} has returned:
- * a follower flushes before it answers, and a leader, who counts itself when it commits, has one
- * sync for all that it appended since.
+ * Writes the log. Entries are durable after {@link #flush} or {@link #commit}. A follower flushes
+ * before it responds; a leader counts itself in the quorum, so it syncs once per commit.
  */
 public final class RaftLogWriter implements JournalWriter<RaftLogEntry> {
   private final RaftLog log;
@@ -22,7 +21,9 @@ public final class RaftLogWriter implements JournalWriter<RaftLogEntry> {
     return log.last();
   }
 
-  /** The last entry; where only a snapshot has that, an empty one of its term. */
+  /**
+   * The last entry, or an empty one with its term if it was compacted.
+   */
   @Override
   public @Nullable Indexed<RaftLogEntry> getLastEntry() {
     return log.last() == 0 ? null : log.read(log.last());
@@ -50,8 +51,8 @@ public final class RaftLogWriter implements JournalWriter<RaftLogEntry> {
   }
 
   /**
-   * Does nothing. A follower would drop its log here when a leader's message begins at the leader's
-   * first entry, with all that it has promised to keep; each entry is compared anyway.
+   * Does nothing. Atomix would drop a follower's acknowledged entries when an append starts at the
+   * leader's first entry; each entry is compared anyway.
    */
   @Override
   public void reset(long index) {}

@@ -19,25 +19,31 @@ public final class Snapshot implements AutoCloseable {
     this.saved = saved;
   }
 
-  /** The last entry that it stands for. */
+  /**
+   * The last included index.
+   */
   public long index() {
     return saved.index();
   }
 
   /**
-   * The term of that entry. Atomix passes a snapshot's time on with it and makes no use of it, but
-   * has no place for the term, without which nobody could say how far a log behind a snapshot goes.
+   * Carries the last included term. Log comparisons need it, and Atomix has no field for it, but
+   * transmits this unused one.
    */
   public WallClockTimestamp timestamp() {
     return WallClockTimestamp.from(saved.term());
   }
 
-  /** The form of what Atomix writes into it. */
+  /**
+   * Atomix's snapshot format.
+   */
   public int version() {
     return 1;
   }
 
-  /** Writes behind what was written before. */
+  /**
+   * Opens a writer that appends.
+   */
   public SnapshotWriter openWriter() {
     return new SnapshotWriter(HeapBuffer.allocate(FIRST_BYTES, Integer.MAX_VALUE), this);
   }
@@ -50,7 +56,6 @@ public final class Snapshot implements AutoCloseable {
     written.writeBytes(bytes);
   }
 
-  /** Reads what is saved. */
   public SnapshotReader openReader() {
     return new SnapshotReader(HeapBuffer.wrap(saved.state()), this);
   }
@@ -58,21 +63,26 @@ public final class Snapshot implements AutoCloseable {
   /** Called by the reader as it closes. */
   void closeReader(SnapshotReader reader) {}
 
-  /** Nothing yet: {@link #complete} saves it. */
+  /**
+   * Does nothing; {@link #complete} saves the snapshot.
+   */
   public Snapshot persist() {
     return this;
   }
 
-  /** Saves what was written; it is safe on the disk when this returns. */
+  /**
+   * Saves the snapshot durably.
+   */
   public Snapshot complete() {
     store.save(new StateSnapshot(saved.index(), saved.term(), written.toByteArray()));
     return this;
   }
 
-  /** Forgets what was written. */
   @Override
   public void close() {}
 
-  /** Called for one whose sender was lost midway: nothing of it is on the disk yet. */
+  /**
+   * Called for an aborted transfer, which has written nothing to disk.
+   */
   public void delete() {}
 }

@@ -8,39 +8,41 @@ import io.weft.raft.store.Vote;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Term, vote and members. */
+/**
+ * Stores the term, vote and configuration.
+ */
 public final class MetaStore implements AutoCloseable {
   private final RaftStore store;
   private final EntryCodec codec;
 
-  /** Those of a store. */
   public MetaStore(RaftStore store, EntryCodec codec) {
     this.store = store;
     this.codec = codec;
   }
 
-  /** Saves a new term, in which there is no vote yet. */
+  /**
+   * Also clears the vote.
+   */
   public void storeTerm(long term) {
     save(new Vote(term, null));
   }
 
-  /** The latest term. */
   public long loadTerm() {
     return store.vote().term();
   }
 
-  /** Saves the vote in the present term. */
   public void storeVote(@Nullable MemberId candidate) {
     save(new Vote(loadTerm(), candidate == null ? null : candidate.id()));
   }
 
-  /** The vote in the present term. */
   public @Nullable MemberId loadVote() {
     String candidate = store.vote().candidate();
     return candidate == null ? null : MemberId.from(candidate);
   }
 
-  /** Whether a log that ends there lacks something that this server had, and has forgotten. */
+  /**
+   * Whether a log with this end is behind the one that this server discarded.
+   */
   public boolean hadMoreThan(long lastIndex, long lastTerm) {
     return store.forgotten().isLackedBy(lastIndex, lastTerm);
   }
@@ -55,7 +57,6 @@ public final class MetaStore implements AutoCloseable {
     }
   }
 
-  /** Saves the members. */
   public void storeConfiguration(Configuration configuration) {
     try {
       store.saveMembers(codec.serialize(configuration));
@@ -64,7 +65,6 @@ public final class MetaStore implements AutoCloseable {
     }
   }
 
-  /** The members, or null when none were saved. */
   public @Nullable Configuration loadConfiguration() {
     return store.members().map(bytes -> (Configuration) codec.decode(bytes)).orElse(null);
   }
