@@ -64,17 +64,13 @@ import org.jspecify.annotations.Nullable;
  */
 @PublicApi
 public final class ApiClient {
-  /**
-   * The response timeout; longer than any of the agent's own timeouts.
-   */
+  /** The response timeout; longer than any of the agent's own timeouts. */
   public static final int ANSWER_TIMEOUT_MILLIS = 90_000;
 
   private final Path socket;
   private final boolean local;
 
-  /**
-   * Creates a client for the agent's Unix socket.
-   */
+  /** Creates a client for the agent's Unix socket. */
   public ApiClient(Path socket) {
     this(socket, false);
   }
@@ -84,29 +80,24 @@ public final class ApiClient {
     this.local = local;
   }
 
-  /**
-   * Returns a client whose registry reads use the local replica and may be stale.
-   */
+  /** Returns a client whose registry reads use the local replica and may be stale. */
   public ApiClient local() {
     return new ApiClient(socket, true);
   }
 
-  /**
-   * Returns this host's status.
-   */
+  /** Returns this host's status. */
   public StatusView status() {
     return get("/v1/status", StatusView.class);
   }
 
-  /**
-   * Lists the members.
-   */
+  /** Lists the members. */
   public MembersView members() {
     return get("/v1/members", MembersView.class);
   }
 
   /**
    * Returns the round-trip time between two members, given by name, ID or ID prefix.
+   *
    * @param to null for the agent's own host
    */
   public RttView rtt(String from, @Nullable String to) {
@@ -114,72 +105,52 @@ public final class ApiClient {
     return get("/v1/rtt" + query, RttView.class);
   }
 
-  /**
-   * Lists the paths to each peer.
-   */
+  /** Lists the paths to each peer. */
   public PeersView peers() {
     return get("/v1/peers", PeersView.class);
   }
 
-  /**
-   * Lists the registry's voters.
-   */
+  /** Lists the registry's voters. */
   public VotersView voters() {
     return get("/v1/voters", VotersView.class);
   }
 
-  /**
-   * Lists the tunnels.
-   */
+  /** Lists the tunnels. */
   public TunnelsView tunnels() {
     return get("/v1/tunnels", TunnelsView.class);
   }
 
-  /**
-   * Describes the keys in use.
-   */
+  /** Describes the keys in use. */
   public KeysView keys() {
     return get("/v1/keys", KeysView.class);
   }
 
-  /**
-   * Starts a gossip key rotation.
-   */
+  /** Starts a gossip key rotation. */
   public RotationView rotateGossipKey() {
     return call("POST", "/v1/keys/gossip/rotate", null, RotationView.class);
   }
 
-  /**
-   * Rekeys all tunnels in the cluster.
-   */
+  /** Rekeys all tunnels in the cluster. */
   public TunnelRotationView beginTunnelEpoch() {
     return call("POST", "/v1/keys/tunnels/epoch", null, TunnelRotationView.class);
   }
 
-  /**
-   * Starts rekeying this host's tunnels.
-   */
+  /** Starts rekeying this host's tunnels. */
   public TunnelRotationView rotateTunnelKeys() {
     return call("POST", "/v1/keys/tunnels/rotate", null, TunnelRotationView.class);
   }
 
-  /**
-   * Lists the networks.
-   */
+  /** Lists the networks. */
   public NetworksView networks() {
     return read("/v1/networks", NetworksView.class);
   }
 
-  /**
-   * Lists the endpoints.
-   */
+  /** Lists the endpoints. */
   public EndpointsView endpoints() {
     return get("/v1/endpoints", EndpointsView.class);
   }
 
-  /**
-   * Lists the address leases.
-   */
+  /** Lists the address leases. */
   public LeasesView leases() {
     return read("/v1/leases", LeasesView.class);
   }
@@ -189,22 +160,19 @@ public final class ApiClient {
     return call("POST", "/v1/leases", request, LeasesView.class);
   }
 
-  /**
-   * Checks leases and endpoint addresses for consistency.
-   */
+  /** Checks leases and endpoint addresses for consistency. */
   public IpamCheckView ipamCheck() {
     return read("/v1/ipam/check", IpamCheckView.class);
   }
 
-  /**
-   * Returns a registry snapshot, confirmed as current by a quorum.
-   */
+  /** Returns a registry snapshot, confirmed as current by a quorum. */
   public RegistryCopyView registryCopy() {
     return get("/v1/registry", RegistryCopyView.class);
   }
 
   /**
    * Returns the registry changes after an index; 0 returns the full state.
+   *
    * @param waitSeconds how long to wait for a change, at most 60
    */
   public RegistryChangesView registryChanges(long afterIndex, int waitSeconds) {
@@ -218,23 +186,17 @@ public final class ApiClient {
     return call("POST", "/v1/networks", request, NetworkView.class);
   }
 
-  /**
-   * Removes a network by name or ID.
-   */
+  /** Removes a network by name or ID. */
   public NetworkView removeNetwork(String network) {
     return call("DELETE", "/v1/networks/" + encoded(network), null, NetworkView.class);
   }
 
-  /**
-   * Lists the network policies.
-   */
+  /** Lists the network policies. */
   public PoliciesView policies() {
     return read("/v1/policies", PoliciesView.class);
   }
 
-  /**
-   * Creates or replaces a policy.
-   */
+  /** Creates or replaces a policy. */
   public PolicyView applyPolicy(PolicyView policy) {
     return call("POST", "/v1/policies", policy, PolicyView.class);
   }
@@ -244,16 +206,12 @@ public final class ApiClient {
     return call("DELETE", "/v1/policies/" + encoded(name), null, RemovedPolicyView.class);
   }
 
-  /**
-   * Creates an endpoint.
-   */
+  /** Creates an endpoint. */
   public EndpointView attach(AttachRequest request) {
     return call("POST", "/v1/endpoints", request, EndpointView.class);
   }
 
-  /**
-   * Removes an endpoint by name or ID.
-   */
+  /** Removes an endpoint by name or ID. */
   public EndpointView detach(String endpoint) {
     return call("DELETE", "/v1/endpoints/" + encoded(endpoint), null, EndpointView.class);
   }
@@ -268,23 +226,17 @@ public final class ApiClient {
     return call("DELETE", "/v1/exposed/" + encoded(network), null, EndpointView.class);
   }
 
-  /**
-   * Starts a CA rotation.
-   */
+  /** Starts a CA rotation. */
   public CaRotationView rotateCa() {
     return call("POST", "/v1/ca/rotate", null, CaRotationView.class);
   }
 
-  /**
-   * Lists the services.
-   */
+  /** Lists the services. */
   public ServicesView services() {
     return read("/v1/services", ServicesView.class);
   }
 
-  /**
-   * Creates a service and allocates its address.
-   */
+  /** Creates a service and allocates its address. */
   public ServiceView createService(ServiceRequest request) {
     return call("POST", "/v1/services", request, ServiceView.class);
   }
@@ -304,9 +256,7 @@ public final class ApiClient {
     return call("DELETE", "/v1/services/" + encoded(name), null, ServiceView.class);
   }
 
-  /**
-   * Creates a join token.
-   */
+  /** Creates a join token. */
   public TokenView createToken(TokenRequest request) {
     return call("POST", "/v1/tokens", request, TokenView.class);
   }
@@ -321,30 +271,22 @@ public final class ApiClient {
     return call("POST", "/v1/tokens/" + encoded(id) + "/revoke", null, TokenStatusView.class);
   }
 
-  /**
-   * Revokes a host by name, ID or ID prefix.
-   */
+  /** Revokes a host by name, ID or ID prefix. */
   public RevokedView revokeNode(String node) {
     return call("POST", "/v1/nodes/" + encoded(node) + "/revoke", null, RevokedView.class);
   }
 
-  /**
-   * Removes a permanently failed host by name, ID or ID prefix.
-   */
+  /** Removes a permanently failed host by name, ID or ID prefix. */
   public RemovedView removeNode(String node) {
     return call("POST", "/v1/nodes/" + encoded(node) + "/remove", null, RemovedView.class);
   }
 
-  /**
-   * Sets the voter policy.
-   */
+  /** Sets the voter policy. */
   public VoterPolicyView setVoters(VotersRequest request) {
     return call("POST", "/v1/voters", request, VoterPolicyView.class);
   }
 
-  /**
-   * Makes the agent leave the cluster and exit.
-   */
+  /** Makes the agent leave the cluster and exit. */
   public LeftView leave(LeaveRequest request) {
     return call("POST", "/v1/leave", request, LeftView.class);
   }
@@ -354,29 +296,24 @@ public final class ApiClient {
     return call("POST", "/v1/labels", request, LabelsView.class);
   }
 
-  /**
-   * Fires a user event.
-   */
+  /** Fires a user event. */
   public FiredView fire(FireRequest request) {
     return call("POST", "/v1/event", request, FiredView.class);
   }
 
-  /**
-   * Sends a query to the members.
-   */
+  /** Sends a query to the members. */
   public QueryView query(QueryRequest request) {
     return call("POST", "/v1/query", request, QueryView.class);
   }
 
-  /**
-   * Lists the retained events, starting at an index.
-   */
+  /** Lists the retained events, starting at an index. */
   public EventsView events(long fromIndex) {
     return get("/v1/events?from=" + fromIndex, EventsView.class);
   }
 
   /**
    * Streams retained events, starting at an index, and then new ones.
+   *
    * @param more receives each event; returns false to stop
    * @throws ApiException of kind UNREACHABLE if the agent ends the stream
    */

@@ -25,9 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Serves one connection, one request at a time, off the event loop.
- */
+/** Serves one connection, one request at a time, off the event loop. */
 // A failed write closes the connection.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
@@ -155,9 +153,7 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     return response;
   }
 
-  /**
-   * The codec omits the body of a response to HEAD.
-   */
+  /** The codec omits the body of a response to HEAD. */
   private void send(
       ChannelHandlerContext ctx, boolean keepAlive, DefaultFullHttpResponse response) {
     try {

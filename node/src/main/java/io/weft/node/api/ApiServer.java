@@ -33,14 +33,10 @@ import java.util.function.Function;
 public final class ApiServer implements AutoCloseable {
   public static final int MAX_BODY_BYTES = 1 << 20;
 
-  /**
-   * Further connections are closed.
-   */
+  /** Further connections are closed. */
   public static final int MAX_CONNECTIONS = 256;
 
-  /**
-   * The send buffer limit per client.
-   */
+  /** The send buffer limit per client. */
   public static final int MAX_UNSENT_BYTES = 4 << 20;
 
   private static final int IDLE_SECONDS = 60;
@@ -83,8 +79,9 @@ public final class ApiServer implements AutoCloseable {
 
   /**
    * Starts listening.
+   *
    * @throws ApiException if a running agent owns the socket (REFUSED) or it cannot be created
-   * (NOT_PERMITTED)
+   *     (NOT_PERMITTED)
    */
   public static ApiServer start(Path socket, Router router) {
     return serve(socket, workers -> new ApiHandler(router, workers));
@@ -131,9 +128,7 @@ public final class ApiServer implements AutoCloseable {
     return socket;
   }
 
-  /**
-   * Closes the listener and all connections, and removes the socket file.
-   */
+  /** Closes the listener and all connections, and removes the socket file. */
   @Override
   public void close() {
     listener.close().awaitUninterruptibly();

@@ -15,9 +15,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.weft.node.api.view.ErrorView;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Aggregates a request body, and rejects an oversized one with a JSON error.
- */
+/** Aggregates a request body, and rejects an oversized one with a JSON error. */
 final class BoundedBody extends HttpObjectAggregator {
   private final int maxBytes;
 

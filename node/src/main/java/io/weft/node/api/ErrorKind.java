@@ -2,18 +2,12 @@ package io.weft.node.api;
 
 import io.weft.security.PublicApi;
 
-/**
- * A category of failure, with its exit code and HTTP status.
- */
+/** A category of failure, with its exit code and HTTP status. */
 @PublicApi
 public enum ErrorKind {
-  /**
-   * The object does not exist, or the condition is false.
-   */
+  /** The object does not exist, or the condition is false. */
   NOT_FOUND_OR_FALSE(1, 404),
-  /**
-   * The request is invalid.
-   */
+  /** The request is invalid. */
   USAGE(2, 400),
   /** The agent could not be reached. */
   UNREACHABLE(3, 503),
@@ -30,16 +24,12 @@ public enum ErrorKind {
     this.httpStatus = httpStatus;
   }
 
-  /**
-   * Returns the CLI exit code.
-   */
+  /** Returns the CLI exit code. */
   public int exitCode() {
     return exitCode;
   }
 
-  /**
-   * Returns the HTTP status code.
-   */
+  /** Returns the HTTP status code. */
   public int httpStatus() {
     return httpStatus;
   }

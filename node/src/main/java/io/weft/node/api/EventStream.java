@@ -25,9 +25,7 @@ import org.jspecify.annotations.Nullable;
 // A failed write closes the connection.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class EventStream {
-  /**
-   * Heartbeats detect a vanished client.
-   */
+  /** Heartbeats detect a vanished client. */
   static final int HEARTBEAT_SECONDS = 15;
 
   static final String LAST_EVENT_ID = "Last-Event-ID";

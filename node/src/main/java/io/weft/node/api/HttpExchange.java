@@ -156,9 +156,7 @@ public final class HttpExchange implements AutoCloseable {
     return body.toByteArray();
   }
 
-  /**
-   * Reads a line; returns null at the end of the response.
-   */
+  /** Reads a line; returns null at the end of the response. */
   public @Nullable String readLine(int timeoutMillis) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     while (true) {

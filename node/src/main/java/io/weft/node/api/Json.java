@@ -20,13 +20,9 @@ import java.io.IOException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The API's JSON encoding.
- */
+/** The API's JSON encoding. */
 public final class Json {
-  /**
-   * For requests: rejects unknown keys, to catch typos.
-   */
+  /** For requests: rejects unknown keys, to catch typos. */
   private static final ObjectMapper STRICT =
       JsonMapper.builder()
           .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
@@ -37,9 +33,7 @@ public final class Json {
           .withCoercionConfig(LogicalType.Textual, Json::onlyText)
           .build();
 
-  /**
-   * For responses: a newer agent may send unknown keys.
-   */
+  /** For responses: a newer agent may send unknown keys. */
   private static final ObjectMapper TOLERANT =
       JsonMapper.builder()
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -56,9 +50,7 @@ public final class Json {
         .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail);
   }
 
-  /**
-   * Serializes on one line.
-   */
+  /** Serializes on one line. */
   public static byte[] bytes(Object value) {
     try {
       return TOLERANT.writeValueAsBytes(value);
@@ -73,6 +65,7 @@ public final class Json {
 
   /**
    * Parses a request.
+   *
    * @throws ApiException of kind USAGE if it is invalid
    */
   public static <T> T request(byte[] json, Class<T> type) {
@@ -118,16 +111,12 @@ public final class Json {
     return TOLERANT.convertValue(value, type);
   }
 
-  /**
-   * Parses a response, ignoring unknown keys.
-   */
+  /** Parses a response, ignoring unknown keys. */
   public static <T> T answer(byte[] json, Class<T> type) throws IOException {
     return TOLERANT.readValue(json, type);
   }
 
-  /**
-   * Describes an error in JSON terms; Jackson's messages name Java classes.
-   */
+  /** Describes an error in JSON terms; Jackson's messages name Java classes. */
   private static String describe(JsonProcessingException e) {
     return switch (e) {
       case UnrecognizedPropertyException unknown ->

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A payload in JSON: as text if it is valid UTF-8, otherwise as Base64.
+ *
  * @param encoding {@link #TEXT} or {@link #BASE64}
  */
 public record PayloadText(String text, String encoding) {
@@ -26,15 +27,14 @@ public record PayloadText(String text, String encoding) {
     }
   }
 
-  /**
-   * Formats for display, with a prefix that distinguishes Base64 from text.
-   */
+  /** Formats for display, with a prefix that distinguishes Base64 from text. */
   public static String shown(String payload, String encoding) {
     return encoding.equals(BASE64) ? BASE64 + ":" + payload : payload;
   }
 
   /**
    * Decodes a request's payload.
+   *
    * @throws ApiException of kind USAGE for an unknown encoding or invalid Base64
    */
   public static byte[] bytes(@Nullable String payload, @Nullable String encoding) {

@@ -16,22 +16,19 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 
-/**
- * Ownership and permissions of a Unix socket file.
- */
+/** Ownership and permissions of a Unix socket file. */
 final class SocketFile {
   /** The group whose members may talk to the agent besides its owner. */
   static final String GROUP = "weft";
 
-  /**
-   * {@code sun_path} (unix(7)) holds 108 bytes, including the terminator.
-   */
+  /** {@code sun_path} (unix(7)) holds 108 bytes, including the terminator. */
   static final int MAX_PATH_BYTES = 107;
 
   private SocketFile() {}
 
   /**
    * Creates the parent directory and removes a stale socket.
+   *
    * @throws ApiException of kind REFUSED if the path is a live socket or another file
    */
   static void claim(Path path) {
@@ -73,9 +70,7 @@ final class SocketFile {
     }
   }
 
-  /**
-   * Creates directories that the group can traverse, regardless of the umask.
-   */
+  /** Creates directories that the group can traverse, regardless of the umask. */
   private static void createDirectories(Path directory) throws IOException {
     if (Files.isDirectory(directory)) {
       return;

@@ -2,9 +2,7 @@ package io.weft.node.api;
 
 import java.io.Serial;
 
-/**
- * The path exists but does not support the HTTP method.
- */
+/** The path exists but does not support the HTTP method. */
 final class WrongMethodException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1;
 
@@ -16,9 +14,7 @@ final class WrongMethodException extends RuntimeException {
     this.allowed = allowed;
   }
 
-  /**
-   * The value of the {@code Allow} header.
-   */
+  /** The value of the {@code Allow} header. */
   String allowed() {
     return allowed;
   }

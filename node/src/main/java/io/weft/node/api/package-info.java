@@ -1,6 +1,4 @@
-/**
- * The agent's HTTP API: routing, the Unix socket server and the client.
- */
+/** The agent's HTTP API: routing, the Unix socket server and the client. */
 @NullMarked
 package io.weft.node.api;
 

@@ -20,6 +20,7 @@ public interface Bootstrap {
 
   /**
    * Joins an existing cluster.
+   *
    * @param seeds "host:port" of at least one member
    */
   MembershipView join(

@@ -54,15 +54,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Creates or joins a cluster.
- */
+/** Creates or joins a cluster. */
 public final class HostBootstrap implements Bootstrap {
   private static final long JOIN_TIMEOUT_MILLIS = 30_000;
 
-  /**
-   * Retrying after a lost link is safe: a token counts each host once.
-   */
+  /** Retrying after a lost link is safe: a token counts each host once. */
   private static final int JOIN_TRIES = 3;
 
   @Override
@@ -123,7 +119,8 @@ public final class HostBootstrap implements Bootstrap {
     try (Staging staging = Staging.begin(settings)) {
       SslContext tls = TlsContexts.joiner(token.caFingerprint(), Settings.namedCluster(effective));
       JoinResult result =
-          requestJoin(addresses, tls, message(token, request, Settings.nodeName(settings), settings));
+          requestJoin(
+              addresses, tls, message(token, request, Settings.nodeName(settings), settings));
       JoinReply reply = result.reply();
       NodeIdentity identity = identity(reply, keys, token, request.nodeId());
       GossipKeys keyring = keyring(reply);
@@ -186,9 +183,7 @@ public final class HostBootstrap implements Bootstrap {
     return files;
   }
 
-  /**
-   * Resolves the seeds, keeping those in the advertised address family.
-   */
+  /** Resolves the seeds, keeping those in the advertised address family. */
   private static List<PeerAddress> addresses(List<String> seeds, WeftConfig settings) {
     List<PeerAddress> addresses = new ArrayList<>();
     seeds.forEach(seed -> addresses.addAll(Underlay.resolve(seed, settings.gossip().port())));
@@ -210,9 +205,7 @@ public final class HostBootstrap implements Bootstrap {
 
   private record JoinResult(PeerAddress from, JoinReply reply) {}
 
-  /**
-   * The given seeds in the cluster's address family, plus those in the response.
-   */
+  /** The given seeds in the cluster's address family, plus those in the response. */
   private static List<KnownPeer> peers(List<PeerAddress> asked, JoinResult result) {
     LinkedHashMap<PeerAddress, KnownPeer> peers = new LinkedHashMap<>();
     asked.stream()
@@ -293,9 +286,7 @@ public final class HostBootstrap implements Bootstrap {
     }
   }
 
-  /**
-   * Verifies that the certificate is for this key and is signed by the pinned CA.
-   */
+  /** Verifies that the certificate is for this key and is signed by the pinned CA. */
   private static NodeIdentity identity(
       JoinReply reply, KeyPair keys, JoinToken token, NodeId expected) {
     try {

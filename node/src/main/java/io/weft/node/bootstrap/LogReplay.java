@@ -11,9 +11,7 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Replays a voter's Raft log onto its saved replica, which may lack acknowledged entries.
- */
+/** Replays a voter's Raft log onto its saved replica, which may lack acknowledged entries. */
 final class LogReplay {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
 
@@ -24,9 +22,7 @@ final class LogReplay {
     this.logs = logs;
   }
 
-  /**
-   * If the log is unreadable, warns and returns the replica unchanged.
-   */
+  /** If the log is unreadable, warns and returns the replica unchanged. */
   SavedRegistry onto(SavedRegistry copy) {
     try {
       RegistryState state = RegistryState.restore(copy.state().toByteArray());
@@ -54,9 +50,7 @@ final class LogReplay {
     }
   }
 
-  /**
-   * The term of the last entry read; 0 without a log.
-   */
+  /** The term of the last entry read; 0 without a log. */
   long term() {
     return term;
   }

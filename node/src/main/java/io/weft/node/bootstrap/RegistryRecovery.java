@@ -71,12 +71,14 @@ public final class RegistryRecovery {
 
   /** Continues from this host's replica. Without {@code commit}, it is a dry run. */
   public RecoveryView recover(
-      @Nullable Path config, SortedMap<String, String> overrides, boolean commit) throws IOException {
+      @Nullable Path config, SortedMap<String, String> overrides, boolean commit)
+      throws IOException {
     return run(Settings.load(config, overrides), null, Mode.KEEP_CA, commit);
   }
 
   public RecoveryView recoverWithNewCa(
-      @Nullable Path config, SortedMap<String, String> overrides, boolean commit) throws IOException {
+      @Nullable Path config, SortedMap<String, String> overrides, boolean commit)
+      throws IOException {
     return run(Settings.load(config, overrides), null, Mode.NEW_CA, commit);
   }
 
@@ -203,6 +205,7 @@ public final class RegistryRecovery {
 
   /**
    * Loads the local replica, or returns null.
+   *
    * @param optional whether to treat a corrupt replica as missing
    */
   private static @Nullable Backup loadReplica(
@@ -234,10 +237,9 @@ public final class RegistryRecovery {
     }
   }
 
-  /**
-   * Backs up the local replica before it is replaced.
-   */
-  private static @Nullable Path saveBackup(HostFiles files, @Nullable Backup own) throws IOException {
+  /** Backs up the local replica before it is replaced. */
+  private static @Nullable Path saveBackup(HostFiles files, @Nullable Backup own)
+      throws IOException {
     if (own == null) {
       return null;
     }
@@ -296,9 +298,7 @@ public final class RegistryRecovery {
     files.forgetWrappedCaKey();
   }
 
-  /**
-   * Other hosts follow only an era signed with the CA key.
-   */
+  /** Other hosts follow only an era signed with the CA key. */
   private static void checkDecrypts(Blob caKey, NodeIdentity identity) {
     try {
       CaCustody.unwrap(caKey.toByteArray(), identity);
@@ -315,9 +315,7 @@ public final class RegistryRecovery {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /**
-   * The registry's gossip key epochs if this host holds those keys, otherwise its own.
-   */
+  /** The registry's gossip key epochs if this host holds those keys, otherwise its own. */
   static GossipEpochs epochs(GossipKeys keys, GossipEpochs known, long era) {
     TreeMap<Integer, Blob> held = new TreeMap<>();
     keys.secrets()

@@ -5,9 +5,7 @@ import ch.qos.logback.classic.Logger;
 import java.util.Locale;
 import org.slf4j.LoggerFactory;
 
-/**
- * Sets log levels.
- */
+/** Sets log levels. */
 public final class LogLevels {
   private LogLevels() {}
 

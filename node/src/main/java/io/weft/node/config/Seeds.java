@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The addresses that an agent contacts at startup.
+ *
  * @param configured the usable addresses of the configured seeds
  * @param former the peers saved by the last run
  */
@@ -23,6 +24,7 @@ public record Seeds(List<PeerAddress> configured, List<KnownPeer> former) {
 
   /**
    * Loads both lists. An unusable entry is only logged if the host has an alternative.
+   *
    * @throws ApiException if a seed does not resolve and a new host knows no member
    */
   public static Seeds of(WeftConfig settings, HostFiles files) {

@@ -25,9 +25,7 @@ import java.util.SortedMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Loads the configuration from disk and the environment; see {@link ConfigLoader}.
- */
+/** Loads the configuration from disk and the environment; see {@link ConfigLoader}. */
 public final class Settings {
   /** SnakeYAML's own limit for a document. */
   static final int MAX_FILE_KIB = 3 * 1_024;
@@ -39,6 +37,7 @@ public final class Settings {
 
   /**
    * Returns the configuration with each value's origin.
+   *
    * @throws ApiException of kind USAGE, with one line per error
    */
   public static EffectiveConfig effective(@Nullable Path file, SortedMap<String, String> flags)
@@ -75,9 +74,7 @@ public final class Settings {
     return esp.detached() ? plane.detachedAt(Path.of(config.socket() + ".esp")) : plane;
   }
 
-  /**
-   * The explicitly configured cluster name, or null.
-   */
+  /** The explicitly configured cluster name, or null. */
   public static @Nullable String namedCluster(EffectiveConfig effective) {
     boolean named =
         effective.entries().stream()
@@ -85,9 +82,7 @@ public final class Settings {
     return named ? effective.config().cluster() : null;
   }
 
-  /**
-   * The configured name, or the system hostname.
-   */
+  /** The configured name, or the system hostname. */
   public static String nodeName(WeftConfig config) {
     if (!config.name().isEmpty()) {
       return config.name();

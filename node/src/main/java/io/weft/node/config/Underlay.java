@@ -12,12 +12,14 @@ import java.util.List;
 
 /**
  * This host's underlay addresses. Failures are reported as CLI errors.
+ *
  * @param advertised differs from the local address behind NAT (docs/internals/roaming.md)
  */
 public record Underlay(InetAddress local, InetAddress advertised) {
 
   /**
    * The configured addresses, or else the {@link AddressChoice}.
+   *
    * @throws ApiException of kind USAGE if there is none, or the two are inconsistent
    */
   public static Underlay of(WeftConfig settings, List<PeerAddress> peers) {
@@ -47,6 +49,7 @@ public record Underlay(InetAddress local, InetAddress advertised) {
 
   /**
    * The MTU of the link with the local address.
+   *
    * @throws ApiException of kind REFUSED if no link has it
    */
   public int linkMtu() {
@@ -72,9 +75,7 @@ public record Underlay(InetAddress local, InetAddress advertised) {
     }
   }
 
-  /**
-   * Resolves "host" or "host:port" to all its addresses.
-   */
+  /** Resolves "host" or "host:port" to all its addresses. */
   public static List<PeerAddress> resolve(String seed, int defaultPort) {
     try {
       return PeerLookup.resolve(seed, defaultPort);

@@ -15,9 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * Locks a data directory against other processes. Released when the process exits.
- */
+/** Locks a data directory against other processes. Released when the process exits. */
 public final class DirectoryLock implements AutoCloseable {
   static final String FILE = "lock";
 

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The layout of the data directory. Files are private to the owner and, except for logs and
- * journals, replaced atomically. 
+ * journals, replaced atomically.
+ *
  * <pre>
  * identity/       key.pem, cert.pem, ca.pem: who this host is
  * gossip-keys     the secrets of the gossip keyring
@@ -46,7 +47,6 @@ import org.jspecify.annotations.Nullable;
  * backups/        automatic backups of the registry
  * audit.log       joins, refusals, changes, each line chained to the one before
  * </pre>
- *
  */
 public final class HostFiles {
   public static final String SAVED_SETTINGS = "saved-flags.yaml";
@@ -94,9 +94,7 @@ public final class HostFiles {
           "audit.log",
           DirectoryLock.FILE);
 
-  /**
-   * The subdirectory used by {@link Staging}.
-   */
+  /** The subdirectory used by {@link Staging}. */
   static final String STAGING = ".new";
 
   private static final List<String> STATE = List.of("raft", "registry", "endpoints.json");
@@ -123,16 +121,12 @@ public final class HostFiles {
     return directory.resolve("identity");
   }
 
-  /**
-   * Whether the directory holds a cluster identity.
-   */
+  /** Whether the directory holds a cluster identity. */
   public boolean initialised() {
     return Files.exists(identity().resolve(NodeIdentity.CERTIFICATE_FILE));
   }
 
-  /**
-   * State left by a former identity, which a new one must not inherit.
-   */
+  /** State left by a former identity, which a new one must not inherit. */
   List<String> stateWithoutIdentity() {
     return initialised()
         ? List.of()
@@ -143,9 +137,7 @@ public final class HostFiles {
     return directory.resolve("gossip-keys");
   }
 
-  /**
-   * The CA key, sealed to this host. Exists only during cluster bootstrap.
-   */
+  /** The CA key, sealed to this host. Exists only during cluster bootstrap. */
   public Path wrappedCaKey() {
     return directory.resolve("ca-key.wrapped");
   }
@@ -208,9 +200,7 @@ public final class HostFiles {
     return next;
   }
 
-  /**
-   * Removes temporary files left by a crash, which may hold secrets.
-   */
+  /** Removes temporary files left by a crash, which may hold secrets. */
   public void removeLeftovers() throws IOException {
     deleteTree(directory.resolve(STAGING));
     for (Path folder : List.of(directory, identity())) {
@@ -224,9 +214,7 @@ public final class HostFiles {
     return directory.resolve("docker.json");
   }
 
-  /**
-   * Deletes a directory recursively, if it exists.
-   */
+  /** Deletes a directory recursively, if it exists. */
   public static void deleteTree(Path root) throws IOException {
     if (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
       return;
@@ -238,9 +226,7 @@ public final class HostFiles {
     }
   }
 
-  /**
-   * Removes Weft's files, and the directory if it is then empty.
-   */
+  /** Removes Weft's files, and the directory if it is then empty. */
   public void purge() throws IOException {
     for (String name : OWN_NAMES) {
       deleteTree(directory.resolve(name));
@@ -268,9 +254,7 @@ public final class HostFiles {
     boolean _ = backups().toFile().delete();
   }
 
-  /**
-   * Called once the key is in the registry, so that it cannot bootstrap a second cluster.
-   */
+  /** Called once the key is in the registry, so that it cannot bootstrap a second cluster. */
   public void forgetWrappedCaKey() throws IOException {
     Files.deleteIfExists(wrappedCaKey());
   }
@@ -281,6 +265,7 @@ public final class HostFiles {
 
   /**
    * Loads the saved peer addresses.
+   *
    * @throws IOException if the file is corrupt
    */
   public List<KnownPeer> loadPeers() throws IOException {
@@ -341,9 +326,7 @@ public final class HostFiles {
     return Files.exists(generation());
   }
 
-  /**
-   * When the replica was last saved, which is soon after each change.
-   */
+  /** When the replica was last saved, which is soon after each change. */
   public Instant registryTime() throws IOException {
     return Files.getLastModifiedTime(registry()).toInstant().truncatedTo(ChronoUnit.SECONDS);
   }

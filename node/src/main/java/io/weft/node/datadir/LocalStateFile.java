@@ -181,6 +181,7 @@ final class LocalStateFile {
 
   /**
    * Parses the output of {@link #write}.
+   *
    * @throws IOException if it is corrupt
    */
   static LocalState read(byte[] bytes) throws IOException {
@@ -271,9 +272,7 @@ final class LocalStateFile {
             record.allowedAddresses()));
   }
 
-  /**
-   * Ignores whitespace, so the file may be reformatted.
-   */
+  /** Ignores whitespace, so the file may be reformatted. */
   static long checksum(JsonNode content) throws IOException {
     CRC32C crc = new CRC32C();
     crc.update(JSON.writeValueAsBytes(content));

@@ -12,9 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/**
- * Peer addresses and IDs as checksummed JSON.
- */
+/** Peer addresses and IDs as checksummed JSON. */
 final class PeersFile {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String PEERS = "peers";
@@ -39,6 +37,7 @@ final class PeersFile {
 
   /**
    * Also reads older formats without a checksum or IDs.
+   *
    * @throws IOException if the data is corrupt
    */
   static List<KnownPeer> read(byte[] bytes) throws IOException {
@@ -65,9 +64,7 @@ final class PeersFile {
     return found;
   }
 
-  /**
-   * Ignores whitespace, so the file may be reformatted.
-   */
+  /** Ignores whitespace, so the file may be reformatted. */
   private static long checksum(JsonNode content) throws IOException {
     CRC32C crc = new CRC32C();
     crc.update(JSON.writeValueAsBytes(content));

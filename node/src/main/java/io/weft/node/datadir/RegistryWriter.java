@@ -11,16 +11,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Saves the registry replica off the control loop. Only the newest pending snapshot is written.
- */
+/** Saves the registry replica off the control loop. Only the newest pending snapshot is written. */
 public final class RegistryWriter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
   private static final long CLOSE_SECONDS = 10;
 
-  /**
-   * Writes a snapshot durably.
-   */
+  /** Writes a snapshot durably. */
   public interface Saving {
     void save(long index, byte[] state) throws IOException;
   }
@@ -37,6 +33,7 @@ public final class RegistryWriter implements AutoCloseable {
 
   /**
    * Starts the thread.
+   *
    * @param failed receives the cause if the thread dies
    */
   public RegistryWriter(Saving saving, Consumer<String> failed) {
@@ -45,9 +42,7 @@ public final class RegistryWriter implements AutoCloseable {
     this.thread = Thread.ofPlatform().name("weft-registry-copy").daemon(true).start(this::run);
   }
 
-  /**
-   * Queues a snapshot, replacing any pending one.
-   */
+  /** Queues a snapshot, replacing any pending one. */
   public void put(long index, byte[] state) {
     lock.lock();
     try {
@@ -58,9 +53,7 @@ public final class RegistryWriter implements AutoCloseable {
     }
   }
 
-  /**
-   * Waits until the pending write has completed or its failure was logged.
-   */
+  /** Waits until the pending write has completed or its failure was logged. */
   public void await() {
     lock.lock();
     try {
@@ -97,9 +90,7 @@ public final class RegistryWriter implements AutoCloseable {
     }
   }
 
-  /**
-   * Releases waiters when the thread exits.
-   */
+  /** Releases waiters when the thread exits. */
   private void end() {
     lock.lock();
     try {
@@ -110,9 +101,7 @@ public final class RegistryWriter implements AutoCloseable {
     }
   }
 
-  /**
-   * Waits for the next snapshot; returns null once closed and drained.
-   */
+  /** Waits for the next snapshot; returns null once closed and drained. */
   private @Nullable SavedRegistry take() {
     lock.lock();
     try {
@@ -138,9 +127,7 @@ public final class RegistryWriter implements AutoCloseable {
     }
   }
 
-  /**
-   * Flushes and stops the thread.
-   */
+  /** Flushes and stops the thread. */
   @Override
   public void close() {
     lock.lock();

@@ -36,6 +36,7 @@ public final class Staging implements AutoCloseable {
 
   /**
    * Checks and locks the data directory.
+   *
    * @throws ApiException if it is already initialized or not writable
    */
   public static Staging begin(WeftConfig settings) throws IOException {
@@ -104,9 +105,7 @@ public final class Staging implements AutoCloseable {
     return new HostFiles(dataDir.resolve(HostFiles.STAGING));
   }
 
-  /**
-   * Moves the staged files into place, durably.
-   */
+  /** Moves the staged files into place, durably. */
   public void keep() throws IOException {
     new InstanceFile(staged().directory()).save(Instance.unused(Fingerprints.of(dataDir, null)));
     List<Path> files;
@@ -129,9 +128,7 @@ public final class Staging implements AutoCloseable {
     }
   }
 
-  /**
-   * Removes uncommitted files.
-   */
+  /** Removes uncommitted files. */
   @Override
   public void close() throws IOException {
     if (lock == null) {

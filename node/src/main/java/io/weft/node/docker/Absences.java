@@ -6,9 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * Tracks how long items have been missing across a controller's passes.
- */
+/** Tracks how long items have been missing across a controller's passes. */
 final class Absences<K> {
   private final long graceNanos;
   private final Map<K, Long> sinceNanos = new HashMap<>();
@@ -17,9 +15,7 @@ final class Absences<K> {
     this.graceNanos = grace.toNanos();
   }
 
-  /**
-   * Returns the items that have been missing for the whole grace period.
-   */
+  /** Returns the items that have been missing for the whole grace period. */
   List<K> overdue(List<K> missing) {
     long now = System.nanoTime();
     sinceNanos.keySet().retainAll(Set.copyOf(missing));

@@ -20,9 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/**
- * Checks kernel support for the data plane, and existing devices.
- */
+/** Checks kernel support for the data plane, and existing devices. */
 final class Devices {
   private static final int MTU = 1_400;
 
@@ -42,16 +40,12 @@ final class Devices {
     return checks;
   }
 
-  /**
-   * The driver that an agent would use; empty if unavailable or unknown.
-   */
+  /** The driver that an agent would use; empty if unavailable or unknown. */
   Optional<DriverKind> kind() {
     return kind;
   }
 
-  /**
-   * Reports a kernel error as a failed check.
-   */
+  /** Reports a kernel error as a failed check. */
   private static Check guarded(String name, Supplier<Check> check) {
     try {
       return check.get();
@@ -63,9 +57,7 @@ final class Devices {
     }
   }
 
-  /**
-   * Probes in a temporary namespace.
-   */
+  /** Probes in a temporary namespace. */
   private Check vxlan() {
     try (NetworkNamespace scratch = NetworkNamespace.createPrivate();
         LinuxKernel kernel = LinuxKernel.open(scratch)) {
@@ -97,9 +89,7 @@ final class Devices {
     }
   }
 
-  /**
-   * A starting agent adopts leftover devices.
-   */
+  /** A starting agent adopts leftover devices. */
   private static Check present(boolean agentRuns) {
     try (LinuxKernel kernel = LinuxKernel.open()) {
       long own =

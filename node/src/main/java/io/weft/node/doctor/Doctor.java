@@ -22,6 +22,7 @@ public final class Doctor {
 
   /**
    * Checks the prerequisites of an agent with this configuration.
+   *
    * @param agentRuns if true, its bound ports and existing devices are expected
    */
   public static Diagnosis examine(WeftConfig config, boolean agentRuns) {

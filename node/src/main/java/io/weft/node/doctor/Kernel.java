@@ -6,18 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * Checks kernel settings.
- */
+/** Checks kernel settings. */
 final class Kernel {
   private static final Path SETTINGS = Path.of("/proc/sys");
   private static final String ON = "1";
 
   private Kernel() {}
 
-  /**
-   * Whether a sysctl exists and has this value.
-   */
+  /** Whether a sysctl exists and has this value. */
   static boolean is(String setting, String value) {
     try {
       return Files.readString(SETTINGS.resolve(setting)).strip().equals(value);

@@ -6,9 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Checks this process's privileges, which an agent started the same way would have.
- */
+/** Checks this process's privileges, which an agent started the same way would have. */
 final class Permissions {
   /** Bits of the effective capabilities ({@code linux/capability.h}). */
   private static final int NET_ADMIN = 12;

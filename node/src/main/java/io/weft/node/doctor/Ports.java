@@ -13,9 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Checks that the agent's ports are free.
- */
+/** Checks that the agent's ports are free. */
 final class Ports {
   private interface Socket {
     AutoCloseable open() throws IOException;
@@ -30,9 +28,7 @@ final class Ports {
     this.local = local;
   }
 
-  /**
-   * Skips the VXLAN port for the user driver, which binds it in a private namespace.
-   */
+  /** Skips the VXLAN port for the user driver, which binds it in a private namespace. */
   Check examine(Optional<DriverKind> kind) {
     int gossip = config.gossip().port();
     int admin = config.admin().port();

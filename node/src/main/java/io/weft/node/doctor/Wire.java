@@ -11,13 +11,9 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.util.List;
 
-/**
- * Checks the underlay's address, MTU and reverse path filter.
- */
+/** Checks the underlay's address, MTU and reverse path filter. */
 final class Wire {
-  /**
-   * The IPv6 minimum (RFC 8200, section 5).
-   */
+  /** The IPv6 minimum (RFC 8200, section 5). */
   private static final int SMALLEST_INNER_MTU = 1_280;
 
   /** Reverse path filtering; the greater of all's and the link's counts (ip-sysctl.rst). */

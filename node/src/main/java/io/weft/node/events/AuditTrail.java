@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes security-relevant events to the audit log.
+ *
  * <p>Local decisions, such as on joins, are synced before the response is sent. Registry events are
  * batched on a separate thread, so that a commit does not block every host's control loop on the
  * disk. They are synced before the replica that contains them (see {@link #force}). After a crash,
@@ -63,19 +64,13 @@ public final class AuditTrail implements AutoCloseable {
           "host-registered",
           "voters-policy");
 
-  /**
-   * The sync interval; the Raft log shares this disk.
-   */
+  /** The sync interval; the Raft log shares this disk. */
   private static final long SYNC_MILLIS = 500;
 
-  /**
-   * The write interval.
-   */
+  /** The write interval. */
   private static final long PAUSE_MILLIS = 20;
 
-  /**
-   * A caller that finds the queue full drains it.
-   */
+  /** A caller that finds the queue full drains it. */
   private static final int QUEUE_CAPACITY = 4_096;
 
   /** Bounds the work that each attempt wastes on a full disk. */
@@ -151,9 +146,7 @@ public final class AuditTrail implements AutoCloseable {
     }
   }
 
-  /**
-   * Writes queued events, and syncs periodically and when idle.
-   */
+  /** Writes queued events, and syncs periodically and when idle. */
   private void writeLoop() {
     boolean unforced = false;
     long forcedNanos = System.nanoTime();
@@ -188,9 +181,7 @@ public final class AuditTrail implements AutoCloseable {
     }
   }
 
-  /**
-   * Syncs all recorded events.
-   */
+  /** Syncs all recorded events. */
   public void force() throws IOException {
     drain().force();
   }

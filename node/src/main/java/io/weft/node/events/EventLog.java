@@ -16,15 +16,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/**
- * A bounded, indexed log of recent events, with subscribers. Thread-safe.
- */
+/** A bounded, indexed log of recent events, with subscribers. Thread-safe. */
 public final class EventLog implements EventSource {
   static final int MAX_KEPT = 4096;
 
-  /**
-   * Prevents user events from evicting all others.
-   */
+  /** Prevents user events from evicting all others. */
   static final int MAX_OF_USERS = 1024;
 
   private final Deque<EventView> kept = new ArrayDeque<>();
@@ -54,9 +50,7 @@ public final class EventLog implements EventSource {
     subscribers.forEach(follower -> follower.accept(view));
   }
 
-  /**
-   * Counts events of a type, including evicted ones.
-   */
+  /** Counts events of a type, including evicted ones. */
   public synchronized long count(String type) {
     return counts.getOrDefault(type, 0L);
   }

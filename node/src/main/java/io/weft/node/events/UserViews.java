@@ -10,9 +10,7 @@ import io.weft.node.api.view.UserEventView;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * API views of user events and queries.
- */
+/** API views of user events and queries. */
 public final class UserViews {
   private UserViews() {}
 

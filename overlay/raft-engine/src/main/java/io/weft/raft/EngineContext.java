@@ -15,14 +15,10 @@ public final class EngineContext implements ThreadContext {
 
   public EngineContext() {}
 
-  /**
-   * Called by patched Atomix code.
-   */
+  /** Called by patched Atomix code. */
   public EngineContext(ThreadFactory unused) {}
 
-  /**
-   * Called by patched Atomix code.
-   */
+  /** Called by patched Atomix code. */
   public EngineContext(String unused) {}
 
   @Override
@@ -75,9 +71,7 @@ public final class EngineContext implements ThreadContext {
     }
   }
 
-  /**
-   * A periodic task that skips missed runs.
-   */
+  /** A periodic task that skips missed runs. */
   private final class Repeated implements Scheduled {
     private final Duration interval;
     private final Runnable task;

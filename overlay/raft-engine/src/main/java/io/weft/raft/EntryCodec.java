@@ -12,6 +12,7 @@ public abstract class EntryCodec {
 
   /**
    * Decodes one object.
+   *
    * @throws IllegalArgumentException if the bytes are malformed
    */
   public abstract Object decode(byte[] bytes);

@@ -6,19 +6,16 @@ import java.util.OptionalLong;
 /**
  * The clock for log timestamps. It starts at wall time and then runs on the monotonic clock,
  * slewing towards wall time, so that a wall clock step cannot end a quarantine early.
+ *
  * <p>Followers track the time in the leader's messages. A candidate that has seen no leader since
  * it started takes the voters' time, since its own wall clock may be wrong. Until a reboot, a new
  * process resumes from the previous one's {@link Reading}.
  */
 public final class LogClock {
-  /**
-   * The maximum slew is elapsed time divided by this.
-   */
+  /** The maximum slew is elapsed time divided by this. */
   static final long SLEW = 16;
 
-  /**
-   * Apparent lag of the leader's clock that is attributed to network delay.
-   */
+  /** Apparent lag of the leader's clock that is attributed to network delay. */
   static final long ON_THE_WAY_MILLIS = 1_000;
 
   /**
@@ -33,14 +30,10 @@ public final class LogClock {
   private long baseMillis;
   private long baseNanos;
 
-  /**
-   * Whether this is the cluster's time rather than just the local one.
-   */
+  /** Whether this is the cluster's time rather than just the local one. */
   private boolean agreed;
 
-  /**
-   * Whether no leader has confirmed it yet.
-   */
+  /** Whether no leader has confirmed it yet. */
   private boolean unconfirmed;
 
   private boolean leaderLags;
@@ -49,22 +42,19 @@ public final class LogClock {
 
   /**
    * A sample of the cluster's time.
+   *
    * @param millis Unix time
    * @param nanos the monotonic clock at that moment; valid until a reboot
    */
   public record Reading(long millis, long nanos) {}
 
-  /**
-   * Starts at the given Unix time.
-   */
+  /** Starts at the given Unix time. */
   public LogClock(long wallMillis, long monotonicNanos) {
     baseMillis = wallMillis;
     baseNanos = monotonicNanos;
   }
 
-  /**
-   * Resumes from a previous process's reading, unconfirmed by a leader.
-   */
+  /** Resumes from a previous process's reading, unconfirmed by a leader. */
   public static LogClock after(Reading former) {
     LogClock clock = new LogClock(former.millis(), former.nanos());
     clock.agreed = true;
@@ -72,9 +62,7 @@ public final class LogClock {
     return clock;
   }
 
-  /**
-   * A reading to save for the next process; empty if the cluster's time is unknown.
-   */
+  /** A reading to save for the next process; empty if the cluster's time is unknown. */
   public synchronized Optional<Reading> reading(long wallMillis, long monotonicNanos) {
     OptionalLong now = agreedMillis(wallMillis, monotonicNanos);
     return now.isPresent()
@@ -82,9 +70,7 @@ public final class LogClock {
         : Optional.empty();
   }
 
-  /**
-   * The current Unix time for an entry.
-   */
+  /** The current Unix time for an entry. */
   public synchronized long millis(long wallMillis, long monotonicNanos) {
     long elapsed = (monotonicNanos - baseNanos) / NANOS_PER_MILLI;
     if (elapsed >= STEP_MILLIS) {
@@ -97,9 +83,7 @@ public final class LogClock {
     return baseMillis + elapsed;
   }
 
-  /**
-   * The cluster's time to report to a candidate; empty if unknown.
-   */
+  /** The cluster's time to report to a candidate; empty if unknown. */
   public synchronized OptionalLong agreedMillis(long wallMillis, long monotonicNanos) {
     if (!agreed) {
       return OptionalLong.empty();

@@ -1,8 +1,6 @@
 package io.weft.raft;
 
-/**
- * A sliding mean that replaces Atomix's statistics library.
- */
+/** A sliding mean that replaces Atomix's statistics library. */
 public final class MeanWindow {
   private final double[] values;
   private int count;

@@ -21,29 +21,19 @@ public interface RaftRuntime {
   /** The time for the log's entries, in Unix milliseconds; see {@link LogClock}. */
   long wallMillis();
 
-  /**
-   * The log time to send as leader; see {@link LogClock#leads}.
-   */
+  /** The log time to send as leader; see {@link LogClock#leads}. */
   long leaderMillis();
 
-  /**
-   * Reports the time in a leader's message; see {@link LogClock#heard}.
-   */
+  /** Reports the time in a leader's message; see {@link LogClock#heard}. */
   void heard(long leaderMillis);
 
-  /**
-   * The cluster's time to report to a candidate; empty if unknown.
-   */
+  /** The cluster's time to report to a candidate; empty if unknown. */
   OptionalLong agreedMillis();
 
-  /**
-   * Reports the time in a vote response; see {@link LogClock#told}.
-   */
+  /** Reports the time in a vote response; see {@link LogClock#told}. */
   void told(long voterMillis);
 
-  /**
-   * A monotonic clock with an arbitrary origin.
-   */
+  /** A monotonic clock with an arbitrary origin. */
   long monotonicNanos();
 
   /** Randomness for election timeouts. */
@@ -80,9 +70,7 @@ public interface RaftRuntime {
     return runtime;
   }
 
-  /**
-   * Sets or clears the calling thread's runtime.
-   */
+  /** Sets or clears the calling thread's runtime. */
   static void install(@Nullable RaftRuntime runtime) {
     if (runtime == null) {
       Installed.RUNTIME.remove();

@@ -2,9 +2,7 @@ package io.weft.raft;
 
 import java.util.Random;
 
-/**
- * A Random for Atomix's roles, seeded from the engine's runtime.
- */
+/** A Random for Atomix's roles, seeded from the engine's runtime. */
 public final class RuntimeRandom extends Random {
   private static final long serialVersionUID = 1L;
 

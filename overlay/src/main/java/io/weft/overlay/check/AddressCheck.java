@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 /**
  * Cross-checks the registry, members and endpoints for subnet usage, orphaned leases and invalid
  * addresses.
+ *
  * <p>It uses one host's view, so it cannot see partitioned hosts. Endpoints newer than the replica
  * are not checked against it; findings caused by gossip lag disappear on a later check.
  */
@@ -45,9 +46,7 @@ public final class AddressCheck {
     }
   }
 
-  /**
-   * Deterministic for equal inputs.
-   */
+  /** Deterministic for equal inputs. */
   public static AddressReport check(CheckInput input) {
     return new AddressCheck(input).report();
   }
@@ -58,23 +57,19 @@ public final class AddressCheck {
     input.endpoints().forEach((host, records) -> addEndpoints(host, records, endpointRules));
     BlockRules blockRules = new BlockRules(hosts, input.registry(), findings);
     for (Subnet subnet : subnets) {
-      endpointRules.addresses(subnet, this::mayBeJudged);
+      endpointRules.addresses(subnet, this::isCheckable);
       blockRules.blocks(subnet, nowMillis());
     }
     findings.sort(ORDER);
     return new AddressReport(subnets.stream().map(Subnet::use).toList(), findings);
   }
 
-  /**
-   * Registry time is monotonic but advances only with commands.
-   */
+  /** Registry time is monotonic but advances only with commands. */
   private long nowMillis() {
     return Math.max(input.nowMillis(), input.registry().timeMillis());
   }
 
-  /**
-   * Skips leases whose quarantine has expired; the next command deletes them.
-   */
+  /** Skips leases whose quarantine has expired; the next command deletes them. */
   private void addLeases() {
     for (Lease lease : input.registry().leases()) {
       boolean over = lease.state() != LeaseState.LEASED && lease.reusableAtMillis() <= nowMillis();
@@ -91,7 +86,7 @@ public final class AddressCheck {
       Subnet.Claim claim = new Subnet.Claim(host, record);
       List<Subnet> own = byNetwork.get(record.networkId());
       if (own == null) {
-        if (mayBeJudged(claim)) {
+        if (isCheckable(claim)) {
           rules.noNetwork(claim);
         }
         continue;
@@ -112,10 +107,8 @@ public final class AddressCheck {
     }
   }
 
-  /**
-   * Whether the replica is recent enough to hold the endpoint's lease.
-   */
-  private boolean mayBeJudged(Subnet.Claim claim) {
+  /** Whether the replica is recent enough to hold the endpoint's lease. */
+  private boolean isCheckable(Subnet.Claim claim) {
     return claim.endpoint().fence() <= input.registryIndex();
   }
 }

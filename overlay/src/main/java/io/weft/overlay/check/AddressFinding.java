@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An inconsistency in address management.
+ *
  * @param network its name, or its ID if it was removed
  * @param wrong a one-line description
  * @param mend a one-line remedy
@@ -22,9 +23,7 @@ public record AddressFinding(
     String wrong,
     String mend) {
 
-  /**
-   * Ordered by decreasing severity.
-   */
+  /** Ordered by decreasing severity. */
   public enum Kind {
     /**
      * Two endpoints share an address (INV-IPAM-1). Indicates a bug, or a host that left and was
@@ -52,14 +51,10 @@ public record AddressFinding(
      * the next endpoint and does not count. May be transient during an attach, detach or restart.
      */
     LEAK,
-    /**
-     * No block is free, so a host without room in its own blocks cannot attach.
-     */
+    /** No block is free, so a host without room in its own blocks cannot attach. */
     FULL;
 
-    /**
-     * The name in output, such as {@code no-network}.
-     */
+    /** The name in output, such as {@code no-network}. */
     public String label() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -4,6 +4,7 @@ import java.util.List;
 
 /**
  * The result of an {@link AddressCheck}.
+ *
  * @param subnets sorted by network name, IPv4 first
  * @param findings sorted by kind, network and address
  */

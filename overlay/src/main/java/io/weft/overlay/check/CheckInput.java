@@ -11,8 +11,9 @@ import java.util.TreeMap;
 
 /**
  * One host's view of address management.
+ *
  * @param registryIndex the replica's applied index; an endpoint with a higher fence arrived before
- * its lease
+ *     its lease
  * @param nowMillis local wall-clock time, for quarantine expiry
  * @param members including this host
  * @param endpoints those of live members, including this host

@@ -13,9 +13,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Checks endpoints' addresses against the leases.
- */
+/** Checks endpoints' addresses against the leases. */
 final class EndpointRules {
   private final RegistryView registry;
   private final Hosts hosts;
@@ -36,7 +34,7 @@ final class EndpointRules {
             null,
             List.of(claim.host()),
             "%s is in network %s, which no longer exists"
-                .formatted(called(claim), claim.endpoint().networkId()),
+                .formatted(describe(claim), claim.endpoint().networkId()),
             detach(claim)));
   }
 
@@ -44,10 +42,8 @@ final class EndpointRules {
     stray(any.network().name(), null, address, claim, "outside the network");
   }
 
-  /**
-   * A duplicate address is reported once, as a conflict, whose remedy also covers the stray.
-   */
-  void addresses(Subnet subnet, Predicate<Claim> mayBeJudged) {
+  /** A duplicate address is reported once, as a conflict, whose remedy also covers the stray. */
+  void addresses(Subnet subnet, Predicate<Claim> isCheckable) {
     subnet
         .claims()
         .forEach(
@@ -55,7 +51,7 @@ final class EndpointRules {
               Lease lease = registry.leaseAt(subnet.network().id(), address).orElse(null);
               if (claims.size() > 1) {
                 conflict(subnet, address, claims, lease);
-              } else if (mayBeJudged.test(claims.getFirst())) {
+              } else if (isCheckable.test(claims.getFirst())) {
                 alone(subnet, address, claims.getFirst(), lease);
               }
             });
@@ -79,7 +75,7 @@ final class EndpointRules {
             "%s is claimed by %s"
                 .formatted(
                     address,
-                    claims.stream().map(this::called).collect(Collectors.joining(" and by "))),
+                    claims.stream().map(this::describe).collect(Collectors.joining(" and by "))),
             claims.stream()
                 .filter(claim -> !claim.equals(right))
                 .map(this::attachAgain)
@@ -114,11 +110,11 @@ final class EndpointRules {
             block,
             address,
             List.of(claim.host()),
-            "%s has %s, which is %s".formatted(called(claim), address, where),
+            "%s has %s, which is %s".formatted(describe(claim), address, where),
             attachAgain(claim)));
   }
 
-  private String called(Claim claim) {
+  private String describe(Claim claim) {
     return "endpoint %s of %s".formatted(claim.endpoint().id(), hosts.name(claim.host()));
   }
 

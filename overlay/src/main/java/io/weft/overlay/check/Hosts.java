@@ -6,9 +6,7 @@ import io.weft.overlay.registry.Host;
 import io.weft.security.identity.NodeId;
 import java.util.TreeMap;
 
-/**
- * Host names and liveness.
- */
+/** Host names and liveness. */
 final class Hosts {
   private final TreeMap<NodeId, String> names = new TreeMap<>();
   private final TreeMap<NodeId, Member> members = new TreeMap<>();
@@ -37,9 +35,7 @@ final class Hosts {
     return member != null && member.state() == MemberState.LEFT;
   }
 
-  /**
-   * Describes an absent host, as a predicate to follow its name.
-   */
+  /** Describes an absent host, as a predicate to follow its name. */
   String absence(NodeId id) {
     Member member = members.get(id);
     if (member == null) {

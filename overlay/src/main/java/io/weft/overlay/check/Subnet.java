@@ -19,9 +19,7 @@ import java.util.stream.Stream;
 
 /** One subnet of a network, with the leases and the endpoints in it. */
 final class Subnet {
-  /**
-   * An endpoint's claim to an address.
-   */
+  /** An endpoint's claim to an address. */
   record Claim(NodeId host, EndpointRecord endpoint) {}
 
   private final Network network;
@@ -38,9 +36,7 @@ final class Subnet {
     this.blockLength = blockLength;
   }
 
-  /**
-   * A network's subnets, IPv4 first.
-   */
+  /** A network's subnets, IPv4 first. */
   static List<Subnet> of(Network network) {
     List<Subnet> subnets = new ArrayList<>();
     subnets.add(new Subnet(network, network.subnet(), network.hostBlockLength()));
@@ -67,16 +63,12 @@ final class Subnet {
     (network.reserves(lease.block()) ? reserved : leases).add(lease);
   }
 
-  /**
-   * The active single-address leases in the reserved range.
-   */
+  /** The active single-address leases in the reserved range. */
   List<Lease> leasedAlone() {
     return reserved.stream().filter(l -> l.state() == LeaseState.LEASED).toList();
   }
 
-  /**
-   * Adds an endpoint with its addresses in this subnet.
-   */
+  /** Adds an endpoint with its addresses in this subnet. */
   void add(Claim claim, SortedSet<IpAddress> addresses) {
     endpoints++;
     addresses.forEach(a -> claims.computeIfAbsent(a, any -> new ArrayList<>()).add(claim));
@@ -86,16 +78,12 @@ final class Subnet {
     return claims;
   }
 
-  /**
-   * The active block leases, sorted by block.
-   */
+  /** The active block leases, sorted by block. */
   List<Lease> leased() {
     return leases.stream().filter(l -> l.state() == LeaseState.LEASED).toList();
   }
 
-  /**
-   * The quarantined and fenced block leases, sorted by block.
-   */
+  /** The quarantined and fenced block leases, sorted by block. */
   List<Lease> resting() {
     return leases.stream().filter(l -> l.state() != LeaseState.LEASED).toList();
   }
@@ -113,9 +101,7 @@ final class Subnet {
     return claims.subMap(block.base(), true, block.last(), true);
   }
 
-  /**
-   * Counts the blocks that contain no reserved address.
-   */
+  /** Counts the blocks that contain no reserved address. */
   private long blocks() {
     long all = range.blockCount(blockLength).longValueExact();
     IpPrefix kept = network.reserved();

@@ -4,6 +4,7 @@ import io.weft.vxlan.ip.IpPrefix;
 
 /**
  * The usage of a subnet. A block whose quarantine has expired counts as free.
+ *
  * @param blocks the total; each is leased, quarantined, fenced or free
  * @param addresses distinct addresses in use
  */

@@ -1,6 +1,4 @@
-/**
- * Consistency checks of address management, as a pure function.
- */
+/** Consistency checks of address management, as a pure function. */
 @NullMarked
 package io.weft.overlay.check;
 

@@ -6,9 +6,7 @@ import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Validates constraints between settings.
- */
+/** Validates constraints between settings. */
 final class Combinations {
   private static final List<String> PORTS =
       List.of("gossip.port", "admin.port", "esp.port", "vxlan.port");

@@ -9,9 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Builds a {@link WeftConfig} from validated values.
- */
+/** Builds a {@link WeftConfig} from validated values. */
 final class ConfigBuilder {
   private static final int REPAIR_ROUNDS = 3;
 

@@ -4,6 +4,7 @@ import io.weft.overlay.input.InputText;
 
 /**
  * A configuration error.
+ *
  * @param key as the user wrote it
  * @param message the problem, the allowed values and any suggestion, in one line
  */

@@ -37,9 +37,7 @@ record ConfigKey(String path, ValueType type, List<String> defaultItems, String 
     };
   }
 
-  /**
-   * Splits the value of an environment variable or flag into items.
-   */
+  /** Splits the value of an environment variable or flag into items. */
   List<String> itemsOf(String text) {
     if (!plural()) {
       return List.of(text);

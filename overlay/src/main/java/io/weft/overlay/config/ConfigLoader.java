@@ -39,6 +39,7 @@ public final class ConfigLoader {
 
   /**
    * Loads a configuration.
+   *
    * @param file the name used in errors
    * @param text the file's content, or null if there is none
    * @param environment unrelated variables are ignored

@@ -4,6 +4,7 @@ import java.util.List;
 
 /**
  * The merged configuration, with each value's origin.
+ *
  * @param entries every key, in documentation order
  */
 public record EffectiveConfig(WeftConfig config, List<Entry> entries) {

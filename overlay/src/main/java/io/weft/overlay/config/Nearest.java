@@ -2,13 +2,9 @@ package io.weft.overlay.config;
 
 import java.util.Collection;
 
-/**
- * Suggests corrections for misspelled words.
- */
+/** Suggests corrections for misspelled words. */
 public final class Nearest {
-  /**
-   * A suggestion may need at most one edit per this many letters.
-   */
+  /** A suggestion may need at most one edit per this many letters. */
   private static final int LETTERS_PER_EDIT = 3;
 
   private static final int MAX_LENGTH = 100;
@@ -35,9 +31,7 @@ public final class Nearest {
     return path.substring(path.lastIndexOf('.') + 1);
   }
 
-  /**
-   * The case-insensitive edit distance, with transpositions.
-   */
+  /** The case-insensitive edit distance, with transpositions. */
   private static int distance(String a, String b) {
     if (a.length() > MAX_LENGTH || b.length() > MAX_LENGTH) {
       return Integer.MAX_VALUE / 2;

@@ -5,9 +5,7 @@ import io.weft.overlay.input.Durations;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Parses scalar values.
- */
+/** Parses scalar values. */
 final class Scalars {
   private Scalars() {}
 

@@ -16,18 +16,14 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/**
- * The single definition of all keys, for parsing, validation and documentation.
- */
+/** The single definition of all keys, for parsing, validation and documentation. */
 final class Schema {
   private static final long SECOND = 1_000;
   private static final long MINUTE = 60 * SECOND;
   private static final long HOUR = 60 * MINUTE;
   private static final long DAY = 24 * HOUR;
 
-  /**
-   * Leaves a host ample time to learn of its blocks' release, or of its own isolation.
-   */
+  /** Leaves a host ample time to learn of its blocks' release, or of its own isolation. */
   private static final long MIN_QUARANTINE = 10 * SECOND;
 
   private static final int MAX_SEEDS = 64;
@@ -347,9 +343,7 @@ final class Schema {
     return all;
   }
 
-  /**
-   * The prefixes of nested keys, such as {@code gossip}.
-   */
+  /** The prefixes of nested keys, such as {@code gossip}. */
   static SortedSet<String> sections() {
     SortedSet<String> sections = new TreeSet<>();
     for (String path : paths()) {

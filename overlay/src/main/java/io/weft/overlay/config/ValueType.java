@@ -12,34 +12,22 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/**
- * Parses a key's value and describes the allowed values.
- */
+/** Parses a key's value and describes the allowed values. */
 sealed interface ValueType {
 
-  /**
-   * A parse result.
-   */
+  /** A parse result. */
   sealed interface Read {
-    /**
-     * A String, Boolean, Integer, Long, List or SortedMap, depending on the type.
-     */
+    /** A String, Boolean, Integer, Long, List or SortedMap, depending on the type. */
     record Good(Object value) implements Read {}
 
-    /**
-     * An invalid value; the caller appends the allowed range.
-     */
+    /** An invalid value; the caller appends the allowed range. */
     record Bad(String why) implements Read {}
   }
 
-  /**
-   * Parses a value. Only lists and maps have several items.
-   */
+  /** Parses a value. Only lists and maps have several items. */
   Read read(List<String> items);
 
-  /**
-   * Describes the allowed values, to follow "must be".
-   */
+  /** Describes the allowed values, to follow "must be". */
   String allowed();
 
   /** The unit, for the documentation; empty when there is none. */
@@ -47,9 +35,7 @@ sealed interface ValueType {
     return "";
   }
 
-  /**
-   * A String that matches a pattern.
-   */
+  /** A String that matches a pattern. */
   record Text(Pattern pattern, String allowed) implements ValueType {
     @Override
     public Read read(List<String> items) {
@@ -60,9 +46,7 @@ sealed interface ValueType {
     }
   }
 
-  /**
-   * A String from a fixed set.
-   */
+  /** A String from a fixed set. */
   record Choice(List<String> words) implements ValueType {
     public Choice {
       words = List.copyOf(words);
@@ -83,9 +67,7 @@ sealed interface ValueType {
     }
   }
 
-  /**
-   * A Boolean.
-   */
+  /** A Boolean. */
   record Flag() implements ValueType {
     @Override
     public Read read(List<String> items) {
@@ -101,9 +83,7 @@ sealed interface ValueType {
     }
   }
 
-  /**
-   * An Integer in a range.
-   */
+  /** An Integer in a range. */
   record Whole(int min, int max) implements ValueType {
     @Override
     public Read read(List<String> items) {
@@ -119,6 +99,7 @@ sealed interface ValueType {
 
   /**
    * An Integer number of bytes, such as {@code 1200B}.
+   *
    * @param zeroMeans the meaning of 0, or empty if it has none
    */
   record Size(int min, int max, String zeroMeans) implements ValueType {
@@ -141,9 +122,7 @@ sealed interface ValueType {
     }
   }
 
-  /**
-   * A Long number of milliseconds, such as {@code 500ms}.
-   */
+  /** A Long number of milliseconds, such as {@code 500ms}. */
   record Duration(long minMillis, long maxMillis) implements ValueType {
     @Override
     public Read read(List<String> items) {
@@ -164,6 +143,7 @@ sealed interface ValueType {
 
   /**
    * A String with an IP address literal.
+   *
    * @param whenEmpty the meaning of an empty value
    */
   record Address(String whenEmpty, boolean wildcardAllowed) implements ValueType {
@@ -194,9 +174,7 @@ sealed interface ValueType {
     }
   }
 
-  /**
-   * A List of Strings that match a pattern.
-   */
+  /** A List of Strings that match a pattern. */
   record Texts(Text element, int most) implements ValueType {
     @Override
     public Read read(List<String> items) {
@@ -221,9 +199,7 @@ sealed interface ValueType {
     }
   }
 
-  /**
-   * A SortedMap of Strings.
-   */
+  /** A SortedMap of Strings. */
   record Pairs(int most, int mostBytes) implements ValueType {
     @Override
     public Read read(List<String> items) {

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 
 /**
  * A host's validated configuration.
+ *
  * @param name empty for the system hostname
  * @param advertise an IP address; empty to detect it from the route to the seeds
  * @param bind behind NAT, the local address that maps to {@code advertise}; otherwise empty
@@ -44,9 +45,7 @@ public record WeftConfig(
     labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
   }
 
-  /**
-   * Caps the link's MTU at the configured one.
-   */
+  /** Caps the link's MTU at the configured one. */
   public int underlayMtu(int linkMtu) {
     return underlayMtu > 0 ? Math.min(underlayMtu, linkMtu) : linkMtu;
   }
@@ -57,9 +56,7 @@ public record WeftConfig(
   /** Metrics, health and the dashboard; {@code bind} is empty for loopback only. */
   public record Admin(int port, String bind, boolean dashboard) {}
 
-  /**
-   * ESP encapsulation and driver tuning.
-   */
+  /** ESP encapsulation and driver tuning. */
   public record Esp(
       int port, boolean alwaysUdp, String crypto, String offloads, int queues, boolean detached) {}
 

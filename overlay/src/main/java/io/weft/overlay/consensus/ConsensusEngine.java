@@ -9,29 +9,19 @@ import java.util.concurrent.CompletableFuture;
  * blocks. Futures complete on the engine thread, so their callbacks must only enqueue.
  */
 public interface ConsensusEngine extends AutoCloseable {
-  /**
-   * Size limit for {@link #receive}, which also bounds commands and snapshot chunks.
-   */
+  /** Size limit for {@link #receive}, which also bounds commands and snapshot chunks. */
   int MAX_MESSAGE_BYTES = 2 << 20;
 
-  /**
-   * Size limit for {@link #submit}.
-   */
+  /** Size limit for {@link #submit}. */
   int MAX_COMMAND_BYTES = 256 << 10;
 
-  /**
-   * Whether there is a log to {@link #restart} from.
-   */
+  /** Whether there is a log to {@link #restart} from. */
   boolean hasState();
 
-  /**
-   * Creates a single-voter cluster. Fails with IllegalStateException if state already exists.
-   */
+  /** Creates a single-voter cluster. Fails with IllegalStateException if state already exists. */
   CompletableFuture<Void> bootstrap();
 
-  /**
-   * Resumes from disk. Fails if there is no state.
-   */
+  /** Resumes from disk. Fails if there is no state. */
   CompletableFuture<Void> restart();
 
   /**
@@ -43,25 +33,26 @@ public interface ConsensusEngine extends AutoCloseable {
   /**
    * Leaves the voters, then stops and discards the log. The last voter can only close. A possible
    * former voter that {@linkplain #hasState has no state} must leave before it joins.
+   *
    * @param voters additional nodes to contact, since all known voters may have been replaced
    */
   CompletableFuture<Void> leave(List<NodeId> voters);
 
-  /**
-   * Removes a permanently failed voter. Needs a quorum of the configuration that includes it.
-   */
+  /** Removes a permanently failed voter. Needs a quorum of the configuration that includes it. */
   CompletableFuture<Void> remove(NodeId voter);
 
   /**
    * Commits a command through the leader.
+   *
    * @return the state machine's result. Fails within a bounded time with {@link NoQuorumException},
-   * after which the command may still commit, or with IllegalArgumentException above {@link
-   * #MAX_COMMAND_BYTES}
+   *     after which the command may still commit, or with IllegalArgumentException above {@link
+   *     #MAX_COMMAND_BYTES}
    */
   CompletableFuture<byte[]> submit(byte[] command);
 
   /**
    * Delivers a peer's message. Invalid ones are dropped without an exception.
+   *
    * @param from the sender, authenticated by the link
    */
   void receive(NodeId from, byte[] message);
@@ -75,19 +66,13 @@ public interface ConsensusEngine extends AutoCloseable {
   /** The link to that node is up. */
   void peerUp(NodeId peer);
 
-  /**
-   * The link to that node is down, so pending requests to it fail.
-   */
+  /** The link to that node is down, so pending requests to it fail. */
   void peerDown(NodeId peer);
 
-  /**
-   * A snapshot of the engine's status.
-   */
+  /** A snapshot of the engine's status. */
   EngineStatus status();
 
-  /**
-   * Stops without leaving, blocking for a bounded time. Acknowledged entries are durable.
-   */
+  /** Stops without leaving, blocking for a bounded time. Acknowledged entries are durable. */
   @Override
   void close();
 }

@@ -6,6 +6,7 @@ import java.util.Optional;
 
 /**
  * A snapshot of one engine's state.
+ *
  * @param role this node's role
  * @param term the Raft term; 0 before the first
  * @param leader that term's leader, if known
@@ -22,9 +23,7 @@ public record EngineStatus(
     voters = List.copyOf(voters);
   }
 
-  /**
-   * A node's Raft role.
-   */
+  /** A node's Raft role. */
   public enum Role {
     /** Not running, or not a voter. */
     STOPPED,
@@ -37,6 +36,7 @@ public record EngineStatus(
 
   /**
    * One voter.
+   *
    * @param matchIndex its highest replicated index; -1 unless this node leads
    * @param reachable whether its link is up; true for this node
    */

@@ -11,33 +11,24 @@ import java.util.function.Supplier;
  * Scopes an engine to a recovery epoch (era). Recovery from a lost quorum starts a new log, which a
  * returning old voter must never affect. Messages therefore carry their epoch and are ignored in
  * any other. Indexes are offset by the epoch number, so they keep increasing.
+ *
  * <p>Not thread-safe, except for {@link #status}.
  */
 public final class EraEngine implements ConsensusEngine {
-  /**
-   * Precedes the 8-byte epoch. Unambiguous, since protobuf has no field 0.
-   */
+  /** Precedes the 8-byte epoch. Unambiguous, since protobuf has no field 0. */
   private static final byte MARK = 0;
 
   private static final int HEAD_BYTES = 1 + Long.BYTES;
 
-  /**
-   * Storage for each epoch's log.
-   */
+  /** Storage for each epoch's log. */
   public interface Logs {
-    /**
-     * The active epoch; initially 0.
-     */
+    /** The active epoch; initially 0. */
     long era();
 
-    /**
-     * Durably activates an epoch. Earlier logs may be deleted.
-     */
+    /** Durably activates an epoch. Earlier logs may be deleted. */
     void begin(long era);
 
-    /**
-     * Opens an engine on an epoch's log, which need not exist yet.
-     */
+    /** Opens an engine on an epoch's log, which need not exist yet. */
     ConsensusEngine open(long era, StateMachine machine, ConsensusListener listener);
 
     void close(ConsensusEngine engine);
@@ -46,37 +37,36 @@ public final class EraEngine implements ConsensusEngine {
   private final Logs logs;
   private final Supplier<StateMachine> machines;
   private final ConsensusListener listener;
-  private volatile Life life;
+  private volatile Active active;
   private volatile boolean diskFailed;
 
-  private record Life(long era, ConsensusEngine engine) {}
+  private record Active(long era, ConsensusEngine engine) {}
 
   /**
    * Opens the active epoch.
+   *
    * @param machines creates an empty state machine for each log
    */
   public EraEngine(Logs logs, Supplier<StateMachine> machines, ConsensusListener listener) {
     this(logs, logs.era(), machines, listener);
   }
 
-  /**
-   * Opens an inactive epoch, to write its initial log.
-   */
+  /** Opens an inactive epoch, to write its initial log. */
   public EraEngine(
       Logs logs, long era, Supplier<StateMachine> machines, ConsensusListener listener) {
     this.logs = logs;
     this.machines = machines;
     this.listener = listener;
-    this.life = open(era);
+    this.active = open(era);
   }
 
-  private Life open(long era) {
+  private Active open(long era) {
     diskFailed = false;
-    return new Life(era, logs.open(era, new Machine(era, machines.get()), new Listener(era)));
+    return new Active(era, logs.open(era, new Machine(era, machines.get()), new Listener(era)));
   }
 
   public long era() {
-    return life.era();
+    return active.era();
   }
 
   /**
@@ -84,13 +74,13 @@ public final class EraEngine implements ConsensusEngine {
    * current and earlier epochs.
    */
   public CompletableFuture<Void> enter(long era) {
-    if (era <= life.era()) {
+    if (era <= active.era()) {
       return CompletableFuture.completedFuture(null);
     }
     try {
-      logs.close(life.engine());
+      logs.close(active.engine());
       logs.begin(era);
-      life = open(era);
+      active = open(era);
       return CompletableFuture.completedFuture(null);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
@@ -99,56 +89,56 @@ public final class EraEngine implements ConsensusEngine {
 
   @Override
   public boolean hasState() {
-    return life.engine().hasState();
+    return active.engine().hasState();
   }
 
   @Override
   public CompletableFuture<Void> bootstrap() {
-    return life.engine().bootstrap();
+    return active.engine().bootstrap();
   }
 
   @Override
   public CompletableFuture<Void> restart() {
     if (diskFailed) {
-      logs.close(life.engine());
-      life = open(life.era());
+      logs.close(active.engine());
+      active = open(active.era());
     }
-    return life.engine().restart();
+    return active.engine().restart();
   }
 
   @Override
   public CompletableFuture<Void> join(List<NodeId> voters) {
-    return life.engine().join(voters);
+    return active.engine().join(voters);
   }
 
   @Override
   public CompletableFuture<Void> leave(List<NodeId> voters) {
-    return life.engine().leave(voters);
+    return active.engine().leave(voters);
   }
 
   @Override
   public CompletableFuture<Void> remove(NodeId voter) {
-    return life.engine().remove(voter);
+    return active.engine().remove(voter);
   }
 
   @Override
   public CompletableFuture<byte[]> submit(byte[] command) {
-    return life.engine().submit(command);
+    return active.engine().submit(command);
   }
 
   @Override
   public void receive(NodeId from, byte[] message) {
-    Life now = life;
+    Active now = active;
     if (eraOf(message) == now.era()) {
-      now.engine().receive(from, bare(message));
+      now.engine().receive(from, payload(message));
     }
   }
 
   @Override
   public void receiveFromOutside(NodeId from, byte[] message) {
-    Life now = life;
+    Active now = active;
     if (eraOf(message) == now.era()) {
-      now.engine().receiveFromOutside(from, bare(message));
+      now.engine().receiveFromOutside(from, payload(message));
     }
   }
 
@@ -160,27 +150,27 @@ public final class EraEngine implements ConsensusEngine {
     return isMarked(message) ? ByteBuffer.wrap(message).getLong(1) : 0;
   }
 
-  private static byte[] bare(byte[] message) {
+  private static byte[] payload(byte[] message) {
     return isMarked(message) ? Arrays.copyOfRange(message, HEAD_BYTES, message.length) : message;
   }
 
   @Override
   public void peerUp(NodeId peer) {
-    life.engine().peerUp(peer);
+    active.engine().peerUp(peer);
   }
 
   @Override
   public void peerDown(NodeId peer) {
-    life.engine().peerDown(peer);
+    active.engine().peerDown(peer);
   }
 
   @Override
   public EngineStatus status() {
-    Life now = life;
-    return counted(now.era(), now.engine().status());
+    Active now = active;
+    return withOffset(now.era(), now.engine().status());
   }
 
-  private static EngineStatus counted(long era, EngineStatus status) {
+  private static EngineStatus withOffset(long era, EngineStatus status) {
     return era == 0
         ? status
         : new EngineStatus(
@@ -190,27 +180,26 @@ public final class EraEngine implements ConsensusEngine {
             status.voters().stream()
                 .map(
                     v ->
-                        new EngineStatus.Voter(v.id(), counted(era, v.matchIndex()), v.reachable()))
+                        new EngineStatus.Voter(
+                            v.id(), withOffset(era, v.matchIndex()), v.reachable()))
                 .toList(),
-            counted(era, status.commitIndex()));
+            withOffset(era, status.commitIndex()));
   }
 
-  /**
-   * Adds the epoch offset, except to sentinel values.
-   */
-  private static long counted(long era, long index) {
+  /** Adds the epoch offset, except to sentinel values. */
+  private static long withOffset(long era, long index) {
     return index > 0 ? era + index : index;
   }
 
   @Override
   public void close() {
-    logs.close(life.engine());
+    logs.close(active.engine());
   }
 
   private record Machine(long era, StateMachine machine) implements StateMachine {
     @Override
     public byte[] apply(long index, long timeMillis, byte[] command) {
-      return machine.apply(counted(era, index), timeMillis, command);
+      return machine.apply(withOffset(era, index), timeMillis, command);
     }
 
     @Override
@@ -246,17 +235,17 @@ public final class EraEngine implements ConsensusEngine {
 
     @Override
     public void committed(long index, long timeMillis, byte[] command, byte[] result) {
-      listener.committed(counted(era, index), timeMillis, command, result);
+      listener.committed(withOffset(era, index), timeMillis, command, result);
     }
 
     @Override
     public void restored(long index, byte[] snapshot) {
-      listener.restored(counted(era, index), snapshot);
+      listener.restored(withOffset(era, index), snapshot);
     }
 
     @Override
     public void statusChanged(EngineStatus status) {
-      listener.statusChanged(counted(era, status));
+      listener.statusChanged(withOffset(era, status));
     }
 
     @Override

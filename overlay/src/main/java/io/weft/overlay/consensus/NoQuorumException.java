@@ -13,6 +13,7 @@ public final class NoQuorumException extends RuntimeException {
 
   /**
    * Creates the exception.
+   *
    * @param reason a clause without a full stop, to which callers append the voters' names
    * @param unreachable may be empty
    */
@@ -21,9 +22,7 @@ public final class NoQuorumException extends RuntimeException {
     this.unreachable = List.copyOf(unreachable);
   }
 
-  /**
-   * The voters that did not respond, sorted by ID.
-   */
+  /** The voters that did not respond, sorted by ID. */
   public List<NodeId> unreachable() {
     return unreachable;
   }

@@ -1,6 +1,4 @@
-/**
- * Engine-independent interfaces to the replicated log and its state machine.
- */
+/** Engine-independent interfaces to the replicated log and its state machine. */
 @NullMarked
 package io.weft.overlay.consensus;
 

@@ -17,9 +17,7 @@ public enum DriverKind {
     this.text = text;
   }
 
-  /**
-   * The name in output and on the wire.
-   */
+  /** The name in output and on the wire. */
   public String text() {
     return text;
   }

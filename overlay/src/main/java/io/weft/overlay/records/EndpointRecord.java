@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An endpoint, gossiped by its host under the key {@code ep/<id>}.
+ *
  * @param id {@link RecordLimits#MIN_ENDPOINT_ID_DIGITS} to {@link
- * RecordLimits#MAX_ENDPOINT_ID_DIGITS} lowercase hexadecimal digits
+ *     RecordLimits#MAX_ENDPOINT_ID_DIGITS} lowercase hexadecimal digits
  * @param name need not be unique
  * @param vni included for hosts whose registry replica lags
  * @param mac see {@link EndpointMac}

@@ -7,11 +7,12 @@ import java.util.TreeSet;
 
 /**
  * A host's tunnel parameters and status, gossiped under {@link #KEY}.
+ *
  * @param espPort the port for ESP in UDP (RFC 3948)
  * @param innerMtu in bytes; 0 if unknown
  * @param registryRole such as {@code leader}, {@code follower} or {@code client}
  * @param registryIndex the applied index when another field last changed; publishing every change
- * would make all hosts gossip on each commit
+ *     would make all hosts gossip on each commit
  */
 public record HostRecord(
     InetAddress vtep,
@@ -42,6 +43,7 @@ public record HostRecord(
 
   /**
    * A host's gossip keys, which acknowledge each phase of a rotation.
+   *
    * @param accepted the epochs of the persisted keys
    * @param used the epoch that it encrypts with; 0 if unreported
    */

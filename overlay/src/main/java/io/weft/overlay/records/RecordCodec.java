@@ -20,9 +20,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Encodes and decodes records. Decoding never throws, since peers' records are untrusted.
- */
+/** Encodes and decodes records. Decoding never throws, since peers' records are untrusted. */
 public final class RecordCodec {
   private static final Pattern ENDPOINT_ID =
       Pattern.compile(
@@ -74,9 +72,7 @@ public final class RecordCodec {
         .toByteArray();
   }
 
-  /**
-   * Decodes an endpoint, whose ID must match the key.
-   */
+  /** Decodes an endpoint, whose ID must match the key. */
   public static Parsed<EndpointRecord> endpoint(String key, byte[] bytes) {
     return endpoint(key, bytes, _ -> null);
   }

@@ -2,15 +2,11 @@ package io.weft.overlay.records;
 
 import io.weft.gossip.core.OwnerQuota;
 
-/**
- * Limits on a host's gossip records.
- */
+/** Limits on a host's gossip records. */
 public final class RecordLimits {
   public static final int MAX_RECORD_BYTES = 8192;
 
-  /**
-   * The device name uses this many digits of the ID.
-   */
+  /** The device name uses this many digits of the ID. */
   public static final int MIN_ENDPOINT_ID_DIGITS = 11;
 
   public static final int MAX_ENDPOINT_ID_DIGITS = 64;
@@ -27,14 +23,10 @@ public final class RecordLimits {
   /** Labels of one endpoint. */
   public static final int MAX_LABELS = 64;
 
-  /**
-   * Characters in a name, label key or value, network ID or role.
-   */
+  /** Characters in a name, label key or value, network ID or role. */
   public static final int MAX_TEXT = 255;
 
-  /**
-   * Gossip keys in a host record; a correct host holds at most three.
-   */
+  /** Gossip keys in a host record; a correct host holds at most three. */
   public static final int MAX_KEY_EPOCHS = 16;
 
   /** Peers that a host may name in its {@link UdpWish}. */
@@ -42,9 +34,7 @@ public final class RecordLimits {
 
   public static final int MAX_HOST_LABELS = 32;
 
-  /**
-   * UTF-8 bytes of {@code key=value}.
-   */
+  /** UTF-8 bytes of {@code key=value}. */
   public static final int MAX_HOST_LABEL_BYTES = 200;
 
   /** Endpoints of one host. A Linux bridge has 1,023 ports, and the VXLAN device takes one. */

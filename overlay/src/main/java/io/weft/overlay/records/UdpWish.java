@@ -7,8 +7,9 @@ import java.util.List;
 
 /**
  * The peers with which a host requires ESP in UDP (RFC 3948) instead of raw ESP.
+ *
  * @param with the tunnel addresses of peers across a NAT; at most {@link
- * RecordLimits#MAX_UDP_PEERS}
+ *     RecordLimits#MAX_UDP_PEERS}
  */
 public record UdpWish(boolean always, List<InetAddress> with) {
   public static final UdpWish NONE = new UdpWish(false, List.of());
@@ -19,9 +20,7 @@ public record UdpWish(boolean always, List<InetAddress> with) {
     with = List.copyOf(with);
   }
 
-  /**
-   * Covers these peers, or all peers if these exceed the limit.
-   */
+  /** Covers these peers, or all peers if these exceed the limit. */
   public static UdpWish of(Collection<InetAddress> peers) {
     List<InetAddress> sorted = peers.stream().distinct().sorted(AddressOrder.BY_OCTETS).toList();
     int named = Math.min(sorted.size(), RecordLimits.MAX_UDP_PEERS);

@@ -1,6 +1,4 @@
-/**
- * The gossip records of hosts and endpoints.
- */
+/** The gossip records of hosts and endpoints. */
 @NullMarked
 package io.weft.overlay.records;
 

@@ -1,26 +1,16 @@
 package io.weft.overlay.request;
 
-/**
- * Why a request failed, with the cause and remedy in one line.
- */
+/** Why a request failed, with the cause and remedy in one line. */
 public record Refusal(Kind kind, String message) {
-  /**
-   * Determines the exit code.
-   */
+  /** Determines the exit code. */
   public enum Kind {
     NOT_FOUND,
     INVALID,
-    /**
-     * Rejected by the registry's rules, for example as taken, exhausted or expired.
-     */
+    /** Rejected by the registry's rules, for example as taken, exhausted or expired. */
     REFUSED,
-    /**
-     * No quorum confirmed it in time; it may still take effect.
-     */
+    /** No quorum confirmed it in time; it may still take effect. */
     NO_QUORUM,
-    /**
-     * A kernel operation failed.
-     */
+    /** A kernel operation failed. */
     FAILED
   }
 }

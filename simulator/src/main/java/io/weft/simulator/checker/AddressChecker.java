@@ -14,15 +14,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether any address or block was given twice, and whether anything acknowledged was lost.
+ * Checks that no address or block is assigned twice and no acknowledged endpoint is lost.
  *
  * <ul>
- *   <li>INV-IPAM-1: an endpoint surely has its address from the answer to its attaching until
- *       somebody asks for its detaching and is not refused; no two have one at a time. No block has
- *       two holders, in what one host reads or in what two do.
+ *   <li>INV-IPAM-1: an endpoint owns its address exclusively from the attach response until a
+ *       detach request that is not refused. No block has two holders, within or across reads.
  *   <li>INV-IPAM-2: an endpoint's address lies in a block that its host holds.
- *   <li>INV-SYN-1 and -2: after the heal every host shows what was acknowledged, and nothing that
- *       was detached. What nobody knows the outcome of may be either way.
+ *   <li>INV-SYN-1 and -2: after the heal, every host shows all acknowledged endpoints and no
+ *       detached ones. Indeterminate operations may go either way.
  * </ul>
  */
 public final class AddressChecker implements Checker {
@@ -68,16 +67,16 @@ public final class AddressChecker implements Checker {
     final List<Verdict.Violation> violations = new ArrayList<>();
     long judged;
 
-    /** Acknowledged, and nobody has asked for its end; by id. */
+    /** Acknowledged endpoints without a detach request, by ID. */
     private final Map<String, JsonNode> live = new TreeMap<>();
 
-    /** The same, by network and address. */
+    /** Their IDs, by network and address. */
     private final Map<String, String> idsByAddress = new TreeMap<>();
 
-    /** Where in the history each was acknowledged; by id. */
+    /** The history index of each acknowledgement, by ID. */
     private final Map<String, Long> acknowledgedAt = new TreeMap<>();
 
-    /** Somebody asked for its end; true once that was acknowledged. By id. */
+    /** Detach requests by ID; true once acknowledged. */
     private final Map<String, Boolean> gone = new TreeMap<>();
 
     /** By network and block. */
@@ -95,8 +94,8 @@ public final class AddressChecker implements Checker {
       judged++;
       String id = text(endpoint, "id");
       String other = idsByAddress.get(address(endpoint));
-      // Who saw it in a list may have asked for its end before this answer came: then only one
-      // that had the address throughout the call is sure to have had it at the same time.
+      // A detach may precede the attach response. Then only an endpoint that held the address
+      // throughout the call is a certain conflict.
       boolean ended = gone.containsKey(id);
       if (!ended) {
         live.put(id, endpoint);

@@ -13,12 +13,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Whether blocks change hands under fences only.
+ * Checks that leases follow their fencing tokens.
  *
  * <ul>
- *   <li>INV-IPAM-1: under one fence a block has one holder, whoever is asked and when.
- *   <li>INV-IPAM-2: no read shows a block under a lower fence than one that was over when it began,
- *       nor as held under a fence that was seen to have ended.
+ *   <li>INV-IPAM-1: a block has one holder per fence, in every read.
+ *   <li>INV-IPAM-2: no read shows a lower fence, or a revived lease, compared with a read that
+ *       completed before it began.
  * </ul>
  */
 public final class FenceChecker implements Checker {
@@ -35,25 +35,25 @@ public final class FenceChecker implements Checker {
   @Override
   public Verdict check(List<Operation> history) {
     List<Verdict.Violation> violations = new ArrayList<>();
-    Set<String> said = new TreeSet<>();
+    Set<String> reported = new TreeSet<>();
     Map<String, String> holders = new TreeMap<>();
     Map<String, Lease> newest = new TreeMap<>();
-    Map<String, Map<String, Lease>> knownWhenAsked = new TreeMap<>();
-    long judged = 0;
+    Map<String, Map<String, Lease>> knownAtInvoke = new TreeMap<>();
+    long checked = 0;
     for (Operation line : history) {
       JsonNode value = line.value();
       if (!line.f().equals(AddressCalls.LEASES)) {
         continue;
       }
       if (line.type() == OperationType.INVOKE) {
-        knownWhenAsked.put(line.process(), new TreeMap<>(newest));
+        knownAtInvoke.put(line.process(), new TreeMap<>(newest));
         continue;
       }
-      Map<String, Lease> known = knownWhenAsked.remove(line.process());
+      Map<String, Lease> known = knownAtInvoke.remove(line.process());
       if (value == null || known == null) {
         continue;
       }
-      judged++;
+      checked++;
       for (JsonNode shown : value.path("leases")) {
         String block = shown.path("network").asText() + " " + shown.path("block").asText();
         String holder = shown.path("holder").asText();
@@ -61,14 +61,14 @@ public final class FenceChecker implements Checker {
             new Lease(shown.path("fence").asLong(), !shown.path("state").asText().equals("held"));
         String name = block + " under fence " + lease.fence();
         String other = lease.ended() ? null : holders.putIfAbsent(name, holder);
-        if (other != null && !other.equals(holder) && said.add(name)) {
+        if (other != null && !other.equals(holder) && reported.add(name)) {
           violations.add(
               new Verdict.Violation(
                   "INV-IPAM-1",
                   line.timeNanos(),
                   name + " is held by " + other + " and by " + holder));
         }
-        if (AGE.compare(lease, known.getOrDefault(block, lease)) < 0 && said.add(name)) {
+        if (AGE.compare(lease, known.getOrDefault(block, lease)) < 0 && reported.add(name)) {
           violations.add(
               new Verdict.Violation(
                   "INV-IPAM-2",
@@ -81,6 +81,6 @@ public final class FenceChecker implements Checker {
         newest.merge(block, lease, (a, b) -> AGE.compare(a, b) < 0 ? b : a);
       }
     }
-    return Verdict.of(name(), violations, List.of(), judged);
+    return Verdict.of(name(), violations, List.of(), checked);
   }
 }

@@ -13,21 +13,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Completeness and accuracy of membership.
+ * Checks the completeness and accuracy of membership.
  *
- * <p>The acts of the nemesis cut the run into eras. Within an era, once the bound has passed since
- * the fault was seen to hold, every read is judged until the next act begins:
+ * <p>Nemesis operations divide the run into phases. Each phase's reads are checked once the time
+ * bound has passed:
  *
  * <ul>
- *   <li>INV-MEM-1, completeness: a host that does not run or cannot be reached is held failed or
- *       left (or is not known any more);
- *   <li>INV-MEM-2, accuracy: a host that runs and is reached is never held failed or left;
- *   <li>INV-MEM-5, reconvergence: in an era without any fault that is longer than the bound, each
- *       host's last read shows every host alive.
+ *   <li>INV-MEM-1: a stopped or unreachable host is failed, left or unknown;
+ *   <li>INV-MEM-2: a reachable, running host is never failed or left;
+ *   <li>INV-MEM-5: in a fault-free phase, each host's last read shows all hosts alive.
  * </ul>
  *
- * <p>An era that is long enough but in which a running host was never read is a gap: the verdict is
- * then unknown, never valid.
+ * <p>If a long enough phase has no read of a running host, the verdict is unknown.
  */
 public final class MembershipChecker implements Checker {
   private static final String ALIVE = "alive";
@@ -36,20 +33,16 @@ public final class MembershipChecker implements Checker {
   private final long boundNanos;
   private final long readEveryNanos;
 
-  /**
-   * A checker.
-   *
-   * @param boundNanos how long after a fault, or its end, beliefs may lag behind, in nanoseconds
-   */
+  /** Views may lag a fault or heal by {@code boundNanos}. */
   public MembershipChecker(long boundNanos) {
     this(boundNanos, 0);
   }
 
   /**
-   * A checker of eras that end at any time.
+   * Allows phases of any length.
    *
-   * @param boundNanos how long after a fault, or its end, beliefs may lag behind, in nanoseconds
-   * @param readEveryNanos an era that outlasts the bound by no more need not have a read after it
+   * @param boundNanos how long views may lag a fault or heal
+   * @param readEveryNanos a phase needs a read only if it exceeds the bound by more than this
    */
   public MembershipChecker(long boundNanos, long readEveryNanos) {
     this.readEveryNanos = readEveryNanos;
@@ -66,44 +59,44 @@ public final class MembershipChecker implements Checker {
 
   @Override
   public Verdict check(List<Operation> history) {
-    Judgement judgement = new Judgement();
+    Pass pass = new Pass();
     Map<String, Operation> invocations = new TreeMap<>();
     for (Operation operation : history) {
       if (operation.process().equals(Operation.NEMESIS)) {
-        nemesis(judgement, operation);
+        nemesis(pass, operation);
       } else if (operation.type() == OperationType.INVOKE) {
         invocations.put(operation.process(), operation);
       } else if (operation.type() == OperationType.OK && operation.f().equals(MembersRead.F)) {
         Operation invoked = invocations.get(operation.process());
         Optional<MembersRead> read = MembersRead.of(operation.value());
         if (invoked != null && read.isPresent()) {
-          judgement.read(invoked.timeNanos(), operation.timeNanos(), read.get());
+          pass.read(invoked.timeNanos(), operation.timeNanos(), read.get());
         }
       }
     }
     long end = history.isEmpty() ? 0 : history.getLast().timeNanos();
-    judgement.endEra(end);
-    return Verdict.of(name(), judgement.violations(), judgement.gaps, judgement.judged);
+    pass.endPhase(end);
+    return Verdict.of(name(), pass.violations(), pass.gaps, pass.checked);
   }
 
-  private static void nemesis(Judgement judgement, Operation operation) {
+  private static void nemesis(Pass pass, Operation operation) {
     switch (operation.type()) {
-      case INVOKE -> judgement.endEra(operation.timeNanos());
-      case OK -> Fault.of(operation).ifPresent(f -> judgement.beginEra(operation.timeNanos(), f));
-      case FAIL -> judgement.resumeEra(operation.timeNanos());
-      // Whether the fault holds is not known: nothing can be judged until the next act.
-      case INFO -> judgement.unknown(operation);
+      case INVOKE -> pass.endPhase(operation.timeNanos());
+      case OK -> Fault.of(operation).ifPresent(f -> pass.beginPhase(operation.timeNanos(), f));
+      case FAIL -> pass.resumePhase(operation.timeNanos());
+      // The fault's state is unknown, so skip checks until the next operation.
+      case INFO -> pass.unknown(operation);
     }
   }
 
-  /** The state of the judgement while it walks through the history. */
-  private final class Judgement {
+  /** The state of one pass over the history. */
+  private final class Pass {
     private final List<Verdict.Violation> violations = new ArrayList<>();
     final List<String> gaps = new ArrayList<>();
-    long judged;
+    long checked;
 
     private Reachability world = Reachability.none();
-    private boolean inEra;
+    private boolean inPhase;
     private long settledNanos;
     private long beganNanos;
     private final Map<String, Read> lastReads = new TreeMap<>();
@@ -114,20 +107,20 @@ public final class MembershipChecker implements Checker {
       return sorted;
     }
 
-    void beginEra(long timeNanos, Fault fault) {
+    void beginPhase(long timeNanos, Fault fault) {
       world = world.after(fault);
-      resumeEra(timeNanos);
+      resumePhase(timeNanos);
     }
 
-    void resumeEra(long timeNanos) {
-      inEra = true;
+    void resumePhase(long timeNanos) {
+      inPhase = true;
       beganNanos = timeNanos;
       settledNanos = timeNanos + boundNanos;
       lastReads.clear();
     }
 
     void unknown(Operation operation) {
-      inEra = false;
+      inPhase = false;
       gaps.add(
           "unknown whether '"
               + operation.f()
@@ -137,7 +130,7 @@ public final class MembershipChecker implements Checker {
     }
 
     void read(long invokedNanos, long completedNanos, MembersRead read) {
-      if (!inEra || invokedNanos < settledNanos || !world.runs(read.observer())) {
+      if (!inPhase || invokedNanos < settledNanos || !world.runs(read.observer())) {
         return;
       }
       lastReads.put(read.observer(), new Read(completedNanos, read));
@@ -145,23 +138,23 @@ public final class MembershipChecker implements Checker {
         @Nullable String state = read.states().get(subject);
         boolean heldAlive = ALIVE.equals(state) || SUSPECT.equals(state);
         switch (world.expected(read.observer(), subject)) {
-          case ALIVE -> judge(heldAlive, "INV-MEM-2", completedNanos, read, subject, "is live");
-          // Suspicion must have ended by the bound as well, so a suspect is not known to be gone.
-          case GONE -> judge(!heldAlive, "INV-MEM-1", completedNanos, read, subject, "is gone");
+          case ALIVE -> require(heldAlive, "INV-MEM-2", completedNanos, read, subject, "is live");
+          // A suspicion must also have been resolved within the bound.
+          case GONE -> require(!heldAlive, "INV-MEM-1", completedNanos, read, subject, "is gone");
           case EITHER -> {}
         }
       }
     }
 
-    void endEra(long timeNanos) {
-      if (inEra && timeNanos > settledNanos + readEveryNanos) {
+    void endPhase(long timeNanos) {
+      if (inPhase && timeNanos > settledNanos + readEveryNanos) {
         for (String host : world.hosts()) {
           if (world.runs(host)) {
             closeObserver(host, lastReads.get(host));
           }
         }
       }
-      inEra = false;
+      inPhase = false;
     }
 
     private void closeObserver(String host, @Nullable Read last) {
@@ -174,27 +167,27 @@ public final class MembershipChecker implements Checker {
       } else if (world.whole()) {
         for (String subject : world.hosts()) {
           boolean alive = ALIVE.equals(last.read().states().get(subject));
-          judge(alive, "INV-MEM-5", last.timeNanos(), last.read(), subject, "is healed");
+          require(alive, "INV-MEM-5", last.timeNanos(), last.read(), subject, "is healed");
         }
       }
     }
 
-    private void judge(
+    private void require(
         boolean holds,
         String invariant,
         long timeNanos,
         MembersRead read,
         String subject,
         String truth) {
-      judged++;
+      checked++;
       if (!holds) {
         @Nullable String state = read.states().get(subject);
-        String belief = state == null ? "does not know" : "holds " + state;
+        String view = state == null ? "does not know" : "holds " + state;
         violations.add(
             new Verdict.Violation(
                 invariant,
                 timeNanos,
-                read.observer() + " " + belief + ": " + subject + ", which " + truth));
+                read.observer() + " " + view + ": " + subject + ", which " + truth));
       }
     }
   }

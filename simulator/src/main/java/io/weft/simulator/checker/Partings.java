@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Hosts that leave or are removed: from then on their endpoints are owed to nobody. */
+/** Excuses the endpoints of hosts that leave or are removed. */
 final class Partings {
   private Partings() {}
 
   /**
-   * The history as if the detaching of those endpoints had been asked for at that moment, with an
-   * outcome that nobody knows; nor does anybody know that of what such a host attaches later.
+   * Adds an indeterminate detach for each such endpoint, and makes the host's later attaches
+   * indeterminate.
    */
   static List<Operation> asDetaching(List<Operation> history) {
     List<Operation> lines = new ArrayList<>();

@@ -9,15 +9,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Who runs and who reaches whom between two acts of the nemesis. Immutable. */
+/** The immutable liveness and connectivity of hosts between two nemesis operations. */
 final class Reachability {
-  /** What an observer ought to believe of a subject once things have settled. */
+  /** The expected view of a subject after convergence. */
   enum Expected {
-    /** It runs and is reached directly: it must not be held dead. */
+    /** Running and directly reachable. */
     ALIVE,
-    /** It does not run, or no path leads to it: it must be known to be gone. */
+    /** Stopped or unreachable. */
     GONE,
-    /** It is reached through others only: either belief can be defended. */
+    /** Reachable only indirectly, so both views are valid. */
     EITHER
   }
 
@@ -62,7 +62,7 @@ final class Reachability {
     return hosts.contains(host) && !down.contains(host);
   }
 
-  /** Whether no fault is in place at all. */
+  /** Whether no fault is active. */
   boolean whole() {
     return groups == null && down.isEmpty();
   }

@@ -8,11 +8,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Calls that ended in {@code fail}: they surely had no effect, and so excuse nothing. */
+/** Filters out calls that ended in {@code fail}, which had no effect and excuse nothing. */
 final class Refusals {
   private Refusals() {}
 
-  /** The history as if they had never been made. A fault that failed may have struck in part. */
+  /** Keeps failed nemesis operations, which may have had a partial effect. */
   static List<Operation> without(List<Operation> history) {
     Map<String, Long> open = new TreeMap<>();
     Set<Long> refused = new TreeSet<>();

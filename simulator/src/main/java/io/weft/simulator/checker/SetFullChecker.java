@@ -13,22 +13,21 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * INV-SYN-1 for the set of one network's endpoints, after Jepsen's set-full. An endpoint is due in
- * each read that begins after its attaching was acknowledged and ends before its detaching is asked
- * for. It is <em>lost</em> if it is due in some host's last read and missing there, and else
- * <em>stale</em> if any read missed it. Gossip promises no more than that all arrives in the end:
- * only a loss is a violation.
+ * Checks INV-SYN-1 for a network's endpoints, like Jepsen's set-full. An endpoint is expected in
+ * every read between its acknowledged attach and its requested detach. It is <em>lost</em> if a
+ * host's last read misses it, and <em>stale</em> if only earlier reads do. Gossip is eventually
+ * consistent, so only loss is a violation.
  */
 public final class SetFullChecker implements Checker {
   /**
-   * What came of one endpoint that was due in some read.
+   * The outcome for an endpoint that some read expected.
    *
-   * @param unstableNanos from its acknowledgement to the beginning of the last read that missed it:
-   *     its latency to stable; 0 if none did
+   * @param unstableNanos from its acknowledgement to the start of the last read that missed it; 0
+   *     if none did
    * @param lostAt the hosts whose last read missed it
    */
   public record Fate(String id, long acknowledgedNanos, long unstableNanos, List<String> lostAt) {
-    /** Whether it was missed for a time only. */
+    /** Whether it was missing only temporarily. */
     public boolean stale() {
       return unstableNanos > 0 && lostAt.isEmpty();
     }
@@ -59,7 +58,7 @@ public final class SetFullChecker implements Checker {
     return Verdict.of(name(), violations, List.of(), reads);
   }
 
-  /** Of all endpoints, by id. */
+  /** Returns all outcomes, sorted by endpoint ID. */
   public static List<Fate> fates(List<Operation> history) {
     Map<String, Long> began = new TreeMap<>();
     Map<String, Long> acknowledged = new TreeMap<>();

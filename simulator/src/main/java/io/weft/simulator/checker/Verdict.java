@@ -3,20 +3,18 @@ package io.weft.simulator.checker;
 import java.util.List;
 
 /**
- * What a checker found.
+ * A checker's result.
  *
  * @param checker the checker's name
- * @param outcome whether the history holds
- * @param violations what broke an invariant, in order of time; empty unless {@link Outcome#INVALID}
- * @param gaps what could not be judged for want of an observation; empty when {@link Outcome#VALID}
- * @param judged how many single beliefs were judged, so that a verdict of nothing shows itself
+ * @param violations in time order; empty unless {@link Outcome#INVALID}
+ * @param gaps what could not be checked for lack of observations; empty if {@link Outcome#VALID}
+ * @param judged the number of observations checked, which exposes a vacuous pass
  */
 public record Verdict(
     String checker, Outcome outcome, List<Violation> violations, List<String> gaps, long judged) {
 
-  /** The three answers. */
   public enum Outcome {
-    /** Everything was judged, and holds. */
+    /** Everything was checked and holds. */
     VALID,
     /** At least one invariant is broken. */
     INVALID,
@@ -25,15 +23,14 @@ public record Verdict(
   }
 
   /**
-   * One broken invariant.
+   * A violated invariant.
    *
    * @param invariant its number in ARCHITECTURE.md, such as INV-MEM-2
-   * @param timeNanos when, on the history's clock
-   * @param detail who believed what of whom
+   * @param timeNanos on the history's clock
    */
   public record Violation(String invariant, long timeNanos, String detail) {}
 
-  /** A verdict: invalid if anything is broken, valid if all was judged, else unknown. */
+  /** Invalid with any violation, unknown with gaps or no observations, and otherwise valid. */
   public static Verdict of(
       String checker, List<Violation> violations, List<String> gaps, long judged) {
     Outcome outcome =

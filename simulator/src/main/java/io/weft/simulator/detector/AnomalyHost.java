@@ -22,9 +22,7 @@ import org.jspecify.annotations.Nullable;
  * messages queue in both directions.
  */
 final class AnomalyHost implements GossipEffects {
-  /**
-   * Models the socket buffer.
-   */
+  /** Models the socket buffer. */
   private static final int MAX_WAITING = 4_096;
 
   private static final long NEVER = Long.MAX_VALUE;

@@ -4,6 +4,7 @@ import io.weft.gossip.GossipConfig;
 
 /**
  * The parameters of a deterministic run.
+ *
  * @param members the cluster size; all start converged
  * @param sick the number of members with simultaneous anomalies
  * @param blockedNanos an anomaly's duration
@@ -19,17 +20,11 @@ public record AnomalyPlan(
     long openNanos,
     long spanNanos,
     Kind kind) {
-  /**
-   * The type of anomaly.
-   */
+  /** The type of anomaly. */
   public enum Kind {
-    /**
-     * Messages queue while timers keep running, as in Lifeguard's experiments.
-     */
+    /** Messages queue while timers keep running, as in Lifeguard's experiments. */
     BLOCKED,
-    /**
-     * The process is paused, as by SIGSTOP.
-     */
+    /** The process is paused, as by SIGSTOP. */
     FROZEN
   }
 

@@ -4,6 +4,7 @@ import java.util.List;
 
 /**
  * The result of a run.
+ *
  * @param falsePositives failure events about healthy members
  * @param falsePositivesAtHealthy those raised by healthy members
  * @param firstNanos time to first detection, for each member detected during its first anomaly

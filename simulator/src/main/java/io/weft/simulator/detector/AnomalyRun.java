@@ -7,18 +7,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/**
- * Runs an {@link AnomalyPlan}, measuring false positives and detection times.
- */
+/** Runs an {@link AnomalyPlan}, measuring false positives and detection times. */
 public final class AnomalyRun implements DatagramFleet.Experiment {
   private static final long SECOND = 1_000_000_000L;
 
   /** The first anomaly begins between this and one probe interval later. */
   private static final long WARM_NANOS = 20 * SECOND;
 
-  /**
-   * A final quiet period, in which false positives finish spreading.
-   */
+  /** A final quiet period, in which false positives finish spreading. */
   private static final long COOL_NANOS = 20 * SECOND;
 
   private final AnomalyPlan plan;
@@ -26,9 +22,7 @@ public final class AnomalyRun implements DatagramFleet.Experiment {
   private final DatagramFleet fleet;
   private final boolean[] sick;
 
-  /**
-   * For each faulty member, its first and last detection by a healthy one.
-   */
+  /** For each faulty member, its first and last detection by a healthy one. */
   private final long[] firstNanos;
 
   private final long[] lastNanos;

@@ -5,26 +5,19 @@ import io.weft.gossip.GossipConfig;
 /**
  * An experiment from the Rapid paper (Suresh et al., USENIX ATC 2018, section 7): a few faulty
  * members in a large, converged cluster.
+ *
  * @param sick the number of faulty members
  * @param spanNanos the fault's duration, after which the run ends
  */
 public record CutPlan(
     long seed, int members, GossipConfig config, int sick, Fault fault, long spanNanos) {
-  /**
-   * The injected fault.
-   */
+  /** The injected fault. */
   public enum Fault {
-    /**
-     * A permanent crash.
-     */
+    /** A permanent crash. */
     CRASH,
-    /**
-     * Inbound traffic is alternately dropped and allowed for 20 s.
-     */
+    /** Inbound traffic is alternately dropped and allowed for 20 s. */
     FLIP_FLOP,
-    /**
-     * 80% of inbound traffic is dropped.
-     */
+    /** 80% of inbound traffic is dropped. */
     INGRESS_LOSS
   }
 

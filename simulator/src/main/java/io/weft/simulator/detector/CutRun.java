@@ -7,9 +7,7 @@ import java.util.Arrays;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
-/**
- * Runs a {@link CutPlan}, observing the healthy members' views.
- */
+/** Runs a {@link CutPlan}, observing the healthy members' views. */
 public final class CutRun implements DatagramFleet.Experiment {
   private static final long SECOND = 1_000_000_000L;
 
@@ -18,9 +16,7 @@ public final class CutRun implements DatagramFleet.Experiment {
   private static final int FLIP_SECONDS = 20;
   private static final double INGRESS_LOSS = 0.8;
 
-  /**
-   * Encryption, UDP and IPv4 overhead.
-   */
+  /** Encryption, UDP and IPv4 overhead. */
   private static final int HEADER_BYTES = GossipKeyring.OVERHEAD_BYTES + 8 + 20;
 
   private final CutPlan plan;
@@ -29,9 +25,7 @@ public final class CutRun implements DatagramFleet.Experiment {
   private final RandomGenerator losses;
   private final boolean[] sick;
 
-  /**
-   * Indexed by observer, then subject.
-   */
+  /** Indexed by observer, then subject. */
   private final boolean[][] absent;
 
   private final boolean[][] everOut;
@@ -95,9 +89,7 @@ public final class CutRun implements DatagramFleet.Experiment {
         receivedLater);
   }
 
-  /**
-   * The sorted samples since the fault began.
-   */
+  /** The sorted samples since the fault began. */
   private int[] later(int[] counted) {
     int[] bytes = Arrays.copyOfRange(counted, WARM_SECONDS * plan.members(), counted.length);
     Arrays.sort(bytes);

@@ -13,9 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/**
- * A converged, datagram-only cluster for failure detector experiments.
- */
+/** A converged, datagram-only cluster for failure detector experiments. */
 final class DatagramFleet implements AnomalyHost.Network {
   private static final int PORT = 7940;
   private static final int CODEC_MEMORY_BITS = 12;
@@ -24,16 +22,12 @@ final class DatagramFleet implements AnomalyHost.Network {
   private static final long MAX_LATENCY_NANOS = SECOND / 500;
 
   interface Experiment {
-    /**
-     * Returns whether to deliver the datagram.
-     */
+    /** Returns whether to deliver the datagram. */
     boolean sent(int from, int to, int bytes);
 
     default void arrived(int at, int bytes) {}
 
-    /**
-     * An observer's view of a subject changed.
-     */
+    /** An observer's view of a subject changed. */
     void onEvent(int observer, int subject, GossipEvent event);
   }
 
@@ -77,9 +71,7 @@ final class DatagramFleet implements AnomalyHost.Network {
     }
   }
 
-  /**
-   * Selects {@code count} members uniformly.
-   */
+  /** Selects {@code count} members uniformly. */
   static boolean[] choose(RandomGenerator random, int of, int count) {
     boolean[] chosen = new boolean[of];
     for (int done = 0; done < count; ) {

@@ -9,6 +9,7 @@ import java.util.stream.LongStream;
 /**
  * A grid of experiments: repeated anomalies measure false positives, and permanent ones measure
  * detection time.
+ *
  * @param sick numbers of faulty members
  * @param blockedMillis anomaly durations
  * @param openMillis times between anomalies
@@ -21,9 +22,7 @@ public record Grid(
 
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
-  /**
-   * The period in which anomalies start.
-   */
+  /** The period in which anomalies start. */
   private static final long SPAN_MILLIS = 120_000;
 
   public Grid {
@@ -41,9 +40,7 @@ public record Grid(
         10);
   }
 
-  /**
-   * A subset of {@link #full}.
-   */
+  /** A subset of {@link #full}. */
   public static Grid thinned() {
     return new Grid(
         List.of(4, 16, 32),
@@ -56,9 +53,7 @@ public record Grid(
     return LongStream.iterate(from, v -> v <= to, v -> 2 * v).boxed().toList();
   }
 
-  /**
-   * The runs with repeated anomalies.
-   */
+  /** The runs with repeated anomalies. */
   public List<AnomalyPlan> anomalies(long seed, GossipConfig config, AnomalyPlan.Kind kind) {
     List<AnomalyPlan> plans = new ArrayList<>();
     for (int c : sick) {
@@ -71,9 +66,7 @@ public record Grid(
     return plans;
   }
 
-  /**
-   * The runs in which members stay silent until all have detected it.
-   */
+  /** The runs in which members stay silent until all have detected it. */
   public List<AnomalyPlan> gone(long seed, GossipConfig config, AnomalyPlan.Kind kind) {
     List<AnomalyPlan> plans = new ArrayList<>();
     for (int c : sick) {

@@ -13,9 +13,7 @@ public enum Preset {
   LHA_SUSPICION,
   BUDDY,
   LIFEGUARD,
-  /**
-   * Weft without witnesses, to isolate their effect.
-   */
+  /** Weft without witnesses, to isolate their effect. */
   WEFT_ALONE,
   WEFT;
 

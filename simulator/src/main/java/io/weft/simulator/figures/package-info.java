@@ -1,6 +1,4 @@
-/**
- * Summary statistics.
- */
+/** Summary statistics. */
 @NullMarked
 package io.weft.simulator.figures;
 

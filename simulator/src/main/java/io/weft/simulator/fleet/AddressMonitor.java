@@ -10,9 +10,7 @@ import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/**
- * Checks that every endpoint's address is leased and unique.
- */
+/** Checks that every endpoint's address is leased and unique. */
 final class AddressMonitor {
   private record Address(String networkId, InetAddress ip) {
     @Override
@@ -37,9 +35,7 @@ final class AddressMonitor {
     this.truth = truth;
   }
 
-  /**
-   * Called when the endpoints on a host's disk change.
-   */
+  /** Called when the endpoints on a host's disk change. */
   void changed() {
     dirty = true;
   }
@@ -50,9 +46,7 @@ final class AddressMonitor {
     }
   }
 
-  /**
-   * Checks INV-IPAM-1 and 2 on the disks, since a stopped host returns with those endpoints.
-   */
+  /** Checks INV-IPAM-1 and 2 on the disks, since a stopped host returns with those endpoints. */
   void check() {
     dirty = false;
     Map<Address, Holder> holders = new LinkedHashMap<>();
@@ -84,9 +78,7 @@ final class AddressMonitor {
     }
   }
 
-  /**
-   * The host's registry index, in memory or else on disk.
-   */
+  /** The host's registry index, in memory or else on disk. */
   private static long registryIndex(FleetHost host) {
     HostCore core = host.core();
     var saved = host.disk().registry;

@@ -6,15 +6,11 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/**
- * Corrupts a Raft log on a simulated disk.
- */
+/** Corrupts a Raft log on a simulated disk. */
 final class BitRot {
   private BitRot() {}
 
-  /**
-   * Corrupts {@code count} bytes; returns false if the log is empty.
-   */
+  /** Corrupts {@code count} bytes; returns false if the log is empty. */
   static boolean strike(MemoryDisk disk, int count, RandomGenerator random) {
     Optional<String> log = disk.list().stream().filter(f -> f.startsWith("log-")).findFirst();
     if (log.isEmpty()) {

@@ -39,22 +39,16 @@ import java.util.TreeSet;
  */
 final class Convergence {
   enum Extent {
-    /**
-     * Membership and registry, except recent writes; usable while the workload runs.
-     */
+    /** Membership and registry, except recent writes; usable while the workload runs. */
     AGREEMENT,
     /** Endpoints, forwarding entries and frames too. */
     ALL
   }
 
-  /**
-   * A concurrent write has this many checks to reach every host.
-   */
+  /** A concurrent write has this many checks to reach every host. */
   private static final int MAX_LAG_CHECKS = 5;
 
-  /**
-   * How long a restarted agent may keep inherited state.
-   */
+  /** How long a restarted agent may keep inherited state. */
   private static final long FORMER_KEYS_NANOS = 300_000_000_000L;
 
   private static final int MAX_FINDINGS = 5;
@@ -69,9 +63,7 @@ final class Convergence {
   /** By host: the generation and index at which its state hash last matched. */
   private final Map<Integer, List<Long>> hashed = new TreeMap<>();
 
-  /**
-   * The registry's last index at recent checks, oldest first.
-   */
+  /** The registry's last index at recent checks, oldest first. */
   private final ArrayDeque<Long> lastEntries = new ArrayDeque<>();
 
   Convergence(Fleet fleet, InvariantMonitor monitor, SortedSet<Integer> gone) {
@@ -228,9 +220,7 @@ final class Convergence {
     return same;
   }
 
-  /**
-   * A voter removed while it was down may still consider itself one.
-   */
+  /** A voter removed while it was down may still consider itself one. */
   private void counted(FleetHost leader, List<NodeId> voters, List<FleetHost> core, Unmet missing) {
     List<NodeId> wanted = monitor.truth().view().wantedVoters();
     for (FleetHost host : core) {
@@ -264,9 +254,7 @@ final class Convergence {
     }
   }
 
-  /**
-   * INV-SEC-3: each host holds exactly the registry's gossip keys.
-   */
+  /** INV-SEC-3: each host holds exactly the registry's gossip keys. */
   private static void keyring(
       FleetHost host, HostCore running, GossipEpochs epochs, Unmet missing) {
     HostRecord.HeldKeys held = running.gossipKeys();
@@ -279,9 +267,7 @@ final class Convergence {
     }
   }
 
-  /**
-   * INV-SYN-1: all hosts agree on all endpoints.
-   */
+  /** INV-SYN-1: all hosts agree on all endpoints. */
   private void endpoints(List<FleetHost> core, Unmet missing) {
     SortedMap<NodeId, List<EndpointRecord>> truth = new TreeMap<>();
     for (FleetHost host : core) {
@@ -309,9 +295,7 @@ final class Convergence {
     }
   }
 
-  /**
-   * INV-NET-2: forwarding entries match the existing endpoints exactly.
-   */
+  /** INV-NET-2: forwarding entries match the existing endpoints exactly. */
   private void entries(List<FleetHost> core, Unmet missing) {
     for (FleetHost host : core) {
       Set<Forwarding> wanted = new LinkedHashSet<>();
@@ -396,9 +380,7 @@ final class Convergence {
     }
   }
 
-  /**
-   * INV-SEC-3: replaced keys are no longer accepted after draining.
-   */
+  /** INV-SEC-3: replaced keys are no longer accepted after draining. */
   List<Violation> oldKeys() {
     Unmet missing = new Unmet(MAX_FINDINGS);
     for (FleetHost host : fleet.running()) {

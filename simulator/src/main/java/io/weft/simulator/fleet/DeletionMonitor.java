@@ -12,30 +12,23 @@ import java.util.function.Predicate;
 
 /**
  * INV-SYN-2: once a host has dropped a deleted endpoint, it never reappears there.
+ *
  * <p>After an owner restarts, peers may expire its stale records and then replay its writes,
  * including a put that precedes a delete. A removal therefore counts only on a host that has caught
  * up with the owner.
  */
 final class DeletionMonitor {
-  /**
-   * Checks only every nth tick, since each check reads all hosts' views.
-   */
+  /** Checks only every nth tick, since each check reads all hosts' views. */
   private static final int TICKS_PER_CHECK = 4;
 
-  /**
-   * Time for a restarted owner's records to reach all peers.
-   */
+  /** Time for a restarted owner's records to reach all peers. */
   private static final long SETTLED_NANOS = 50_000_000_000L;
 
-  /**
-   * A host's current run, and when it was first observed.
-   */
+  /** A host's current run, and when it was first observed. */
   private record Run(long number, long sinceNanos) {}
 
-  /**
-   * The endpoints that a host has seen during one run.
-   */
-  private record History(long run, Shown shown) {}
+  /** The endpoints that a host has seen during one run. */
+  private record History(long life, Shown shown) {}
 
   private final Fleet fleet;
   private final Map<Integer, History> histories = new TreeMap<>();
@@ -72,9 +65,7 @@ final class DeletionMonitor {
     return run != null && fleet.world().nowNanos() - run.sinceNanos() > SETTLED_NANOS;
   }
 
-  /**
-   * Whether this view of a member has all its writes.
-   */
+  /** Whether this view of a member has all its writes. */
   private boolean hasAll(Member held) {
     FleetHost owner = fleet.byId(held.id());
     HostCore core = owner == null ? null : owner.core();

@@ -12,18 +12,14 @@ import org.jspecify.annotations.Nullable;
  * INV-SYN-4: reconnection backs off with jitter, so that peers do not all redial a host at once.
  */
 final class DialMonitor {
-  /**
-   * Limit per host, address and {@link #DIAL_WINDOW_NANOS}.
-   */
+  /** Limit per host, address and {@link #DIAL_WINDOW_NANOS}. */
   private static final int MAX_DIALS = 35;
 
   private static final long DIAL_WINDOW_NANOS = 10_000_000_000L;
 
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
-  /**
-   * Sample size of the jitter check.
-   */
+  /** Sample size of the jitter check. */
   private static final int WAITS = 24;
 
   /**
@@ -34,9 +30,7 @@ final class DialMonitor {
 
   private static final double TOLERANCE = 0.02;
 
-  /**
-   * One host's recent dials to one address.
-   */
+  /** One host's recent dials to one address. */
   private static final class Target {
     private final List<Long> times = new ArrayList<>();
     private long failedNanos = -1;
@@ -45,9 +39,7 @@ final class DialMonitor {
   private final Fleet fleet;
   private final Map<String, Target> targets = new TreeMap<>();
 
-  /**
-   * Dials in progress, by host and link.
-   */
+  /** Dials in progress, by host and link. */
   private final Map<String, Target> open = new TreeMap<>();
 
   private int waits;
@@ -57,9 +49,7 @@ final class DialMonitor {
     this.fleet = fleet;
   }
 
-  /**
-   * A restart resets the backoff.
-   */
+  /** A restart resets the backoff. */
   void stopped(FleetHost host) {
     targets.keySet().removeIf(key -> key.startsWith(host.number + ">"));
     open.keySet().removeIf(key -> key.startsWith(host.number + "/"));

@@ -5,9 +5,7 @@ import io.weft.overlay.consensus.ConsensusListener;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.security.identity.NodeId;
 
-/**
- * Forwards one run's Raft events to the host's core and to the checkers.
- */
+/** Forwards one run's Raft events to the host's core and to the checkers. */
 final class EngineListener implements ConsensusListener {
   private final Machine host;
   private final long life;

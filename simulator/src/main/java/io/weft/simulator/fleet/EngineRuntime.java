@@ -16,9 +16,7 @@ final class EngineRuntime implements RaftRuntime {
   private final RandomGenerator random;
   private final LogClock logClock;
 
-  /**
-   * The engine thread is blocked on a slow disk until then.
-   */
+  /** The engine thread is blocked on a slow disk until then. */
   private long waitsUntilNanos;
 
   EngineRuntime(Machine host, long life, RandomGenerator random) {

@@ -111,9 +111,7 @@ class Environment {
         spec.mtu());
   }
 
-  /**
-   * The scenario's settings, with overrides.
-   */
+  /** The scenario's settings, with overrides. */
   WeftConfig configuration(Map<String, String> over) {
     SortedMap<String, String> flags = new TreeMap<>(scenario.config());
     flags.putAll(over);

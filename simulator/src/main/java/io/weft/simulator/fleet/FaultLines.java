@@ -16,9 +16,7 @@ import java.util.List;
  * effects.
  */
 record FaultLines(Fleet fleet, FaultSpec fault, int number) {
-  /**
-   * Records the injection.
-   */
+  /** Records the injection. */
   static FaultLines struck(Fleet fleet, FaultSpec fault, int number) {
     FaultLines lines = new FaultLines(fleet, fault, number);
     ObjectNode value = lines.value(FaultSpan.STRIKES).put("text", FaultText.of(fault));
@@ -52,9 +50,7 @@ record FaultLines(Fleet fleet, FaultSpec fault, int number) {
                             || other.is(FaultKind.LOSS, FaultKind.DELAY)));
   }
 
-  /**
-   * False for an instantaneous fault.
-   */
+  /** False for an instantaneous fault. */
   boolean lasts() {
     return switch (fault.kind()) {
       case CLOCK_JUMP, CORRUPT_FILE, LEAVE, JOIN, WIPE, UPGRADE, ADDRESS -> false;

@@ -55,9 +55,7 @@ final class Findings {
     violated(environment.world().nowNanos(), invariant, host, detail);
   }
 
-  /**
-   * Reports a violation that occurred earlier than it was detected.
-   */
+  /** Reports a violation that occurred earlier than it was detected. */
   void violated(long atNanos, String invariant, @Nullable Machine host, String detail) {
     if (invariant.startsWith("INV-") && !environment.scenario().expect().judges(invariant)) {
       return;
@@ -72,9 +70,7 @@ final class Findings {
     environment.world().halt();
   }
 
-  /**
-   * Runs the chaos suite's checkers on the history so far.
-   */
+  /** Runs the chaos suite's checkers on the history so far. */
   void checkHistory(List<Operation> history, Checker... checkers) {
 
     for (Checker checker : checkers) {

@@ -15,9 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The hosts and shared state of one run.
- */
+/** The hosts and shared state of one run. */
 final class Fleet extends Environment {
   private static final int MAX_FULLY_AUDITED = 64;
   private static final int AUDITED = 16;
@@ -48,9 +46,7 @@ final class Fleet extends Environment {
     }
   }
 
-  /**
-   * Client operations and injected faults.
-   */
+  /** Client operations and injected faults. */
   HistoryRecorder history() {
     return history;
   }
@@ -75,9 +71,7 @@ final class Fleet extends Environment {
     return host;
   }
 
-  /**
-   * The host with this ID, or null.
-   */
+  /** The host with this ID, or null. */
   @Nullable FleetHost byId(NodeId id) {
     for (FleetHost host : hosts.values()) {
       if (host.identity().equals(id)) {
@@ -101,9 +95,7 @@ final class Fleet extends Environment {
     return hosts.values().stream().filter(FleetHost::running).toList();
   }
 
-  /**
-   * Returns an endpoint ID with a unique prefix.
-   */
+  /** Returns an endpoint ID with a unique prefix. */
   String nextEndpointId() {
     endpointCount++;
     return "%012x%08x".formatted(endpointCount * 0x1000001L, endpointCount);

@@ -27,28 +27,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class FleetHost implements Machine {
   enum Phase {
-    /**
-     * No identity: the host never ran, was wiped or has left.
-     */
+    /** No identity: the host never ran, was wiped or has left. */
     NEW,
     JOINING,
     RUNNING,
-    /**
-     * The process is stopped; the machine may be up.
-     */
+    /** The process is stopped; the machine may be up. */
     DOWN
   }
 
-  /**
-   * More steps without time advancing indicate a busy loop.
-   */
+  /** More steps without time advancing indicate a busy loop. */
   private static final int MAX_STEPS_AT_ONE_TIME = 20_000;
 
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
-  /**
-   * The supervisor's restart delay.
-   */
+  /** The supervisor's restart delay. */
   private static final long SUPERVISOR_NANOS = 5_000_000_000L;
 
   private final Environment environment;
@@ -217,10 +209,7 @@ final class FleetHost implements Machine {
         : made.identity().id();
   }
 
-
-  /**
-   * Bootstraps the cluster.
-   */
+  /** Bootstraps the cluster. */
   void found() {
     Identities.Made made = Identities.of(spec.name(), number, wipes);
     disk.identity = made;
@@ -228,9 +217,7 @@ final class FleetHost implements Machine {
     start();
   }
 
-  /**
-   * Retries the join until it succeeds, then starts the agent.
-   */
+  /** Retries the join until it succeeds, then starts the agent. */
   void join() {
     hasLeft = false;
     machineOff = false;
@@ -314,6 +301,7 @@ final class FleetHost implements Machine {
 
   /**
    * Kills the process.
+   *
    * @param silently whether the machine also loses power
    */
   void crash(boolean silently) {
@@ -375,9 +363,7 @@ final class FleetHost implements Machine {
     return wipes > 0;
   }
 
-  /**
-   * Simulates a reinstall.
-   */
+  /** Simulates a reinstall. */
   void wipe() {
     crash(true);
     disk.wipe();
@@ -415,10 +401,7 @@ final class FleetHost implements Machine {
     environment.fabric().addressing().readdress(number, to);
   }
 
-
-  /**
-   * Arms a crash in the middle of an upcoming step.
-   */
+  /** Arms a crash in the middle of an upcoming step. */
   void crashSoon(boolean silently) {
     strikeIn = faultRandom.nextInt(12);
     strikeSilently = silently;
@@ -434,7 +417,6 @@ final class FleetHost implements Machine {
   boolean aboutToCrash() {
     return strikeIn >= 0;
   }
-
 
   @Override
   public void engineTaskFailed(RuntimeException e) {

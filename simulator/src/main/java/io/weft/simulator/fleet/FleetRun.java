@@ -12,17 +12,13 @@ import java.util.random.RandomGenerator;
 public final class FleetRun {
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
-  /**
-   * The interval between invariant checks.
-   */
+  /** The interval between invariant checks. */
   private static final long LOOK_NANOS = 250_000_000L;
 
   /** Hosts begin within this time of each other. */
   private static final long START_SPREAD_NANOS = 500_000_000L;
 
-  /**
-   * Convergence must hold for this long.
-   */
+  /** Convergence must hold for this long. */
   private static final long STAY_NANOS = 1_000_000_000L;
 
   /**
@@ -61,6 +57,7 @@ public final class FleetRun {
 
   /**
    * Runs until the end or the first violation.
+   *
    * @throws IllegalArgumentException if the scenario's configuration is invalid
    */
   public static RunResult run(Scenario scenario, long seed, RunObserver observer) {
@@ -165,9 +162,7 @@ public final class FleetRun {
     }
   }
 
-  /**
-   * Each reconnection rekeys its tunnel; waits for the old keys to be retired.
-   */
+  /** Each reconnection rekeys its tunnel; waits for the old keys to be retired. */
   private void keysDrain() {
     long last = fleet.world().nowNanos() + DRAIN_NANOS;
     List<Violation> old = convergence.oldKeys();

@@ -16,9 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A host's XFRM model. It also retains the keys, which the packet walk compares.
- */
+/** A host's XFRM model. It also retains the keys, which the packet walk compares. */
 final class FleetXfrm implements Xfrm {
   private record Selector(Direction direction, InetAddress source, InetAddress destination) {}
 
@@ -28,9 +26,7 @@ final class FleetXfrm implements Xfrm {
   private ModelXfrm model = new ModelXfrm();
   private final Map<SaKey, SaSpec> specs = new LinkedHashMap<>();
 
-  /**
-   * Sequence state per SA, reset when the SA is removed.
-   */
+  /** Sequence state per SA, reset when the SA is removed. */
   private final Map<SaKey, ReplayWindow> sequences = new LinkedHashMap<>();
 
   private List<Policy> policies = List.of();
@@ -44,9 +40,7 @@ final class FleetXfrm implements Xfrm {
     this.listener = listener;
   }
 
-  /**
-   * Models a power loss.
-   */
+  /** Models a power loss. */
   void clear() {
     model = new ModelXfrm();
     specs.clear();
@@ -101,9 +95,7 @@ final class FleetXfrm implements Xfrm {
     return specs.get(new SaKey(destination, spi));
   }
 
-  /**
-   * Allocates the SA's next outbound sequence number.
-   */
+  /** Allocates the SA's next outbound sequence number. */
   long number(SaSpec sa) {
     ReplayWindow sent = sequence(sa);
     long next = sent.highest() + 1;
@@ -111,9 +103,7 @@ final class FleetXfrm implements Xfrm {
     return next;
   }
 
-  /**
-   * The anti-replay check (RFC 4303, section 3.4.3).
-   */
+  /** The anti-replay check (RFC 4303, section 3.4.3). */
   boolean takes(SaSpec sa, long number) {
     return sequence(sa).accept(number);
   }

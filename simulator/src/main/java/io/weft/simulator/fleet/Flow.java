@@ -52,9 +52,7 @@ final class Flow {
     return List.of(from, to);
   }
 
-  /**
-   * Runs one slot; returns whether both directions work, as a stream requires.
-   */
+  /** Runs one slot; returns whether both directions work, as a stream requires. */
   boolean send() {
     duplicates += captured.stream().filter(Captured::isAccepted).count();
     from.host().kernel().paths().carried(from.host().vtepOf(to.host()));
@@ -74,7 +72,8 @@ final class Flow {
     Packet packet = delivered.packet();
     Captured sent = new Captured(packet, from.host().kernel().xfrm().number(packet.sa()));
     tunnelPackets++;
-    if (captured.size() > 1 && captured.get(captured.size() - 2).packet().equals(captured.getLast().packet())) {
+    if (captured.size() > 1
+        && captured.get(captured.size() - 2).packet().equals(captured.getLast().packet())) {
       captured.removeLast();
     }
     captured.add(sent);
@@ -84,14 +83,10 @@ final class Flow {
     return sent.isAccepted();
   }
 
-  /**
-   * The results of one round.
-   */
+  /** The results of one round. */
   record Told(Talk talk, long tunnelPackets, long clearPackets) {}
 
-  /**
-   * Returns and resets the results, keeping the packets captured for replay.
-   */
+  /** Returns and resets the results, keeping the packets captured for replay. */
   Told drain(long beganNanos) {
     Talk talk =
         new Talk(

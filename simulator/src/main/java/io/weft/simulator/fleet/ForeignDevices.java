@@ -12,9 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/**
- * Other software's devices, which Weft must not touch (INV-NET-3).
- */
+/** Other software's devices, which Weft must not touch (INV-NET-3). */
 final class ForeignDevices {
   private static final String BRIDGE = "docker0";
   private static final String OVERLAY = "flannel.1";
@@ -38,9 +36,7 @@ final class ForeignDevices {
     before = of(kernel.dump());
   }
 
-  /**
-   * Whether they are unchanged.
-   */
+  /** Whether they are unchanged. */
   boolean areIn(KernelState state) {
     return of(state).equals(before);
   }

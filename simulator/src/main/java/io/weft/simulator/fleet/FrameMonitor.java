@@ -10,19 +10,13 @@ import java.util.TreeMap;
  * stopped host, and checks them until shortly after its restart.
  */
 final class FrameMonitor {
-  /**
-   * Time for a restarted agent to reconnect.
-   */
+  /** Time for a restarted agent to reconnect. */
   private static final long STARTING_NANOS = 10_000_000_000L;
 
-  /**
-   * Checks end if the agent stays down this long.
-   */
+  /** Checks end if the agent stays down this long. */
   private static final long MAX_DOWNTIME_NANOS = 60_000_000_000L;
 
-  /**
-   * A sample suffices, since a host's paths all have similar kernel state.
-   */
+  /** A sample suffices, since a host's paths all have similar kernel state. */
   private static final int MAX_PATHS = 6;
 
   private record Watched(FrameWatch frames, FleetHost stopped) {}
@@ -31,9 +25,7 @@ final class FrameMonitor {
   private final FrameWays ways;
   private final List<Watched> watched = new ArrayList<>();
 
-  /**
-   * The end of the checks, by stopped host.
-   */
+  /** The end of the checks, by stopped host. */
   private final Map<Integer, Long> untilNanos = new TreeMap<>();
 
   FrameMonitor(Fleet fleet, FrameWays ways) {
@@ -41,9 +33,7 @@ final class FrameMonitor {
     this.ways = ways;
   }
 
-  /**
-   * The agent exited, leaving the kernel intact.
-   */
+  /** The agent exited, leaving the kernel intact. */
   void stopped(FleetHost host) {
     watched.removeIf(way -> way.stopped() == host);
     untilNanos.put(host.number, fleet.world().nowNanos() + MAX_DOWNTIME_NANOS);
@@ -65,16 +55,12 @@ final class FrameMonitor {
     untilNanos.put(host.number, fleet.world().nowNanos() + STARTING_NANOS);
   }
 
-  /**
-   * Stops checking a removed host, even if it rejoins immediately.
-   */
+  /** Stops checking a removed host, even if it rejoins immediately. */
   void removed(String shortId) {
     watched.removeIf(w -> w.frames().way().touches(shortId));
   }
 
-  /**
-   * Sends a frame along each watched path.
-   */
+  /** Sends a frame along each watched path. */
   void look() {
     long now = fleet.world().nowNanos();
     watched.removeIf(

@@ -14,9 +14,7 @@ import java.util.TreeSet;
 
 /** Finds pairs of endpoints to send frames between, and tracks whether they still exist. */
 final class FrameWays {
-  /**
-   * An endpoint pair, with the hosts' addresses at the time of selection.
-   */
+  /** An endpoint pair, with the hosts' addresses at the time of selection. */
   record Way(
       FleetHost from,
       InetAddress fromAddress,
@@ -39,17 +37,13 @@ final class FrameWays {
   private final RaftTruth truth;
   private final LossExemptions exemptions;
 
-  /**
-   * Endpoints being detached; peers may learn of it before the interfaces are removed.
-   */
+  /** Endpoints being detached; peers may learn of it before the interfaces are removed. */
   private final Set<String> leaving = new TreeSet<>();
 
   /** A detach that was refused may still take effect. */
   private final Set<String> everDetached = new TreeSet<>();
 
-  /**
-   * The last restart time of each host that has stopped.
-   */
+  /** The last restart time of each host that has stopped. */
   private final Map<Integer, Long> restartedNanos = new TreeMap<>();
 
   FrameWays(Fleet fleet, RaftTruth truth) {
@@ -66,16 +60,12 @@ final class FrameWays {
     restartedNanos.computeIfPresent(host.number, (_, _) -> fleet.world().nowNanos());
   }
 
-  /**
-   * The last restart time, or {@link Long#MIN_VALUE} if the host never stopped.
-   */
+  /** The last restart time, or {@link Long#MIN_VALUE} if the host never stopped. */
   long restartedNanos(FleetHost host) {
     return restartedNanos.getOrDefault(host.number, Long.MIN_VALUE);
   }
 
-  /**
-   * Records a detach request, or its refusal.
-   */
+  /** Records a detach request, or its refusal. */
   void detached(String endpointId, boolean goes) {
     if (goes) {
       leaving.add(endpointId);
@@ -111,9 +101,7 @@ final class FrameWays {
         : between(from, to).filter(this::hasEnds);
   }
 
-  /**
-   * The first pair of endpoints that share a network.
-   */
+  /** The first pair of endpoints that share a network. */
   Optional<Way> between(FleetHost from, FleetHost to) {
     for (HostKernel.Port sender : from.kernel().ports().values()) {
       for (HostKernel.Port receiver : to.kernel().ports().values()) {
@@ -164,9 +152,7 @@ final class FrameWays {
     return host.address().ip().equals(address) && isThere(host, port);
   }
 
-  /**
-   * Whether an endpoint must still receive frames, at any host address.
-   */
+  /** Whether an endpoint must still receive frames, at any host address. */
   boolean isThere(FleetHost host, HostKernel.Port port) {
     String id = port.endpointId();
     return !leaving.contains(id)
@@ -178,9 +164,7 @@ final class FrameWays {
         && port.equals(host.kernel().ports().get(id));
   }
 
-  /**
-   * A removed host's blocks may have been reassigned before it returned.
-   */
+  /** A removed host's blocks may have been reassigned before it returned. */
   private boolean isLeased(FleetHost host, EndpointRecord endpoint) {
     return endpoint.ips().stream()
         .allMatch(

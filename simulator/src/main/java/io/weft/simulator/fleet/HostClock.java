@@ -18,17 +18,13 @@ final class HostClock {
     this.wallOffsetMillis = Identities.EPOCH_MILLIS - originNanos / NANOS_PER_MILLI;
   }
 
-  /**
-   * Converts simulation time to the local monotonic time.
-   */
+  /** Converts simulation time to the local monotonic time. */
   long monotonic(long worldNanos) {
     long passed = worldNanos - baseWorldNanos;
     return baseLocalNanos + (rate == 1 ? passed : (long) (passed * rate));
   }
 
-  /**
-   * The inverse of {@link #monotonic}.
-   */
+  /** The inverse of {@link #monotonic}. */
   long worldTime(long localNanos) {
     if (localNanos == Long.MAX_VALUE) {
       return Long.MAX_VALUE;
@@ -44,9 +40,7 @@ final class HostClock {
     return world;
   }
 
-  /**
-   * Converts simulation time to local Unix time.
-   */
+  /** Converts simulation time to local Unix time. */
   long wallMillis(long worldNanos) {
     return wallOffsetMillis + monotonic(worldNanos) / NANOS_PER_MILLI;
   }

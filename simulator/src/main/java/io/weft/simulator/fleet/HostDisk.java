@@ -15,9 +15,7 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A host's persistent state and disk faults.
- */
+/** A host's persistent state and disk faults. */
 final class HostDisk {
   static final String FULL = "no space left on the disk";
 
@@ -36,9 +34,7 @@ final class HostDisk {
   LocalState local = LocalState.NONE;
   HostOptions.@Nullable SavedRegistry registry;
 
-  /**
-   * The peers file; null if it was never written.
-   */
+  /** The peers file; null if it was never written. */
   @Nullable List<KnownPeer> peers;
 
   List<NodeId> aliased = List.of();
@@ -49,32 +45,22 @@ final class HostDisk {
   /** The CA's key, on the founder until it has seen its cluster. */
   @Nullable Blob wrappedCaKey;
 
-  /**
-   * The saved log clock; invalid after a power loss.
-   */
+  /** The saved log clock; invalid after a power loss. */
   LogClock.@Nullable Reading clock;
 
-  /**
-   * Log bytes to corrupt at the next start.
-   */
+  /** Log bytes to corrupt at the next start. */
   int rottenLogBytes;
 
-  /**
-   * Whether the Raft log was found corrupt.
-   */
+  /** Whether the Raft log was found corrupt. */
   boolean lostLog;
 
-  /**
-   * Whether the next start finds the endpoint file corrupt.
-   */
+  /** Whether the next start finds the endpoint file corrupt. */
   boolean rottenEndpoints;
 
   /** When the operator last discarded a damaged endpoint file. */
   long endpointsDiscardedNanos = Long.MIN_VALUE;
 
-  /**
-   * The Raft storage, by era.
-   */
+  /** The Raft storage, by era. */
   private final TreeMap<Long, MemoryDisk> logs = new TreeMap<>();
 
   private long era;
@@ -140,10 +126,7 @@ final class HostDisk {
     wrappedCaKey = null;
   }
 
-
-  /**
-   * The base latency that a slow disk multiplies.
-   */
+  /** The base latency that a slow disk multiplies. */
   private static final long SAVE_NANOS = 500_000L;
 
   private final List<Double> factors = new ArrayList<>();
@@ -151,14 +134,10 @@ final class HostDisk {
   private int full;
   private long waitedNanos;
 
-  /**
-   * The engine's sync count at the last {@link #engineNanos} call.
-   */
+  /** The engine's sync count at the last {@link #engineNanos} call. */
   private int engineSyncs;
 
-  /**
-   * Adds or removes a slowdown; the largest factor applies.
-   */
+  /** Adds or removes a slowdown; the largest factor applies. */
   void slow(double times, boolean on) {
     if (on) {
       factors.add(times);
@@ -171,9 +150,7 @@ final class HostDisk {
     return factors.isEmpty() ? 1 : factors.stream().reduce(1.0, Math::max);
   }
 
-  /**
-   * Sets whether the next power loss tears unsynced writes instead of dropping them all.
-   */
+  /** Sets whether the next power loss tears unsynced writes instead of dropping them all. */
   void tears(boolean on) {
     torn = on;
   }
@@ -191,9 +168,7 @@ final class HostDisk {
     return (long) (SAVE_NANOS * factor());
   }
 
-  /**
-   * Accounts for a synced write; returns false if the disk is full.
-   */
+  /** Accounts for a synced write; returns false if the disk is full. */
   boolean written() {
     if (!hasSpace()) {
 
@@ -205,9 +180,7 @@ final class HostDisk {
     return true;
   }
 
-  /**
-   * The engine's sync latency since the last call; 0 on a healthy disk.
-   */
+  /** The engine's sync latency since the last call; 0 on a healthy disk. */
   long engineNanos() {
     int syncs = 0;
     for (MemoryDisk log : logs.values()) {
@@ -218,9 +191,7 @@ final class HostDisk {
     return factor() > 1 ? more * saveNanos() : 0;
   }
 
-  /**
-   * The current step's disk latency; 0 on a healthy disk.
-   */
+  /** The current step's disk latency; 0 on a healthy disk. */
   long waitedNanos() {
     return waitedNanos;
   }

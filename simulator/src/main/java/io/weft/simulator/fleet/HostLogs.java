@@ -8,9 +8,7 @@ import io.weft.overlay.registry.atomix.AtomixEngine;
 import io.weft.overlay.registry.atomix.EngineConfig;
 import io.weft.raft.RaftRuntime;
 
-/**
- * The Raft log of each recovery epoch, on a simulated disk.
- */
+/** The Raft log of each recovery epoch, on a simulated disk. */
 final class HostLogs implements EraEngine.Logs {
   private final EngineConfig config;
   private final RaftRuntime runtime;

@@ -18,9 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/**
- * Models the agent's startup sequence.
- */
+/** Models the agent's startup sequence. */
 final class HostStart {
   private final Machine host;
   private final HostDisk disk;
@@ -34,9 +32,7 @@ final class HostStart {
     return host.world().random().stream(purpose + "-" + life, host.number());
   }
 
-  /**
-   * Models an operator discarding a corrupt endpoint file; returns whether it was corrupt.
-   */
+  /** Models an operator discarding a corrupt endpoint file; returns whether it was corrupt. */
   boolean movesDamagedEndpoints() {
     if (!disk.rottenEndpoints) {
       return false;
@@ -48,9 +44,7 @@ final class HostStart {
     return true;
   }
 
-  /**
-   * Applies pending log corruption.
-   */
+  /** Applies pending log corruption. */
   void rot(RandomGenerator random) {
     if (disk.rottenLogBytes > 0
         && BitRot.strike(disk.log(disk.era()), disk.rottenLogBytes, random)) {
@@ -60,9 +54,7 @@ final class HostStart {
     disk.rottenLogBytes = 0;
   }
 
-  /**
-   * Starts a new generation. A host that has seen its cluster must never bootstrap another.
-   */
+  /** Starts a new generation. A host that has seen its cluster must never bootstrap another. */
   void countGeneration() {
     disk.ranBefore = disk.generation != 0;
     disk.runningGeneration = HostOptions.nextGeneration(disk.generation, host.wallMillis());
@@ -83,6 +75,7 @@ final class HostStart {
 
   /**
    * Creates the process's core.
+   *
    * @throws IllegalStateException if it rejects the stored state
    */
   HostCore core(Identities.Made made, EraEngine engine, long life) {

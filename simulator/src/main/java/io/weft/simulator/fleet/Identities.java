@@ -29,22 +29,16 @@ import java.util.stream.Stream;
 final class Identities {
   static final String CLUSTER = "sim";
 
-  /**
-   * The Unix time at which a run starts.
-   */
+  /** The Unix time at which a run starts. */
   static final long EPOCH_MILLIS = 1_800_000_000_000L;
 
-  /**
-   * The most common length of a DER-encoded P-256 ECDSA signature.
-   */
+  /** The most common length of a DER-encoded P-256 ECDSA signature. */
   private static final int SIGNATURE_BYTES = 71;
 
   private static final int SERIAL_BYTES = 16;
   private static final int MAX_TRIES = 10_000;
 
-  /**
-   * A host's credentials; each disk wipe gets new ones.
-   */
+  /** A host's credentials; each disk wipe gets new ones. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Made(NodeIdentity identity, byte[] request) {
     @Override
@@ -80,9 +74,7 @@ final class Identities {
     return CA;
   }
 
-  /**
-   * The CA's key, wrapped for the first voter.
-   */
+  /** The CA's key, wrapped for the first voter. */
   static byte[] wrappedFor(NodeIdentity founder) {
     return CaCustody.wrap(CA, founder.certificate().getPublicKey());
   }

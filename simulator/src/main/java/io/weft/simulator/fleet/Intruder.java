@@ -26,9 +26,7 @@ final class Intruder {
   private static final NodeId ID = new NodeId("66".repeat(NodeId.BYTES));
   private static final PeerAddress ADDRESS = PeerAddress.parse("192.0.2.66:7940");
 
-  /**
-   * Odd like every accepted link's ID, and above any that the network assigns.
-   */
+  /** Odd like every accepted link's ID, and above any that the network assigns. */
   private static final long LINK_ID = Long.MAX_VALUE;
 
   private final Fleet fleet;
@@ -46,9 +44,7 @@ final class Intruder {
     return member.id().equals(ID);
   }
 
-  /**
-   * Periodically targets a random host.
-   */
+  /** Periodically targets a random host. */
   void intrude() {
     fleet.world().after(EVERY_NANOS, this::intrude);
     List<FleetHost> hosts = List.copyOf(fleet.hosts());

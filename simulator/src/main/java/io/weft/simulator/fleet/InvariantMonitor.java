@@ -29,9 +29,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Convergence} checks liveness after the faults end.
  */
 final class InvariantMonitor implements HostMonitor {
-  /**
-   * A large fleet is checked only on every nth tick.
-   */
+  /** A large fleet is checked only on every nth tick. */
   private static final int LARGE_FLEET_STRIDE = 4;
 
   private final Fleet fleet;
@@ -53,16 +51,12 @@ final class InvariantMonitor implements HostMonitor {
   private boolean over;
   private long looks;
 
-  /**
-   * The regions in which a host has run.
-   */
+  /** The regions in which a host has run. */
   private final SortedSet<String> regions = new TreeSet<>();
 
   private @Nullable FleetHost currentHost;
 
-  /**
-   * By host and process, since counters restart at 0.
-   */
+  /** By host and process, since counters restart at 0. */
   private final SortedMap<String, GossipCounts> counts = new TreeMap<>();
 
   InvariantMonitor(Fleet fleet) {
@@ -170,7 +164,6 @@ final class InvariantMonitor implements HostMonitor {
     return restarted >= 0 && fleet.world().nowNanos() - restarted < nanos;
   }
 
-
   @Override
   public void started(int number) {
     FleetHost host = fleet.host(number);
@@ -199,9 +192,7 @@ final class InvariantMonitor implements HostMonitor {
     event("wiped", fleet.host(number), "");
   }
 
-  /**
-   * Marks the end of the run, so that teardown is not reported.
-   */
+  /** Marks the end of the run, so that teardown is not reported. */
   void over() {
     over = true;
   }
@@ -304,7 +295,6 @@ final class InvariantMonitor implements HostMonitor {
     dials.answered(fleet.host(number), linkId, isOpen);
   }
 
-
   @Override
   public void committed(int number, long index, long timeMillis, byte[] command) {
     currentHost = fleet.host(number);
@@ -363,10 +353,7 @@ final class InvariantMonitor implements HostMonitor {
     currentHost = null;
   }
 
-
-  /**
-   * Records a detach request, or its refusal.
-   */
+  /** Records a detach request, or its refusal. */
   void detached(String endpointId, boolean goes) {
     ways.detached(endpointId, goes);
   }
@@ -375,7 +362,6 @@ final class InvariantMonitor implements HostMonitor {
   public void endpointsChanged() {
     addresses.changed();
   }
-
 
   @Override
   public void planned(int number, DesiredState desired) {
@@ -390,16 +376,12 @@ final class InvariantMonitor implements HostMonitor {
     features.policies().applied(fleet.host(number));
   }
 
-  /**
-   * The number of inbound keys for a peer in the host's last plan.
-   */
+  /** The number of inbound keys for a peer in the host's last plan. */
   int acceptedKeys(FleetHost host, InetAddress peer) {
     return tunnels.accepted(host, peer);
   }
 
-  /**
-   * Records a request to rekey the host's tunnels.
-   */
+  /** Records a request to rekey the host's tunnels. */
   void rotating(FleetHost host) {
     rotations.rotating(host);
   }
@@ -416,10 +398,7 @@ final class InvariantMonitor implements HostMonitor {
     features.containers().kernelChanged(host);
   }
 
-
-  /**
-   * Runs the periodic checks.
-   */
+  /** Runs the periodic checks. */
   void look() {
     fleet.observer().passed(fleet.world().nowNanos());
     if (fleet.isLarge() && looks++ % LARGE_FLEET_STRIDE != 0) {

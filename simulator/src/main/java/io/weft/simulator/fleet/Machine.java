@@ -47,28 +47,20 @@ interface Machine {
 
   long worldTime(long localNanos);
 
-  /**
-   * Stores the result of a successful join.
-   */
+  /** Stores the result of a successful join. */
   void joined(Identities.Made made, List<KnownPeer> peers, GossipKeys keys);
 
-  /**
-   * A fatal Raft storage error, which ends the agent.
-   */
+  /** A fatal Raft storage error, which ends the agent. */
   void engineEnded(long ofLife, String cause);
 
   void leftCluster();
 
-  /**
-   * The crash injection point, called at each effect of a step.
-   */
+  /** The crash injection point, called at each effect of a step. */
   void strike();
 
   void engineTaskFailed(RuntimeException e);
 
-  /**
-   * Queues an input, which is dropped if that run has ended.
-   */
+  /** Queues an input, which is dropped if that run has ended. */
   void put(long ofLife, HostInput input);
 
   /** An operator's request. */

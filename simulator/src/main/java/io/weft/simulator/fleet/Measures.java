@@ -5,9 +5,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * Collects a run's metrics.
- */
+/** Collects a run's metrics. */
 final class Measures {
   private static final double NANOS_PER_SECOND = 1e9;
 
@@ -45,9 +43,7 @@ final class Measures {
     firstDetectedNanos.remove(host.spec.name());
   }
 
-  /**
-   * Records that one host marked another as failed.
-   */
+  /** Records that one host marked another as failed. */
   void failed(FleetHost by, String name) {
     for (FleetHost subject : fleet.hosts()) {
       if (!subject.spec.name().equals(name)) {
@@ -71,9 +67,7 @@ final class Measures {
     }
   }
 
-  /**
-   * Measures the delay after the first host's detection.
-   */
+  /** Measures the delay after the first host's detection. */
   private void spread(String name) {
     Long first = firstDetectedNanos.putIfAbsent(name, fleet.world().nowNanos());
     if (first != null) {
@@ -84,9 +78,7 @@ final class Measures {
     }
   }
 
-  /**
-   * Records the latency of an attach.
-   */
+  /** Records the latency of an attach. */
   void served(double seconds) {
     served++;
     servingSeconds += seconds;

@@ -12,31 +12,23 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * Checks that hosts' views of a member never exceed its own state and never go backwards.
- */
+/** Checks that hosts' views of a member never exceed its own state and never go backwards. */
 final class MemberMonitor {
   private record ViewKey(int observer, long life, NodeId subject) {}
 
   private final Fleet fleet;
 
-  /**
-   * Each observer's view at the last check.
-   */
+  /** Each observer's view at the last check. */
   private final Map<ViewKey, Member> views = new LinkedHashMap<>();
 
-  /**
-   * Each member's last observed own state, including retired IDs.
-   */
+  /** Each member's last observed own state, including retired IDs. */
   private final SortedMap<NodeId, Member> owners = new TreeMap<>();
 
   MemberMonitor(Fleet fleet) {
     this.fleet = fleet;
   }
 
-  /**
-   * Samples each member's own state.
-   */
+  /** Samples each member's own state. */
   void look() {
     for (FleetHost host : fleet.hosts()) {
       HostCore core = host.core();
@@ -81,9 +73,7 @@ final class MemberMonitor {
     }
   }
 
-  /**
-   * INV-SYN-1: an owner's version never decreases.
-   */
+  /** INV-SYN-1: an owner's version never decreases. */
   private void checkVersions(FleetHost host, Member before, Member now) {
     boolean back =
         now.generation() < before.generation()
@@ -104,9 +94,7 @@ final class MemberMonitor {
     }
   }
 
-  /**
-   * INV-MEM-4: merging the observed states is commutative, idempotent and associative.
-   */
+  /** INV-MEM-4: merging the observed states is commutative, idempotent and associative. */
   private void checkMerge(FleetHost host, MemberItem before, MemberItem now, MemberItem own) {
     boolean lawful =
         merge(before, now).equals(now)
@@ -127,9 +115,7 @@ final class MemberMonitor {
         m.id(), m.name(), m.address(), m.state(), m.incarnation(), m.generation(), null);
   }
 
-  /**
-   * Whether the view is also ahead of the owner's current state, not just the last sample.
-   */
+  /** Whether the view is also ahead of the owner's current state, not just the last sample. */
   private static boolean isAheadOfOwner(FleetHost subject, Member held) {
     HostCore core = subject.core();
     if (core == null) {

@@ -20,15 +20,11 @@ import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Injects the scenario's faults and heals each independently.
- */
+/** Injects the scenario's faults and heals each independently. */
 final class Nemesis {
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
-  /**
-   * A mid-step crash that has not triggered by then is forced.
-   */
+  /** A mid-step crash that has not triggered by then is forced. */
   private static final long STRIKE_NANOS = 400_000_000L;
 
   private static final long RESTART_NANOS = 1_000_000_000L;
@@ -57,23 +53,17 @@ final class Nemesis {
     this.random = fleet.world().random().stream("nemesis", 0);
   }
 
-  /**
-   * The permanently crashed hosts.
-   */
+  /** The permanently crashed hosts. */
   SortedSet<Integer> gone() {
     return gone;
   }
 
-  /**
-   * The number of faults injected so far.
-   */
+  /** The number of faults injected so far. */
   int struck() {
     return struck;
   }
 
-  /**
-   * Whether no fault is active.
-   */
+  /** Whether no fault is active. */
   boolean rests() {
     return undo.isEmpty();
   }
@@ -111,9 +101,7 @@ final class Nemesis {
     }
   }
 
-  /**
-   * Resolves the leader placeholder; returns null if there is no leader.
-   */
+  /** Resolves the leader placeholder; returns null if there is no leader. */
   private @Nullable FaultSpec resolveLeader(FaultSpec fault) {
     List<Integer> named = FaultHosts.of(fault);
     if (!named.contains(FaultHosts.LEADER)) {
@@ -129,9 +117,7 @@ final class Nemesis {
         named.stream().map(h -> h == FaultHosts.LEADER ? leader.number : h).distinct().toList());
   }
 
-  /**
-   * Heals all active faults. Permanently crashed hosts stay down.
-   */
+  /** Heals all active faults. Permanently crashed hosts stay down. */
   void end() {
     over = true;
     List<Runnable> all = List.copyOf(undo);
@@ -139,9 +125,7 @@ final class Nemesis {
     all.forEach(Runnable::run);
   }
 
-  /**
-   * Schedules the heal for the fault's end, or for {@link #end}.
-   */
+  /** Schedules the heal for the fault's end, or for {@link #end}. */
   private void lift(FaultSpec fault, Runnable off) {
     boolean[] done = {false};
     Runnable once =
@@ -221,7 +205,6 @@ final class Nemesis {
     }
   }
 
-
   private void probeDuring(FaultSpec fault, Runnable off) {
 
     boolean alone = rests();
@@ -297,7 +280,6 @@ final class Nemesis {
           }
         });
   }
-
 
   private void skip(FleetHost host, String what) {
     fleet.note("skipped: " + what + " of host " + host.number + ", which is " + host.phase());
@@ -434,9 +416,7 @@ final class Nemesis {
     }
   }
 
-  /**
-   * The corruption becomes visible at the next start.
-   */
+  /** The corruption becomes visible at the next start. */
   private void corrupt(FleetHost host, FaultSpec.CorruptFile f) {
     if (host.disk().identity == null) {
       skip(host, "the corruption of a file");

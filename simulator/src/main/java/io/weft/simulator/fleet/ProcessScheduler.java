@@ -11,9 +11,7 @@ import java.util.function.LongSupplier;
  * disk, and are dropped when it exits.
  */
 final class ProcessScheduler {
-  /**
-   * Models the socket buffer of a stalled process.
-   */
+  /** Models the socket buffer of a stalled process. */
   private static final int MAX_WAITING_DATAGRAMS = 256;
 
   private final World world;
@@ -32,9 +30,7 @@ final class ProcessScheduler {
     this.freeze = freeze;
   }
 
-  /**
-   * Schedules a task, deferring it while the process is stalled.
-   */
+  /** Schedules a task, deferring it while the process is stalled. */
   void at(long life, long atNanos, Runnable work) {
     world.at(atNanos, () -> now(life, work));
   }
@@ -50,16 +46,12 @@ final class ProcessScheduler {
     }
   }
 
-  /**
-   * Schedules an effect that follows a disk write, ahead of inputs queued since.
-   */
+  /** Schedules an effect that follows a disk write, ahead of inputs queued since. */
   void effect(long life, long atNanos, Runnable work) {
     outsideControlLoop(life, atNanos, work, lateEffects);
   }
 
-  /**
-   * The Raft engine has its own thread, so a pause delays it but a busy control loop does not.
-   */
+  /** The Raft engine has its own thread, so a pause delays it but a busy control loop does not. */
   void ofEngine(long life, long atNanos, Runnable work) {
     outsideControlLoop(
         life,
@@ -99,24 +91,18 @@ final class ProcessScheduler {
     }
   }
 
-  /**
-   * Blocks the control loop on the last step's disk writes.
-   */
+  /** Blocks the control loop on the last step's disk writes. */
   void busyFor(long nanos) {
     busyUntilNanos = world.nowNanos() + nanos;
     drain();
   }
 
-  /**
-   * Counts a datagram, and returns whether it overflows the socket buffer.
-   */
+  /** Counts a datagram, and returns whether it overflows the socket buffer. */
   boolean dropsDatagram() {
     return isStalled() && ++waitingDatagrams > MAX_WAITING_DATAGRAMS;
   }
 
-  /**
-   * Called when the process exits.
-   */
+  /** Called when the process exits. */
   void clear() {
     waiting.clear();
     lateEffects.clear();

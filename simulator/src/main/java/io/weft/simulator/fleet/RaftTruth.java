@@ -26,9 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class RaftTruth {
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
-  /**
-   * The required fraction of a quarantine, allowing for clock drift.
-   */
+  /** The required fraction of a quarantine, allowing for clock drift. */
   private static final double CLOCK_TOLERANCE = 0.9;
 
   @SuppressWarnings("ArrayRecordComponent") // compared by content
@@ -41,9 +39,7 @@ final class RaftTruth {
    */
   private record Quarantine(NodeId holder, long sinceNanos) {}
 
-  /**
-   * From the scenario, independent of the registry under test.
-   */
+  /** From the scenario, independent of the registry under test. */
   private final long quarantineMillis;
 
   private final HostKernel.Watch watch;
@@ -53,14 +49,10 @@ final class RaftTruth {
   private final RegistryState state = new RegistryState();
   private final SortedMap<Long, String> stateHashes = new TreeMap<>();
 
-  /**
-   * Maps the leader's timestamps to the virtual time at which they were last read.
-   */
+  /** Maps the leader's timestamps to the virtual time at which they were last read. */
   private final Map<Long, Long> shownNanos = new LinkedHashMap<>();
 
-  /**
-   * Removed hosts, and the log index at which each was readmitted.
-   */
+  /** Removed hosts, and the log index at which each was readmitted. */
   private final SortedMap<NodeId, Long> removed = new TreeMap<>();
 
   /** The last entry that was committed while this term was the highest with a leader. */
@@ -121,9 +113,7 @@ final class RaftTruth {
     }
   }
 
-  /**
-   * Records a clock reading if the node is the leader.
-   */
+  /** Records a clock reading if the node is the leader. */
   void shown(NodeId node, long nowNanos, long millis) {
     if (node.equals(lastLeader())) {
       shownNanos.put(millis, nowNanos);
@@ -132,6 +122,7 @@ final class RaftTruth {
 
   /**
    * INV-RAFT-1: a committed entry never changes.
+   *
    * @return whether this is its first commit
    */
   boolean committed(long nowNanos, long index, long timeMillis, byte[] command) {
@@ -171,15 +162,14 @@ final class RaftTruth {
 
   /**
    * Whether a host was removed and has not yet learned what happened to its blocks.
+   *
    * @param known the host's registry index
    */
   boolean isOverruled(NodeId host, long known) {
     return known < removed.getOrDefault(host, 0L);
   }
 
-  /**
-   * INV-RAFT-1: an installed snapshot matches the log.
-   */
+  /** INV-RAFT-1: an installed snapshot matches the log. */
   void restored(long index, byte[] snapshot) {
     if (index == 0 || snapshot.length == 0) {
       return;
@@ -208,7 +198,8 @@ final class RaftTruth {
       String key = lease.networkId() + " " + lease.block();
       if (lease.state() != LeaseState.LEASED) {
         boolean released = lease.state() == LeaseState.QUARANTINED;
-        quarantined.putIfAbsent(key, new Quarantine(lease.holder(), released ? writtenNanos : nowNanos));
+        quarantined.putIfAbsent(
+            key, new Quarantine(lease.holder(), released ? writtenNanos : nowNanos));
         continue;
       }
       Quarantine quarantine = quarantined.remove(key);
@@ -239,16 +230,12 @@ final class RaftTruth {
     }
   }
 
-  /**
-   * Null before the first election.
-   */
+  /** Null before the first election. */
   @Nullable NodeId lastLeader() {
     return leaders.isEmpty() ? null : leaders.lastEntry().getValue();
   }
 
-  /**
-   * The state hash at the current index, or one cached earlier; otherwise null.
-   */
+  /** The state hash at the current index, or one cached earlier; otherwise null. */
   @Nullable String hashAt(long index) {
     if (index == lastIndex) {
       return stateHashes.computeIfAbsent(index, i -> state.stateHash());

@@ -28,9 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class Rivals {
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
-  /**
-   * A crashed host never responds, and a paused host's late response is ignored.
-   */
+  /** A crashed host never responds, and a paused host's late response is ignored. */
   private static final long TIMEOUT_NANOS = 20_000_000_000L;
 
   private static final String NOT_DONE = "nothing was changed";
@@ -51,18 +49,14 @@ final class Rivals {
     this.reads = fleet.world().random().stream("readers", 0);
   }
 
-  /**
-   * Starts the clients at random offsets.
-   */
+  /** Starts the clients at random offsets. */
   void begin(Work.Contend work) {
     for (int i = 0; i < work.users(); i++) {
       later(work, newUser());
     }
   }
 
-  /**
-   * Stops new requests; pending ones may still complete.
-   */
+  /** Stops new requests; pending ones may still complete. */
   void end() {
     over = true;
   }
@@ -109,9 +103,7 @@ final class Rivals {
     fleet.world().after(TIMEOUT_NANOS, () -> call.unknown("no response"));
   }
 
-  /**
-   * Reads as the API does. An unconfirmed read is marked stale there, so it counts as failed.
-   */
+  /** Reads as the API does. An unconfirmed read is marked stale there, so it counts as failed. */
   private void read(FleetHost host, String network) {
     String reader = newUser();
     history.invoke(reader, NetworkNames.READ, keyed(network, null));
@@ -137,9 +129,7 @@ final class Rivals {
     return new NetworkCommands.CreateNetwork(name, subnet, null, 0, 0, 0);
   }
 
-  /**
-   * A command that the registry rejects, but which enlarges its log.
-   */
+  /** A command that the registry rejects, but which enlarges its log. */
   private static HostInput ballast(FleetHost host, int blocks) {
     List<IpPrefix> avoid =
         IntStream.range(0, blocks)
@@ -210,9 +200,7 @@ final class Rivals {
     }
   }
 
-  /**
-   * Checks linearizability.
-   */
+  /** Checks linearizability. */
   void judge() {
     if (users == 0) {
       return;

@@ -10,19 +10,13 @@ import java.util.function.Predicate;
  * applied along them, which catches even brief gaps.
  */
 final class RotationMonitor {
-  /**
-   * Time to negotiate new keys and drain the old ones.
-   */
+  /** Time to negotiate new keys and drain the old ones. */
   private static final long ROTATING_NANOS = 20_000_000_000L;
 
-  /**
-   * A sample suffices, since all tunnels rotate the same way.
-   */
+  /** A sample suffices, since all tunnels rotate the same way. */
   private static final int MAX_PATHS = 4;
 
-  /**
-   * Valid only while both agents keep running; {@link FrameMonitor} covers restarts.
-   */
+  /** Valid only while both agents keep running; {@link FrameMonitor} covers restarts. */
   private record Watched(FrameWatch frames, long fromLife, long toLife, long untilNanos) {
     boolean isActive(long now) {
       Way way = frames.way();
@@ -49,9 +43,7 @@ final class RotationMonitor {
     }
   }
 
-  /**
-   * Stops checking a removed host, even if it rejoins immediately.
-   */
+  /** Stops checking a removed host, even if it rejoins immediately. */
   void removed(String shortId) {
     watched.removeIf(w -> w.frames().way().touches(shortId));
   }

@@ -3,13 +3,9 @@ package io.weft.simulator.fleet;
 import java.util.Map;
 import java.util.function.BiPredicate;
 
-/**
- * Observes a run for recordings and reports. Must not affect the run.
- */
+/** Observes a run for recordings and reports. Must not affect the run. */
 public interface RunObserver {
-  /**
-   * Ignores everything.
-   */
+  /** Ignores everything. */
   RunObserver NONE =
       new RunObserver() {
         @Override
@@ -18,38 +14,29 @@ public interface RunObserver {
         }
       };
 
-  /**
-   * The channel name reported for datagrams.
-   */
+  /** The channel name reported for datagrams. */
   String DATAGRAMS = "UDP";
 
   /**
    * Reports an event.
+   *
    * @param host the host's number, from 1; 0 for none
    * @param kind such as {@code member-failed}
    */
   default void event(long atNanos, String kind, int host, String detail) {}
 
-  /**
-   * Whether to call {@link #view}, which is expensive in large fleets.
-   */
+  /** Whether to call {@link #view}, which is expensive in large fleets. */
   default boolean wantsViews() {
     return true;
   }
 
-  /**
-   * Reports the virtual time, several times per virtual second.
-   */
+  /** Reports the virtual time, several times per virtual second. */
   default void passed(long atNanos) {}
 
-  /**
-   * A host's view of the others: alive, suspect, failed or left.
-   */
+  /** A host's view of the others: alive, suspect, failed or left. */
   default void view(long atNanos, int host, Map<Integer, String> statesOfOthers) {}
 
-  /**
-   * A fault begins. {@code untilNanos} is 0 if it is instantaneous or permanent.
-   */
+  /** A fault begins. {@code untilNanos} is 0 if it is instantaneous or permanent. */
   default void fault(long atNanos, long untilNanos, String kind, String detail) {}
 
   /** Connectivity changed. During the call, {@code cut} tests whether a path is fully blocked. */

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 
 /**
  * The result of a run.
+ *
  * @param traceHash 32 hex digits, identical for the same scenario and seed
  * @param virtualNanos the duration in virtual time
  * @param wallNanos the duration in real time; not deterministic

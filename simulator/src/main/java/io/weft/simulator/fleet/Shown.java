@@ -7,15 +7,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/**
- * Tracks a host's visible endpoints, to detect deleted ones that reappear.
- */
+/** Tracks a host's visible endpoints, to detect deleted ones that reappear. */
 final class Shown {
   private final Set<String> gone = new TreeSet<>();
   private Map<String, NodeId> before = Map.of();
 
   /**
    * Records the current view.
+   *
    * @param now the visible endpoints and their owners
    * @param there the endpoints that really exist
    * @param counted the owners whose removals count

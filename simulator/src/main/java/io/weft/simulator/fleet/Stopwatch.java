@@ -1,8 +1,6 @@
 package io.weft.simulator.fleet;
 
-/**
- * Real time, only for reporting. A run must not depend on it.
- */
+/** Real time, only for reporting. A run must not depend on it. */
 final class Stopwatch {
   private final long begunNanos = System.nanoTime();
 

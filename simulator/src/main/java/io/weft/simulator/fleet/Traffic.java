@@ -17,9 +17,7 @@ import org.jspecify.annotations.Nullable;
  * unexplained loss, full connectivity after a heal, no plaintext and no duplicates.
  */
 final class Traffic {
-  /**
-   * The first hosts with an endpoint in the network form a full mesh of this size.
-   */
+  /** The first hosts with an endpoint in the network form a full mesh of this size. */
   private static final int MAX_HOSTS = 5;
 
   /** A relay that was asked to leave may forward for this long. */
@@ -70,9 +68,7 @@ final class Traffic {
         && monitor.ways().isThere(end.host(), end.port());
   }
 
-  /**
-   * Runs the checkers at the end of the run.
-   */
+  /** Runs the checkers at the end of the run. */
   void judge() {
     if (conversations.isEmpty()) {
       return;
@@ -155,9 +151,7 @@ final class Traffic {
       }
     }
 
-    /**
-     * The model's capture drops nothing, and no plaintext is injected.
-     */
+    /** The model's capture drops nothing, and no plaintext is injected. */
     void endRound() {
       List<Flow.Told> results = flows.stream().map(flow -> flow.drain(beganNanos)).toList();
       Talked.Capture capture =

@@ -13,9 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/**
- * Checks that the receiver, and no third host, has each outbound key.
- */
+/** Checks that the receiver, and no third host, has each outbound key. */
 final class TunnelMonitor {
   private final Fleet fleet;
 
@@ -75,9 +73,7 @@ final class TunnelMonitor {
             .sum();
   }
 
-  /**
-   * INV-SEC-3: an outbound SA is used only after the peer has installed it.
-   */
+  /** INV-SEC-3: an outbound SA is used only after the peer has installed it. */
   private void checkOutbound(FleetHost host, DesiredState desired) {
 
     for (DesiredTunnel tunnel : desired.tunnels()) {

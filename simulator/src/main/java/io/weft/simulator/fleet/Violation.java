@@ -4,6 +4,7 @@ import io.weft.security.PublicApi;
 
 /**
  * A violated invariant.
+ *
  * @param invariant its number, such as {@code INV-IPAM-1}
  * @param atNanos virtual time since the run began
  * @param detail a human-readable description

@@ -10,9 +10,7 @@ import io.weft.security.identity.NodeId;
 final class VoteMonitor {
   private VoteMonitor() {}
 
-  /**
-   * Checks an outgoing Raft message.
-   */
+  /** Checks an outgoing Raft message. */
   static void sends(Machine host, NodeId to, byte[] message) {
     if (SentVotes.isUnsaved(host.disk().log(host.disk().era()), to, message)) {
       host.environment()

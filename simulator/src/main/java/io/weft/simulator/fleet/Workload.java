@@ -25,21 +25,15 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Simulated clients that create networks, attach and detach endpoints, and retry refusals.
- */
+/** Simulated clients that create networks, attach and detach endpoints, and retry refusals. */
 final class Workload {
   private static final long RETRY_NANOS = 1_000_000_000L;
   private static final int MAX_TRIES = 120;
 
-  /**
-   * Operator commands wait for failure detection or a quorum.
-   */
+  /** Operator commands wait for failure detection or a quorum. */
   private static final int OPERATOR_TRIES = 30;
 
-  /**
-   * A moved address may still be held by its old owner.
-   */
+  /** A moved address may still be held by its old owner. */
   private static final int MOVE_TRIES = 10;
 
   private static final long NANOS_PER_MILLI = 1_000_000L;
@@ -51,19 +45,13 @@ final class Workload {
   private final Traffic traffic;
   private final FeatureClients features;
 
-  /**
-   * One random stream per step, so that adding a step does not perturb the others.
-   */
+  /** One random stream per step, so that adding a step does not perturb the others. */
   private final Map<Work, RandomGenerator> draws = new LinkedHashMap<>();
 
-  /**
-   * Pending attaches, by sequence number.
-   */
+  /** Pending attaches, by sequence number. */
   private final TreeMap<Integer, Ordered> waiting = new TreeMap<>();
 
-  /**
-   * The last host to take each reserved address.
-   */
+  /** The last host to take each reserved address. */
   private final TreeMap<String, Integer> movedTo = new TreeMap<>();
 
   private int orders;
@@ -105,9 +93,7 @@ final class Workload {
     fleet.world().at(work.atMillis() * NANOS_PER_MILLI, () -> begin(work));
   }
 
-  /**
-   * Stops issuing requests.
-   */
+  /** Stops issuing requests. */
   void end() {
     over = true;
     rivals.end();
@@ -221,9 +207,7 @@ final class Workload {
                 })));
   }
 
-  /**
-   * Sends an operator command to a voter, since other hosts refuse it.
-   */
+  /** Sends an operator command to a voter, since other hosts refuse it. */
   private void operator(
       Work work,
       int tries,
@@ -346,9 +330,7 @@ final class Workload {
     }
   }
 
-  /**
-   * Retries an attach whose host crashed before responding.
-   */
+  /** Retries an attach whose host crashed before responding. */
   private void unlessDown(FleetHost host, long life, Template template, int tries, int number) {
     Ordered order = waiting.get(number);
     if (order == null || order.triesLeft() != tries) {
@@ -368,9 +350,7 @@ final class Workload {
     }
   }
 
-  /**
-   * Checks pending attaches against the scenario's deadline, if any.
-   */
+  /** Checks pending attaches against the scenario's deadline, if any. */
   void look() {
     long bound = fleet.scenario().expect().servedWithinMillis() * NANOS_PER_MILLI;
     if (bound == 0 || waiting.isEmpty()) {

@@ -13,9 +13,7 @@ final class Arrivals {
   private final List<Change> changes = new ArrayList<>();
   private final List<List<Long>> delays = new ArrayList<>();
 
-  /**
-   * Per host, the number of changes received or excused.
-   */
+  /** Per host, the number of changes received or excused. */
   private final int[] reached;
 
   private final boolean[] away;
@@ -36,9 +34,7 @@ final class Arrivals {
     }
   }
 
-  /**
-   * Whether the host is missing a change.
-   */
+  /** Whether the host is missing a change. */
   boolean awaitedAt(int host) {
     return reached[host] < changes.size();
   }
@@ -51,9 +47,7 @@ final class Arrivals {
     }
   }
 
-  /**
-   * Excuses a stopped or restarted host from the changes so far.
-   */
+  /** Excuses a stopped or restarted host from the changes so far. */
   void excuse(int host, boolean stays) {
     reached[host] = changes.size();
     away[host] = !stays;
@@ -76,9 +70,7 @@ final class Arrivals {
     }
   }
 
-  /**
-   * The number of changes that some host lacks.
-   */
+  /** The number of changes that some host lacks. */
   int missing() {
     int first = changes.size();
     for (int at : reached) {

@@ -20,16 +20,12 @@ import java.util.random.RandomGenerator;
 public final class CoordinatesRun {
   private static final double NANOS_PER_MILLI = 1e6;
 
-  /**
-   * Maximum access latency, relative to the square's side.
-   */
+  /** Maximum access latency, relative to the square's side. */
   private static final double ACCESS_SHARE = 0.1;
 
   private static final double LOSS = 0.01;
 
-  /**
-   * The number of hosts whose estimates are sampled.
-   */
+  /** The number of hosts whose estimates are sampled. */
   private static final int SAMPLED = 10;
 
   private final World world;
@@ -37,15 +33,14 @@ public final class CoordinatesRun {
   private final Directory directory;
   private final List<GossipHost> hosts = new ArrayList<>();
 
-  /**
-   * Each host's x, y and access latency, in milliseconds of RTT.
-   */
+  /** Each host's x, y and access latency, in milliseconds of RTT. */
   private final double[][] places;
 
   private final double jitterMillis;
 
   /**
    * The result of a run.
+   *
    * @param pairs the number of estimates requested
    * @param known the fraction that were available
    * @param medianError the median relative error
@@ -65,7 +60,8 @@ public final class CoordinatesRun {
           new double[] {random.nextDouble() * sideMillis, random.nextDouble() * sideMillis, access};
     }
     network =
-        new SimNetwork(world, profile, (from, to) -> (long) (baseRtt(from, to) * NANOS_PER_MILLI / 2));
+        new SimNetwork(
+            world, profile, (from, to) -> (long) (baseRtt(from, to) * NANOS_PER_MILLI / 2));
     directory = new Directory(count, world.random().stream("identity", -1));
     GossipCodec codec = new GossipCodec();
     for (int i = 0; i < count; i++) {
@@ -80,6 +76,7 @@ public final class CoordinatesRun {
 
   /**
    * Runs at least three hosts.
+   *
    * @param sideMillis the square's side
    */
   public static Outcome run(long seed, int count, double sideMillis, long virtualNanos) {
@@ -88,9 +85,7 @@ public final class CoordinatesRun {
     return run.outcome();
   }
 
-  /**
-   * The RTT without jitter.
-   */
+  /** The RTT without jitter. */
   private double baseRtt(int from, int to) {
     double[] a = places[from];
     double[] b = places[to];
@@ -110,7 +105,8 @@ public final class CoordinatesRun {
           if (a != host && b != host) {
             pairs++;
             double truth = baseRtt(a, b) + jitterMillis;
-            Optional<RoundTrip> estimate = hosts.get(host).roundTrip(directory.id(a), directory.id(b));
+            Optional<RoundTrip> estimate =
+                hosts.get(host).roundTrip(directory.id(a), directory.id(b));
             estimate.ifPresent(trip -> errors.add(Math.abs(trip.millis() - truth) / truth));
           }
         }

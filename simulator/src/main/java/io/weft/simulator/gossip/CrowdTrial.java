@@ -9,13 +9,9 @@ import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Measures failure detection in a large, converged cluster, after crashes, a partition or both.
- */
+/** Measures failure detection in a large, converged cluster, after crashes, a partition or both. */
 public final class CrowdTrial implements CrowdObserver {
-  /**
-   * The fault begins after a few probe intervals.
-   */
+  /** The fault begins after a few probe intervals. */
   public static final long STRIKES_NANOS = 10_000_000_000L;
 
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -25,6 +21,7 @@ public final class CrowdTrial implements CrowdObserver {
 
   /**
    * A trial's parameters.
+   *
    * @param killed the number of highest-numbered hosts that crash
    * @param cut the number of lowest-numbered hosts that are partitioned off
    * @param cutNanos the partition's duration; at most {@code nanos}
@@ -38,6 +35,7 @@ public final class CrowdTrial implements CrowdObserver {
 
   /**
    * A trial's result. Times are milliseconds since the fault, or null if never reached.
+   *
    * @param first median time to a crashed host's first detection
    * @param half median time to detection by half of the live hosts
    * @param all time until all live hosts detected all crashes
@@ -58,14 +56,10 @@ public final class CrowdTrial implements CrowdObserver {
   private final Plan plan;
   private final CrowdObserver also;
 
-  /**
-   * Detection times in milliseconds, by crashed host and observer.
-   */
+  /** Detection times in milliseconds, by crashed host and observer. */
   private final int[][] knownAt;
 
-  /**
-   * For each live host, the live hosts that it considers failed.
-   */
+  /** For each live host, the live hosts that it considers failed. */
   private final BitSet[] failed;
 
   private final BitSet accused = new BitSet();
@@ -86,6 +80,7 @@ public final class CrowdTrial implements CrowdObserver {
 
   /**
    * Runs a trial.
+   *
    * @param also an additional observer
    * @param passed receives the virtual time once per virtual second
    */
@@ -146,9 +141,7 @@ public final class CrowdTrial implements CrowdObserver {
         (double) bytes * NANOS_PER_SECOND / plan.nanos() / plan.living());
   }
 
-  /**
-   * The median time until this many hosts had detected a crash.
-   */
+  /** The median time until this many hosts had detected a crash. */
   private @Nullable Integer medianOfThe(int knowing) {
     int[] times =
         IntStream.range(0, plan.killed()).map(i -> knownAt[i][knowing - 1]).sorted().toArray();

@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 
-/**
- * Maps zero-based host numbers to names (h1 to hN), seeded IDs and addresses.
- */
+/** Maps zero-based host numbers to names (h1 to hN), seeded IDs and addresses. */
 final class Directory {
   private static final int PORT = 7940;
 

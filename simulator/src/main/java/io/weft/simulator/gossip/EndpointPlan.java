@@ -5,6 +5,7 @@ import io.weft.simulator.network.NetworkProfile;
 
 /**
  * The parameters of a deterministic run with endpoint churn.
+ *
  * @param hosts the size of the full mesh
  * @param changeNanos the mean time between a host's endpoint changes
  * @param restartNanos the time between host restarts; 0 for none

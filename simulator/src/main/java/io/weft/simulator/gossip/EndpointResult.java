@@ -4,6 +4,7 @@ import java.util.List;
 
 /**
  * The result of a run.
+ *
  * @param allNanos each change's time to reach all hosts, sorted
  * @param eachNanos each change's time to reach each host, sorted
  * @param missing changes that some host still lacked a minute after the last one

@@ -10,38 +10,26 @@ import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/**
- * Measures how long endpoint changes take to reach every host.
- */
+/** Measures how long endpoint changes take to reach every host. */
 public final class EndpointRun {
   private static final long SECOND = 1_000_000_000L;
 
-  /**
-   * Time for the initial convergence.
-   */
+  /** Time for the initial convergence. */
   private static final long WARM_NANOS = 30 * SECOND;
 
-  /**
-   * Changes undelivered after this count as missing.
-   */
+  /** Changes undelivered after this count as missing. */
   private static final long COOL_NANOS = 60 * SECOND;
 
-  /**
-   * A restarting host's downtime.
-   */
+  /** A restarting host's downtime. */
   private static final long AWAY_NANOS = 5 * SECOND;
 
-  /**
-   * A restarted host's grace period for catching up.
-   */
+  /** A restarted host's grace period for catching up. */
   private static final long BACK_NANOS = 5 * SECOND;
 
   /** As large as an endpoint's record with two addresses and some labels. */
   private static final int RECORD_BYTES = 160;
 
-  /**
-   * Maximum endpoints per host.
-   */
+  /** Maximum endpoints per host. */
   private static final int ENDPOINTS = 8;
 
   private static final int CODEC_MEMORY_BITS = 12;
@@ -110,9 +98,7 @@ public final class EndpointRun {
     return List.of(directory.address(host == 0 ? 1 : 0));
   }
 
-  /**
-   * Schedules a host's endpoint changes as a Poisson process.
-   */
+  /** Schedules a host's endpoint changes as a Poisson process. */
   private void change(int host, long fromNanos, RandomGenerator random) {
     long at = fromNanos + (long) (-StrictMath.log(1 - random.nextDouble()) * plan.changeNanos());
     if (at >= WARM_NANOS + plan.spanNanos()) {
@@ -146,9 +132,7 @@ public final class EndpointRun {
     }
   }
 
-  /**
-   * Restarts a host without its endpoints.
-   */
+  /** Restarts a host without its endpoints. */
   private void restart(int host) {
     if (hosts.get(host).running()) {
       return;

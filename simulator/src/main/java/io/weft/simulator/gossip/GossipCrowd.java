@@ -20,14 +20,10 @@ public final class GossipCrowd {
   /** Hosts start one after the other within this time. */
   private static final long START_SPREAD_NANOS = 10_000_000_000L;
 
-  /**
-   * The number of hosts whose final views are sampled.
-   */
+  /** The number of hosts whose final views are sampled. */
   private static final int SAMPLED = 20;
 
-  /**
-   * Log2 of the codec's cache slots per host; fewer would cause thrashing.
-   */
+  /** Log2 of the codec's cache slots per host; fewer would cause thrashing. */
   private static final int CODEC_BITS_PER_HOST = 5;
 
   private final World world;
@@ -36,6 +32,7 @@ public final class GossipCrowd {
 
   /**
    * The result of a run.
+   *
    * @param unknown the fraction of the sampled views' entries that are missing or not alive
    */
   public record Outcome(
@@ -43,6 +40,7 @@ public final class GossipCrowd {
 
   /**
    * Creates hosts that link only to their seeds.
+   *
    * @param known the number of peers that each knows initially; with 0, starts are staggered
    */
   public GossipCrowd(long seed, int count, GossipConfig config, NetworkProfile profile, int known) {
@@ -85,9 +83,7 @@ public final class GossipCrowd {
     return some;
   }
 
-  /**
-   * Runs from a cold start, in which hosts know only their seeds.
-   */
+  /** Runs from a cold start, in which hosts know only their seeds. */
   public static Outcome run(
       long seed, int count, GossipConfig config, NetworkProfile profile, long virtualNanos) {
     GossipCrowd crowd = new GossipCrowd(seed, count, config, profile, 0);
@@ -99,16 +95,12 @@ public final class GossipCrowd {
     hosts.forEach(host -> host.observe(observer));
   }
 
-  /**
-   * Crashes a host, numbered from 1.
-   */
+  /** Crashes a host, numbered from 1. */
   public void kill(int host) {
     hosts.get(host - 1).crash();
   }
 
-  /**
-   * Partitions the first {@code upTo} hosts from the rest; 0 heals.
-   */
+  /** Partitions the first {@code upTo} hosts from the rest; 0 heals. */
   public void cut(int upTo) {
     boolean[][] blocked = new boolean[hosts.size()][hosts.size()];
     for (int from = 0; from < blocked.length; from++) {

@@ -50,9 +50,7 @@ final class GossipHost implements Endpoint {
   private final Map<NodeId, Long> linkOf = new TreeMap<>();
   private final Map<Long, NodeId> peerOf = new TreeMap<>();
 
-  /**
-   * Events deferred until after the step, to avoid reentrancy. Used only in a mesh.
-   */
+  /** Events deferred until after the step, to avoid reentrancy. Used only in a mesh. */
   private final Deque<GossipEvent> events = new ArrayDeque<>();
 
   private Runnable watcher = () -> {};
@@ -70,6 +68,7 @@ final class GossipHost implements Endpoint {
 
   /**
    * Creates a stopped host.
+   *
    * @param codec shared by all hosts
    * @param mesh whether it links to all members, or only to its seeds
    */
@@ -94,17 +93,13 @@ final class GossipHost implements Endpoint {
     this.links = newLinks();
   }
 
-  /**
-   * Starts or restarts the process, keeping only its identity.
-   */
+  /** Starts or restarts the process, keeping only its identity. */
   void start(List<PeerAddress> seeds) {
     boot();
     join(seeds);
   }
 
-  /**
-   * Creates the cores without stepping them.
-   */
+  /** Creates the cores without stepping them. */
   void boot() {
     generation++;
     gossip = newGossip();
@@ -115,9 +110,7 @@ final class GossipHost implements Endpoint {
     peerOf.clear();
   }
 
-  /**
-   * Preloads peers; call between {@link #boot} and {@link #join}.
-   */
+  /** Preloads peers; call between {@link #boot} and {@link #join}. */
   void assume(List<Known> others) {
     gossip.assume(others);
   }
@@ -135,9 +128,7 @@ final class GossipHost implements Endpoint {
     settle();
   }
 
-  /**
-   * Sets a callback for after each gossip step.
-   */
+  /** Sets a callback for after each gossip step. */
   void watch(Runnable newWatcher) {
     watcher = newWatcher;
   }
@@ -255,9 +246,7 @@ final class GossipHost implements Endpoint {
     linksNanos = links.nextDeadlineNanos();
   }
 
-  /**
-   * Processes deferred events and sets the timer.
-   */
+  /** Processes deferred events and sets the timer. */
   private void settle() {
     while (mesh && !events.isEmpty()) {
       updateLinks(events.removeFirst().member());
@@ -286,9 +275,7 @@ final class GossipHost implements Endpoint {
     settle();
   }
 
-  /**
-   * Links to every member that has not left, and redials promptly when it is alive.
-   */
+  /** Links to every member that has not left, and redials promptly when it is alive. */
   private void updateLinks(Member reported) {
     Member member = gossip.member(reported.id()).orElse(reported);
     if (member.id().equals(directory.id(number))) {

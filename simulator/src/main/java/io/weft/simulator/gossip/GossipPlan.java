@@ -7,6 +7,7 @@ import java.util.List;
 
 /**
  * The parameters of a deterministic run.
+ *
  * @param hosts at least 1
  * @param config the same on every host
  * @param network the same on every path

@@ -6,6 +6,7 @@ import java.util.List;
 
 /**
  * The result of a run.
+ *
  * @param traceHash 32 hex digits, identical for the same plan
  * @param events the number of events executed
  * @param verdict the membership checker's result

@@ -11,18 +11,12 @@ import io.weft.simulator.world.World;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Runs a {@link GossipPlan}.
- */
+/** Runs a {@link GossipPlan}. */
 public final class GossipRun {
-  /**
-   * The observer's sampling interval.
-   */
+  /** The observer's sampling interval. */
   private static final long LOOK_NANOS = 250_000_000L;
 
-  /**
-   * Hosts start at random times within this period.
-   */
+  /** Hosts start at random times within this period. */
   private static final long START_SPREAD_NANOS = 1_000_000_000L;
 
   private final GossipPlan plan;
@@ -77,9 +71,7 @@ public final class GossipRun {
         network.datagramBytes());
   }
 
-  /**
-   * All hosts join through the first, which joins through the second.
-   */
+  /** All hosts join through the first, which joins through the second. */
   private List<PeerAddress> seeds(int host) {
     if (hosts.size() == 1) {
       return List.of();

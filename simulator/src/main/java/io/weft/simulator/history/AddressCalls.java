@@ -6,9 +6,7 @@ package io.weft.simulator.history;
  * use the same host names.
  */
 public final class AddressCalls {
-  /**
-   * Attaches an endpoint and returns it.
-   */
+  /** Attaches an endpoint and returns it. */
   public static final String ATTACH = "attach";
 
   /** Detaches the endpoint {@code {"id"}}. */
@@ -20,9 +18,7 @@ public final class AddressCalls {
    */
   public static final String READ = "addresses";
 
-  /**
-   * Lists a host's visible endpoints at any time: {@code {"observer","ids":[]}}.
-   */
+  /** Lists a host's visible endpoints at any time: {@code {"observer","ids":[]}}. */
   public static final String SHOWN = "endpoints";
 
   /**

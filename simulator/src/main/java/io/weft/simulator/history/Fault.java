@@ -77,9 +77,7 @@ public sealed interface Fault {
     }
   }
 
-  /**
-   * The hosts' processes crash.
-   */
+  /** The hosts' processes crash. */
   record Crash(List<String> hosts) implements Fault {
     public Crash {
       hosts = List.copyOf(hosts);
@@ -113,9 +111,7 @@ public sealed interface Fault {
     }
   }
 
-  /**
-   * Parses a nemesis operation; empty for an unknown type.
-   */
+  /** Parses a nemesis operation; empty for an unknown type. */
   static Optional<Fault> of(Operation operation) {
     JsonNode value = operation.value();
     return switch (operation.f()) {

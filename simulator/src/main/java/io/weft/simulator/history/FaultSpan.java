@@ -11,22 +11,17 @@ import java.util.regex.Pattern;
 
 /**
  * One fault in a history, from the start of its injection until its verified removal.
+ *
  * @param lines two that inject it, and two that lift it unless the round ended first
  */
 public record FaultSpan(List<Operation> lines) {
-  /**
-   * The key of the fault's kind in an injection's value.
-   */
+  /** The key of the fault's kind in an injection's value. */
   public static final String STRIKES = "strikes";
 
-  /**
-   * The same in a removal's value.
-   */
+  /** The same in a removal's value. */
   public static final String LIFTS = "lifts";
 
-  /**
-   * The key that pairs an injection with its removal, if faults can end in any order.
-   */
+  /** The key that pairs an injection with its removal, if faults can end in any order. */
   public static final String NUMBER = "fault";
 
   /** Set on a fault injected while frames may depend on relays, links or NAT keepalives. */
@@ -35,9 +30,7 @@ public record FaultSpan(List<Operation> lines) {
   /** Set on a partition that the agents must route around. */
   public static final String ROUTABLE = "routable";
 
-  /**
-   * Operations that end a fault in histories without {@link #LIFTS}.
-   */
+  /** Operations that end a fault in histories without {@link #LIFTS}. */
   private static final Set<String> ENDS =
       Set.of(
           "restart",
@@ -51,9 +44,7 @@ public record FaultSpan(List<Operation> lines) {
           "clock-right",
           "disk-has-room");
 
-  /**
-   * Faults that neither stop an agent nor drop packets.
-   */
+  /** Faults that neither stop an agent nor drop packets. */
   private static final Set<String> HARMLESS =
       Set.of(
           "none",
@@ -65,18 +56,14 @@ public record FaultSpan(List<Operation> lines) {
           "duplicate",
           "replay");
 
-  /**
-   * Faults of agents or their links, which must not affect the data plane (INV-NET-4).
-   */
+  /** Faults of agents or their links, which must not affect the data plane (INV-NET-4). */
   private static final Pattern SPARES_FRAMES =
       Pattern.compile(
           "(kill|stop|storm|pause|starve|roll|slow|full|enospc|bitrot|truncate)(-.*)?|partition-tcp|messages-lost");
 
   private static final int ALL_LINES = 4;
 
-  /**
-   * Lists the faults in injection order. Unnumbered ones are lifted last in, first out.
-   */
+  /** Lists the faults in injection order. Unnumbered ones are lifted last in, first out. */
   public static List<FaultSpan> of(List<Operation> history) {
     List<List<Operation>> all = new ArrayList<>();
     Deque<List<Operation>> placed = new ArrayDeque<>();
@@ -115,9 +102,7 @@ public record FaultSpan(List<Operation> lines) {
     return value == null ? JsonNodeFactory.instance.objectNode() : value;
   }
 
-  /**
-   * The operation's name, such as "crash".
-   */
+  /** The operation's name, such as "crash". */
   public String f() {
     return lines.getFirst().f();
   }
@@ -127,25 +112,19 @@ public record FaultSpan(List<Operation> lines) {
     return value(lines.getFirst()).path(STRIKES).asText(f());
   }
 
-  /**
-   * The hosts named by its injection or removal.
-   */
+  /** The hosts named by its injection or removal. */
   public List<String> hosts() {
     List<String> named = new ArrayList<>();
     lines.forEach(line -> value(line).path("hosts").forEach(host -> named.add(host.asText())));
     return named.stream().distinct().toList();
   }
 
-  /**
-   * Whether this fault makes the host leave or be removed.
-   */
+  /** Whether this fault makes the host leave or be removed. */
   public boolean parts(String host) {
     return value(lines.getFirst()).has(AddressCalls.PARTING) && hosts().contains(host);
   }
 
-  /**
-   * Whether the cluster must repair it, so that its recorded end precedes the recovery.
-   */
+  /** Whether the cluster must repair it, so that its recorded end precedes the recovery. */
   public boolean isLeftToTheCluster() {
     return Set.of("mended", "renumbered").contains(lines.getLast().f());
   }
@@ -155,25 +134,19 @@ public record FaultSpan(List<Operation> lines) {
     return lines.getFirst().timeNanos();
   }
 
-  /**
-   * When it ended; {@link Long#MAX_VALUE} if it never did.
-   */
+  /** When it ended; {@link Long#MAX_VALUE} if it never did. */
   public long untilNanos() {
     return lines.size() == ALL_LINES && lines.getLast().type() == OperationType.OK
         ? lines.getLast().timeNanos()
         : Long.MAX_VALUE;
   }
 
-  /**
-   * Whether both its injection and its removal were verified.
-   */
+  /** Whether both its injection and its removal were verified. */
   public boolean proven() {
     return untilNanos() != Long.MAX_VALUE && lines.get(1).type() == OperationType.OK;
   }
 
-  /**
-   * Whether it neither stops an agent nor drops packets.
-   */
+  /** Whether it neither stops an agent nor drops packets. */
   public boolean harmless() {
     return HARMLESS.contains(f());
   }
@@ -183,23 +156,17 @@ public record FaultSpan(List<Operation> lines) {
     return value(lines.getFirst()).has(flag);
   }
 
-  /**
-   * Whether it drops only large packets.
-   */
+  /** Whether it drops only large packets. */
   public boolean sparesSmallPackets() {
     return f().equals("mtu-narrow");
   }
 
-  /**
-   * Whether it causes only brief loss, which streams survive (docs/internals/data-plane.md).
-   */
+  /** Whether it causes only brief loss, which streams survive (docs/internals/data-plane.md). */
   public boolean isHandover() {
     return f().equals("upgrade") || f().equals("downgrade");
   }
 
-  /**
-   * Whether it may drop packets between two hosts. A fault without hosts affects all.
-   */
+  /** Whether it may drop packets between two hosts. A fault without hosts affects all. */
   public boolean comesBetween(String one, String other) {
     JsonNode value = value(lines.getFirst());
     if (value.has(DETOURS)) {

@@ -25,9 +25,7 @@ import org.jspecify.annotations.Nullable;
  * written, as null when there is none, so that every line has the same keys.
  */
 public final class HistoryCodec {
-  /**
-   * Far above any real run.
-   */
+  /** Far above any real run. */
   public static final int MAX_OPERATIONS = 10_000_000;
 
   private static final ObjectMapper JSON =
@@ -38,9 +36,7 @@ public final class HistoryCodec {
 
   private HistoryCodec() {}
 
-  /**
-   * Formats one line, without a terminator.
-   */
+  /** Formats one line, without a terminator. */
   public static String format(Operation operation) {
     ObjectNode node = JSON.createObjectNode();
     node.put("index", operation.index());
@@ -55,6 +51,7 @@ public final class HistoryCodec {
 
   /**
    * Parses one line.
+   *
    * @param lineNumber from 1, for error messages
    * @throws MalformedHistoryException if it is not a valid operation
    */
@@ -85,9 +82,7 @@ public final class HistoryCodec {
         error == null || error.isNull() ? null : error.asText());
   }
 
-  /**
-   * Creates or replaces a history file.
-   */
+  /** Creates or replaces a history file. */
   public static void write(Path file, List<Operation> history) throws IOException {
     try (Writer writer = Files.newBufferedWriter(file, StandardCharsets.UTF_8)) {
       for (Operation operation : history) {
@@ -127,15 +122,14 @@ public final class HistoryCodec {
 
   /**
    * Like {@link #read(Path, Consumer)}, but ignores an unterminated last line.
+   *
    * @throws MalformedHistoryException naming the first invalid line
    */
   public static void readWholeLines(Path file, Consumer<Operation> each) throws IOException {
     read(file, endsInHalfALine(file), each);
   }
 
-  /**
-   * Whether the last line is unterminated.
-   */
+  /** Whether the last line is unterminated. */
   public static boolean endsInHalfALine(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       in.skipNBytes(Math.max(0, Files.size(file) - 1));

@@ -6,9 +6,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Records a history in arrival order. Thread-safe; each client needs its own process ID.
- */
+/** Records a history in arrival order. Thread-safe; each client needs its own process ID. */
 public final class HistoryRecorder {
   private final LongSupplier clockNanos;
   private final HistoryRules rules = new HistoryRules();
@@ -17,6 +15,7 @@ public final class HistoryRecorder {
 
   /**
    * Creates a recorder.
+   *
    * @param clockNanos monotonic time since the run began
    */
   public HistoryRecorder(LongSupplier clockNanos) {
@@ -31,38 +30,28 @@ public final class HistoryRecorder {
     add(process, OperationType.OK, f, value, null);
   }
 
-  /**
-   * The operation definitely had no effect.
-   */
+  /** The operation definitely had no effect. */
   public void fail(String process, String f, String error) {
     add(process, OperationType.FAIL, f, null, error);
   }
 
-  /**
-   * The outcome is indeterminate. The process ID must not be reused, unless it is the nemesis.
-   */
+  /** The outcome is indeterminate. The process ID must not be reused, unless it is the nemesis. */
   public void info(String process, String f, String error) {
     add(process, OperationType.INFO, f, null, error);
   }
 
-  /**
-   * Records a completed nemesis operation.
-   */
+  /** Records a completed nemesis operation. */
   public void fault(String f, JsonNode value) {
     invoke(Operation.NEMESIS, f, value);
     ok(Operation.NEMESIS, f, value);
   }
 
-  /**
-   * The current time on the history's clock.
-   */
+  /** The current time on the history's clock. */
   public long nowNanos() {
     return clockNanos.getAsLong();
   }
 
-  /**
-   * Returns and clears the recorded lines. Numbering continues.
-   */
+  /** Returns and clears the recorded lines. Numbering continues. */
   public synchronized List<Operation> drain() {
     List<Operation> taken = history();
     drained += taken.size();
@@ -71,9 +60,7 @@ public final class HistoryRecorder {
     return taken;
   }
 
-  /**
-   * The lines not yet drained.
-   */
+  /** The lines not yet drained. */
   public synchronized List<Operation> history() {
     return List.copyOf(operations);
   }

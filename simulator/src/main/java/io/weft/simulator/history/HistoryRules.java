@@ -4,9 +4,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Validates a history's structure, line by line.
- */
+/** Validates a history's structure, line by line. */
 final class HistoryRules {
   private static final String RETIRED = "";
 
@@ -14,16 +12,12 @@ final class HistoryRules {
   private long nextIndex;
   private long lastTimeNanos = Long.MIN_VALUE;
 
-  /**
-   * Bounds memory for endless histories.
-   */
+  /** Bounds memory for endless histories. */
   void forgetRetired() {
     openByProcess.values().removeIf(RETIRED::equals);
   }
 
-  /**
-   * Returns the rule that the next operation violates, or null.
-   */
+  /** Returns the rule that the next operation violates, or null. */
   @Nullable String broken(Operation operation) {
     if (operation.index() != nextIndex) {
       return "has index " + operation.index() + " where " + nextIndex + " comes next";

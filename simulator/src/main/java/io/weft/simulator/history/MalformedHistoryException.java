@@ -1,8 +1,6 @@
 package io.weft.simulator.history;
 
-/**
- * A malformed history file. The message names the line and the problem.
- */
+/** A malformed history file. The message names the line and the problem. */
 public final class MalformedHistoryException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One host's membership view: the result of the operation {@value #F}.
+ *
  * @param observer the queried host
  * @param states by member name: alive, suspect, failed or left
  */
@@ -31,9 +32,7 @@ public record MembersRead(String observer, SortedMap<String, String> states) {
     return node;
   }
 
-  /**
-   * Parses an operation's value; empty if it is not a membership view.
-   */
+  /** Parses an operation's value; empty if it is not a membership view. */
   public static Optional<MembersRead> of(@Nullable JsonNode value) {
     if (value == null || !value.path("observer").isTextual() || !value.path("members").isObject()) {
       return Optional.empty();

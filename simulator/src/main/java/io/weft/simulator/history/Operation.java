@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One line of a history.
+ *
  * @param index consecutive, from 0
  * @param timeNanos since the run began; virtual in the simulator, monotonic in chaos runs
  * @param process a client ID, or {@link #NEMESIS}

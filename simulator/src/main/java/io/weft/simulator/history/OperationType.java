@@ -4,31 +4,19 @@ import io.weft.security.PublicApi;
 import java.util.Locale;
 import java.util.Optional;
 
-/**
- * The type of a history line, as in Jepsen.
- */
+/** The type of a history line, as in Jepsen. */
 @PublicApi
 public enum OperationType {
-  /**
-   * The operation started.
-   */
+  /** The operation started. */
   INVOKE,
-  /**
-   * It succeeded.
-   */
+  /** It succeeded. */
   OK,
-  /**
-   * It definitely had no effect.
-   */
+  /** It definitely had no effect. */
   FAIL,
-  /**
-   * Its outcome is indeterminate; the process ID is never reused.
-   */
+  /** Its outcome is indeterminate; the process ID is never reused. */
   INFO;
 
-  /**
-   * The spelling in a history file.
-   */
+  /** The spelling in a history file. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -25,16 +25,12 @@ public final class RoundMark {
     return line.process().equals(Operation.NEMESIS) && line.f().equals(F);
   }
 
-  /**
-   * The history's round number; 0 if it has none.
-   */
+  /** The history's round number; 0 if it has none. */
   public static int number(List<Operation> history) {
     return value(history).path(ROUND).asInt();
   }
 
-  /**
-   * The history's number of hosts.
-   */
+  /** The history's number of hosts. */
   public static int hosts(List<Operation> history) {
     return value(history).path("hosts").size();
   }

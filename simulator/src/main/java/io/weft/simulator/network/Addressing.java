@@ -109,6 +109,7 @@ public final class Addressing {
 
   /**
    * Routes a UDP packet; null if it is undeliverable.
+   *
    * @param sent false for a dry run, which neither creates nor refreshes mappings
    */
   public @Nullable Arrival udp(int from, int sourcePort, PeerAddress to, boolean sent) {

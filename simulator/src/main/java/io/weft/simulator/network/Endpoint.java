@@ -2,9 +2,7 @@ package io.weft.simulator.network;
 
 /** A host as the network sees it. All calls come at the network's virtual time. */
 public interface Endpoint {
-  /**
-   * A stopped host receives nothing.
-   */
+  /** A stopped host receives nothing. */
   boolean running();
 
   /** A datagram from another host. */
@@ -22,8 +20,6 @@ public interface Endpoint {
   /** A message on a link, in the order in which it was sent. */
   void message(long linkId, byte[] payload);
 
-  /**
-   * A link closed.
-   */
+  /** A link closed. */
   void closed(long linkId, String cause);
 }

@@ -6,21 +6,13 @@ import io.weft.security.identity.NodeId;
 
 /** A host as the {@link Fabric} sees it. All calls come at the network's virtual time. */
 public interface FabricHost {
-  /**
-   * How a host responds to a connection attempt.
-   */
+  /** How a host responds to a connection attempt. */
   enum Door {
-    /**
-     * The machine is off, so it times out.
-     */
+    /** The machine is off, so it times out. */
     DEAD,
-    /**
-     * The process is down, so it is refused.
-     */
+    /** The process is down, so it is refused. */
     CLOSED,
-    /**
-     * The process is paused: the kernel accepts, but the handshake stalls.
-     */
+    /** The process is paused: the kernel accepts, but the handshake stalls. */
     FROZEN,
     OPEN
   }
@@ -41,16 +33,12 @@ public interface FabricHost {
   /** A member opened a link. */
   void accepted(long linkId, NodeId peer, PeerAddress from);
 
-  /**
-   * A peer without a certificate opened a link.
-   */
+  /** A peer without a certificate opened a link. */
   void joinerAccepted(long linkId, PeerAddress from);
 
   /** A message on a link, in the order in which it was sent. */
   void message(long linkId, Channel channel, byte[] bytes);
 
-  /**
-   * A link closed.
-   */
+  /** A link closed. */
   void closed(long linkId, String cause);
 }

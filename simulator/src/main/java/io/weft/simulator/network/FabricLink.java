@@ -5,21 +5,15 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A link's two ends, each with its own link ID, and its messages in flight.
- */
+/** A link's two ends, each with its own link ID, and its messages in flight. */
 final class FabricLink {
   static final int DIALLER = 0;
   static final int ACCEPTOR = 1;
 
-  /**
-   * The send buffer per direction; an overflow closes the link.
-   */
+  /** The send buffer per direction; an overflow closes the link. */
   static final int MAX_BYTES_ON_THE_WAY = 4 << 20;
 
-  /**
-   * A message, or the end of the stream if the channel is null.
-   */
+  /** A message, or the end of the stream if the channel is null. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Sent(@Nullable Channel channel, byte[] bytes, int weight, long sentNanos) {
     static final Sent END = new Sent(null, new byte[0], 0, 0);
@@ -28,9 +22,7 @@ final class FabricLink {
   final int[] hosts;
   final long[] linkIds;
 
-  /**
-   * Each end's process generation, since a link does not survive a restart.
-   */
+  /** Each end's process generation, since a link does not survive a restart. */
   final long[] lives;
 
   final boolean anonymous;
@@ -38,14 +30,10 @@ final class FabricLink {
   final long[] lastArrivalNanos = {0, 0};
   final int[] bytesOnTheWay = {0, 0};
 
-  /**
-   * When each end last received anything.
-   */
+  /** When each end last received anything. */
   final long[] heardNanos = {0, 0};
 
-  /**
-   * Per sender, the deliveries delayed by a partition.
-   */
+  /** Per sender, the deliveries delayed by a partition. */
   final int[] stalled = {0, 0};
 
   private final Deque<Sent> fromDialler = new ArrayDeque<>();
@@ -71,9 +59,7 @@ final class FabricLink {
     this.anonymous = anonymous;
   }
 
-  /**
-   * An end's undelivered messages, in order.
-   */
+  /** An end's undelivered messages, in order. */
   Deque<Sent> onTheWay(int end) {
     return end == DIALLER ? fromDialler : fromAcceptor;
   }

@@ -35,9 +35,7 @@ final class Latencies {
     return nanos[QUANTILES / 2];
   }
 
-  /**
-   * Standard normal quantiles, by numerical integration.
-   */
+  /** Standard normal quantiles, by numerical integration. */
   private static double[] normal() {
     double[] quantiles = new double[QUANTILES];
     double step = 1.0 / 4_096;

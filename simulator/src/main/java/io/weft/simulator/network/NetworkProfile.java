@@ -2,6 +2,7 @@ package io.weft.simulator.network;
 
 /**
  * The behaviour of every path.
+ *
  * @param minLatencyNanos must be positive
  * @param maxLatencyNanos latency is uniform per packet, so datagrams can be reordered
  * @param loss the datagram loss rate, in [0, 1)
@@ -33,9 +34,7 @@ public record NetworkProfile(
     }
   }
 
-  /**
-   * One site: 0.2 to 2 ms, no loss, and a 15 s link timeout.
-   */
+  /** One site: 0.2 to 2 ms, no loss, and a 15 s link timeout. */
   public static NetworkProfile site() {
     return new NetworkProfile(MILLI / 5, 2 * MILLI, 0, 3_000 * MILLI, 15_000 * MILLI);
   }

@@ -3,9 +3,7 @@ package io.weft.simulator.network;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The active path faults. They are added and removed independently, and accumulate.
- */
+/** The active path faults. They are added and removed independently, and accumulate. */
 public final class PathFaults {
   private final int[][] udp;
   private final int[][] tcp;
@@ -25,18 +23,14 @@ public final class PathFaults {
     }
   }
 
-  /**
-   * The protocols that a block affects.
-   */
+  /** The protocols that a block affects. */
   public enum Scope {
     UDP,
     TCP,
     BOTH
   }
 
-  /**
-   * Adds or removes one block of a directed path.
-   */
+  /** Adds or removes one block of a directed path. */
   void block(int from, int to, Scope scope, boolean on) {
     int step = on ? 1 : -1;
     switch (scope) {
@@ -53,16 +47,12 @@ public final class PathFaults {
     return udp[from][to] == 0;
   }
 
-  /**
-   * TCP needs both directions.
-   */
+  /** TCP needs both directions. */
   boolean tcpPasses(int one, int other) {
     return tcp[one][other] == 0 && tcp[other][one] == 0;
   }
 
-  /**
-   * Adds or removes a loss rate for a host's datagrams, in both directions.
-   */
+  /** Adds or removes a loss rate for a host's datagrams, in both directions. */
   void loss(int host, double rate, boolean on) {
     change(loss.get(host), rate, on);
   }
@@ -75,9 +65,7 @@ public final class PathFaults {
     change(reorder.get(host), rate, on);
   }
 
-  /**
-   * Adds latency in both directions; a negative value removes it.
-   */
+  /** Adds latency in both directions; a negative value removes it. */
   void delay(int host, long nanos) {
     delayNanos[host] += nanos;
   }

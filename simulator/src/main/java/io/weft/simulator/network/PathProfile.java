@@ -2,6 +2,7 @@ package io.weft.simulator.network;
 
 /**
  * A directed path's behaviour without faults.
+ *
  * @param medianMicros median latency
  * @param p99Micros 99th percentile latency
  * @param loss the datagram loss rate; on links, loss becomes delay

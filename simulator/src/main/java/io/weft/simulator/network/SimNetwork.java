@@ -20,13 +20,9 @@ public final class SimNetwork {
   private final List<Host> hosts = new ArrayList<>();
   private final List<SimLink> links = new ArrayList<>();
 
-  /**
-   * Per-pair latency.
-   */
+  /** Per-pair latency. */
   public interface Distance {
-    /**
-     * The datagram latency added to the profile's.
-     */
+    /** The datagram latency added to the profile's. */
     long nanos(int from, int to);
   }
 
@@ -35,9 +31,7 @@ public final class SimNetwork {
     final RandomGenerator latency;
     final RandomGenerator loss;
 
-    /**
-     * The number of crashes so far.
-     */
+    /** The number of crashes so far. */
     long generations;
 
     /** By the host's own id of the link. */
@@ -67,9 +61,7 @@ public final class SimNetwork {
     this.distance = distance;
   }
 
-  /**
-   * Adds a host and returns its number.
-   */
+  /** Adds a host and returns its number. */
   public int attach(Endpoint endpoint) {
     int host = hosts.size();
     hosts.add(
@@ -86,9 +78,7 @@ public final class SimNetwork {
     return datagramBytes;
   }
 
-  /**
-   * Replaces the blocked paths, indexed as {@code [from][to]}.
-   */
+  /** Replaces the blocked paths, indexed as {@code [from][to]}. */
   public void block(boolean[][] paths) {
     boolean[][] copy = new boolean[paths.length][];
     for (int from = 0; from < paths.length; from++) {
@@ -100,9 +90,7 @@ public final class SimNetwork {
     }
   }
 
-  /**
-   * Drops a crashed host's links without notifying its peers.
-   */
+  /** Drops a crashed host's links without notifying its peers. */
   public void crashed(int host) {
     hosts.get(host).generations++;
     for (SimLink link : hosts.get(host).links.values()) {
@@ -134,14 +122,13 @@ public final class SimNetwork {
         });
   }
 
-  /**
-   * Opens a link, resulting in {@code dialed} or {@code dialFailed}.
-   */
+  /** Opens a link, resulting in {@code dialed} or {@code dialFailed}. */
   public void dial(int from, long linkId, int to) {
     long generation = hosts.get(from).generations;
     long there = latency(from);
     if (!path(from, to)) {
-      world.after(profile.dialTimeoutNanos(), () -> refuse(from, generation, linkId, "no response"));
+      world.after(
+          profile.dialTimeoutNanos(), () -> refuse(from, generation, linkId, "no response"));
       return;
     }
     world.after(there, () -> arrive(from, generation, linkId, to));
@@ -149,13 +136,15 @@ public final class SimNetwork {
 
   private void arrive(int from, long generation, long linkId, int to) {
     if (!path(from, to) || !hosts.get(to).endpoint.running()) {
-      world.after(profile.dialTimeoutNanos(), () -> refuse(from, generation, linkId, "no response"));
+      world.after(
+          profile.dialTimeoutNanos(), () -> refuse(from, generation, linkId, "no response"));
       return;
     }
     long acceptedId = nextAcceptedId;
     nextAcceptedId += 2;
     SimLink link =
-        new SimLink(from, to, linkId, acceptedId, new long[] {generation, hosts.get(to).generations});
+        new SimLink(
+            from, to, linkId, acceptedId, new long[] {generation, hosts.get(to).generations});
     link.open[SimLink.ACCEPTOR] = true;
     links.add(link);
     hosts.get(to).links.put(acceptedId, link);
@@ -201,9 +190,7 @@ public final class SimNetwork {
     }
   }
 
-  /**
-   * Closes a link. The peer is notified once a path exists.
-   */
+  /** Closes a link. The peer is notified once a path exists. */
   public void close(int from, long linkId) {
     SimLink link = hosts.get(from).links.remove(linkId);
     if (link != null) {
@@ -224,9 +211,7 @@ public final class SimNetwork {
     return link.lastArrivalNanos[end];
   }
 
-  /**
-   * Delivers the oldest message in flight, unless the link is partitioned.
-   */
+  /** Delivers the oldest message in flight, unless the link is partitioned. */
   private void arrive(SimLink link, int end) {
     if (link.cut) {
       link.stalled[end]++;
@@ -259,7 +244,9 @@ public final class SimNetwork {
   private void pathChanged(SimLink link) {
     int a = link.hosts[SimLink.DIALLER];
     int b = link.hosts[SimLink.ACCEPTOR];
-    boolean bothRun = hosts.get(a).generations == link.generations[0] && hosts.get(b).generations == link.generations[1];
+    boolean bothRun =
+        hosts.get(a).generations == link.generations[0]
+            && hosts.get(b).generations == link.generations[1];
     if (!path(a, b) || !bothRun) {
       cut(link);
     } else if (link.cut) {
@@ -290,9 +277,7 @@ public final class SimNetwork {
         });
   }
 
-  /**
-   * A link needs both directions.
-   */
+  /** A link needs both directions. */
   private boolean path(int from, int to) {
     return !isBlocked(from, to) && !isBlocked(to, from);
   }

@@ -1,6 +1,4 @@
-/**
- * The simulated network: loss, latency, NAT, stalled links and partitions.
- */
+/** The simulated network: loss, latency, NAT, stalled links and partitions. */
 @NullMarked
 package io.weft.simulator.network;
 

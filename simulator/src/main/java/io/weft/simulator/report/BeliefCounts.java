@@ -4,17 +4,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Counts view entries by state at the end of each second.
- */
+/** Counts view entries by state at the end of each second. */
 final class BeliefCounts {
   private final Map<String, Long> now = new TreeMap<>();
   private final Map<Integer, Map<String, Long>> bySecond = new TreeMap<>();
   private int second;
 
-  /**
-   * Records a change; null means absent.
-   */
+  /** Records a change; null means absent. */
   void changed(int atSecond, @Nullable String before, @Nullable String after) {
     closeUntil(atSecond);
     add(before, -1);

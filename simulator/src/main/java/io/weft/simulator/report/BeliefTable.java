@@ -7,20 +7,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Each host's view of every other, at one byte per pair.
- */
+/** Each host's view of every other, at one byte per pair. */
 final class BeliefTable {
-  /**
-   * Codes start at 1; 0 means unknown.
-   */
+  /** Codes start at 1; 0 means unknown. */
   private static final List<String> STATES = List.of("alive", "suspect", "failed", "left");
 
   private final Map<Integer, byte[]> rows = new TreeMap<>();
 
-  /**
-   * Sets a state and returns the previous one. Null means unknown.
-   */
+  /** Sets a state and returns the previous one. Null means unknown. */
   @Nullable String put(int host, int other, @Nullable String state) {
     byte[] row = rows.getOrDefault(host, new byte[0]);
     if (other >= row.length) {

@@ -19,9 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Renders a run as a self-contained HTML file.
- */
+/** Renders a run as a self-contained HTML file. */
 public final class HtmlReport {
   private static final String TEMPLATE = "/io/weft/simulator/report/report.html";
   private static final String DATA_MARK = "/*DATA*/null";
@@ -33,6 +31,7 @@ public final class HtmlReport {
 
   /**
    * The reported scenario.
+   *
    * @param text its settings in readable form
    * @param notJudged the unchecked invariants; null if none was checked
    */
@@ -54,6 +53,7 @@ public final class HtmlReport {
 
   /**
    * Renders the report.
+   *
    * @param replay the command that repeats the run
    */
   public static String of(Subject subject, RunResult result, Recording recording, String replay) {

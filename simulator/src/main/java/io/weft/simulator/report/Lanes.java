@@ -11,9 +11,7 @@ import org.jspecify.annotations.Nullable;
  * little.
  */
 final class Lanes {
-  /**
-   * Worst first.
-   */
+  /** Worst first. */
   private static final List<String> RANKS = List.of("failed", "suspect", "left", "alive");
 
   private static final String UNKNOWN = "unknown";
@@ -21,27 +19,21 @@ final class Lanes {
 
   record Change(long atNanos, int host, String state) {}
 
-  /**
-   * The number of observers, by host and state.
-   */
+  /** The number of observers, by host and state. */
   private final Map<Integer, Map<String, Integer>> beliefs = new TreeMap<>();
 
   private final Map<Integer, String> worst = new TreeMap<>();
   private final List<Change> changes = new ArrayList<>();
   private long leftOut;
 
-  /**
-   * Sets a host's initial state in this many views.
-   */
+  /** Sets a host's initial state in this many views. */
   void begin(int host, String state, int others) {
     beliefs.computeIfAbsent(host, _ -> new TreeMap<>()).put(state, others);
     worst.put(host, state);
     changes.add(new Change(0, host, state));
   }
 
-  /**
-   * Records a change in one observer's view. Null means unknown.
-   */
+  /** Records a change in one observer's view. Null means unknown. */
   void changed(long atNanos, int host, @Nullable String before, @Nullable String now) {
     Map<String, Integer> counts = beliefs.computeIfAbsent(host, _ -> new TreeMap<>());
     if (before != null) {
@@ -62,9 +54,7 @@ final class Lanes {
     }
   }
 
-  /**
-   * The number of changes dropped at the limit.
-   */
+  /** The number of changes dropped at the limit. */
   long leftOut() {
     return leftOut;
   }

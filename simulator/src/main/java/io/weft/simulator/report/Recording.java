@@ -14,9 +14,7 @@ import org.jspecify.annotations.Nullable;
  * per second. In large fleets, views are only counted.
  */
 public final class Recording implements RunObserver {
-  /**
-   * A larger matrix is unreadable.
-   */
+  /** A larger matrix is unreadable. */
   static final int MAX_MATRIX_HOSTS = 120;
 
   private static final int MAX_EVENTS = 20_000;
@@ -39,29 +37,19 @@ public final class Recording implements RunObserver {
   private long arrowsLeftOut;
   private long arrowsFromNanos;
 
-  /**
-   * Host 0 means none.
-   */
+  /** Host 0 means none. */
   record Event(long atNanos, String kind, int host, String detail) {}
 
-  /**
-   * A change in one host's view of another.
-   */
+  /** A change in one host's view of another. */
   record Belief(long atNanos, int host, int other, String state) {}
 
-  /**
-   * A fault; {@code untilNanos} is 0 if it is permanent or instantaneous.
-   */
+  /** A fault; {@code untilNanos} is 0 if it is permanent or instantaneous. */
   record Band(long atNanos, long untilNanos, String kind, String detail) {}
 
-  /**
-   * A sent message.
-   */
+  /** A sent message. */
   record Arrow(long atNanos, int from, int to, String channel, int bytes) {}
 
-  /**
-   * Latency statistics for one second.
-   */
+  /** Latency statistics for one second. */
   record Latency(long messages, long totalNanos, long worstNanos) {
     Latency and(Latency other) {
       return new Latency(
@@ -100,6 +88,7 @@ public final class Recording implements RunObserver {
 
   /**
    * Records a host's view of another, changed or not.
+   *
    * @param state null if unknown
    */
   public void believed(long atNanos, int host, int other, @Nullable String state) {
@@ -116,23 +105,17 @@ public final class Recording implements RunObserver {
     }
   }
 
-  /**
-   * Clears a stopped host's view.
-   */
+  /** Clears a stopped host's view. */
   public void stopped(long atNanos, int host) {
     table.knownTo(host).forEach(other -> believed(atNanos, host, other, null));
   }
 
-  /**
-   * Earlier messages count only towards the totals.
-   */
+  /** Earlier messages count only towards the totals. */
   public void keepMessagesFrom(long nanos) {
     arrowsFromNanos = nanos;
   }
 
-  /**
-   * Starts with every host alive in every view.
-   */
+  /** Starts with every host alive in every view. */
   public void allKnowEachOther(int hosts) {
     String alive = "alive";
     for (int host = 1; host <= hosts; host++) {
@@ -193,9 +176,7 @@ public final class Recording implements RunObserver {
         .merge(second(atNanos), new Latency(1, tookNanos, tookNanos), Latency::and);
   }
 
-  /**
-   * Per second, for either datagrams or links.
-   */
+  /** Per second, for either datagrams or links. */
   Map<Integer, Latency> latencies(boolean ofDatagrams) {
     return latencies.getOrDefault(ofDatagrams, Map.of());
   }
@@ -228,9 +209,7 @@ public final class Recording implements RunObserver {
     return bytesByChannel;
   }
 
-  /**
-   * View entries by state at the end of each second.
-   */
+  /** View entries by state at the end of each second. */
   Map<Integer, Map<String, Long>> counts(long untilNanos) {
     return counts.until(second(untilNanos));
   }

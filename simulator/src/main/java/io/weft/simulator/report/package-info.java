@@ -1,6 +1,4 @@
-/**
- * Run recordings and their HTML reports.
- */
+/** Run recordings and their HTML reports. */
 @NullMarked
 package io.weft.simulator.report;
 

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 
 /** Reads the agents' settings and checks them with the agents' own schema. */
 final class AgentConfig {
-  /** What the simulator decides for each host itself. */
+  /** Keys that the simulator sets per host. */
   private static final List<String> OWN =
       List.of("name", "cluster", "dataDir", "socket", "advertise", "seeds", "labels", "log");
 
@@ -20,10 +20,8 @@ final class AgentConfig {
   }
 
   /**
-   * Reads the settings below a key.
-   *
-   * @param base those that they come on top of
-   * @return only what stands there
+   * Reads the settings under a key and validates them on top of {@code base}. Returns only the
+   * overrides.
    */
   SortedMap<String, String> read(Fields fields, String key, SortedMap<String, String> base) {
     SortedMap<String, String> settings = new TreeMap<>();
@@ -46,7 +44,7 @@ final class AgentConfig {
       case ConfigResult.Valid _ -> {}
       case ConfigResult.Invalid(var errors) -> {
         for (var error : errors) {
-          // What is wrong with the base has been said already.
+          // Errors in the base were already reported.
           if (settings.containsKey(error.key()) || base.isEmpty()) {
             problems.add(
                 lines.getOrDefault(error.key(), fields.line()),

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Draws from a stream as scenarios need it: round values that read well. */
+/** Draws round, readable random values. All ranges are inclusive. */
 final class Draw {
   private final RandomGenerator random;
 
@@ -16,27 +16,24 @@ final class Draw {
     return random.nextDouble() < share;
   }
 
-  /** From least to most, both taken. */
-  int whole(int least, int most) {
-    return least + random.nextInt(most - least + 1);
+  int whole(int min, int max) {
+    return min + random.nextInt(max - min + 1);
   }
 
-  /** From least to most in steps, both taken. */
-  long stepped(long least, long most, long step) {
-    return least + step * random.nextLong((most - least) / step + 1);
+  long stepped(long min, long max, long step) {
+    return min + step * random.nextLong((max - min) / step + 1);
   }
 
-  /** From least to most, both taken, with each order of magnitude equally likely. */
-  long logarithmic(long least, long most) {
-    double value = (least + 1) * StrictMath.pow((most + 2.0) / (least + 1), random.nextDouble());
-    return Math.clamp((long) value - 1, least, most);
+  /** Each order of magnitude is equally likely. */
+  long logarithmic(long min, long max) {
+    double value = (min + 1) * StrictMath.pow((max + 2.0) / (min + 1), random.nextDouble());
+    return Math.clamp((long) value - 1, min, max);
   }
 
   <T> T one(List<T> choices) {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  /** In another order. */
   <T> List<T> shuffled(List<T> items) {
     List<T> rest = new ArrayList<>(items);
     List<T> order = new ArrayList<>();
@@ -46,7 +43,7 @@ final class Draw {
     return order;
   }
 
-  /** So many of them, in their order. */
+  /** A random subset, in the original order. */
   <T> List<T> some(List<T> items, int count) {
     List<T> chosen = shuffled(items).subList(0, count);
     return items.stream().filter(chosen::contains).toList();

@@ -10,22 +10,22 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Draws the faults that a scenario leaves to chance. */
+/** Expands a scenario's random fault entries. */
 final class Expansion {
-  /** No more are drawn for one entry. */
+  /** Per entry. */
   private static final int MAX_DRAWN = 10_000;
 
   private static final long SECOND = 1_000;
   private static final long SHORTEST_MILLIS = 500;
   private static final long LONGEST_MILLIS = 30 * SECOND;
 
-  /** A host that left is back before this. */
+  /** A host that left rejoins within this time. */
   private static final long LONGEST_AWAY_MILLIS = 20 * SECOND;
 
   private static final long STEP_MILLIS = 100;
   private static final int PERCENT = 100;
 
-  /** New addresses lie apart from those that hosts begin with. */
+  /** Disjoint from the initial addresses. */
   private static final String ADDRESS_PREFIX = "10.0.200.";
 
   private static final int MAX_ADDRESSES = 250;
@@ -35,14 +35,13 @@ final class Expansion {
   private final List<Integer> hosts;
 
   /**
-   * Those whose disk may be lost or who may leave: with them gone a majority of the voters, who may
-   * be as few as three, still has its log.
+   * The hosts that may leave or lose their disk, while a majority of three voters keeps its log.
    */
   private final List<Integer> expendable;
 
   private final List<FaultSpec> drawn = new ArrayList<>();
 
-  /** Who cannot be found where it was in the beginning: it moved, or may be another by now. */
+  /** The hosts whose address or identity may have changed. */
   private final SortedSet<Integer> moved;
 
   private int addresses;
@@ -65,7 +64,7 @@ final class Expansion {
     for (FaultSpec fault : scenario.faults()) {
       if (fault instanceof FaultSpec.Random entry) {
         any = true;
-        // What is drawn depends on no other fault.
+        // A separate stream keeps each entry independent of the others.
         Draw draw = new Draw(streams.stream("scenario-faults", index++));
         faults.addAll(new Expansion(draw, entry, hosts).draw());
       } else {
@@ -83,8 +82,8 @@ final class Expansion {
     long at = entry.atMillis();
     List<RandomKind> kinds = possible();
     while (!kinds.isEmpty() && drawn.size() < MAX_DRAWN) {
-      fault(draw.one(kinds), at, lasting(at, LONGEST_MILLIS));
-      // Between half of the pause and one and a half of it.
+      fault(draw.one(kinds), at, duration(at, LONGEST_MILLIS));
+      // 0.5 to 1.5 times the interval.
       at += Math.max(1, entry.everyMillis() / 2 + draw.stepped(0, entry.everyMillis(), 1));
       if (at + SHORTEST_MILLIS > entry.untilMillis()) {
         break;
@@ -107,62 +106,62 @@ final class Expansion {
         .toList();
   }
 
-  /** How long one may last that begins then. */
-  private long lasting(long at, long longest) {
+  /** Draws a duration that ends within the entry's window. */
+  private long duration(long at, long longest) {
     long most = Math.min(longest, entry.untilMillis() - at);
     return most <= SHORTEST_MILLIS
         ? Math.max(1, most)
         : draw.stepped(SHORTEST_MILLIS, most, STEP_MILLIS);
   }
 
-  private void fault(RandomKind kind, long at, long lasting) {
+  private void fault(RandomKind kind, long at, long duration) {
     switch (kind) {
-      case PARTITION -> drawn.add(new FaultSpec.Partition(at, lasting, halves(0), false));
-      case BRIDGE -> drawn.add(new FaultSpec.Partition(at, lasting, halves(1), false));
-      case ONE_WAY -> drawn.add(new FaultSpec.Partition(at, lasting, halves(0), true));
-      case RING -> drawn.add(new FaultSpec.Ring(at, lasting));
-      case ISOLATE -> drawn.add(new FaultSpec.Isolate(at, lasting, few()));
-      case SWIZZLE -> swizzle(at, lasting);
+      case PARTITION -> drawn.add(new FaultSpec.Partition(at, duration, halves(0), false));
+      case BRIDGE -> drawn.add(new FaultSpec.Partition(at, duration, halves(1), false));
+      case ONE_WAY -> drawn.add(new FaultSpec.Partition(at, duration, halves(0), true));
+      case RING -> drawn.add(new FaultSpec.Ring(at, duration));
+      case ISOLATE -> drawn.add(new FaultSpec.Isolate(at, duration, few()));
+      case SWIZZLE -> swizzle(at, duration);
       case FLAP ->
           drawn.add(
               new FaultSpec.Flap(
-                  at, lasting, halves(0), draw.stepped(SHORTEST_MILLIS, 8 * SECOND, STEP_MILLIS)));
-      case LOSS -> drawn.add(new FaultSpec.Loss(at, lasting, few(), rate(5, 80)));
-      case DUPLICATE -> drawn.add(new FaultSpec.Duplicate(at, lasting, few(), rate(5, 60)));
-      case REORDER -> drawn.add(new FaultSpec.Reorder(at, lasting, few(), rate(5, 60)));
+                  at, duration, halves(0), draw.stepped(SHORTEST_MILLIS, 8 * SECOND, STEP_MILLIS)));
+      case LOSS -> drawn.add(new FaultSpec.Loss(at, duration, few(), rate(5, 80)));
+      case DUPLICATE -> drawn.add(new FaultSpec.Duplicate(at, duration, few(), rate(5, 60)));
+      case REORDER -> drawn.add(new FaultSpec.Reorder(at, duration, few(), rate(5, 60)));
       case DELAY ->
-          drawn.add(new FaultSpec.Delay(at, lasting, few(), draw.stepped(20, 2 * SECOND, 10)));
+          drawn.add(new FaultSpec.Delay(at, duration, few(), draw.stepped(20, 2 * SECOND, 10)));
       case BLOCK ->
           drawn.add(
               new FaultSpec.Block(
-                  at, lasting, halves(0), draw.chance(0.5) ? Protocol.UDP : Protocol.TCP));
+                  at, duration, halves(0), draw.chance(0.5) ? Protocol.UDP : Protocol.TCP));
       case CRASH -> {
         boolean lose = draw.chance(0.5);
         boolean torn = lose && draw.chance(0.5);
-        boolean forGood = !expendable.isEmpty() && draw.chance(0.1);
+        boolean permanent = !expendable.isEmpty() && draw.chance(0.1);
         drawn.add(
-            forGood
+            permanent
                 ? new FaultSpec.Crash(at, 0, expendable, lose, torn)
-                : new FaultSpec.Crash(at, lasting, few(), lose, torn));
+                : new FaultSpec.Crash(at, duration, few(), lose, torn));
       }
-      case PAUSE -> drawn.add(new FaultSpec.Pause(at, lasting, few()));
+      case PAUSE -> drawn.add(new FaultSpec.Pause(at, duration, few()));
       case CLOCK_JUMP -> {
         long by = draw.stepped(-120 * SECOND, 120 * SECOND, SECOND);
         drawn.add(new FaultSpec.ClockJump(at, few(), by));
       }
       case CLOCK_DRIFT -> {
         double rate = draw.whole(95, 105) / (double) PERCENT;
-        drawn.add(new FaultSpec.ClockDrift(at, lasting, few(), rate));
+        drawn.add(new FaultSpec.ClockDrift(at, duration, few(), rate));
       }
-      case SLOW_DISK -> drawn.add(new FaultSpec.SlowDisk(at, lasting, few(), draw.whole(2, 100)));
-      case FULL_DISK -> drawn.add(new FaultSpec.FullDisk(at, lasting, few()));
+      case SLOW_DISK -> drawn.add(new FaultSpec.SlowDisk(at, duration, few(), draw.whole(2, 100)));
+      case FULL_DISK -> drawn.add(new FaultSpec.FullDisk(at, duration, few()));
       case CORRUPT_FILE ->
           drawn.add(
               new FaultSpec.CorruptFile(
                   at, expendable, draw.one(FaultParser.FILES), draw.whole(1, 16)));
       case LEAVE -> {
         drawn.add(new FaultSpec.Leave(at, expendable));
-        drawn.add(new FaultSpec.Join(at + lasting(at, LONGEST_AWAY_MILLIS), expendable));
+        drawn.add(new FaultSpec.Join(at + duration(at, LONGEST_AWAY_MILLIS), expendable));
       }
       case WIPE -> drawn.add(new FaultSpec.Wipe(at, expendable));
       case UPGRADE -> drawn.add(new FaultSpec.Upgrade(at, upgraded(), otherConfig()));
@@ -170,7 +169,7 @@ final class Expansion {
     }
   }
 
-  /** Two groups that have so many hosts in common. */
+  /** Two groups with {@code shared} hosts in common. */
   private List<List<Integer>> halves(int shared) {
     List<Integer> order = draw.shuffled(hosts);
     int cut = draw.whole(1, hosts.size() - 1 - shared);
@@ -181,7 +180,7 @@ final class Expansion {
     return List.of(first, second);
   }
 
-  /** One host or more, mostly few. */
+  /** At least one host, usually few. */
   private List<Integer> few() {
     int count = 1;
     while (count < hosts.size() && draw.chance(0.3)) {
@@ -194,10 +193,10 @@ final class Expansion {
     return draw.whole(leastPercent, mostPercent) / (double) PERCENT;
   }
 
-  private void swizzle(long at, long lasting) {
+  private void swizzle(long at, long duration) {
     List<Integer> order = draw.shuffled(draw.some(hosts, draw.whole(1, hosts.size())));
     List<Integer> back = draw.shuffled(order);
-    long step = Math.max(1, lasting / (2L * order.size()));
+    long step = Math.max(1, duration / (2L * order.size()));
     for (int i = 0; i < order.size(); i++) {
       long begin = at + i * step;
       long end = at + (order.size() + back.indexOf(order.get(i))) * step;
@@ -218,10 +217,10 @@ final class Expansion {
 
   private void address(long at) {
     int host = draw.one(hosts);
-    // Hosts that all move while they are apart could find each other by no means: one stays.
+    // One host keeps its address, or partitioned hosts could never find each other again.
     boolean lastThatStayed = moved.size() >= hosts.size() - 1 && !moved.contains(host);
     if (addresses < MAX_ADDRESSES && !lastThatStayed) {
-      // Not twice the same: what was another's yesterday confuses nobody here.
+      // Addresses are not reused.
       addresses++;
       moved.add(host);
       drawn.add(new FaultSpec.Address(at, host, ADDRESS_PREFIX + addresses));

@@ -6,13 +6,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What must hold.
+ * A scenario's expectations.
  *
- * @param convergedWithinMillis how long after the last fault's end all must be well
- * @param invariants those judged, such as {@code INV-IPAM-1}; none: all of them
- * @param sometimes marks that a sweep must reach at least once
- * @param servedWithinMillis how long after a user first asks for an endpoint it must be there; 0:
- *     it may take any time, or fail
+ * @param convergedWithinMillis the time to converge after the last fault ends
+ * @param invariants those to check, such as {@code INV-IPAM-1}; empty for all
+ * @param sometimes coverage marks that a sweep must reach at least once
+ * @param servedWithinMillis the deadline of an attach, from its first attempt; 0 allows any delay
+ *     or failure
  */
 public record Expect(
     long convergedWithinMillis,
@@ -20,7 +20,7 @@ public record Expect(
     List<String> sometimes,
     long servedWithinMillis) {
 
-  /** Without a bound for users. */
+  /** Creates expectations without an attach deadline. */
   public Expect(long convergedWithinMillis, SortedSet<String> invariants, List<String> sometimes) {
     this(convergedWithinMillis, invariants, sometimes, 0);
   }
@@ -31,7 +31,7 @@ public record Expect(
     sometimes = List.copyOf(sometimes);
   }
 
-  /** Whether an invariant is judged. */
+  /** Whether an invariant is checked. */
   public boolean judges(String invariant) {
     return invariants.isEmpty() || invariants.contains(invariant);
   }

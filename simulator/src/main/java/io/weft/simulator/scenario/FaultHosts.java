@@ -2,9 +2,9 @@ package io.weft.simulator.scenario;
 
 import java.util.List;
 
-/** The hosts that faults name one by one. */
+/** The hosts that a fault targets individually. */
 public final class FaultHosts {
-  /** Stands for whoever leads the registry when the fault begins. */
+  /** Stands for the registry leader at the start of the fault. */
   public static final int LEADER = 0;
 
   /** What scenario files write for {@link #LEADER}. */
@@ -12,7 +12,7 @@ public final class FaultHosts {
 
   private FaultHosts() {}
 
-  /** Those that it names so; none where it speaks of groups, or of all. */
+  /** Returns the targets; empty for a fault on groups or on all hosts. */
   public static List<Integer> of(FaultSpec fault) {
     return switch (fault) {
       case FaultSpec.Isolate f -> f.hosts();
@@ -40,7 +40,7 @@ public final class FaultHosts {
     };
   }
 
-  /** The same fault on other hosts, where it names them one by one. */
+  /** Retargets a fault that has a host list. */
   public static FaultSpec on(FaultSpec fault, List<Integer> hosts) {
     return switch (fault) {
       case FaultSpec.Isolate f -> new FaultSpec.Isolate(f.atMillis(), f.forMillis(), hosts);

@@ -13,16 +13,16 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Reads what goes wrong. */
+/** Parses faults. */
 final class FaultParser {
   static final List<String> FILES = List.of("registry-log", "endpoints");
   private static final long MAX_JUMP_MILLIS = 3_650L * 24 * 3_600_000;
   private static final long MAX_DELAY_MILLIS = 60_000;
   private static final long MIN_PERIOD_MILLIS = 100;
   private static final long MIN_RANDOM_EVERY_MILLIS = 100;
-  private static final long MIN_AGAIN_MILLIS = 100;
+  private static final long MIN_REPEAT_MILLIS = 100;
 
-  /** No entry stands for more faults. */
+  /** The maximum repetitions of an entry. */
   private static final int MAX_TIMES = 10_000;
 
   private static final int MAX_FACTOR = 100_000;
@@ -34,7 +34,7 @@ final class FaultParser {
   private static final List<String> PROTOCOLS =
       Stream.of(Protocol.values()).map(Shape::key).toList();
 
-  /** What takes but an instant, or says itself how long it lasts. */
+  /** Kinds that take no {@code for} key. */
   private static final Set<FaultKind> INSTANT =
       EnumSet.of(
           FaultKind.CLOCK_JUMP,
@@ -115,7 +115,7 @@ final class FaultParser {
     return faults;
   }
 
-  /** The fault that an entry describes, once for each time that it strikes. */
+  /** Returns one fault per repetition of the entry. */
   private List<FaultSpec> fault(YamlNode node, String path) {
     Fields entry = Fields.open(node, path, problems, KEYS);
     List<FaultKind> kinds = Stream.of(FaultKind.values()).filter(k -> entry.has(k.key())).toList();
@@ -128,12 +128,12 @@ final class FaultParser {
     if (entry.has("for") && INSTANT.contains(kind)) {
       entry.wrong("for", "cannot be used with " + kind.key() + ", which is instantaneous");
     }
-    long lasting = entry.value("for", Shape.duration(1, ScenarioParser.MAX_MILLIS), 0L);
-    boolean again = entry.has("every");
-    if (again && kind == FaultKind.RANDOM) {
+    long forMillis = entry.value("for", Shape.duration(1, ScenarioParser.MAX_MILLIS), 0L);
+    boolean repeats = entry.has("every");
+    if (repeats && kind == FaultKind.RANDOM) {
       entry.wrong("every", "must be nested under random");
     }
-    if (entry.has("until") && !again && kind != FaultKind.RANDOM) {
+    if (entry.has("until") && !repeats && kind != FaultKind.RANDOM) {
       entry.wrong("until", "is only valid with random or 'every'; use 'for'");
     }
     if (entry.has("oneWay") && kind != FaultKind.PARTITION) {
@@ -141,16 +141,17 @@ final class FaultParser {
     }
     YamlNode body = entry.get(kind.key()).orElse(new YamlNode.Nothing(node.line()));
     List<FaultSpec> faults = new ArrayList<>();
-    faults.add(read(kind, at, lasting, entry, body));
-    if (again && kind != FaultKind.RANDOM) {
+    faults.add(read(kind, at, forMillis, entry, body));
+    if (repeats && kind != FaultKind.RANDOM) {
       long every =
-          entry.required("every", Shape.duration(MIN_AGAIN_MILLIS, durationMillis), durationMillis);
+          entry.required(
+              "every", Shape.duration(MIN_REPEAT_MILLIS, durationMillis), durationMillis);
       long until = entry.value("until", Shape.duration(0, durationMillis), durationMillis);
       if ((until - at) / every >= MAX_TIMES) {
         entry.wrong("every", "expands to more than %d faults".formatted(MAX_TIMES));
       }
       for (long next = at + every; next <= until && problems.errors().isEmpty(); next += every) {
-        faults.add(read(kind, next, lasting, entry, body));
+        faults.add(read(kind, next, forMillis, entry, body));
       }
     }
     return faults;
@@ -160,68 +161,68 @@ final class FaultParser {
     return Fields.open(body, entry.at(kind.key()), problems, List.of(keys));
   }
 
-  private FaultSpec read(FaultKind kind, long at, long lasting, Fields entry, YamlNode node) {
+  private FaultSpec read(FaultKind kind, long at, long forMillis, Fields entry, YamlNode node) {
     return switch (kind) {
-      case PARTITION -> partition(at, lasting, entry, node);
-      case ISOLATE -> new FaultSpec.Isolate(at, lasting, hosts(body(node, entry, kind, "hosts")));
+      case PARTITION -> partition(at, forMillis, entry, node);
+      case ISOLATE -> new FaultSpec.Isolate(at, forMillis, hosts(body(node, entry, kind, "hosts")));
       case RING -> {
         body(node, entry, kind);
-        yield new FaultSpec.Ring(at, lasting);
+        yield new FaultSpec.Ring(at, forMillis);
       }
       case FLAP -> {
         Fields f = body(node, entry, kind, "groups", "period");
         yield new FaultSpec.Flap(
             at,
-            lasting,
+            forMillis,
             groups(f, "groups"),
             f.required("period", Shape.duration(MIN_PERIOD_MILLIS, durationMillis), 1_000L));
       }
       case LOSS -> {
         Fields f = body(node, entry, kind, "hosts", "rate");
-        yield new FaultSpec.Loss(at, lasting, hosts(f), rate(f));
+        yield new FaultSpec.Loss(at, forMillis, hosts(f), rate(f));
       }
       case DUPLICATE -> {
         Fields f = body(node, entry, kind, "hosts", "rate");
-        yield new FaultSpec.Duplicate(at, lasting, hosts(f), rate(f));
+        yield new FaultSpec.Duplicate(at, forMillis, hosts(f), rate(f));
       }
       case REORDER -> {
         Fields f = body(node, entry, kind, "hosts", "rate");
-        yield new FaultSpec.Reorder(at, lasting, hosts(f), rate(f));
+        yield new FaultSpec.Reorder(at, forMillis, hosts(f), rate(f));
       }
       case DELAY -> {
         Fields f = body(node, entry, kind, "hosts", "by");
         yield new FaultSpec.Delay(
-            at, lasting, hosts(f), f.required("by", Shape.duration(1, MAX_DELAY_MILLIS), 1L));
+            at, forMillis, hosts(f), f.required("by", Shape.duration(1, MAX_DELAY_MILLIS), 1L));
       }
       case MTU -> {
         Fields f = body(node, entry, kind, "hosts", "to");
         Shape<Integer> bytes =
             Shape.whole(PlaceParser.MIN_MTU, PlaceParser.MAX_MTU, Literals::bytes);
         yield new FaultSpec.Mtu(
-            at, lasting, hosts(f), f.required("to", bytes, PlaceParser.MIN_MTU));
+            at, forMillis, hosts(f), f.required("to", bytes, PlaceParser.MIN_MTU));
       }
-      case BLOCK -> block(at, lasting, body(node, entry, kind, "between", "protocol"));
+      case BLOCK -> block(at, forMillis, body(node, entry, kind, "between", "protocol"));
       case CRASH -> {
         Fields f = body(node, entry, kind, "hosts", "loseUnsynced", "tornWrite");
         yield new FaultSpec.Crash(
             at,
-            lasting,
+            forMillis,
             hosts(f),
             f.value("loseUnsynced", Shape.FLAG, false),
             f.value("tornWrite", Shape.FLAG, false));
       }
-      case PAUSE -> new FaultSpec.Pause(at, lasting, hosts(body(node, entry, kind, "hosts")));
+      case PAUSE -> new FaultSpec.Pause(at, forMillis, hosts(body(node, entry, kind, "hosts")));
       case FULL_DISK ->
-          new FaultSpec.FullDisk(at, lasting, hosts(body(node, entry, kind, "hosts")));
+          new FaultSpec.FullDisk(at, forMillis, hosts(body(node, entry, kind, "hosts")));
       case SLOW_DISK -> {
         Fields f = body(node, entry, kind, "hosts", "factor");
         yield new FaultSpec.SlowDisk(
-            at, lasting, hosts(f), f.required("factor", Shape.decimal(1, MAX_FACTOR), 1.0));
+            at, forMillis, hosts(f), f.required("factor", Shape.decimal(1, MAX_FACTOR), 1.0));
       }
       case CLOCK_DRIFT -> {
         Fields f = body(node, entry, kind, "hosts", "rate");
         Shape<Double> rate = Shape.decimal(PlaceParser.MIN_DRIFT, PlaceParser.MAX_DRIFT);
-        yield new FaultSpec.ClockDrift(at, lasting, hosts(f), f.required("rate", rate, 1.0));
+        yield new FaultSpec.ClockDrift(at, forMillis, hosts(f), f.required("rate", rate, 1.0));
       }
       case SNAPSHOT, RESTORE, CLONE, MIGRATE, REBIND -> instant(kind, at, entry, node);
       case CLOCK_JUMP, CORRUPT_FILE, LEAVE, JOIN, WIPE, UPGRADE, ADDRESS, RANDOM ->
@@ -280,19 +281,20 @@ final class FaultParser {
     };
   }
 
-  /** Either the groups alone, or keys with values. */
-  private FaultSpec partition(long at, long lasting, Fields entry, YamlNode node) {
+  /** Accepts a list of groups, or a mapping. */
+  private FaultSpec partition(long at, long forMillis, Fields entry, YamlNode node) {
     boolean oneWay = entry.value("oneWay", Shape.FLAG, false);
     String path = entry.at(FaultKind.PARTITION.key());
     if (node instanceof YamlNode.Mapping) {
       Fields f = Fields.open(node, path, problems, List.of("groups", "oneWay"));
       return new FaultSpec.Partition(
-          at, lasting, groups(f, "groups"), f.value("oneWay", Shape.FLAG, oneWay));
+          at, forMillis, groups(f, "groups"), f.value("oneWay", Shape.FLAG, oneWay));
     }
-    return new FaultSpec.Partition(at, lasting, Fields.groups(node, path, problems, host), oneWay);
+    return new FaultSpec.Partition(
+        at, forMillis, Fields.groups(node, path, problems, host), oneWay);
   }
 
-  private FaultSpec block(long at, long lasting, Fields f) {
+  private FaultSpec block(long at, long forMillis, Fields f) {
     List<List<Integer>> between = groups(f, "between");
     if (between.size() != 2) {
       f.wrong("between", "must be two groups, such as [[1], [2, 3]]");
@@ -300,7 +302,7 @@ final class FaultParser {
     }
     String protocol = f.required("protocol", Shape.choice(PROTOCOLS), PROTOCOLS.getFirst());
     return new FaultSpec.Block(
-        at, lasting, between, Protocol.valueOf(protocol.toUpperCase(Locale.ROOT)));
+        at, forMillis, between, Protocol.valueOf(protocol.toUpperCase(Locale.ROOT)));
   }
 
   private FaultSpec random(long at, Fields entry, YamlNode node) {
@@ -323,7 +325,6 @@ final class FaultParser {
         f.required("every", Shape.duration(MIN_RANDOM_EVERY_MILLIS, durationMillis), 1_000L));
   }
 
-  /** By name or number, or whoever leads then. */
   private List<Integer> hosts(Fields f) {
     List<Integer> hosts = f.requiredValues("hosts", hostOrLeader);
     return hosts.stream().distinct().toList();

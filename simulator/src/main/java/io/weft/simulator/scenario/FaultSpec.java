@@ -6,29 +6,29 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Something that goes wrong, or that operators do. Hosts are given by their numbers. Faults overlap
- * freely: each is lifted by itself, and what several do to one path or host adds up.
+ * A fault or operator action, on hosts identified by number. Faults may overlap: their effects
+ * accumulate, and each heals independently.
  */
 public sealed interface FaultSpec {
-  /** When it begins, in virtual milliseconds since the run began. */
+  /** The start, in virtual milliseconds from the start of the run. */
   long atMillis();
 
-  /** How long it lasts, in milliseconds; 0: for good, or it takes but an instant. */
+  /** The duration in milliseconds; 0 if permanent or instantaneous. */
   long forMillis();
 
-  /** What a scenario file calls it. */
+  /** The kind, as named in scenario files. */
   FaultKind kind();
 
-  /** When it has ended, in virtual milliseconds; what lasts for good ends as it begins. */
+  /** The end in virtual milliseconds; equal to the start for a permanent fault. */
   default long endMillis() {
     return atMillis() + forMillis();
   }
 
   /**
-   * Only hosts that share a group reach each other. Groups may overlap (a bridge: the shared host
-   * reaches both sides); a host in no group is cut off.
+   * Only hosts that share a group can communicate. A host in several groups is a bridge, and a host
+   * in none is isolated.
    *
-   * @param oneWay what hosts of the first group only send to the others is lost, all else passes
+   * @param oneWay drop only traffic from the first group to the other hosts
    */
   record Partition(long atMillis, long forMillis, List<List<Integer>> groups, boolean oneWay)
       implements FaultSpec {
@@ -43,7 +43,7 @@ public sealed interface FaultSpec {
     }
   }
 
-  /** Each of these hosts reaches nobody. */
+  /** Disconnects each of these hosts from all others. */
   record Isolate(long atMillis, long forMillis, List<Integer> hosts) implements FaultSpec {
     /** Copies the list. */
     public Isolate {
@@ -56,7 +56,7 @@ public sealed interface FaultSpec {
     }
   }
 
-  /** Each host reaches only a majority, its neighbours on a ring, no two the same. */
+  /** Each host reaches a different majority: its neighbours on a ring. */
   record Ring(long atMillis, long forMillis) implements FaultSpec {
     @Override
     public FaultKind kind() {
@@ -64,11 +64,7 @@ public sealed interface FaultSpec {
     }
   }
 
-  /**
-   * A partition that comes and goes.
-   *
-   * @param periodMillis it holds for half of this, then not for the other half
-   */
+  /** An intermittent partition, active for half of each period. */
   record Flap(long atMillis, long forMillis, List<List<Integer>> groups, long periodMillis)
       implements FaultSpec {
     /** Copies the lists. */
@@ -82,7 +78,9 @@ public sealed interface FaultSpec {
     }
   }
 
-  /** A share of the datagrams from and to these hosts gets lost, beside the network's own loss. */
+  /**
+   * Drops a fraction of these hosts' datagrams, in both directions, in addition to the base loss.
+   */
   record Loss(long atMillis, long forMillis, List<Integer> hosts, double rate)
       implements FaultSpec {
     /** Copies the list. */
@@ -96,7 +94,7 @@ public sealed interface FaultSpec {
     }
   }
 
-  /** A share of the datagrams from and to these hosts arrives twice. */
+  /** Duplicates a fraction of these hosts' datagrams, in both directions. */
   record Duplicate(long atMillis, long forMillis, List<Integer> hosts, double rate)
       implements FaultSpec {
     /** Copies the list. */
@@ -110,7 +108,7 @@ public sealed interface FaultSpec {
     }
   }
 
-  /** A share of the datagrams from and to these hosts is overtaken by later ones. */
+  /** Reorders a fraction of these hosts' datagrams, in both directions. */
   record Reorder(long atMillis, long forMillis, List<Integer> hosts, double rate)
       implements FaultSpec {
     /** Copies the list. */
@@ -124,7 +122,7 @@ public sealed interface FaultSpec {
     }
   }
 
-  /** All that goes from and to these hosts takes longer by this, each way. */
+  /** Adds latency to all of these hosts' traffic, in each direction. */
   record Delay(long atMillis, long forMillis, List<Integer> hosts, long byMillis)
       implements FaultSpec {
     /** Copies the list. */
@@ -151,11 +149,7 @@ public sealed interface FaultSpec {
     }
   }
 
-  /**
-   * One protocol is lost between two groups, both ways.
-   *
-   * @param between two groups
-   */
+  /** Blocks one protocol between two groups, in both directions. */
   record Block(long atMillis, long forMillis, List<List<Integer>> between, Protocol protocol)
       implements FaultSpec {
     /** Copies the lists. */
@@ -170,11 +164,10 @@ public sealed interface FaultSpec {
   }
 
   /**
-   * The process ends without a word; after {@code forMillis} it starts again, or never when that is
-   * 0.
+   * Kills the process, and restarts it after {@code forMillis} unless that is 0.
    *
-   * @param loseUnsynced what was written and not synced is gone
-   * @param tornWrite the last unsynced write is left half done
+   * @param loseUnsynced discard unsynced writes
+   * @param tornWrite leave the last unsynced write incomplete
    */
   record Crash(
       long atMillis, long forMillis, List<Integer> hosts, boolean loseUnsynced, boolean tornWrite)
@@ -190,7 +183,7 @@ public sealed interface FaultSpec {
     }
   }
 
-  /** The process stands still (SIGSTOP, a frozen virtual machine), and goes on. */
+  /** Suspends the process, as SIGSTOP or a frozen virtual machine does. */
   record Pause(long atMillis, long forMillis, List<Integer> hosts) implements FaultSpec {
     /** Copies the list. */
     public Pause {
@@ -235,7 +228,7 @@ public sealed interface FaultSpec {
     }
   }
 
-  /** Each write and sync takes so many times as long. */
+  /** Multiplies the latency of writes and syncs. */
   record SlowDisk(long atMillis, long forMillis, List<Integer> hosts, double factor)
       implements FaultSpec {
     /** Copies the list. */
@@ -249,7 +242,7 @@ public sealed interface FaultSpec {
     }
   }
 
-  /** Writes fail for want of space. */
+  /** Writes fail because the disk is full. */
   record FullDisk(long atMillis, long forMillis, List<Integer> hosts) implements FaultSpec {
     /** Copies the list. */
     public FullDisk {
@@ -263,10 +256,9 @@ public sealed interface FaultSpec {
   }
 
   /**
-   * Bytes of a file change on the disk.
+   * Corrupts a number of bytes in a file.
    *
-   * @param file which: {@code registry-log} or {@code endpoints}
-   * @param bytes how many
+   * @param file {@code registry-log} or {@code endpoints}
    */
   record CorruptFile(long atMillis, List<Integer> hosts, String file, int bytes)
       implements FaultSpec {
@@ -322,7 +314,7 @@ public sealed interface FaultSpec {
     }
   }
 
-  /** A stopped host starts, or a new one joins; one that is to join has not run before. */
+  /** Starts a stopped host, or joins a new one that has not run before. */
   record Join(long atMillis, List<Integer> hosts) implements FaultSpec {
     /** Copies the list. */
     public Join {
@@ -359,13 +351,13 @@ public sealed interface FaultSpec {
   }
 
   /**
-   * The hosts restart, one after the other, with other settings.
+   * A rolling restart with changed settings.
    *
-   * @param config what differs from the scenario's, by flattened agent keys
+   * @param config overrides, by dotted agent key
    */
   record Upgrade(long atMillis, List<Integer> hosts, SortedMap<String, String> config)
       implements FaultSpec {
-    /** From one host's restart to the next one's. */
+    /** The interval between restarts. */
     public static final long ROLLING_MILLIS = 3_000;
 
     /** Copies the collections. */
@@ -379,7 +371,7 @@ public sealed interface FaultSpec {
       return 0;
     }
 
-    /** It is lifted by nobody, and yet goes on until the last host has been started anew. */
+    /** Ends once the last host has restarted. */
     @Override
     public long endMillis() {
       return atMillis + hosts.size() * ROLLING_MILLIS;
@@ -409,11 +401,10 @@ public sealed interface FaultSpec {
   }
 
   /**
-   * Faults drawn from the run's seed. {@link Scenarios#concrete} replaces it by those drawn; a run
-   * never sees it.
+   * Faults drawn from the seed. {@link Scenarios#concrete} expands them before a run.
    *
-   * @param untilMillis none begins after this, nor lasts beyond it
-   * @param everyMillis one begins each time so much has passed, on average
+   * @param untilMillis the latest end of any fault
+   * @param everyMillis the mean interval between faults
    */
   record Random(long atMillis, long untilMillis, List<RandomKind> kinds, long everyMillis)
       implements FaultSpec {

@@ -8,8 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of one mapping. What is wrong is noted, and a value that may stand in for it is given
- * back, so that reading goes on and finds the rest.
+ * Reads a YAML mapping. Records errors and returns placeholders, so that one pass finds all errors.
  */
 final class Fields {
   private final YamlNode.@Nullable Mapping mapping;
@@ -17,7 +16,6 @@ final class Fields {
   private final String path;
   private final Problems problems;
 
-  /** Collects what is wrong. */
   static final class Problems {
     private static final int MAX_ERRORS = 100;
 
@@ -46,7 +44,7 @@ final class Fields {
     this.problems = problems;
   }
 
-  /** Opens a mapping, and notes the keys in it that are unknown. Nothing is an empty mapping. */
+  /** Opens a mapping and reports unknown keys. A missing value is an empty mapping. */
   static Fields open(YamlNode node, String path, Problems problems, List<String> known) {
     if (!(node instanceof YamlNode.Mapping mapping)) {
       if (!(node instanceof YamlNode.Nothing)) {
@@ -66,7 +64,7 @@ final class Fields {
     return new Fields(mapping, node.line(), path, problems);
   }
 
-  /** Opens a mapping whose keys somebody else has looked through. */
+  /** Opens a mapping whose keys were already validated. */
   static Fields inside(YamlNode.Mapping mapping, String path, Problems problems) {
     return new Fields(mapping, mapping.line(), path, problems);
   }
@@ -75,7 +73,6 @@ final class Fields {
     return path.isEmpty() ? key : path + "." + key;
   }
 
-  /** The path of a key here. */
   String at(String key) {
     return at(path, key);
   }
@@ -88,7 +85,7 @@ final class Fields {
     return problems;
   }
 
-  /** Notes what is wrong with the whole, or with a key. */
+  /** Reports an error for a key, or for the mapping if the key is empty. */
   void wrong(String key, String message) {
     int where = line;
     if (mapping != null) {
@@ -102,27 +99,26 @@ final class Fields {
     return mapping != null && mapping.get(key) != null;
   }
 
-  /** The value of a key, when there is one. */
   Optional<YamlNode> get(String key) {
     return mapping == null
         ? Optional.empty()
         : Optional.ofNullable(mapping.get(key)).map(YamlNode.Entry::value);
   }
 
-  /** A single value; the fallback when the key is missing or wrong. */
+  /** Returns the fallback if the key is missing or invalid. */
   <T> T value(String key, Shape<T> shape, T fallback) {
     return get(key).flatMap(node -> scalar(node, at(key), shape)).orElse(fallback);
   }
 
-  /** A single value that must be there; the stand-in when it is missing or wrong. */
-  <T> T required(String key, Shape<T> shape, T standIn) {
+  /** Like {@link #value}, but a missing key is an error. */
+  <T> T required(String key, Shape<T> shape, T placeholder) {
     if (!has(key)) {
       problems.add(line, path, "'" + key + "' is missing: " + shape.allowed());
     }
-    return value(key, shape, standIn);
+    return value(key, shape, placeholder);
   }
 
-  /** A list of single values, or one of them; empty when the key is missing or wrong. */
+  /** Returns an empty list if the key is missing or invalid. */
   <T> List<T> values(String key, Shape<T> shape) {
     return get(key).map(node -> list(node, at(key), shape)).orElse(List.of());
   }
@@ -139,7 +135,7 @@ final class Fields {
     return values;
   }
 
-  /** A list that must be there and not be empty. */
+  /** Like {@link #values}, but a missing or empty list is an error. */
   <T> List<T> requiredValues(String key, Shape<T> shape) {
     List<T> values = values(key, shape);
     boolean empty =
@@ -150,7 +146,6 @@ final class Fields {
     return values;
   }
 
-  /** Lists within a list. */
   static <T> List<List<T>> groups(YamlNode node, String where, Problems problems, Shape<T> shape) {
     List<List<T>> groups = new ArrayList<>();
     Fields anywhere = new Fields(null, node.line(), where, problems);
@@ -190,7 +185,7 @@ final class Fields {
     return value;
   }
 
-  /** The keys and values of a mapping within, as written; nested keys are joined by points. */
+  /** Collects a nested mapping's raw values under dotted keys. */
   void flatten(String key, Map<String, String> into, Map<String, Integer> lines) {
     get(key).ifPresent(node -> flatten(node, "", at(key), into, lines));
   }

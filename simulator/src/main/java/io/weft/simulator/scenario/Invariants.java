@@ -62,7 +62,7 @@ public final class Invariants {
     return Math.max(30_000, expect.convergedWithinMillis() / 2);
   }
 
-  /** Those that nobody looks at in a run of which this is expected. */
+  /** The invariants that these expectations leave unchecked. */
   public static List<String> notJudged(Expect expect) {
     return JUDGED.stream().filter(invariant -> !expect.judges(invariant)).toList();
   }

@@ -1,10 +1,10 @@
 package io.weft.simulator.scenario;
 
 /**
- * How the paths between two places differ from the rest of the network.
+ * Overrides the network between two locations.
  *
- * @param a a region, or a host's name; the same as {@code b} for the paths inside a region
- * @param oneWay only what goes from {@code a} to {@code b}
- * @param network the whole of it, not only what differs
+ * @param a a region or host name; equal to {@code b} for paths within a region
+ * @param oneWay apply only from {@code a} to {@code b}
+ * @param network the complete specification, not a delta
  */
 public record LinkSpec(String a, String b, boolean oneWay, NetworkSpec network) {}

@@ -2,9 +2,8 @@ package io.weft.simulator.scenario;
 
 import java.util.List;
 
-/** The situations that a run marks when it meets them; a scenario may expect them of a sweep. */
+/** Coverage marks that a run records, and that a scenario may require of a sweep. */
 public final class Marks {
-  /** All of them. */
   public static final List<String> ALL =
       List.of(
           "address-relabelled",
@@ -62,7 +61,7 @@ public final class Marks {
           "tunnel-rekeyed",
           "tunnel-up");
 
-  /** What a sweep of drawn scenarios meets again and again; else it tests less than it seems to. */
+  /** The marks that every sweep of generated scenarios must reach. */
   public static final List<String> OF_EVERY_SWEEP =
       List.of(
           "answers-in-order",

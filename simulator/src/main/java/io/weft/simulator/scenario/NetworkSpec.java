@@ -1,16 +1,15 @@
 package io.weft.simulator.scenario;
 
 /**
- * How a path behaves, each direction by itself.
+ * The characteristics of a path, per direction. Fractions are in [0, 1).
  *
- * @param latencyMedianMicros half of the packets take no longer, one way; above 0
- * @param latencyP99Micros 99 of 100 packets take no longer; not below the median
- * @param loss the share of datagrams lost, from 0 to below 1
- * @param duplicate the share of datagrams that arrive twice, from 0 to below 1
- * @param reorder the share of datagrams held back so that later ones overtake them, from 0 to below
- *     1
- * @param bandwidthBitsPerSecond 0: no limit
- * @param mtu the largest IP packet carried, in bytes
+ * @param latencyMedianMicros one-way; positive
+ * @param latencyP99Micros at least the median
+ * @param loss the fraction of datagrams dropped
+ * @param duplicate the fraction duplicated
+ * @param reorder the fraction reordered
+ * @param bandwidthBitsPerSecond 0 for unlimited
+ * @param mtu the largest IP packet, in bytes
  */
 public record NetworkSpec(
     long latencyMedianMicros,
@@ -36,7 +35,7 @@ public record NetworkSpec(
     }
   }
 
-  /** One site: 0.5 ms, 5 ms at worst, nothing lost, no limit, 1500 bytes. */
+  /** A lossless LAN: 0.5 ms median, 5 ms p99, unlimited bandwidth, MTU 1500. */
   public static NetworkSpec site() {
     return new NetworkSpec(500, 5_000, 0, 0, 0, 0, 1_500);
   }

@@ -32,7 +32,7 @@ final class PlaceParser {
   private static final long NAT_TIMEOUT_MILLIS = 30_000;
   private static final Shape<Long> NAT_TIMEOUT = Shape.duration(1_000, 3_600_000);
 
-  /** Without a 99th percentile of its own, a latency's is so many times its median. */
+  /** The default p99 latency, as a multiple of the median. */
   private static final int P99_FACTOR = 4;
 
   private static final List<String> NETWORK_KEYS =
@@ -122,10 +122,10 @@ final class PlaceParser {
   }
 
   /**
-   * Reads how a network behaves.
+   * Parses a network specification.
    *
-   * @param base what counts where nothing is said
-   * @param beside other keys that may stand there
+   * @param base the defaults
+   * @param beside other keys allowed in the same mapping
    */
   NetworkSpec network(YamlNode node, String path, NetworkSpec base, List<String> beside) {
     Fields fields =

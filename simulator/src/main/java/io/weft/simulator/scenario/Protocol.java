@@ -1,8 +1,8 @@
 package io.weft.simulator.scenario;
 
-/** What travels between hosts. */
+/** A transport protocol between hosts. */
 public enum Protocol {
-  /** Datagrams of gossip. */
+  /** Gossip datagrams. */
   UDP,
   /** Links. */
   TCP,

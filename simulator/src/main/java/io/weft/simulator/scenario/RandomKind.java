@@ -7,7 +7,7 @@ public enum RandomKind {
   /** Two halves that share one host. */
   BRIDGE("bridge"),
   RING("ring"),
-  /** One half no longer reaches the other, but hears it. */
+  /** An asymmetric partition. */
   ONE_WAY("oneWay"),
   ISOLATE("isolate"),
   /** Hosts are cut off one after the other and come back in another order. */

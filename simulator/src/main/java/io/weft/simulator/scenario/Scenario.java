@@ -11,19 +11,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A run's plan. Together with the seed it decides all that happens.
+ * The description of a run, which with the seed determines it completely.
  *
- * @param name what reports call it
- * @param seed the seed when nobody gives another
- * @param durationMillis how long workload and faults go on, in virtual time; the demand for
- *     convergence may last beyond it
- * @param hosts ascending by number, which may have gaps
- * @param network every path but those of {@code links}
- * @param links later ones win
- * @param config the agent's settings on every host, by flattened keys such as {@code
- *     gossip.probeInterval}, as they would be written in a file
- * @param workload ascending by time
- * @param faults ascending by time
+ * @param seed the default seed
+ * @param durationMillis the virtual time of workload and faults; convergence checks may run longer
+ * @param hosts sorted by number, possibly with gaps
+ * @param network the default for paths not in {@code links}
+ * @param links later entries take precedence
+ * @param config agent settings for all hosts, by dotted key such as {@code gossip.probeInterval}
+ * @param workload sorted by time
+ * @param faults sorted by time
  */
 public record Scenario(
     String name,
@@ -48,43 +45,43 @@ public record Scenario(
     faults = List.copyOf(faults);
   }
 
-  /** The same with another name. */
+  /** Returns a copy with this name. */
   public Scenario named(String other) {
     return new Scenario(
         other, seed, durationMillis, hosts, network, links, nats, config, workload, faults, expect);
   }
 
-  /** The same with another seed. */
+  /** Returns a copy with this seed. */
   public Scenario seeded(long other) {
     return new Scenario(
         name, other, durationMillis, hosts, network, links, nats, config, workload, faults, expect);
   }
 
-  /** The same with other faults. */
+  /** Returns a copy with these faults. */
   public Scenario withFaults(List<FaultSpec> others) {
     return new Scenario(
         name, seed, durationMillis, hosts, network, links, nats, config, workload, others, expect);
   }
 
-  /** The same with other workload. */
+  /** Returns a copy with this workload. */
   public Scenario withWorkload(List<Work> others) {
     return new Scenario(
         name, seed, durationMillis, hosts, network, links, nats, config, others, faults, expect);
   }
 
-  /** The same with another duration. */
+  /** Returns a copy with this duration. */
   public Scenario lasting(long millis) {
     return new Scenario(
         name, seed, millis, hosts, network, links, nats, config, workload, faults, expect);
   }
 
-  /** The same with other settings. */
+  /** Returns a copy with these settings. */
   public Scenario configured(SortedMap<String, String> others) {
     return new Scenario(
         name, seed, durationMillis, hosts, network, links, nats, others, workload, faults, expect);
   }
 
-  /** The same with other hosts; workload, faults and links must know only these. */
+  /** Returns a copy with these hosts. Workload, faults and links must refer only to them. */
   public Scenario withHosts(List<ScenarioHost> others) {
     List<Integer> numbers = others.stream().map(ScenarioHost::number).toList();
     List<NatProfile> kept =
@@ -96,7 +93,7 @@ public record Scenario(
         name, seed, durationMillis, others, network, links, kept, config, workload, faults, expect);
   }
 
-  /** The same with other NATs. */
+  /** Returns a copy with these NATs. */
   public Scenario withNats(List<NatProfile> others) {
     return new Scenario(
         name,
@@ -122,7 +119,7 @@ public record Scenario(
         .findFirst();
   }
 
-  /** The same across another network. */
+  /** Returns a copy with this network. */
   public Scenario across(NetworkSpec other, List<LinkSpec> otherLinks) {
     return new Scenario(
         name,
@@ -138,7 +135,7 @@ public record Scenario(
         expect);
   }
 
-  /** How the path between two hosts behaves, when no fault is in the way. */
+  /** The fault-free characteristics of the path between two hosts. */
   public NetworkSpec path(ScenarioHost from, ScenarioHost to) {
     NetworkSpec path = network;
     for (LinkSpec link : links) {
@@ -154,10 +151,7 @@ public record Scenario(
     return place.equals(host.name()) || place.equals(host.region());
   }
 
-  /**
-   * The numbers of the hosts that do not run from the beginning: those of whom the first thing that
-   * is said is that they join.
-   */
+  /** The hosts that are initially down because their first lifecycle event is a join. */
   public SortedSet<Integer> latecomers() {
     SortedSet<Integer> late = new TreeSet<>();
     SortedSet<Integer> seen = new TreeSet<>();
@@ -180,16 +174,14 @@ public record Scenario(
   }
 
   /**
-   * When the last fault has ended, in virtual milliseconds; 0 when there is none. What lasts for
-   * good and can be lifted ends with the scenario.
+   * The end of the last fault in virtual milliseconds, or 0. A healable fault without a duration
+   * ends with the scenario.
    */
   public long lastFaultEndMillis() {
     return faults.stream().mapToLong(this::endMillis).max().orElse(0);
   }
 
-  /**
-   * How long it goes on, in virtual milliseconds: an upgrade that has begun is gone through with.
-   */
+  /** The duration in virtual milliseconds, extended to complete any rolling upgrade. */
   public long endMillis() {
     return faults.stream()
         .filter(FaultSpec.Upgrade.class::isInstance)

@@ -3,11 +3,11 @@ package io.weft.simulator.scenario;
 import io.weft.overlay.input.InputText;
 
 /**
- * Something wrong in a scenario file.
+ * An error in a scenario file.
  *
  * @param line counted from 1
- * @param path where in the file, such as {@code faults[2].crash.hosts}; may be empty
- * @param message what is wrong and what is allowed; one line
+ * @param path such as {@code faults[2].crash.hosts}; may be empty
+ * @param message the problem and the allowed values, in one line
  */
 public record ScenarioError(String file, int line, String path, String message) {
   /** As one line: {@code split.yaml:3: faults[0].for: ...}. */

@@ -6,13 +6,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A host.
+ * A simulated host.
  *
- * @param number from 1; what faults call it by
- * @param name {@code h} and the number unless the scenario names it
- * @param region what {@link LinkSpec}s may refer to, or null
- * @param labels the member's labels
- * @param clockDrift how fast its clocks run: 1 is right, 1.02 gains 20 ms a second
+ * @param number its identifier in faults, from 1
+ * @param name defaults to {@code h} and the number
+ * @param region for {@link LinkSpec}s, or null
+ * @param clockDrift the clock rate: 1.02 gains 20 ms per second
  * @param config agent settings that override the scenario's
  */
 public record ScenarioHost(
@@ -48,7 +47,7 @@ public record ScenarioHost(
     return all;
   }
 
-  /** A host named by its number, with nothing special about it. */
+  /** A host with all defaults. */
   public static ScenarioHost plain(int number) {
     return new ScenarioHost(number, "h" + number, null, new TreeMap<>(), 1);
   }

@@ -11,7 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Reads a scenario file and says all that is wrong with it at once. */
+/** Parses a scenario file and reports all errors together. */
 final class ScenarioParser {
   static final long MAX_MILLIS = 30L * 24 * 3_600_000;
   private static final long DEFAULT_DURATION_MILLIS = 120_000;
@@ -43,12 +43,7 @@ final class ScenarioParser {
     this.fallbackName = fallbackName;
   }
 
-  /**
-   * Reads one.
-   *
-   * @param file its name, for messages
-   * @param fallbackName what it is called when it has no name
-   */
+  /** Uses {@code file} in errors, and {@code fallbackName} for an unnamed scenario. */
   static ScenarioResult parse(String file, String text, String fallbackName) {
     Fields.Problems problems = new Fields.Problems(file);
     ScenarioResult result = new ScenarioResult.Invalid(List.of());
@@ -90,7 +85,7 @@ final class ScenarioParser {
 
     List<Work> workload = new WorkParser(top, hosts, duration).workload();
     List<FaultSpec> faults = new FaultParser(top, hosts, duration, config, agentConfig).faults();
-    // The lists are in the order of time, whatever the file's; equal times keep the file's.
+    // The sort is stable, so equal times keep the file's order.
     workload.sort(Comparator.comparingLong(Work::atMillis));
     faults.sort(Comparator.comparingLong(FaultSpec::atMillis));
     Scenario scenario =

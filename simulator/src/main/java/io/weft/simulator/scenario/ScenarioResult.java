@@ -2,17 +2,13 @@ package io.weft.simulator.scenario;
 
 import java.util.List;
 
-/** What came of reading a scenario. */
+/** The result of parsing a scenario. */
 public sealed interface ScenarioResult {
 
-  /**
-   * All of it is well.
-   *
-   * @param description what the file says it is about, or empty
-   */
+  /** A valid scenario and its description, which may be empty. */
   record Valid(Scenario scenario, String description) implements ScenarioResult {}
 
-  /** All that is wrong with it, by line; at least one. */
+  /** At least one error, sorted by line. */
   record Invalid(List<ScenarioError> errors) implements ScenarioResult {
     /** Copies the list. */
     public Invalid {

@@ -71,7 +71,7 @@ final class ScenarioWriter {
     return "{" + String.join(", ", parts) + "}";
   }
 
-  /** A text as YAML takes it for that text. */
+  /** Quotes a string if YAML requires it. */
   static String quoted(String text) {
     if (PLAIN.matcher(text).matches() && !WORDS.matcher(text).matches()) {
       return text;
@@ -143,7 +143,7 @@ final class ScenarioWriter {
             .toList());
   }
 
-  /** What differs from another, or all of it. */
+  /** The fields that differ from the base; {@code all} always includes latency and MTU. */
   private static List<String> network(NetworkSpec n, NetworkSpec base, boolean all) {
     List<String> parts = new ArrayList<>();
     if (all
@@ -173,7 +173,7 @@ final class ScenarioWriter {
     }
   }
 
-  /** Flattened keys as sections again. */
+  /** Nests dotted keys. */
   static String config(SortedMap<String, String> config) {
     SortedMap<String, List<String>> sections = new TreeMap<>();
     List<String> parts = new ArrayList<>();

@@ -16,20 +16,14 @@ public final class Scenarios {
   /** The name of the scenario that draws everything from its seed. */
   public static final String RANDOM = Swarm.NAME;
 
-  /** A scenario file beyond this is not read. */
   public static final int MAX_FILE_KIB = 1_024;
 
-  /** The most hosts in a scenario. */
   public static final int MAX_HOSTS = PlaceParser.MAX_HOSTS;
 
   private static final String FOLDER = "/io/weft/simulator/scenarios/";
   private static final String SUFFIX = ".yaml";
 
-  /**
-   * A scenario of the library.
-   *
-   * @param description what it is about, and whose trouble it was
-   */
+  /** A built-in scenario. */
   public record Named(String name, String description) {}
 
   private Scenarios() {}
@@ -75,17 +69,17 @@ public final class Scenarios {
     return ScenarioWriter.write(scenario, description);
   }
 
-  /** The same scenario with all that was left to chance drawn from a seed. */
+  /** Expands the random faults from a seed. */
   public static Scenario concrete(Scenario scenario, long seed) {
     return Expansion.of(scenario.seeded(seed), seed);
   }
 
-  /** The scenario that draws everything from its seed: concrete in all things. */
+  /** Generates a fully expanded scenario from a seed. */
   public static Scenario random(long seed) {
     return Swarm.of(seed);
   }
 
-  /** The scenarios that come with the product, by name; {@link #RANDOM} is the last. */
+  /** The built-in scenarios; {@link #RANDOM} is last. */
   public static List<Named> library() {
     List<Named> all = new ArrayList<>();
     for (String name : resource("index").lines().filter(l -> !l.isBlank()).toList()) {
@@ -98,14 +92,14 @@ public final class Scenarios {
     return all;
   }
 
-  /** A scenario of the library by its name, but for {@link #RANDOM}. */
+  /** Finds a built-in scenario other than {@link #RANDOM}. */
   public static Optional<Scenario> named(String name) {
     return resource("index").lines().anyMatch(name::equals)
         ? Optional.of(valid(name).scenario())
         : Optional.empty();
   }
 
-  /** The text of a scenario of the library, to begin one's own from. */
+  /** The YAML source of a built-in scenario. */
   public static Optional<String> text(String name) {
     return resource("index").lines().anyMatch(name::equals)
         ? Optional.of(resource(name + SUFFIX))

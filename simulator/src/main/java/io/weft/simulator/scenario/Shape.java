@@ -14,10 +14,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How a single value is written.
+ * The syntax of a scalar value.
  *
- * @param allowed what is taken, in words: after "must be"
- * @param read empty when the text is none
+ * @param allowed describes the allowed values, to follow "must be"
+ * @param read returns empty for invalid text
  */
 record Shape<T>(String allowed, Function<String, Optional<T>> read) {
   private static final Pattern DECIMAL = Pattern.compile("-?[0-9]{1,15}(\\.[0-9]{1,60})?");
@@ -26,26 +26,21 @@ record Shape<T>(String allowed, Function<String, Optional<T>> read) {
   private static final long MICROS_PER_MILLI = 1_000;
   private static final long MICROS_PER_SECOND = 1_000_000;
 
-  /** What people and files call things by. */
   static final Shape<String> NAME =
       text(
           "(?![0-9]+$)[A-Za-z0-9][A-Za-z0-9._-]{0,62}",
           "1 to 63 letters, digits, '.', '_' or '-', beginning with a letter or digit, and not a number");
 
-  /** true or false. */
   static final Shape<Boolean> FLAG = new Shape<>("true or false", Literals::bool);
 
-  /** Any text of reasonable length in one line. */
   static final Shape<String> LINE =
       text("[^\\x00-\\x1f]{0,1000}", "at most 1000 characters in one line");
 
-  /** An IPv4 address. */
   static final Shape<String> ADDRESS =
       new Shape<>(
           "an IPv4 address, such as 10.0.0.44",
           t -> t.contains(":") || !isAddress(t) ? Optional.empty() : Optional.of(t));
 
-  /** An IPv4 subnet. */
   static final Shape<String> SUBNET =
       new Shape<>(
           "an IPv4 subnet without host bits, such as 10.32.0.0/16",
@@ -57,7 +52,6 @@ record Shape<T>(String allowed, Function<String, Optional<T>> read) {
           "a bandwidth such as 10Mbit, 1Gbit or 512kbit, at least 1kbit, or unlimited",
           Shape::bits);
 
-  /** A whole number of any size. */
   static final Shape<Long> SEED =
       new Shape<>(
           "a whole number from " + Long.MIN_VALUE + " to " + Long.MAX_VALUE,
@@ -94,7 +88,6 @@ record Shape<T>(String allowed, Function<String, Optional<T>> read) {
         t -> syntax.apply(t).filter(n -> n >= min && n <= max).map(Long::intValue));
   }
 
-  /** A number with a point or without one. */
   static Shape<Double> decimal(double min, double max) {
     return new Shape<>(
         "a number from %s to %s".formatted(plain(min), plain(max)),
@@ -104,15 +97,11 @@ record Shape<T>(String allowed, Function<String, Optional<T>> read) {
                 : Optional.empty());
   }
 
-  /**
-   * A share, as per cent or as a part of 1.
-   *
-   * @param most the largest; it is taken itself only when {@code reached}
-   */
-  static Shape<Double> share(double most, boolean reached) {
+  /** A percentage or fraction up to {@code most}, inclusive if {@code inclusive}. */
+  static Shape<Double> share(double most, boolean inclusive) {
     return new Shape<>(
         "a fraction from 0%% to %s%s, such as 5%% or 0.05"
-            .formatted(reached ? "" : "below ", percent(most)),
+            .formatted(inclusive ? "" : "below ", percent(most)),
         t -> {
           boolean percent = t.endsWith("%");
           String digits = percent ? t.substring(0, t.length() - 1) : t;
@@ -121,11 +110,11 @@ record Shape<T>(String allowed, Function<String, Optional<T>> read) {
           }
           BigDecimal number = new BigDecimal(digits).movePointLeft(percent ? 2 : 0);
           return Optional.of(number.doubleValue())
-              .filter(d -> d >= 0 && (reached ? d <= most : d < most));
+              .filter(d -> d >= 0 && (inclusive ? d <= most : d < most));
         });
   }
 
-  /** A length of time in milliseconds; a negative one when the least is. */
+  /** A duration in milliseconds, which may be negative if the range allows. */
   static Shape<Long> duration(long min, long max) {
     return new Shape<>(
         "a duration from %s to %s, such as 500ms, 10s, 5m or 2h"
@@ -133,7 +122,6 @@ record Shape<T>(String allowed, Function<String, Optional<T>> read) {
         t -> Durations.millis(t).filter(v -> v >= min && v <= max));
   }
 
-  /** A length of time in microseconds. */
   static Shape<Long> micros(long min, long max) {
     return new Shape<>(
         "a duration from %s to %s, such as 200us, 0.5ms or 80ms"
@@ -180,14 +168,10 @@ record Shape<T>(String allowed, Function<String, Optional<T>> read) {
         .map(c -> c * factor);
   }
 
-  // --- back to text ---
-
-  /** Milliseconds as they are written. */
   static String millis(long millis) {
     return millis < 0 ? "-" + Durations.format(-millis) : Durations.format(millis);
   }
 
-  /** Microseconds as they are written. */
   static String formatMicros(long micros) {
     if (micros > 0 && micros % MICROS_PER_SECOND == 0) {
       return micros / MICROS_PER_SECOND + "s";
@@ -197,7 +181,6 @@ record Shape<T>(String allowed, Function<String, Optional<T>> read) {
         : micros + "us";
   }
 
-  /** Bits per second as they are written. */
   static String formatBits(long bits) {
     if (bits == 0) {
       return "unlimited";
@@ -211,13 +194,13 @@ record Shape<T>(String allowed, Function<String, Optional<T>> read) {
     return bits % 1_000 == 0 ? bits / 1_000 + "kbit" : bits + "bit";
   }
 
-  /** A share as per cent, exactly. */
+  /** Formats a percentage without rounding. */
   static String percent(double share) {
     BigDecimal hundred = new BigDecimal(Double.toString(share)).movePointRight(2);
     return hundred.signum() == 0 ? "0%" : hundred.stripTrailingZeros().toPlainString() + "%";
   }
 
-  /** A number without an exponent, exactly. */
+  /** Formats without an exponent or rounding. */
   static String plain(double number) {
     BigDecimal exact = new BigDecimal(Double.toString(number));
     return exact.signum() == 0 ? "0" : exact.stripTrailingZeros().toPlainString();

@@ -12,24 +12,23 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The scenario {@code random}: size, settings, network, workload and kinds of faults are drawn from
- * the seed. Each seed leaves some kinds of faults out altogether, so that others get room to act
- * (swarm testing: Groce and others, 2012).
+ * Generates the {@code random} scenario from a seed: size, settings, network, workload and faults.
+ * Each seed omits some fault kinds so that they cannot mask others (swarm testing, Groce et al.,
+ * 2012).
  */
 final class Swarm {
-  /** What the scenario is called. */
   static final String NAME = "random";
 
-  private static final int LEAST_HOSTS = 2;
+  private static final int MIN_HOSTS = 2;
   private static final int FEW_HOSTS = 5;
-  private static final int MOST_HOSTS = 9;
+  private static final int MAX_HOSTS = 9;
   private static final long SECOND = 1_000;
   private static final long FIRST_FAULT_MILLIS = 8 * SECOND;
   private static final int PER_CENT = 100;
   private static final int PER_MILLE = 1_000;
 
-  /** About so many calls of rivals are judged in a moment. */
-  private static final long MOST_CALLS = 400;
+  /** Keeps the linearizability check fast. */
+  private static final long MAX_CALLS = 400;
 
   private static final List<String> NETWORK_NAMES = List.of("blue", "green", "red");
 
@@ -39,7 +38,7 @@ final class Swarm {
   private final Draw nemesis;
   private final Draw keys;
   private final Draw tunnels;
-  private final Draw rivals;
+  private final Draw contenders;
   private final Draw operators;
   private final Draw movers;
   private final long seed;
@@ -53,12 +52,11 @@ final class Swarm {
     this.nemesis = new Draw(streams.stream("swarm-faults", -1));
     this.keys = new Draw(streams.stream("swarm-keys", -1));
     this.tunnels = new Draw(streams.stream("swarm-tunnels", -1));
-    this.rivals = new Draw(streams.stream("swarm-rivals", -1));
+    this.contenders = new Draw(streams.stream("swarm-rivals", -1));
     this.operators = new Draw(streams.stream("swarm-operators", -1));
     this.movers = new Draw(streams.stream("swarm-movers", -1));
   }
 
-  /** The scenario of a seed, concrete in all things. */
   static Scenario of(long seed) {
     return SwarmFeatures.addTo(
         SwarmTopology.addTo(
@@ -66,8 +64,8 @@ final class Swarm {
   }
 
   /**
-   * Whom an operator takes out is the one whose disk is lost, if there is such a one: with two gone
-   * for good there may be no majority of three voters, and no protocol brings it back.
+   * Directs host removals at the host that is already lost, if any. Two permanent losses could
+   * leave three voters without a quorum.
    */
   private static Scenario withOneLossOnly(Scenario scenario) {
     Optional<Integer> lost =
@@ -96,7 +94,7 @@ final class Swarm {
 
   private Scenario scenario() {
     SortedMap<String, String> config = SwarmSettings.of(seed);
-    int count = size.whole(LEAST_HOSTS, SwarmSettings.isCostly(config) ? FEW_HOSTS : MOST_HOSTS);
+    int count = size.whole(MIN_HOSTS, SwarmSettings.isCostly(config) ? FEW_HOSTS : MAX_HOSTS);
     boolean regions = size.chance(0.3);
     List<ScenarioHost> hosts =
         IntStream.rangeClosed(1, count)
@@ -159,7 +157,7 @@ final class Swarm {
     for (int i = 0; i < networks; i++) {
       String name = NETWORK_NAMES.get(i);
       long at = users.stepped(2 * SECOND, 10 * SECOND, 100);
-      // Some are so small that there is hardly a block for each host.
+      // The smallest subnets have barely one block per host.
       String subnet = "10." + (32 + i) + ".0.0/" + users.one(List.of(16, 20, 22));
       work.add(new Work.CreateNetwork(at, name, subnet));
       work.add(new Work.Attach(at + SECOND, name, users.whole(1, 3), List.of()));
@@ -175,8 +173,8 @@ final class Swarm {
     for (int more = tunnels.chance(0.4) ? tunnels.whole(1, 3) : 0; more > 0; more--) {
       work.add(new Work.RotateTunnelKeys(tunnels.stepped(2 * SECOND, duration, 100)));
     }
-    if (rivals.chance(0.3)) {
-      work.add(rivals(duration));
+    if (contenders.chance(0.3)) {
+      work.add(contenders(duration));
     }
     if (movers.chance(0.3)) {
       work.addAll(movers(duration));
@@ -195,13 +193,13 @@ final class Swarm {
     return work;
   }
 
-  /** Few ask a time, and not too often: each answer is judged with all others of its name. */
-  private Work rivals(long duration) {
-    int count = rivals.whole(2, 4);
-    long at = rivals.stepped(2 * SECOND, 8 * SECOND, 100);
-    long leastPause = Math.ceilDiv(count * (duration - at), MOST_CALLS);
+  /** Limits concurrency and rate, because all operations on a name are checked together. */
+  private Work contenders(long duration) {
+    int count = contenders.whole(2, 4);
+    long at = contenders.stepped(2 * SECOND, 8 * SECOND, 100);
+    long minPause = Math.ceilDiv(count * (duration - at), MAX_CALLS);
     return new Work.Contend(
-        at, leastPause + rivals.stepped(0, SECOND, 100), duration, rivals.whole(1, 3), count);
+        at, minPause + contenders.stepped(0, SECOND, 100), duration, contenders.whole(1, 3), count);
   }
 
   /** A network whose reserved addresses go from host to host. */

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Something that users do. */
+/** A workload step. */
 public sealed interface Work
     permits FeatureWork,
         Work.CreateNetwork,
@@ -19,14 +19,14 @@ public sealed interface Work
         Work.RotateGossipKey,
         Work.RotateTunnelKeys,
         Work.RemoveNetwork {
-  /** When, in virtual milliseconds since the run began. */
+  /** The start, in virtual milliseconds from the start of the run. */
   long atMillis();
 
   /**
-   * Somebody creates a network.
+   * Creates a network.
    *
-   * @param subnet CIDR
-   * @param reserve CIDR: the part of it whose addresses are had by asking for them, or null
+   * @param subnet a CIDR
+   * @param reserve the CIDR for explicitly requested addresses, or null
    */
   record CreateNetwork(long atMillis, String name, String subnet, @Nullable String reserve)
       implements Work {
@@ -37,10 +37,9 @@ public sealed interface Work
   }
 
   /**
-   * Endpoints are attached.
+   * Attaches endpoints.
    *
-   * @param perHost how many on each host
-   * @param hosts where; none: on every host
+   * @param hosts empty for all hosts
    * @param dns whether they use the resolver
    */
   record Attach(
@@ -56,7 +55,7 @@ public sealed interface Work
       this(atMillis, network, perHost, hosts, Collections.emptySortedMap(), false);
     }
 
-    /** The same kind of endpoints, in other numbers or places. */
+    /** Returns a copy with another count and hosts. */
     public Attach placed(int each, List<Integer> where) {
       return new Attach(atMillis, network, each, where, labels, dns);
     }
@@ -68,42 +67,37 @@ public sealed interface Work
   }
 
   /**
-   * A share of a network's endpoints goes and as many new ones come, again and again.
+   * Periodically replaces a fraction of a network's endpoints.
    *
-   * @param atMillis the first time
-   * @param untilMillis the last time is not after this
-   * @param fraction above 0, at most 1; at least one endpoint each time
+   * @param untilMillis inclusive
+   * @param fraction in (0, 1]; at least one endpoint is replaced each time
    */
   record Churn(long atMillis, long everyMillis, long untilMillis, String network, double fraction)
       implements Work {}
 
   /**
-   * Somebody takes one of a network's first reserved addresses over, on any host, from wherever it
-   * is, again and again.
+   * Periodically moves one of a network's first reserved addresses to a random host.
    *
-   * @param atMillis the first time
-   * @param untilMillis the last time is not after this
-   * @param addresses how many there are to move
+   * @param untilMillis inclusive
+   * @param addresses how many addresses take part
    */
   record Move(long atMillis, long everyMillis, long untilMillis, String network, int addresses)
       implements Work {
-    /** The same, ending earlier. */
+    /** Returns a copy that ends earlier. */
     public Move until(long millis) {
       return new Move(atMillis, Math.min(everyMillis, millis), millis, network, addresses);
     }
   }
 
   /**
-   * Users make and remove the same few networks, and what they are told is judged together.
+   * Concurrent clients create and remove the same networks, for the linearizability check.
    *
-   * @param atMillis when they begin
-   * @param everyMillis how long each waits after an answer, on average
-   * @param untilMillis nothing is asked for after this
-   * @param networks how many names there are
-   * @param users how many ask at a time
-   * @param ballast with each call a lease is asked for in a network that there is not, and so many
-   *     blocks are named as in foreign use: 1500 are some 15 KB that change nothing, so that the
-   *     registry's log is soon compacted
+   * @param everyMillis a client's mean pause after a response
+   * @param untilMillis no request starts later
+   * @param networks the number of names
+   * @param users the number of clients
+   * @param ballast triggers log compaction: each call adds a lease request for a missing network
+   *     that lists this many foreign blocks; 1500 are about 15 KB
    */
   record Contend(
       long atMillis, long everyMillis, long untilMillis, int networks, int users, int ballast)
@@ -113,13 +107,13 @@ public sealed interface Work
       this(atMillis, everyMillis, untilMillis, networks, users, 0);
     }
 
-    /** The most that a command can name. */
+    /** The most blocks that one command can list. */
     public static final int MAX_BALLAST = 4_000;
 
-    /** What the names begin with; nobody else may use them. */
+    /** The name prefix reserved for these networks. */
     public static final String PREFIX = "contended-";
 
-    /** The subnets lie in it; nobody else may use them. */
+    /** The range reserved for their subnets. */
     public static final String SUBNETS = "172.16.0.0/12";
 
     /** The network of this number, from 1. */
@@ -132,30 +126,26 @@ public sealed interface Work
       return "172.%d.0.0/20".formatted(15 + number);
     }
 
-    /** About how often somebody asks. */
+    /** Estimates the number of calls. */
     public long calls() {
       return users * Math.max(0, untilMillis - atMillis) / everyMillis;
     }
 
-    /** The same, ending earlier. */
+    /** Returns a copy that ends earlier. */
     public Contend until(long millis) {
       return new Contend(atMillis, Math.min(everyMillis, millis), millis, networks, users, ballast);
     }
   }
 
-  /**
-   * An operator says that a host will not come back; asked again until it is found dead.
-   *
-   * @param host its number
-   */
+  /** Removes a host, retrying until it is detected as failed. */
   record RemoveHost(long atMillis, int host) implements Work {}
 
   /**
-   * An operator says who votes.
+   * Sets the voter policy.
    *
-   * @param hosts these, or none: the cluster chooses
-   * @param count how many the cluster chooses; 0: as the number of hosts asks for
-   * @param replaceAfterMillis when it replaces one that has failed
+   * @param hosts the pinned voters; empty for automatic selection
+   * @param count 0 to derive it from the cluster size
+   * @param replaceAfterMillis the delay before a failed voter is replaced
    */
   record SetVoters(long atMillis, List<Integer> hosts, int count, long replaceAfterMillis)
       implements Work {
@@ -166,8 +156,8 @@ public sealed interface Work
   }
 
   /**
-   * An endpoint on each of some hosts sends to each other one until the run ends, and somebody
-   * listens to the wires and sends again what is heard there.
+   * Sends all-pairs traffic between some hosts' endpoints until the run ends, while a simulated
+   * eavesdropper replays captured packets.
    */
   record Traffic(long atMillis, String network) implements Work {}
 
@@ -193,16 +183,16 @@ public sealed interface Work
 
   /** A service's algorithm and the timing of its health check. */
   record Balancing(String algorithm, long intervalMillis, int maxFails, long ejectMillis) {
-    /** As {@code weft service create} has it. */
+    /** The defaults of {@code weft service create}. */
     public static final Balancing DEFAULT = new Balancing("round-robin", 500, 2, 10_000);
   }
 
-  /** Somebody rotates the gossip key. */
+  /** Rotates the gossip key. */
   record RotateGossipKey(long atMillis) implements Work {}
 
-  /** Somebody has every host agree on fresh tunnel keys with every other, all at once. */
+  /** Rekeys all tunnels at once. */
   record RotateTunnelKeys(long atMillis) implements Work {}
 
-  /** Somebody removes a network; it is refused while it has endpoints. */
+  /** Removes a network, which is refused while it has endpoints. */
   record RemoveNetwork(long atMillis, String name) implements Work {}
 }

@@ -11,7 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Reads what users do. */
+/** Parses the workload. */
 final class WorkParser {
   private static final List<String> KINDS =
       Stream.concat(
@@ -36,18 +36,18 @@ final class WorkParser {
   private static final int MAX_USERS = 64;
   private static final int MAX_MOVED = 16;
 
-  /** So many calls are judged in seconds. */
+  /** Keeps the linearizability check within seconds. */
   private static final int MAX_CALLS = 5_000;
 
-  /** What goes on for a while. */
+  /** The kinds that repeat. */
   private static final List<String> LASTING = List.of("churn", "contend", "move");
 
   private static final long MIN_EVERY_MILLIS = 10;
 
-  /** Users do nothing more often. */
+  /** The maximum repetitions of a step. */
   private static final int MAX_TIMES = 100_000;
 
-  /** As the registry takes them. */
+  /** Matches the registry's rule. */
   private static final Shape<String> NETWORK_NAME =
       Shape.text(
           "[a-z0-9][a-z0-9_.-]{0,62}",

@@ -1,4 +1,4 @@
-/** Scenarios as data: what hosts there are, what happens to them, and what must hold. */
+/** The scenario model: hosts, workload, faults and expectations. */
 @NullMarked
 package io.weft.simulator.scenario;
 

@@ -4,14 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/**
- * Zeller and Hildebrandt's ddmin (Simplifying and Isolating Failure-Inducing Input, 2002).
- */
+/** Zeller and Hildebrandt's ddmin (Simplifying and Isolating Failure-Inducing Input, 2002). */
 final class DeltaDebugging {
   private DeltaDebugging() {}
 
   /**
    * Returns a 1-minimal failing sublist.
+   *
    * @param items a failing list
    * @param fails tests an ordered sublist; may return false to give up
    */
@@ -35,9 +34,7 @@ final class DeltaDebugging {
     return current;
   }
 
-  /**
-   * Removes one part, or returns empty if all are needed.
-   */
+  /** Removes one part, or returns empty if all are needed. */
   private static <T> List<T> reduced(List<T> items, int parts, Predicate<List<T>> fails) {
     for (int i = 0; i < parts; i++) {
       int from = items.size() * i / parts;

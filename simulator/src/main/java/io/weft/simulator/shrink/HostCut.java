@@ -13,15 +13,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * Shrinks scenarios by removing hosts and weakening faults.
- */
+/** Shrinks scenarios by removing hosts and weakening faults. */
 final class HostCut {
   private HostCut() {}
 
-  /**
-   * Keeps only these hosts, and the faults and work that involve them.
-   */
+  /** Keeps only these hosts, and the faults and work that involve them. */
   static Scenario to(Scenario scenario, List<ScenarioHost> kept) {
     List<Integer> numbers = kept.stream().map(ScenarioHost::number).toList();
     List<FaultSpec> faults =
@@ -113,9 +109,7 @@ final class HostCut {
     };
   }
 
-  /**
-   * Weaker variants of a fault, largest reduction first.
-   */
+  /** Weaker variants of a fault, largest reduction first. */
   static List<FaultSpec> milder(FaultSpec fault) {
     List<FaultSpec> milder = new ArrayList<>();
     List<Integer> hosts = FaultHosts.of(fault);

@@ -7,20 +7,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Shrinks workload steps.
- */
+/** Shrinks workload steps. */
 final class LessWork {
-  /**
-   * Longer request intervals simplify nothing further.
-   */
+  /** Longer request intervals simplify nothing further. */
   private static final long RAREST_MILLIS = 30_000;
 
   private LessWork() {}
 
-  /**
-   * Variants that are each smaller in one way, largest reduction first.
-   */
+  /** Variants that are each smaller in one way, largest reduction first. */
   static List<Work> of(Work work) {
     List<Work> less = new ArrayList<>();
     switch (work) {

@@ -44,6 +44,7 @@ public final class Shrinker {
 
   /**
    * The minimized scenario.
+   *
    * @param violation as it occurs there
    * @param runs the number of trials
    */
@@ -59,6 +60,7 @@ public final class Shrinker {
 
   /**
    * Shrinks a scenario with concrete faults.
+   *
    * @param violation its first violation; candidates must violate the same invariant
    * @param timeLeft once false, the best result so far is returned
    */
@@ -85,9 +87,7 @@ public final class Shrinker {
     return runs < MAX_RUNS && timeLeft.getAsBoolean();
   }
 
-  /**
-   * Adopts the candidate if it reproduces the violation.
-   */
+  /** Adopts the candidate if it reproduces the violation. */
   private boolean reproduces(Scenario candidate) {
     if (candidate.equals(best)) {
       return true;
@@ -122,7 +122,8 @@ public final class Shrinker {
   }
 
   private void hosts() {
-    DeltaDebugging.minimal(best.hosts(), kept -> !kept.isEmpty() && reproduces(HostCut.to(best, kept)));
+    DeltaDebugging.minimal(
+        best.hosts(), kept -> !kept.isEmpty() && reproduces(HostCut.to(best, kept)));
   }
 
   private void duration() {
@@ -168,7 +169,8 @@ public final class Shrinker {
   }
 
   private void workload() {
-    DeltaDebugging.minimal(best.workload(), kept -> reproduces(best.withWorkload(consistent(kept))));
+    DeltaDebugging.minimal(
+        best.workload(), kept -> reproduces(best.withWorkload(consistent(kept))));
     for (int i = 0; i < best.workload().size(); i++) {
       while (hasBudget() && reproducesWithLess(i)) {}
     }
@@ -185,9 +187,7 @@ public final class Shrinker {
     return false;
   }
 
-  /**
-   * Drops steps that refer to networks that are never created.
-   */
+  /** Drops steps that refer to networks that are never created. */
   private static List<Work> consistent(List<Work> work) {
     List<String> created =
         work.stream()

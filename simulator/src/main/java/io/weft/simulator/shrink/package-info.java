@@ -1,6 +1,4 @@
-/**
- * Minimizes failing scenarios.
- */
+/** Minimizes failing scenarios. */
 @NullMarked
 package io.weft.simulator.shrink;
 

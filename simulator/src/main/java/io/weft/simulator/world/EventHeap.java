@@ -20,9 +20,7 @@ final class EventHeap {
     return size == 0;
   }
 
-  /**
-   * Like the other accessors, requires a non-empty heap.
-   */
+  /** Like the other accessors, requires a non-empty heap. */
   long firstTime() {
     return times[0];
   }

@@ -5,61 +5,44 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A calendar queue (Brown, CACM 31(10), 1988) ordered by (time, sequence).
+ *
  * <p>With thousands of hosts, a single heap took a fifth of the run time in mispredicted
  * comparisons. Here only the current bucket is a heap. The next few seconds are unsorted buckets,
  * and later events wait in an overflow heap.
  */
 final class EventQueue {
-  /**
-   * Log2 of a bucket's width in nanoseconds: about 1 ms.
-   */
+  /** Log2 of a bucket's width in nanoseconds: about 1 ms. */
   static final int BUCKET_BITS = 20;
 
-  /**
-   * A power of two; covers about 17 s.
-   */
+  /** A power of two; covers about 17 s. */
   static final int BUCKETS = 1 << 14;
 
   private static final int MASK = BUCKETS - 1;
   private static final int NONE = -1;
   private static final int INITIAL_CAPACITY = 1_024;
 
-  /**
-   * Events up to the end of the current bucket.
-   */
+  /** Events up to the end of the current bucket. */
   private final EventHeap current = new EventHeap();
 
-  /**
-   * Events that were beyond the last bucket when added.
-   */
+  /** Events that were beyond the last bucket when added. */
   private final EventHeap overflow = new EventHeap();
 
-  /**
-   * The current bucket's absolute number.
-   */
+  /** The current bucket's absolute number. */
   private long now;
 
-  /**
-   * Each bucket's list head, or {@link #NONE}.
-   */
+  /** Each bucket's list head, or {@link #NONE}. */
   private final int[] heads = new int[BUCKETS];
 
-  /**
-   * A bitmap of non-empty buckets.
-   */
+  /** A bitmap of non-empty buckets. */
   private final long[] occupied = new long[BUCKETS / Long.SIZE];
 
-  /**
-   * List nodes in parallel arrays: time and sequence, event, and link.
-   */
+  /** List nodes in parallel arrays: time and sequence, event, and link. */
   private long[] keys = new long[2 * INITIAL_CAPACITY];
 
   private @Nullable SimEvent[] events = new @Nullable SimEvent[INITIAL_CAPACITY];
   private int[] before = new int[INITIAL_CAPACITY];
 
-  /**
-   * The first never-used slot. Released slots form the free list.
-   */
+  /** The first never-used slot. Released slots form the free list. */
   private int unused;
 
   private int free = NONE;
@@ -74,9 +57,7 @@ final class EventQueue {
     return current.isEmpty() && waiting == 0 && overflow.isEmpty();
   }
 
-  /**
-   * The time must not precede that of the last event taken.
-   */
+  /** The time must not precede that of the last event taken. */
   void add(long timeNanos, SimEvent event) {
     long sequence = nextSequence++;
     long bucket = timeNanos >> BUCKET_BITS;
@@ -89,9 +70,7 @@ final class EventQueue {
     }
   }
 
-  /**
-   * Requires a non-empty queue, as does {@link #take}.
-   */
+  /** Requires a non-empty queue, as does {@link #take}. */
   long firstTime() {
     advance();
     return current.firstTime();
@@ -102,9 +81,7 @@ final class EventQueue {
     return current.take();
   }
 
-  /**
-   * Advances to the first event's bucket.
-   */
+  /** Advances to the first event's bucket. */
   private void advance() {
     if (!current.isEmpty()) {
       return;
@@ -123,9 +100,7 @@ final class EventQueue {
     }
   }
 
-  /**
-   * The next non-empty bucket, which must exist.
-   */
+  /** The next non-empty bucket, which must exist. */
   private long nextOccupied() {
     int from = (int) (now + 1) & MASK;
     int word = from / Long.SIZE;
@@ -164,9 +139,7 @@ final class EventQueue {
     before = Arrays.copyOf(before, capacity);
   }
 
-  /**
-   * Moves a bucket's events into the current heap.
-   */
+  /** Moves a bucket's events into the current heap. */
   private void open(int bucket) {
     int slot = heads[bucket];
     heads[bucket] = NONE;

@@ -19,6 +19,7 @@ public final class RandomStreams {
 
   /**
    * Returns a new stream. The same arguments repeat the same numbers, so keep the result.
+   *
    * @param purpose such as {@code latency}
    * @param host a host number, or -1 for global use
    */

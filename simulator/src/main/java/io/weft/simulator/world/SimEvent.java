@@ -1,12 +1,8 @@
 package io.weft.simulator.world;
 
-/**
- * An action at one instant of virtual time.
- */
+/** An action at one instant of virtual time. */
 @FunctionalInterface
 public interface SimEvent {
-  /**
-   * May schedule further events, now or later.
-   */
+  /** May schedule further events, now or later. */
   void run();
 }

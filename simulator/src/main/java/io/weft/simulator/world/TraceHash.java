@@ -4,9 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/**
- * A rolling, non-cryptographic 128-bit hash of a run's events, for checking determinism.
- */
+/** A rolling, non-cryptographic 128-bit hash of a run's events, for checking determinism. */
 public final class TraceHash {
   private static final long C1 = 0x87c37b91114253d5L;
   private static final long C2 = 0x4cf5ad432745937fL;
@@ -21,9 +19,7 @@ public final class TraceHash {
     low = Long.rotateLeft(low ^ (value * C2), 31) * 5 + high;
   }
 
-  /**
-   * Adds length-prefixed bytes.
-   */
+  /** Adds length-prefixed bytes. */
   public void add(byte[] bytes) {
     add(bytes.length);
     int i = 0;
@@ -37,9 +33,7 @@ public final class TraceHash {
     add(rest);
   }
 
-  /**
-   * Adds length-prefixed text.
-   */
+  /** Adds length-prefixed text. */
   public void add(String text) {
     add(text.length());
     for (int i = 0; i < text.length(); i++) {

@@ -5,9 +5,7 @@ package io.weft.simulator.world;
  * every machine.
  */
 public final class World {
-  /**
-   * Guards against a run that never becomes idle.
-   */
+  /** Guards against a run that never becomes idle. */
   public static final long MAX_EVENTS = 2_000_000_000L;
 
   private final EventQueue queue = new EventQueue();
@@ -22,9 +20,7 @@ public final class World {
     trace.add(seed);
   }
 
-  /**
-   * Virtual time since the start.
-   */
+  /** Virtual time since the start. */
   public long nowNanos() {
     return nowNanos;
   }
@@ -33,9 +29,7 @@ public final class World {
     return random;
   }
 
-  /**
-   * The trace hash, to which every event source contributes.
-   */
+  /** The trace hash, to which every event source contributes. */
   public TraceHash trace() {
     return trace;
   }
@@ -45,23 +39,17 @@ public final class World {
     return events;
   }
 
-  /**
-   * Schedules an event; a past time means now.
-   */
+  /** Schedules an event; a past time means now. */
   public void at(long timeNanos, SimEvent event) {
     queue.add(Math.max(timeNanos, nowNanos), event);
   }
 
-  /**
-   * Schedules an event after a non-negative delay.
-   */
+  /** Schedules an event after a non-negative delay. */
   public void after(long delayNanos, SimEvent event) {
     at(nowNanos + delayNanos, event);
   }
 
-  /**
-   * Stops the simulation, leaving pending events unexecuted.
-   */
+  /** Stops the simulation, leaving pending events unexecuted. */
   public void halt() {
     halted = true;
   }
@@ -72,6 +60,7 @@ public final class World {
 
   /**
    * Runs all events up to a time and advances the clock to it, unless halted.
+   *
    * @throws IllegalStateException after {@link #MAX_EVENTS} events
    */
   public void runUntil(long timeNanos) {

@@ -1,6 +1,4 @@
-/**
- * The simulation kernel: an event queue, named random streams and the trace hash.
- */
+/** The simulation kernel: an event queue, named random streams and the trace hash. */
 @NullMarked
 package io.weft.simulator.world;
 

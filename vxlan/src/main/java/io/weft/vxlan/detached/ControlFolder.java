@@ -19,7 +19,7 @@ import java.nio.file.attribute.PosixFilePermissions;
  */
 record ControlFolder(Path path) {
   private static final String OWNER_ONLY = "rwx------";
-  private static final long PATIENCE_MILLIS = 10_000;
+  private static final long TIMEOUT_MILLIS = 10_000;
 
   Path socket() {
     return path.resolve("s"); // socket paths are limited to 107 bytes
@@ -46,14 +46,12 @@ record ControlFolder(Path path) {
     return SocketChannel.open(UnixDomainSocketAddress.of(socket()));
   }
 
-  /**
-   * Waits for a greeting, since the kernel also accepts connections for a frozen process.
-   */
-  boolean isAnsweredAt() {
+  /** Waits for a greeting, since the kernel also accepts connections for a frozen process. */
+  boolean responds() {
     try (SocketChannel channel = channel();
         Selector selector = Selector.open()) {
       channel.configureBlocking(false).register(selector, SelectionKey.OP_READ);
-      return selector.select(PATIENCE_MILLIS) > 0 && channel.read(ByteBuffer.allocate(1)) > 0;
+      return selector.select(TIMEOUT_MILLIS) > 0 && channel.read(ByteBuffer.allocate(1)) > 0;
     } catch (IOException nobody) {
       return false;
     }
@@ -69,9 +67,7 @@ record ControlFolder(Path path) {
     }
   }
 
-  /**
-   * Best effort; leftovers are harmless.
-   */
+  /** Best effort; leftovers are harmless. */
   void remove() {
     boolean _ = socket().toFile().delete() && path.toFile().delete();
   }

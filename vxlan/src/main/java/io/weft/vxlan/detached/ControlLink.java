@@ -37,25 +37,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class ControlLink implements AutoCloseable {
 
-  /**
-   * Increment on any change to the greeting or handover, other than appending fields.
-   */
+  /** Increment on any change to the greeting or handover, other than appending fields. */
   static final int HANDOVER_VERSION = 1;
 
   enum Request {
-    /**
-     * Followed by a state. The response is an optional error message.
-     */
+    /** Followed by a state. The response is an optional error message. */
     APPLY,
     REPORT,
-    /**
-     * Sent by a successor. The encryptor stops, responds and exits.
-     */
+    /** Sent by a successor. The encryptor stops, responds and exits. */
     HAND_OVER
   }
 
   /**
    * The encryptor's first message.
+   *
    * @param inside its descriptor of the private namespace
    */
   record Greeting(int inside, String description) {}
@@ -111,9 +106,7 @@ final class ControlLink implements AutoCloseable {
     return readOptional(() -> in.readUTF()).orElse(null);
   }
 
-  /**
-   * Omits networks and filters, which the encryptor does not need.
-   */
+  /** Omits networks and filters, which the encryptor does not need. */
   void writeState(DesiredState state) throws IOException {
     writeAddress(state.localVtep());
     writeList(

@@ -19,38 +19,34 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/**
- * The agent's client for an adopted or newly started encryptor process.
- */
+/** The agent's client for an adopted or newly started encryptor process. */
 public final class DetachedEncryptor implements Encryptor {
-  private static final long PATIENCE_SECONDS = 30;
+  private static final long TIMEOUT_SECONDS = 30;
 
   private final EncryptorProcess process;
-  private final ControlFolder folder;
+  private final ControlFolder directory;
   private final ControlLink link;
   private final NetworkNamespace inside;
   private final String description;
 
-  /**
-   * All I/O runs on this thread, since interrupting a caller would close the channel.
-   */
-  private final ExecutorService talk =
+  /** All I/O runs on this thread, since interrupting a caller would close the channel. */
+  private final ExecutorService io =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().name("weft-esp-link").daemon(true).factory());
 
   private volatile Report last;
 
-  private DetachedEncryptor(EncryptorProcess process, ControlFolder folder) throws IOException {
+  private DetachedEncryptor(EncryptorProcess process, ControlFolder directory) throws IOException {
     this.process = process;
-    this.folder = folder;
-    link = folder.connect();
+    this.directory = directory;
+    link = directory.connect();
     try {
       ControlLink.Greeting greeting = call(link::readGreeting);
       description = greeting.description();
-      last = call(this::askForReport);
+      last = call(this::requestReport);
       inside = NetworkNamespace.open(process.folder().resolve("fd/" + greeting.inside()));
     } catch (IOException | LibcException e) {
-      hangUp();
+      disconnect();
       throw new IOException(e.getMessage(), e);
     }
   }
@@ -58,37 +54,38 @@ public final class DetachedEncryptor implements Encryptor {
   /**
    * Adopts a running encryptor with the same address and ports in the calling thread's network
    * namespace. One with another build or tuning hands over to a new process.
+   *
    * @throws IOException if the new process cannot start; the old one keeps running
    */
   public static Optional<Encryptor> adopt(Path place, EncryptorSettings settings)
       throws IOException {
-    ControlFolder folder = new ControlFolder(place);
+    ControlFolder directory = new ControlFolder(place);
     List<EncryptorProcess> all = EncryptorProcess.all();
     // With two, a handover is in progress and the socket's owner is unknown.
     if (all.size() != 1 || !all.getFirst().handsOverTo(settings)) {
       return Optional.empty();
     }
-    EncryptorProcess atWork = all.getFirst();
-    List<String> wanted = EncryptorProcess.commandFor(folder, settings);
+    EncryptorProcess running = all.getFirst();
+    List<String> wanted = EncryptorProcess.commandFor(directory, settings);
     try {
-      if (!atWork.command().equals(wanted)) {
-        if (!folder.isAnsweredAt()) {
+      if (!running.command().equals(wanted)) {
+        if (!directory.responds()) {
           return Optional.empty();
         }
-        atWork = atWork.succeededBy(wanted);
+        running = running.succeededBy(wanted);
       }
     } catch (IOException e) {
-      if (folder.isAnsweredAt()) {
+      if (directory.responds()) {
         throw new IOException(
             e.getMessage()
                 + " (the previous encryptor, process "
-                + atWork.handle().pid()
+                + running.handle().pid()
                 + ", keeps running)",
             e);
       }
     }
     try {
-      DetachedEncryptor found = new DetachedEncryptor(atWork, folder);
+      DetachedEncryptor found = new DetachedEncryptor(running, directory);
       if (found.goesOnAlone()) {
         return Optional.of(found);
       }
@@ -101,15 +98,17 @@ public final class DetachedEncryptor implements Encryptor {
 
   /**
    * Starts an encryptor in the calling thread's network namespace.
+   *
    * @param place the directory to create for its socket
    * @throws IOException with the process's error message
    */
   public static Encryptor start(Path place, EncryptorSettings settings) throws IOException {
-    ControlFolder folder = new ControlFolder(place);
+    ControlFolder directory = new ControlFolder(place);
     EncryptorProcess process =
-        EncryptorProcess.start(new ProcessBuilder(EncryptorProcess.commandFor(folder, settings)));
+        EncryptorProcess.start(
+            new ProcessBuilder(EncryptorProcess.commandFor(directory, settings)));
     try {
-      return new DetachedEncryptor(process, folder);
+      return new DetachedEncryptor(process, directory);
     } catch (IOException e) {
       process.end();
       throw e;
@@ -130,7 +129,7 @@ public final class DetachedEncryptor implements Encryptor {
   public void apply(DesiredState desired) {
     Optional<String> refusal;
     try {
-      refusal = call(() -> askToApply(desired));
+      refusal = call(() -> requestApply(desired));
     } catch (IOException e) {
       throw new UncheckedIOException(e.getMessage(), e);
     }
@@ -139,7 +138,7 @@ public final class DetachedEncryptor implements Encryptor {
     }
   }
 
-  private Optional<String> askToApply(DesiredState desired) throws IOException {
+  private Optional<String> requestApply(DesiredState desired) throws IOException {
     link.writeRequest(ControlLink.Request.APPLY);
     link.writeState(desired);
     link.flush();
@@ -149,14 +148,14 @@ public final class DetachedEncryptor implements Encryptor {
   @Override
   public Report report() {
     try {
-      last = call(this::askForReport);
+      last = call(this::requestReport);
       return last;
     } catch (IOException e) {
       return new Report(last.peers(), last.drops(), e.getMessage());
     }
   }
 
-  private Report askForReport() throws IOException {
+  private Report requestReport() throws IOException {
     link.writeRequest(ControlLink.Request.REPORT);
     link.flush();
     return link.readReport();
@@ -164,14 +163,14 @@ public final class DetachedEncryptor implements Encryptor {
 
   private <T> T call(Callable<T> exchange) throws IOException {
     try {
-      Future<T> answer = talk.submit(exchange);
+      Future<T> answer = io.submit(exchange);
       // Wait in one-second steps, so that a pause of this process counts as only one.
       for (int second = 1; ; second++) {
         try {
           return answer.get(1, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-          if (second == PATIENCE_SECONDS) {
-            hangUp();
+          if (second == TIMEOUT_SECONDS) {
+            disconnect();
             throw new IOException(name() + " is not responding", e);
           }
         }
@@ -198,14 +197,14 @@ public final class DetachedEncryptor implements Encryptor {
   public void close() {
     if (!goesOnAlone()) {
       process.end();
-      folder.remove();
+      directory.remove();
     }
-    hangUp();
+    disconnect();
     inside.close();
   }
 
-  private void hangUp() {
-    talk.shutdown();
+  private void disconnect() {
+    io.shutdown();
     try {
       link.close();
     } catch (IOException e) {

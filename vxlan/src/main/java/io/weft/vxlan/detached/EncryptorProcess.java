@@ -18,27 +18,24 @@ import java.util.zip.CRC32;
 
 /**
  * An encryptor process, found through /proc so that there is no PID file to go stale.
+ *
  * @param command identifies its JDK, build and settings
  */
 public record EncryptorProcess(ProcessHandle handle, List<String> command) {
-  /**
-   * The first argument, followed by the installation path. Also matched by install.sh.
-   */
+  /** The first argument, followed by the installation path. Also matched by install.sh. */
   private static final String MARK = "-Dweft.encryptor=";
 
   private static final long START_SECONDS = 120;
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long EXIT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /**
-   * This user's encryptors in the calling thread's network namespace.
-   */
+  /** This user's encryptors in the calling thread's network namespace. */
   public static List<EncryptorProcess> all() {
     return ProcessHandle.allProcesses().flatMap(process -> of(process).stream()).toList();
   }
 
   private static Optional<EncryptorProcess> of(ProcessHandle process) {
-    Path there = folderOf(process);
+    Path there = procDirectory(process);
     Path here = Path.of("/proc/thread-self");
     try {
       if (!Files.isSameFile(there.resolve("ns/net"), here.resolve("ns/net"))
@@ -54,18 +51,14 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
     }
   }
 
-  /**
-   * Includes the real UID, since anyone can run a setuid program with arbitrary arguments.
-   */
+  /** Includes the real UID, since anyone can run a setuid program with arbitrary arguments. */
   private static List<String> users(Path process) throws IOException {
     return Files.readAllLines(process.resolve("status")).stream()
         .filter(line -> line.startsWith("Uid:"))
         .toList();
   }
 
-  /**
-   * Whether this build can take over from it with these settings.
-   */
+  /** Whether this build can take over from it with these settings. */
   boolean handsOverTo(EncryptorSettings settings) {
     return command.contains(handover(settings));
   }
@@ -79,9 +72,7 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
             to.vxlanPort());
   }
 
-  /**
-   * Starts a successor and ends this process.
-   */
+  /** Starts a successor and ends this process. */
   EncryptorProcess succeededBy(List<String> next) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(next);
     builder.environment().put(Succession.VARIABLE, folder().toString());
@@ -90,10 +81,8 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
     return successor;
   }
 
-  /**
-   * The command line for an encryptor of this build.
-   */
-  static List<String> commandFor(ControlFolder folder, EncryptorSettings settings)
+  /** The command line for an encryptor of this build. */
+  static List<String> commandFor(ControlFolder directory, EncryptorSettings settings)
       throws IOException {
     CRC32 build = new CRC32();
     for (Path code : code()) {
@@ -125,7 +114,7 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
             JvmFlags.COMMON,
             JvmFlags.cache(System.getProperty(JvmFlags.CACHES_PROPERTY), "encryptor"),
             List.of(EncryptorMain.class.getName()),
-            EncryptorMain.arguments(folder, settings))
+            EncryptorMain.arguments(directory, settings))
         .flatMap(List::stream)
         .toList();
   }
@@ -139,9 +128,7 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
         .toList();
   }
 
-  /**
-   * No dependencies are needed, but class directories take precedence, as in this process.
-   */
+  /** No dependencies are needed, but class directories take precedence, as in this process. */
   public static String classPath() {
     Stream<Path> folders =
         Stream.of(System.getProperty("java.class.path").split(":", -1))
@@ -176,31 +163,25 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
     throw new IOException(last);
   }
 
-  /**
-   * Its directory in /proc.
-   */
+  /** Its directory in /proc. */
   public Path folder() {
-    return folderOf(handle);
+    return procDirectory(handle);
   }
 
-  private static Path folderOf(ProcessHandle process) {
+  private static Path procDirectory(ProcessHandle process) {
     return Path.of("/proc", Long.toString(process.pid()));
   }
 
-  /**
-   * Kills the process and waits until its port is free.
-   */
+  /** Kills the process and waits until its port is free. */
   public void end() {
     handle.destroyForcibly();
     long since = System.nanoTime();
-    while (hasDescriptors() && System.nanoTime() - since < PATIENCE_NANOS) {
+    while (hasDescriptors() && System.nanoTime() - since < EXIT_TIMEOUT_NANOS) {
       LockSupport.parkNanos(POLL_NANOS);
     }
   }
 
-  /**
-   * Descriptors close with the last thread; the main thread stays a zombie until reaped.
-   */
+  /** Descriptors close with the last thread; the main thread stays a zombie until reaped. */
   private boolean hasDescriptors() {
     try {
       String status = Files.readString(folder().resolve("status"));

@@ -14,9 +14,7 @@ import java.net.InetAddress;
 public final class EncryptorTraining {
   private EncryptorTraining() {}
 
-  /**
-   * Pass any argument if this process has its own network namespace.
-   */
+  /** Pass any argument if this process has its own network namespace. */
   public static void main(String[] args) {
     NativeHeap.keepLittle();
     AeadProvider crypto = CryptoLadder.choose(Tuning.FASTEST).orElseThrow();
@@ -24,7 +22,7 @@ public final class EncryptorTraining {
       InetAddress local = InetAddress.ofLiteral("192.0.2.1");
       try (LinuxKernel kernel = LinuxKernel.open()) {
         kernel.change(new KernelChange.PutAddress("lo", IpPrefix.host(local)));
-        Succession.rehearse(new EncryptorSettings(local, 0, 1, Tuning.DEFAULT), crypto);
+        Succession.dryRun(new EncryptorSettings(local, 0, 1, Tuning.DEFAULT), crypto);
       } catch (RuntimeException e) {
         System.err.println("training is incomplete: " + e);
       }

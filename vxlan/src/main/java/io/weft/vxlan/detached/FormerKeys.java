@@ -48,6 +48,7 @@ final class FormerKeys {
   /**
    * Adds the inherited keys that are still needed to the desired tunnels. A dropped key never
    * returns.
+   *
    * @param heard whether an inbound SPI has received a packet
    */
   List<DesiredTunnel> addedTo(DesiredState desired, IntPredicate heard) {

@@ -13,25 +13,19 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * Replaces a running encryptor that has another build or tuning.
- */
+/** Replaces a running encryptor that has another build or tuning. */
 final class Succession {
-  /**
-   * An environment variable with the predecessor's directory in /proc.
-   */
+  /** An environment variable with the predecessor's directory in /proc. */
   static final String VARIABLE = "ENCRYPTOR_TO_SUCCEED";
 
   private Succession() {}
 
-  /**
-   * Forwarding pauses from the handover request until this returns.
-   */
+  /** Forwarding pauses from the handover request until this returns. */
   static UserEncryptor takeOver(
-      Path former, ControlFolder folder, EncryptorSettings settings, AeadProvider crypto)
+      Path former, ControlFolder directory, EncryptorSettings settings, AeadProvider crypto)
       throws IOException {
-    rehearse(settings, crypto);
-    try (ControlLink link = folder.connect()) {
+    dryRun(settings, crypto);
+    try (ControlLink link = directory.connect()) {
       NetworkNamespace inside =
           NetworkNamespace.open(former.resolve("fd/" + link.readGreeting().inside()));
       link.writeRequest(ControlLink.Request.HAND_OVER);
@@ -45,7 +39,7 @@ final class Succession {
    * A dry run on a free port in an empty namespace. It surfaces failures and loads classes while
    * the predecessor still forwards.
    */
-  static void rehearse(EncryptorSettings real, AeadProvider crypto) {
+  static void dryRun(EncryptorSettings real, AeadProvider crypto) {
     EncryptorSettings aside =
         new EncryptorSettings(real.local(), 0, real.vxlanPort(), real.tuning());
     SecurityAssociation noKey =

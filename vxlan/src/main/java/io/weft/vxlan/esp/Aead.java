@@ -10,6 +10,7 @@ public interface Aead {
 
   /**
    * Encrypts {@code from[at, at + length)} to {@code to[toAt...]} and appends the tag.
+   *
    * @param nonce 12 bytes, never reused with a key (INV-SEC-2)
    * @param aad the whole buffer is associated data
    */
@@ -25,6 +26,7 @@ public interface Aead {
   /**
    * Decrypts {@code from[at, at + length)} to {@code to[toAt...]} and verifies the tag that
    * follows.
+   *
    * @return whether it is authentic; if not, the output must not be used
    */
   boolean open(

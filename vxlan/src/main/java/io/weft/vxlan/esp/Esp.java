@@ -24,9 +24,7 @@ public final class Esp {
   /** Payload, padding and trailer together are a multiple of this. */
   public static final int ALIGNMENT_BYTES = 4;
 
-  /**
-   * Tailroom that encryption needs after the plaintext.
-   */
+  /** Tailroom that encryption needs after the plaintext. */
   public static final int BEHIND_BYTES = 8;
 
   /** SPI and 64-bit sequence number, high half first (RFC 4106, section 5). */
@@ -40,9 +38,7 @@ public final class Esp {
   /** The payload is UDP, beginning at its header. */
   public static final int NEXT_HEADER_UDP = 17;
 
-  /**
-   * A dummy packet, silently dropped (RFC 4303, section 2.6).
-   */
+  /** A dummy packet, silently dropped (RFC 4303, section 2.6). */
   static final int NEXT_HEADER_NONE = 59;
 
   private Esp() {}

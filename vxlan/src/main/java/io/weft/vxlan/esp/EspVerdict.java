@@ -1,14 +1,10 @@
 package io.weft.vxlan.esp;
 
-/**
- * The result of processing an inbound ESP packet.
- */
+/** The result of processing an inbound ESP packet. */
 public enum EspVerdict {
   /** Authentic, fresh, UDP inside. */
   ACCEPTED,
-  /**
-   * Authentic traffic flow padding, silently dropped (RFC 4303, section 2.6).
-   */
+  /** Authentic traffic flow padding, silently dropped (RFC 4303, section 2.6). */
   DUMMY,
   /** Shorter than an ESP packet can be, or not aligned. */
   MALFORMED,

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * counters.
  */
 public final class InboundSa {
-  private static final int LEAST_BYTES = Esp.HEADER_BYTES + Esp.ALIGNMENT_BYTES + Esp.ICV_BYTES;
+  private static final int MIN_BYTES = Esp.HEADER_BYTES + Esp.ALIGNMENT_BYTES + Esp.ICV_BYTES;
 
   private final int spi;
   private final Aead aead;
@@ -24,9 +24,7 @@ public final class InboundSa {
     this(spi, salt4, aead, new ReplayWindow());
   }
 
-  /**
-   * Resumes a previously used key with its replay window.
-   */
+  /** Resumes a previously used key with its replay window. */
   public InboundSa(int spi, byte[] salt4, Aead aead, ReplayWindow window) {
     this.window = window;
     if (salt4.length != Esp.SALT_BYTES) {
@@ -54,16 +52,12 @@ public final class InboundSa {
     return bytes.get();
   }
 
-  /**
-   * The highest authenticated sequence number. Call only from the decrypting thread.
-   */
+  /** The highest authenticated sequence number. Call only from the decrypting thread. */
   public long highest() {
     return window.highest();
   }
 
-  /**
-   * The payload length of the last accepted packet.
-   */
+  /** The payload length of the last accepted packet. */
   public int payloadBytes() {
     return payloadBytes;
   }
@@ -71,13 +65,14 @@ public final class InboundSa {
   /**
    * Decrypts a packet with this SA's SPI. Up to {@code length} output bytes may be overwritten, and
    * are valid only after {@link EspVerdict#ACCEPTED}.
+   *
    * @param at offset of the SPI in {@code from}
    * @param length from the SPI through the ICV
    * @param toAt the payload's offset in {@code to}; for in-place use, {@code at} plus {@link
-   * Esp#HEADER_BYTES}
+   *     Esp#HEADER_BYTES}
    */
   public EspVerdict open(NativeBuffer from, int at, int length, NativeBuffer to, int toAt) {
-    if (length < LEAST_BYTES || length % Esp.ALIGNMENT_BYTES != 0) {
+    if (length < MIN_BYTES || length % Esp.ALIGNMENT_BYTES != 0) {
       return EspVerdict.MALFORMED;
     }
     long number = window.infer(from.u32(at + Esp.SPI_BYTES));
@@ -97,7 +92,7 @@ public final class InboundSa {
     int nextHeader = to.u8(toAt + body - 1);
     int pad = to.u8(toAt + body - 2);
     int payload = body - Esp.TRAILER_BYTES - pad;
-    if (payload < 0 || !padIsOrdinary(to, toAt + payload, pad)) {
+    if (payload < 0 || !hasValidPadding(to, toAt + payload, pad)) {
       return EspVerdict.BAD_PADDING;
     }
     if (nextHeader == Esp.NEXT_HEADER_NONE) {
@@ -112,7 +107,7 @@ public final class InboundSa {
     return EspVerdict.ACCEPTED;
   }
 
-  private static boolean padIsOrdinary(NativeBuffer buffer, int at, int pad) {
+  private static boolean hasValidPadding(NativeBuffer buffer, int at, int pad) {
     for (int i = 0; i < pad; i++) {
       if (buffer.u8(at + i) != i + 1) {
         return false;

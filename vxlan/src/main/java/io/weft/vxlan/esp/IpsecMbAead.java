@@ -25,14 +25,10 @@ import java.util.Optional;
  */
 @SuppressWarnings("restricted")
 final class IpsecMbAead implements Aead {
-  /**
-   * Newest first; version 2 adds VAES without AVX-512.
-   */
+  /** Newest first; version 2 adds VAES without AVX-512. */
   private static final List<String> LIBRARIES = List.of("libIPSec_MB.so.2", "libIPSec_MB.so.1");
 
-  /**
-   * A function name suffix, and the CPU features that those functions require.
-   */
+  /** A function name suffix, and the CPU features that those functions require. */
   private record Variant(String suffix, List<String> flags) {}
 
   /** Widest first. */
@@ -49,9 +45,7 @@ final class IpsecMbAead implements Aead {
 
   private static final int CONTEXT_BYTES = 512;
 
-  /**
-   * Static, so that the JIT treats the handles as constants. Fails to load without the library.
-   */
+  /** Static, so that the JIT treats the handles as constants. Fails to load without the library. */
   private static final class Library {
     private static final SymbolLookup SYMBOLS =
         LIBRARIES.stream()

@@ -23,9 +23,7 @@ import java.util.Optional;
 final class OpenSslAead implements Aead {
   private static final int CONTEXT_UNKNOWN_SIZE = 1;
 
-  /**
-   * OSSL_PARAM (openssl/core.h) offsets: key 0, type 8, data 16, size 24, return size 32.
-   */
+  /** OSSL_PARAM (openssl/core.h) offsets: key 0, type 8, data 16, size 24, return size 32. */
   private static final int PARAMETER_BYTES = 40;
 
   private static final int OCTET_STRING = 5;
@@ -36,9 +34,7 @@ final class OpenSslAead implements Aead {
   private final MemorySegment opening;
   private final MemorySegment written = arena.allocate(JAVA_LONG);
 
-  /**
-   * A parameter list with the tag and a terminator.
-   */
+  /** A parameter list with the tag and a terminator. */
   private final NativeBuffer tag = new NativeBuffer(2 * PARAMETER_BYTES);
 
   private OpenSslAead(byte[] key32) throws Throwable {
@@ -75,9 +71,7 @@ final class OpenSslAead implements Aead {
         });
   }
 
-  /**
-   * Points the tag parameter at an address, and returns the list.
-   */
+  /** Points the tag parameter at an address, and returns the list. */
   private long tagAt(long address) {
     tag.putHost64(DATA_AT, address);
     return tag.address();

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 /**
  * Calls the configured OpenSSL provider's AES-256-GCM directly (provider-cipher(7)). EVP would look
  * up parameters by name for every packet (docs/internals/data-plane.md).
+ *
  * <p>The handles are constants so that the JIT can inline them; class initialization fails without
  * the library or cipher. Pointers and lengths are {@code long}, except for the cipher context.
  */
@@ -43,9 +44,7 @@ final class OpenSslCipher {
 
   private static final SymbolLookup SYMBOLS = NativeLibrary.open(LIBRARY).orElseThrow();
 
-  /**
-   * The fetched cipher is never freed, which keeps the provider loaded.
-   */
+  /** The fetched cipher is never freed, which keeps the provider loaded. */
   private static final long PROVIDER =
       pointer(
           "EVP_CIPHER_get0_provider",
@@ -53,14 +52,10 @@ final class OpenSslCipher {
 
   private static final MemorySegment FUNCTIONS = functions();
 
-  /**
-   * The argument of {@link #NEW}.
-   */
+  /** The argument of {@link #NEW}. */
   static final long PROVIDER_CONTEXT = pointer("OSSL_PROVIDER_get0_provider_ctx", PROVIDER);
 
-  /**
-   * Function numbers are the OSSL_FUNC_CIPHER_* constants.
-   */
+  /** Function numbers are the OSSL_FUNC_CIPHER_* constants. */
   static final MethodHandle NEW = function(1, FunctionDescriptor.of(ADDRESS, JAVA_LONG));
 
   static final MethodHandle FREE = function(7, FunctionDescriptor.ofVoid(ADDRESS));
@@ -70,14 +65,10 @@ final class OpenSslCipher {
 
   static final MethodHandle DECRYPT_INIT = step(3, 5);
 
-  /**
-   * Context, output, output length pointer, output capacity, input and its length.
-   */
+  /** Context, output, output length pointer, output capacity, input and its length. */
   static final MethodHandle UPDATE = step(4, 5);
 
-  /**
-   * Context, output, output length pointer, output capacity.
-   */
+  /** Context, output, output length pointer, output capacity. */
   static final MethodHandle FINAL = step(5, 3);
 
   /** Context, parameters. */
@@ -85,9 +76,7 @@ final class OpenSslCipher {
 
   private OpenSslCipher() {}
 
-  /**
-   * Calls a library function, and throws if it returns a null pointer.
-   */
+  /** Calls a library function, and throws if it returns a null pointer. */
   private static long pointer(String name, Object... arguments) {
     MemoryLayout[] shape =
         Stream.of(arguments)
@@ -108,9 +97,7 @@ final class OpenSslCipher {
     return result;
   }
 
-  /**
-   * Wraps memory whose end is marked by a terminator.
-   */
+  /** Wraps memory whose end is marked by a terminator. */
   private static MemorySegment open(long address) {
     return MemorySegment.ofAddress(address).reinterpret(Integer.MAX_VALUE);
   }
@@ -127,9 +114,7 @@ final class OpenSslCipher {
     throw new IllegalStateException("OpenSSL: its provider does not list " + NAME);
   }
 
-  /**
-   * These calls take microseconds, so they skip the thread state transition. 1 means success.
-   */
+  /** These calls take microseconds, so they skip the thread state transition. 1 means success. */
   private static MethodHandle step(int number, int arguments) {
     MemoryLayout[] rest = Collections.nCopies(arguments, JAVA_LONG).toArray(MemoryLayout[]::new);
     return function(

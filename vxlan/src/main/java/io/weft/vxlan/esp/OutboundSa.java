@@ -32,6 +32,7 @@ public final class OutboundSa {
 
   /**
    * Resumes a previously used key.
+   *
    * @param sequence the last number sent, or 0; all users of the key must share this object
    */
   public OutboundSa(int spi, byte[] salt4, Aead aead, AtomicLong sequence) {
@@ -51,16 +52,12 @@ public final class OutboundSa {
     return spi;
   }
 
-  /**
-   * The last sequence number sent, which is also the packet count.
-   */
+  /** The last sequence number sent, which is also the packet count. */
   public long sequence() {
     return sequence.get();
   }
 
-  /**
-   * Total size of the ESP packets produced.
-   */
+  /** Total size of the ESP packets produced. */
   public long bytes() {
     return bytes.get();
   }
@@ -68,6 +65,7 @@ public final class OutboundSa {
   /**
    * Encrypts a payload into an ESP packet. The payload needs {@link Esp#BEHIND_BYTES} of tailroom,
    * which are overwritten and restored.
+   *
    * @param payloadAt offset of the UDP header in {@code from}
    * @param packetAt output offset in {@code to}; must not overlap the input
    * @return the ESP packet's length

@@ -5,6 +5,7 @@ import java.util.Arrays;
 /**
  * The anti-replay window (RFC 4303, section 3.4.3 and appendix A2), as a ring of words (RFC 6479).
  * Packets carry the low 32 bits of a 64-bit sequence number.
+ *
  * <p>Call {@link #infer}, then {@link #fresh} as a cheap filter, then authenticate, and only then
  * {@link #accept}.
  */
@@ -12,22 +13,16 @@ public final class ReplayWindow {
   private static final int WORDS = 64;
   private static final int WORD_BITS = 64;
 
-  /**
-   * The window size: 4,032 packets.
-   */
+  /** The window size: 4,032 packets. */
   public static final int SIZE = (WORDS - 1) * WORD_BITS;
 
-  /**
-   * An invalid sequence number.
-   */
+  /** An invalid sequence number. */
   public static final long NONE = -1;
 
   private final long[] seen = new long[WORDS];
   private long highest;
 
-  /**
-   * A window that rejects everything up to this number, for when the bitmap is lost.
-   */
+  /** A window that rejects everything up to this number, for when the bitmap is lost. */
   public static ReplayWindow after(long highest) {
     ReplayWindow window = new ReplayWindow();
     Arrays.fill(window.seen, -1L);
@@ -44,6 +39,7 @@ public final class ReplayWindow {
   /**
    * Infers the high 32 bits (RFC 4303, appendix A2.2), placing the number in the window or less
    * than 2^32 ahead of it.
+   *
    * @return {@link #NONE} if it would be negative
    */
   public long infer(int low) {
@@ -61,9 +57,7 @@ public final class ReplayWindow {
     return topHigh << 32 | lower;
   }
 
-  /**
-   * Whether the number is unseen and not behind the window.
-   */
+  /** Whether the number is unseen and not behind the window. */
   public boolean fresh(long sequence) {
     if (sequence <= 0) {
       return false;
@@ -74,9 +68,7 @@ public final class ReplayWindow {
     return highest - sequence < SIZE && (seen[word(sequence)] & 1L << (sequence % WORD_BITS)) == 0;
   }
 
-  /**
-   * Records an authenticated number, and returns whether it was fresh.
-   */
+  /** Records an authenticated number, and returns whether it was fresh. */
   public boolean accept(long sequence) {
     if (!fresh(sequence)) {
       return false;

@@ -11,9 +11,7 @@ import org.jspecify.annotations.Nullable;
  * at most half full.
  */
 final class AddressTable<T> {
-  /**
-   * IPv4 addresses use their IPv4-mapped form as the key (RFC 4291).
-   */
+  /** IPv4 addresses use their IPv4-mapped form as the key (RFC 4291). */
   static final long IPV4_HIGH = 0;
 
   static final long IPV4_LOW = 0xffff_0000_0000L;

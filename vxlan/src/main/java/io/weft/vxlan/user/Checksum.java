@@ -26,7 +26,8 @@ final class Checksum {
     }
     int i = count * Long.BYTES;
     long rest = 0;
-    if (i < length && count > 0) { // reread the last eight bytes, and shift out those already summed
+    if (i < length
+        && count > 0) { // reread the last eight bytes, and shift out those already summed
       long last = data.host64(at + length - Long.BYTES);
       int added = (i + Long.BYTES - length) * Byte.SIZE;
       rest = SWAPPED ? last >>> added : last << added;
@@ -40,9 +41,7 @@ final class Checksum {
     return SWAPPED ? Short.toUnsignedInt(Short.reverseBytes((short) folded)) : folded;
   }
 
-  /**
-   * For headers, which are too short to vectorize. The length must be a multiple of four.
-   */
+  /** For headers, which are too short to vectorize. The length must be a multiple of four. */
   static int ofHeader(NativeBuffer data, int at, int length) {
     long sum = 0;
     for (int i = 0; i < length; i += Integer.BYTES) {
@@ -51,9 +50,7 @@ final class Checksum {
     return fold(sum);
   }
 
-  /**
-   * Unrolled for an IPv4 header without options.
-   */
+  /** Unrolled for an IPv4 header without options. */
   static int ofPlainIpv4(NativeBuffer data, int at) {
     return fold(
         halves(data.u64(at))
@@ -65,9 +62,7 @@ final class Checksum {
     return (value & 0xffff_ffffL) + (value >>> 32);
   }
 
-  /**
-   * Folds the carries into 16 bits.
-   */
+  /** Folds the carries into 16 bits. */
   static int fold(long sum) {
     long folded = halves(sum);
     folded = (folded & 0xffff) + (folded >>> 16);
@@ -81,8 +76,8 @@ final class Checksum {
    * @param ip offset of the IPv4 or IPv6 header
    * @param bytes of the transport's header and payload
    */
-  static int pseudo(NativeBuffer data, int ip, boolean six, int protocol, int bytes) {
-    int addresses = six ? ofHeader(data, ip + 8, 32) : ofHeader(data, ip + 12, 8);
+  static int pseudo(NativeBuffer data, int ip, boolean ipv6, int protocol, int bytes) {
+    int addresses = ipv6 ? ofHeader(data, ip + 8, 32) : ofHeader(data, ip + 12, 8);
     return fold((long) addresses + protocol + bytes);
   }
 }

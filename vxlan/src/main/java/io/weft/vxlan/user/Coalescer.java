@@ -10,30 +10,27 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decrypts packets and merges consecutive ones of a flow into one TAP frame, like GRO.
+ *
  * <p>Each packet is decrypted so that its payload directly follows the previous one. Its headers
  * overwrite the earlier payload's tail, which is saved and restored. A packet of another flow is
  * copied to the spare buffer.
  */
 final class Coalescer {
-  /**
-   * Headroom for the outer headers.
-   */
-  private static final int AT = 128;
+  /** Headroom for the outer headers. */
+  private static final int HEADROOM = 128;
 
-  /**
-   * Limited by the outer IP length field; measured from the outer UDP header.
-   */
+  /** Limited by the outer IP length field; measured from the outer UDP header. */
   private static final int MAX_BYTES = 65_535 - Packets.IPV6_BYTES;
 
   private static final int MAX_PACKETS = 64;
   private static final int MAX_HEADER_BYTES = 256;
-  private static final int BUFFER_BYTES = AT + 2 * 65_536 + MAX_HEADER_BYTES;
+  private static final int BUFFER_BYTES = HEADROOM + 2 * 65_536 + MAX_HEADER_BYTES;
 
   private final TapWriter tap;
   private final boolean superFrames;
   private final int vxlanPort;
   private final Drops drops;
-  private final NativeBuffer aside;
+  private final NativeBuffer savedTail;
   private final InnerFlow flow = new InnerFlow();
   private NativeBuffer buffer;
   private NativeBuffer spare;
@@ -41,43 +38,39 @@ final class Coalescer {
   private int length;
   private int packets;
 
-  /**
-   * Without {@code superFrames}, packets are not merged.
-   */
+  /** Without {@code superFrames}, packets are not merged. */
   Coalescer(TapWriter tap, boolean superFrames, int vxlanPort, Drops drops) {
     this.tap = tap;
     this.superFrames = superFrames;
     this.vxlanPort = vxlanPort;
     this.drops = drops;
-    aside = new NativeBuffer(MAX_HEADER_BYTES);
+    savedTail = new NativeBuffer(MAX_HEADER_BYTES);
     buffer = new NativeBuffer(BUFFER_BYTES);
     spare = new NativeBuffer(BUFFER_BYTES);
   }
 
-  /**
-   * Decrypts an ESP packet, and delivers it no later than the next flush.
-   */
+  /** Decrypts an ESP packet, and delivers it no later than the next flush. */
   @SuppressWarnings("ReferenceEquality") // compares table entries by identity
   void take(TunnelTable.Entrance entrance, NativeBuffer in, int at, int bytes) {
     if (from != entrance || length + bytes > MAX_BYTES) {
       flush();
     }
     if (from == null) {
-      int opened = open(entrance, in, at, bytes, AT);
+      int opened = open(entrance, in, at, bytes, HEADROOM);
       if (opened > 0) {
         begin(entrance, opened);
       }
       return;
     }
     int header = flow.headerBytes();
-    int place = AT + length - header;
-    aside.put(0, buffer, place, header);
-    int opened = open(entrance, in, at, bytes, place);
-    boolean next = opened > 0 && flow.takes(buffer, AT, place, opened);
+    int offset = HEADROOM + length - header;
+    savedTail.put(0, buffer, offset, header);
+    int opened = open(entrance, in, at, bytes, offset);
+    boolean next = opened > 0 && flow.tryAppend(buffer, HEADROOM, offset, opened);
     if (opened > 0 && !next) {
-      spare.put(AT, buffer, place, opened);
+      spare.put(HEADROOM, buffer, offset, opened);
     }
-    buffer.put(place, aside, 0, header);
+    buffer.put(offset, savedTail, 0, header);
     if (next) {
       length += opened - header;
       packets++;
@@ -98,7 +91,7 @@ final class Coalescer {
   private void begin(TunnelTable.Entrance entrance, int bytes) {
     // A header longer than the payload would be overwritten by the next one's.
     if (superFrames
-        && flow.begin(buffer, AT, bytes)
+        && flow.begin(buffer, HEADROOM, bytes)
         && flow.headerBytes() <= MAX_HEADER_BYTES
         && bytes >= 2 * flow.headerBytes()
         && !flow.isLast(bytes - flow.headerBytes())) {
@@ -106,7 +99,7 @@ final class Coalescer {
       length = bytes;
       packets = 1;
     } else {
-      tap.plain(entrance, buffer, AT, bytes);
+      tap.plain(entrance, buffer, HEADROOM, bytes);
     }
   }
 
@@ -117,29 +110,27 @@ final class Coalescer {
     }
     from = null;
     if (packets == 1) {
-      tap.plain(entrance, buffer, AT, length);
+      tap.plain(entrance, buffer, HEADROOM, length);
     } else {
-      flow.finish(buffer, tap.frameOf(AT), AT, length, tap.tunnelBit());
-      tap.write(entrance, buffer, AT, length);
+      flow.finish(buffer, tap.frameOf(HEADROOM), HEADROOM, length, tap.tunnelBit());
+      tap.write(entrance, buffer, HEADROOM, length);
     }
     length = 0;
   }
 
-  /**
-   * Returns the length of the decrypted UDP datagram, or 0 if the packet was dropped.
-   */
-  private int open(TunnelTable.Entrance entrance, NativeBuffer in, int at, int bytes, int place) {
+  /** Returns the length of the decrypted UDP datagram, or 0 if the packet was dropped. */
+  private int open(TunnelTable.Entrance entrance, NativeBuffer in, int at, int bytes, int offset) {
     InboundSa sa = entrance.sa();
     PeerCounters peer = entrance.counters();
-    EspVerdict verdict = sa.open(in, at, bytes, buffer, place);
+    EspVerdict verdict = sa.open(in, at, bytes, buffer, offset);
     switch (verdict) {
       case ACCEPTED -> {
         int payload = sa.payloadBytes();
-        int datagram = payload < UDP_BYTES ? 0 : buffer.u16(place + 4);
+        int datagram = payload < UDP_BYTES ? 0 : buffer.u16(offset + 4);
         // Traffic flow padding may follow the UDP datagram (RFC 4303, section 2.7).
         if (datagram >= UDP_BYTES + VXLAN_BYTES
             && datagram <= payload
-            && buffer.u16(place + 2) == vxlanPort) {
+            && buffer.u16(offset + 2) == vxlanPort) {
           PeerCounters.add(peer.rxPackets, 1);
           PeerCounters.add(peer.rxBytes, bytes);
           return datagram;

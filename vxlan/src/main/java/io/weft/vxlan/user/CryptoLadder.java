@@ -11,9 +11,7 @@ import java.util.function.LongSupplier;
 
 /** Chooses the implementation of AES-GCM: which library is faster depends on version and CPU. */
 public final class CryptoLadder {
-  /**
-   * One large call per round; with small packets, a cold JVM would measure its own warm-up.
-   */
+  /** One large call per round; with small packets, a cold JVM would measure its own warm-up. */
   private static final int ROUND_BYTES = 65_000;
 
   private static final int ROUNDS = 100;
@@ -21,12 +19,13 @@ public final class CryptoLadder {
   /**
    * Later providers need more calls per packet, which a round hides (docs/internals/data-plane.md).
    */
-  private static final double LEAD_NEEDED = 1.5;
+  private static final double MIN_SPEEDUP = 1.5;
 
   private CryptoLadder() {}
 
   /**
    * Returns empty if the requested provider is unavailable.
+   *
    * @param wanted see {@link Tuning#crypto}
    */
   public static Optional<AeadProvider> choose(String wanted) {
@@ -40,28 +39,28 @@ public final class CryptoLadder {
         libraries.size() < 2 ? all.getFirst() : fastest(libraries, System::nanoTime));
   }
 
-  /**
-   * Interleaves the providers and compares their best rounds, since noise only adds time.
-   */
-  static AeadProvider fastest(List<AeadProvider> rungs, LongSupplier nanos) {
+  /** Interleaves the providers and compares their best rounds, since noise only adds time. */
+  static AeadProvider fastest(List<AeadProvider> providers, LongSupplier nanos) {
     List<OutboundSa> sas =
-        rungs.stream().map(r -> new OutboundSa(1, new byte[4], r.create(new byte[32]))).toList();
+        providers.stream()
+            .map(r -> new OutboundSa(1, new byte[4], r.create(new byte[32])))
+            .toList();
     NativeBuffer payload = new NativeBuffer(ROUND_BYTES + Esp.BEHIND_BYTES);
     NativeBuffer packet = new NativeBuffer(Esp.sealedBytes(ROUND_BYTES));
-    long[] bestNanos = new long[rungs.size()];
+    long[] bestNanos = new long[providers.size()];
     Arrays.fill(bestNanos, Long.MAX_VALUE);
-    for (int round = 0; round < ROUNDS * rungs.size(); round++) {
-      int rung = round % rungs.size();
+    for (int round = 0; round < ROUNDS * providers.size(); round++) {
+      int candidate = round % providers.size();
       long beganNanos = nanos.getAsLong();
-      sas.get(rung).seal(payload, 0, ROUND_BYTES, packet, 0);
-      bestNanos[rung] = Math.min(bestNanos[rung], nanos.getAsLong() - beganNanos);
+      sas.get(candidate).seal(payload, 0, ROUND_BYTES, packet, 0);
+      bestNanos[candidate] = Math.min(bestNanos[candidate], nanos.getAsLong() - beganNanos);
     }
     int best = 0;
-    for (int rung = 1; rung < rungs.size(); rung++) {
-      if (bestNanos[rung] * LEAD_NEEDED < bestNanos[best]) {
-        best = rung;
+    for (int candidate = 1; candidate < providers.size(); candidate++) {
+      if (bestNanos[candidate] * MIN_SPEEDUP < bestNanos[best]) {
+        best = candidate;
       }
     }
-    return rungs.get(best);
+    return providers.get(best);
   }
 }

@@ -2,9 +2,7 @@ package io.weft.vxlan.user;
 
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/**
- * Drop counters by cause. Written by one queue's thread, read by any.
- */
+/** Drop counters by cause. Written by one queue's thread, read by any. */
 final class Drops {
   private final AtomicLongArray counts = new AtomicLongArray(DropCause.values().length);
 
@@ -20,9 +18,7 @@ final class Drops {
     counts.setOpaque(index(cause), counts.getPlain(index(cause)) + packets);
   }
 
-  /**
-   * Also records the peer's last error.
-   */
+  /** Also records the peer's last error. */
   void add(DropCause cause, int packets, PeerCounters peer, String error) {
     add(cause, packets);
     peer.lastError = error;

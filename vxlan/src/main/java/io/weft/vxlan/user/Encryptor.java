@@ -7,13 +7,12 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The {@code user} driver's encryptor, in this process or another.
- */
+/** The {@code user} driver's encryptor, in this process or another. */
 public interface Encryptor extends AutoCloseable {
 
   /**
    * A peer's traffic across all its keys. Byte counts are of ESP packets.
+   *
    * @param roamedTo the current destination; null if it is the configured one
    */
   record PeerStats(
@@ -28,6 +27,7 @@ public interface Encryptor extends AutoCloseable {
 
   /**
    * The encryptor's status.
+   *
    * @param peers every peer with a tunnel
    * @param drops totals since startup, for every cause
    * @param failure why forwarding has stopped; null if healthy
@@ -35,30 +35,23 @@ public interface Encryptor extends AutoCloseable {
   record Report(
       Map<InetAddress, PeerStats> peers, Map<DropCause, Long> drops, @Nullable String failure) {}
 
-  /**
-   * The namespace in which to create VXLAN devices. This object keeps ownership.
-   */
+  /** The namespace in which to create VXLAN devices. This object keeps ownership. */
   NetworkNamespace inside();
 
-  /**
-   * Describes the AES-GCM provider and offloads.
-   */
+  /** Describes the AES-GCM provider and offloads. */
   String description();
 
   /**
    * Switches to these tunnels from the next packet on. Not thread-safe.
+   *
    * @throws IllegalArgumentException if they would violate INV-SEC-2; nothing changes
    */
   void apply(DesiredState desired);
 
-  /**
-   * Thread-safe.
-   */
+  /** Thread-safe. */
   Report report();
 
-  /**
-   * Whether forwarding would continue after {@link #close}.
-   */
+  /** Whether forwarding would continue after {@link #close}. */
   boolean goesOnAlone();
 
   @Override

@@ -27,6 +27,7 @@ import java.util.concurrent.locks.LockSupport;
  * The run-to-completion packet loop of one queue, between a TAP and a socket. It shares only the
  * published {@link TunnelTable} and its counters, and neither allocates nor locks except for {@link
  * Strays}.
+ *
  * <p>Batching makes it fast. Outbound, the TAP delivers GSO frames of up to 64 KiB, {@link
  * Segmenter} splits them without copying the payload, and {@link SendBatch} encrypts the segments
  * and sends them with UDP_SEGMENT. Inbound, {@link Receiver} reads with UDP_GRO, and {@link
@@ -34,9 +35,7 @@ import java.util.concurrent.locks.LockSupport;
  * independent ESP. Before Linux 6.17, which added tunnel GSO, the TAP frames are just smaller.
  */
 final class EncryptorLoop {
-  /**
-   * Frames handled in one direction before switching to the other.
-   */
+  /** Frames handled in one direction before switching to the other. */
   private static final int BURST = 16;
 
   /** Small frames take less time, so a turn reads up to a full batch of them. */
@@ -44,9 +43,7 @@ final class EncryptorLoop {
 
   private static final int BUFFER_BYTES = 68 * 1024;
 
-  /**
-   * Offset of a frame's virtio header. Headers only shrink, so little headroom is needed.
-   */
+  /** Offset of a frame's virtio header. Headers only shrink, so little headroom is needed. */
   private static final int READ_AT = 64;
 
   private static final int FRAME_AT = READ_AT + VnetHeader.BYTES;
@@ -54,15 +51,15 @@ final class EncryptorLoop {
   /** {@code revents} of the second {@code struct pollfd}. */
   private static final int SOCKET_EVENTS_AT = 8 + 6;
 
-  private static final int BELL_EVENTS_AT = 16 + 6;
+  private static final int WAKE_EVENTS_AT = 16 + 6;
 
   private final int tap;
   private final int socket;
-  private final Strays strays;
+  private final Strays inbox;
   private final List<Strays> others;
   private final NativeBuffer straySource;
   private final NativeBuffer strayPacket;
-  private final boolean six;
+  private final boolean ipv6;
   private final int vxlanPort;
   private final NativeBuffer out;
   private final MemorySegment outRead;
@@ -80,31 +77,32 @@ final class EncryptorLoop {
   private long superFrameBytes;
   private int packets;
   private boolean backlog;
-  private int longestTrainBytes;
+  private int largestGroBytes;
 
   /**
    * Does not take ownership of the descriptors.
+   *
    * @param offloads those enabled on the TAP and socket
-   * @param strays this queue's inbox
+   * @param inbox this queue's inbox
    * @param others the other queues' inboxes
    */
   EncryptorLoop(
       int tap,
       Offloads offloads,
       int socket,
-      Strays strays,
+      Strays inbox,
       List<Strays> others,
       UserForwarding forwarding,
       InetAddress local,
       int vxlanPort) {
     this.tap = tap;
     this.socket = socket;
-    this.strays = strays;
+    this.inbox = inbox;
     this.others = others;
     straySource = new NativeBuffer(SocketAddresses.INET6_BYTES);
     strayPacket = new NativeBuffer(BUFFER_BYTES);
     this.vxlanPort = vxlanPort;
-    six = local instanceof Inet6Address;
+    ipv6 = local instanceof Inet6Address;
     out = new NativeBuffer(BUFFER_BYTES);
     outRead = out.segment().asSlice(READ_AT);
     polled = new NativeBuffer(3 * 8);
@@ -119,12 +117,12 @@ final class EncryptorLoop {
 
   void publish(TunnelTable next) {
     table = next;
-    strays.publish(next);
+    inbox.publish(next);
   }
 
   void stop() {
     stopping = true;
-    strays.ring();
+    inbox.wake();
   }
 
   long drops(DropCause cause) {
@@ -133,38 +131,39 @@ final class EncryptorLoop {
 
   /**
    * Runs until stopped; throws if a descriptor fails permanently.
-   * @param first whether this thread has real-time priority, and so must pause regularly
+   *
+   * @param realTime whether this thread has real-time priority, and so must pause regularly
    */
-  void run(boolean first) {
-    int[] descriptors = {tap, socket, strays.bell()};
+  void run(boolean realTime) {
+    int[] descriptors = {tap, socket, inbox.wakeFd()};
     for (int i = 0; i < descriptors.length; i++) {
       polled.putHost32(8 * i, descriptors[i]);
       polled.putHost16(8 * i + 4, Descriptors.POLLIN);
     }
     Pace pace = new Pace(System.nanoTime());
     while (!stopping) {
-      awaitAndForward(pace, first);
+      awaitAndForward(pace, realTime);
     }
   }
 
   /** Separate from the endless loop, which the JIT compiler would reach much later. */
-  private void awaitAndForward(Pace pace, boolean first) {
-    long restNanos = System.nanoTime();
-    boolean streaming = first && pace.isStreaming(restNanos);
+  private void awaitAndForward(Pace pace, boolean realTime) {
+    long idleSinceNanos = System.nanoTime();
+    boolean streaming = realTime && pace.isStreaming(idleSinceNanos);
     long delayNanos = streaming || backlog ? 0 : moderation.delayNanos();
-    LockSupport.parkNanos(Math.max(delayNanos, first ? pace.breakDue(restNanos) : 0));
+    LockSupport.parkNanos(Math.max(delayNanos, realTime ? pace.pauseDue(idleSinceNanos) : 0));
     int ready = Descriptors.tryPoll(polled.segment(), polled.size() / 8, streaming ? 0 : -1);
     if (ready == 0) {
-      LockSupport.parkNanos(Pace.BREAK_NANOS);
+      LockSupport.parkNanos(Pace.PAUSE_NANOS);
     } else if (ready < 0 && ready != -Errno.EINTR) {
       throw new IllegalStateException("poll: " + Errno.name(-ready));
     }
     long nowNanos = System.nanoTime();
-    pace.rested(restNanos, nowNanos);
+    pace.idled(idleSinceNanos, nowNanos);
     packets = 0;
     backlog = false;
-    longestTrainBytes = 0;
-    if (ready > 0 && polled.host16(BELL_EVENTS_AT) != 0) {
+    largestGroBytes = 0;
+    if (ready > 0 && polled.host16(WAKE_EVENTS_AT) != 0) {
       fromOtherQueues();
       sendHeld(table);
     }
@@ -172,12 +171,10 @@ final class EncryptorLoop {
     boolean onlyTap = ready > 0 && polled.host16(SOCKET_EVENTS_AT) == 0;
     boolean _ = onlyTap ? fromTap(table) : turn();
     pace.sent(superFrameBytes, nowNanos);
-    moderation.handled(packets, Math.max(longestTrainBytes, superFrameBytes), nowNanos);
+    moderation.handled(packets, Math.max(largestGroBytes, superFrameBytes), nowNanos);
   }
 
-  /**
-   * Forwards one burst in each direction; returns whether there were packets.
-   */
+  /** Forwards one burst in each direction; returns whether there were packets. */
   boolean turn() {
     boolean moved = fromSocket();
     moved |= fromTap(table);
@@ -225,7 +222,7 @@ final class EncryptorLoop {
       return;
     }
     int type = out.u16(FRAME_AT + 12);
-    if (type == ETHERTYPE_IPV4 && !six) {
+    if (type == ETHERTYPE_IPV4 && !ipv6) {
       int header = (out.u8(ip) & 0xf) * 4;
       if (out.u8(ip) >> 4 != 4 || out.u8(ip + 9) != UDP || header < IPV4_BYTES) {
         drops.add(DropCause.NOT_OVERLAY);
@@ -235,7 +232,7 @@ final class EncryptorLoop {
         long low = AddressTable.IPV4_LOW | Integer.toUnsignedLong(out.u32(ip + 16));
         seal(now, AddressTable.IPV4_HIGH, low, ip + header, end);
       }
-    } else if (type == ETHERTYPE_IPV6 && six) {
+    } else if (type == ETHERTYPE_IPV6 && ipv6) {
       int next = out.u8(ip + 6);
       if (end < ip + IPV6_BYTES + UDP_BYTES || next != UDP) {
         // 44 is the fragment header (RFC 8200, section 4.5).
@@ -318,7 +315,7 @@ final class EncryptorLoop {
   }
 
   private void fromOtherQueues() {
-    for (Strays.Stray stray : strays.take()) {
+    for (Strays.Packet stray : inbox.take()) {
       straySource.put(0, stray.source());
       strayPacket.put(0, stray.packet()); // ciphers take native memory
       datagram(
@@ -332,7 +329,7 @@ final class EncryptorLoop {
     NativeBuffer in = receiver.buffer(message);
     int length = receiver.length(message);
     int size = Math.max(1, receiver.size(message));
-    longestTrainBytes = Math.max(longestTrainBytes, length);
+    largestGroBytes = Math.max(largestGroBytes, length);
     long nowNanos = System.nanoTime();
     for (int at = 0; at < length; at += size) {
       packets++;

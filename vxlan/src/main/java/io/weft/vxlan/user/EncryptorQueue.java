@@ -15,16 +15,16 @@ final class EncryptorQueue implements AutoCloseable {
   private final EspSocket socket;
   private final Offloads offloads;
   private final EncryptorLoop loop;
-  private final CompletableFuture<Boolean> refusedToGoFirst = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> realTimeDenied = new CompletableFuture<>();
   private @Nullable Thread thread;
   private volatile @Nullable String failure;
 
-  /** The TAP and the socket are closed with this; {@code strays} are all queues', by number. */
+  /** The TAP and the socket are closed with this; {@code inboxes} are all queues', by number. */
   EncryptorQueue(
       int number,
       TapDevice tap,
       EspSocket socket,
-      List<Strays> strays,
+      List<Strays> inboxes,
       UserForwarding forwarding,
       EncryptorSettings settings) {
     this.number = number;
@@ -32,7 +32,7 @@ final class EncryptorQueue implements AutoCloseable {
     this.tap = tap;
     this.socket = socket;
     offloads = wanted == Offloads.ALL && !tap.takesSuperFrames() ? Offloads.UDP : wanted;
-    List<Strays> others = new ArrayList<>(strays);
+    List<Strays> others = new ArrayList<>(inboxes);
     Strays own = others.remove(number);
     loop =
         new EncryptorLoop(
@@ -46,33 +46,31 @@ final class EncryptorQueue implements AutoCloseable {
             settings.vxlanPort());
   }
 
-  void start(boolean mayGoFirst) {
+  void start(boolean wantRealTime) {
     thread =
         Thread.ofPlatform()
             .name("weft-encryptor" + number)
             .daemon(true)
-            .start(() -> work(mayGoFirst));
+            .start(() -> work(wantRealTime));
   }
 
-  private void work(boolean mayGoFirst) {
+  private void work(boolean wantRealTime) {
     try {
       // Under load, normal scheduling would delay packets by milliseconds.
-      boolean first = mayGoFirst && Processes.tryRealTime() >= 0;
-      refusedToGoFirst.complete(mayGoFirst && !first);
-      loop.run(first);
+      boolean realTime = wantRealTime && Processes.tryRealTime() >= 0;
+      realTimeDenied.complete(wantRealTime && !realTime);
+      loop.run(realTime);
     } catch (RuntimeException | Error e) {
       // Fail closed: without this thread nothing goes in or out.
       StackTraceElement[] stack = e.getStackTrace();
       failure = "the encryptor has stopped: " + e + (stack.length == 0 ? "" : " at " + stack[0]);
-      refusedToGoFirst.complete(false);
+      realTimeDenied.complete(false);
     }
   }
 
-  /**
-   * Whether real-time priority was denied. Call after {@link #start}.
-   */
-  boolean hasToWait() {
-    return refusedToGoFirst.join();
+  /** Whether real-time priority was denied. Call after {@link #start}. */
+  boolean isRealTimeDenied() {
+    return realTimeDenied.join();
   }
 
   EspSocket socket() {
@@ -83,9 +81,7 @@ final class EncryptorQueue implements AutoCloseable {
     return loop;
   }
 
-  /**
-   * The requested offloads that the kernel supports.
-   */
+  /** The requested offloads that the kernel supports. */
   Offloads offloads() {
     return offloads;
   }

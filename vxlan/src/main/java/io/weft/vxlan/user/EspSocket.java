@@ -23,9 +23,7 @@ final class EspSocket implements AutoCloseable {
   private static final int SOL_UDP = 17;
   private static final int UDP_GRO = 104;
 
-  /**
-   * Send timeout, so that a stalled link drops packets instead of blocking the encryptor.
-   */
+  /** Send timeout, so that a stalled link drops packets instead of blocking the encryptor. */
   private static final long SEND_LIMIT_MICROS = 100_000;
 
   private final int fd;
@@ -45,13 +43,13 @@ final class EspSocket implements AutoCloseable {
    * @throws LibcException from bind(2) when the port is taken or the address is not this host's
    */
   static EspSocket open(InetAddress local, int port, Steering steering, Offloads offloads) {
-    boolean six = local instanceof Inet6Address;
+    boolean ipv6 = local instanceof Inet6Address;
     EspSocket made =
         new EspSocket(
             Sockets.socket(
                 SocketAddresses.family(local), Sockets.SOCK_DGRAM | Sockets.SOCK_CLOEXEC, 0));
     try (Arena arena = Arena.ofConfined()) {
-      UdpOptions.apply(made.fd, six);
+      UdpOptions.apply(made.fd, ipv6);
       if (offloads != Offloads.NONE) {
         // Unsupported before Linux 5.0, where datagrams arrive singly.
         int _ =
@@ -67,7 +65,7 @@ final class EspSocket implements AutoCloseable {
       }
       Sockets.bind(made.fd, SocketAddresses.encode(arena, local, port));
       if (steering.queues() > 1) {
-        made.steer(steering, six, Map.of());
+        made.steer(steering, ipv6, Map.of());
       }
       return made;
     } catch (RuntimeException | Error e) {
@@ -77,10 +75,10 @@ final class EspSocket implements AutoCloseable {
   }
 
   /** Sets the filter that distributes datagrams among all sockets of the port. */
-  void steer(Steering steering, boolean six, Map<Integer, Integer> queueBySpi) {
+  void steer(Steering steering, boolean ipv6, Map<Integer, Integer> queueBySpi) {
     try (Arena arena = Arena.ofConfined()) {
       Sockets.setsockopt(
-          fd, SOL_SOCKET, SO_ATTACH_REUSEPORT_CBPF, steering.program(arena, six, queueBySpi));
+          fd, SOL_SOCKET, SO_ATTACH_REUSEPORT_CBPF, steering.program(arena, ipv6, queueBySpi));
     }
   }
 

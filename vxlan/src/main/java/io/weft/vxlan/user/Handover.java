@@ -5,6 +5,7 @@ import java.util.List;
 
 /**
  * A tunnel's state, passed from a stopped encryptor to exactly one successor (INV-SEC-2).
+ *
  * @param sent the last outbound sequence number
  * @param received the highest sequence number of each inbound SA, in order
  */

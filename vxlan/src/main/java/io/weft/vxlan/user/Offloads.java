@@ -1,8 +1,6 @@
 package io.weft.vxlan.user;
 
-/**
- * Which segmentation offloads to use, where the kernel supports them.
- */
+/** Which segmentation offloads to use, where the kernel supports them. */
 public enum Offloads {
   /** On the socket (UDP_SEGMENT, UDP_GRO), and as super-frames on the TAP. */
   ALL,

@@ -2,9 +2,7 @@ package io.weft.vxlan.user;
 
 import io.weft.vxlan.ffi.NativeBuffer;
 
-/**
- * Header sizes and fields shared by the encryptor's classes.
- */
+/** Header sizes and fields shared by the encryptor's classes. */
 final class Packets {
   static final int ETHERNET_BYTES = 14;
   static final int UDP_BYTES = 8;

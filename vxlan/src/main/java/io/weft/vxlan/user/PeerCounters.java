@@ -4,9 +4,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A peer's traffic across all its keys. Written by its queue's thread.
- */
+/** A peer's traffic across all its keys. Written by its queue's thread. */
 final class PeerCounters {
   final AtomicLong txPackets = new AtomicLong();
   final AtomicLong txBytes = new AtomicLong();

@@ -16,11 +16,11 @@ import java.util.Set;
 final class PeerRoutes {
   private final NetworkNamespace inside;
   private final Steering steering;
-  private final boolean six;
+  private final boolean ipv6;
   private final Set<Route> made = new HashSet<>();
 
   PeerRoutes(NetworkNamespace inside, Steering steering, InetAddress local) {
-    six = local instanceof Inet6Address;
+    ipv6 = local instanceof Inet6Address;
     this.inside = inside;
     this.steering = steering;
   }
@@ -30,7 +30,7 @@ final class PeerRoutes {
     for (DesiredTunnel tunnel : tunnels) {
       int queue = steering.queueOf(tunnel.peer());
       // Queue 0 has the default route, and the other address family has none.
-      if (queue > 0 && (tunnel.peer() instanceof Inet6Address) == six) {
+      if (queue > 0 && (tunnel.peer() instanceof Inet6Address) == ipv6) {
         wanted.add(new Route(IpPrefix.host(tunnel.peer()), null, TapDevice.name(queue)));
       }
     }

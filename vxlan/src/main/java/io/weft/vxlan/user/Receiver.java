@@ -10,9 +10,7 @@ import java.lang.foreign.MemorySegment;
  * which the last may be shorter (UDP_GRO, udp(7)).
  */
 final class Receiver {
-  /**
-   * A larger batch would not fit the CPU cache.
-   */
+  /** A larger batch would not fit the CPU cache. */
   static final int MESSAGES = 4;
 
   private static final int BUFFER_BYTES = 65_536;
@@ -51,9 +49,7 @@ final class Receiver {
     }
   }
 
-  /**
-   * Returns the number of messages, or -errno. Does not block.
-   */
+  /** Returns the number of messages, or -errno. Does not block. */
   int receive() {
     for (int i = 0; i < MESSAGES; i++) {
       // The kernel shortens both to what it wrote.

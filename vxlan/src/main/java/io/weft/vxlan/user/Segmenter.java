@@ -20,13 +20,13 @@ final class Segmenter {
   /** Outer UDP and VXLAN, Ethernet with two tags, IP, TCP with all its options. */
   private static final int MAX_HEADER_BYTES = 256;
 
-  private static final int TCP_LEAST_BYTES = 20;
+  private static final int MIN_TCP_BYTES = 20;
   private static final int FIN_PSH = 0x09;
   private static final int CWR = 0x80;
 
   private final SendBatch batch;
   private final NativeBuffer headers;
-  private final Cut cut = new Cut();
+  private final FrameLayout layout = new FrameLayout();
 
   Segmenter(SendBatch batch) {
     this.batch = batch;
@@ -35,6 +35,7 @@ final class Segmenter {
 
   /**
    * Completes a non-GSO packet's checksum.
+   *
    * @param vnet offset of the {@link VnetHeader} that precedes the frame
    * @param end the packet's end offset
    * @return false if the header is invalid
@@ -53,6 +54,7 @@ final class Segmenter {
 
   /**
    * Segments and encrypts a frame. The last packets may stay in the batch.
+   *
    * @param udp offset of the outer UDP header
    * @param end the frame's end offset
    * @return false if its headers are invalid
@@ -68,13 +70,13 @@ final class Segmenter {
     int ip = frame + VnetHeader.innerNetwork(buffer, vnet);
     int transport = frame + VnetHeader.checksumStart(buffer, vnet);
     int size = VnetHeader.segmentSize(buffer, vnet);
-    int least = tcp ? TCP_LEAST_BYTES : UDP_BYTES;
+    int least = tcp ? MIN_TCP_BYTES : UDP_BYTES;
     if (ip < udp + UDP_BYTES + VXLAN_BYTES || size == 0 || Math.max(ip, transport) + least > end) {
       return false;
     }
-    boolean six = buffer.u8(ip) >> 4 == 6;
+    boolean ipv6 = buffer.u8(ip) >> 4 == 6;
     // Header lengths come from the endpoint and are untrusted.
-    int ipBytes = six ? IPV6_BYTES : (buffer.u8(ip) & 0xf) * 4;
+    int ipBytes = ipv6 ? IPV6_BYTES : (buffer.u8(ip) & 0xf) * 4;
     if (ipBytes < IPV4_BYTES || transport < ip + ipBytes) {
       return false;
     }
@@ -84,20 +86,18 @@ final class Segmenter {
       return false;
     }
     headers.put(0, buffer, udp, headerBytes);
-    cut.six = six;
-    cut.tcp = tcp;
-    cut.ip = ip - udp;
-    cut.transport = transport - udp;
-    cut.headerBytes = headerBytes;
-    cut(buffer, udp, end - payload, size, path, sa);
+    layout.ipv6 = ipv6;
+    layout.tcp = tcp;
+    layout.ip = ip - udp;
+    layout.transport = transport - udp;
+    layout.headerBytes = headerBytes;
+    segment(buffer, udp, end - payload, size, path, sa);
     return true;
   }
 
-  /**
-   * The current frame's layout, relative to the outer UDP header.
-   */
-  private static final class Cut {
-    boolean six;
+  /** The current frame's layout, relative to the outer UDP header. */
+  private static final class FrameLayout {
+    boolean ipv6;
     boolean tcp;
     int ip;
     int transport;
@@ -112,7 +112,7 @@ final class Segmenter {
     }
   }
 
-  private void cut(
+  private void segment(
       NativeBuffer buffer,
       int udp,
       int payloadBytes,
@@ -120,55 +120,57 @@ final class Segmenter {
       TunnelTable.Path path,
       OutboundSa sa) {
     int count = (payloadBytes + size - 1) / size;
-    int sequence = cut.tcp ? headers.u32(cut.transport + 4) : 0;
-    int flags = cut.tcp ? headers.u8(cut.transport + 13) : 0;
-    int id = cut.six ? 0 : headers.u16(cut.ip + 4);
-    clearWhatDiffers();
+    int sequence = layout.tcp ? headers.u32(layout.transport + 4) : 0;
+    int flags = layout.tcp ? headers.u8(layout.transport + 13) : 0;
+    int id = layout.ipv6 ? 0 : headers.u16(layout.ip + 4);
+    clearVariableFields();
     // Sum the shared header fields once.
-    int transportBytes = cut.headerBytes - cut.transport;
-    long common = Checksum.pseudo(headers, cut.ip, cut.six, cut.protocol(), transportBytes);
-    common += Checksum.ofHeader(headers, cut.transport, transportBytes);
-    int ipSum = cut.six ? 0 : Checksum.ofHeader(headers, cut.ip, (headers.u8(cut.ip) & 0xf) * 4);
+    int transportBytes = layout.headerBytes - layout.transport;
+    long common =
+        Checksum.pseudo(headers, layout.ip, layout.ipv6, layout.protocol(), transportBytes);
+    common += Checksum.ofHeader(headers, layout.transport, transportBytes);
+    int ipSum =
+        layout.ipv6 ? 0 : Checksum.ofHeader(headers, layout.ip, (headers.u8(layout.ip) & 0xf) * 4);
     for (int i = 0; i < count; i++) {
       int offset = i * size;
       int bytes = Math.min(size, payloadBytes - offset);
       int at = udp + offset;
-      buffer.put(at, headers, 0, cut.headerBytes);
-      buffer.put16(at + 4, cut.headerBytes + bytes); // outer UDP length
-      network(buffer, at + cut.ip, bytes, (id + i) & 0xffff, ipSum);
+      buffer.put(at, headers, 0, layout.headerBytes);
+      buffer.put16(at + 4, layout.headerBytes + bytes); // outer UDP length
+      network(buffer, at + layout.ip, bytes, (id + i) & 0xffff, ipSum);
       long sum = common + bytes;
-      if (cut.tcp) {
+      if (layout.tcp) {
         int own = flags & ~(i < count - 1 ? FIN_PSH : 0) & ~(i > 0 ? CWR : 0);
-        buffer.put32(at + cut.transport + 4, sequence + offset);
-        buffer.put8(at + cut.transport + 13, own);
+        buffer.put32(at + layout.transport + 4, sequence + offset);
+        buffer.put8(at + layout.transport + 13, own);
         sum += Integer.toUnsignedLong(sequence + offset) + own;
       } else {
-        buffer.put16(at + cut.transport + 4, UDP_BYTES + bytes);
+        buffer.put16(at + layout.transport + 4, UDP_BYTES + bytes);
         sum += UDP_BYTES + bytes;
       }
       int checksum =
-          ~Checksum.fold(sum + Checksum.sum(buffer, at + cut.headerBytes, bytes)) & 0xffff;
-      buffer.put16(at + cut.checksumAt(), checksum == 0 && !cut.tcp ? 0xffff : checksum);
-      batch.add(path, sa, buffer, at, cut.headerBytes + bytes);
+          ~Checksum.fold(sum + Checksum.sum(buffer, at + layout.headerBytes, bytes)) & 0xffff;
+      buffer.put16(at + layout.checksumAt(), checksum == 0 && !layout.tcp ? 0xffff : checksum);
+      batch.add(path, sa, buffer, at, layout.headerBytes + bytes);
     }
   }
 
-  private void clearWhatDiffers() {
+  private void clearVariableFields() {
     headers.put16(6, 0); // VXLAN sends no checksum
-    if (!cut.six) {
-      headers.put32(cut.ip + 2, 0); // length and identification
-      headers.put16(cut.ip + 10, 0);
+    if (!layout.ipv6) {
+      headers.put32(layout.ip + 2, 0); // length and identification
+      headers.put16(layout.ip + 10, 0);
     }
-    headers.put32(cut.transport + 4, 0); // TCP's sequence number; UDP's length and checksum
-    if (cut.tcp) {
-      headers.put8(cut.transport + 13, 0);
-      headers.put16(cut.checksumAt(), 0);
+    headers.put32(layout.transport + 4, 0); // TCP's sequence number; UDP's length and checksum
+    if (layout.tcp) {
+      headers.put8(layout.transport + 13, 0);
+      headers.put16(layout.checksumAt(), 0);
     }
   }
 
   private void network(NativeBuffer buffer, int ip, int bytes, int id, int commonSum) {
-    int length = cut.headerBytes - cut.ip + bytes;
-    if (cut.six) {
+    int length = layout.headerBytes - layout.ip + bytes;
+    if (layout.ipv6) {
       buffer.put16(ip + 4, length - IPV6_BYTES);
     } else {
       buffer.put32(ip + 2, length << 16 | id);

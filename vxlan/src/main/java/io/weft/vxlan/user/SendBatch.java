@@ -34,9 +34,7 @@ final class SendBatch {
     packets = new NativeBuffer(MAX_BYTES + 64);
   }
 
-  /**
-   * Encrypts and adds a payload, flushing first if it cannot join the batch.
-   */
+  /** Encrypts and adds a payload, flushing first if it cannot join the batch. */
   @SuppressWarnings("ReferenceEquality") // compares table entries by identity
   void add(TunnelTable.Path to, OutboundSa sa, NativeBuffer from, int payloadAt, int payloadBytes) {
     int sealed = Esp.sealedBytes(payloadBytes);

@@ -19,13 +19,12 @@ import java.util.Map;
 /**
  * Maps a peer's address to a queue, in Java and as a BPF filter. Safety does not depend on the two
  * agreeing, since each queue holds only its own peers' keys.
+ *
  * @param queues at least 1
  */
 record Steering(int queues) {
-  /**
-   * Modulo 255 weights all bytes equally, so hosts spread evenly whichever byte numbers them.
-   */
-  private static final int BYTES_ALIKE = 255;
+  /** Modulo 255 weights all bytes equally, so hosts spread evenly whichever byte numbers them. */
+  private static final int BYTE_MODULUS = 255;
 
   // Classic BPF (linux/bpf_common.h, linux/filter.h): A and X are registers, K is the constant.
   private static final int LOAD_WORD_AT_K = 0x20;
@@ -48,7 +47,7 @@ record Steering(int queues) {
     while (words.hasRemaining()) {
       mixed ^= words.getInt();
     }
-    return Integer.remainderUnsigned(mixed, BYTES_ALIKE) % queues;
+    return Integer.remainderUnsigned(mixed, BYTE_MODULUS) % queues;
   }
 
   /** The queues of tunnels whose packets do not come from their peer's address, by inbound SPI. */
@@ -63,8 +62,8 @@ record Steering(int queues) {
   }
 
   /** The exceptions, then {@link #queueOf} a datagram's source, as a {@code struct sock_fprog}. */
-  MemorySegment program(Arena arena, boolean six, Map<Integer, Integer> exceptions) {
-    int source = IP_HEADER + (six ? 8 : 12);
+  MemorySegment program(Arena arena, boolean ipv6, Map<Integer, Integer> exceptions) {
+    int source = IP_HEADER + (ipv6 ? 8 : 12);
     List<Instruction> all = new ArrayList<>();
     if (!exceptions.isEmpty()) {
       all.add(new Instruction(LOAD_WORD_AT_K, 0));
@@ -75,12 +74,12 @@ record Steering(int queues) {
           all.add(new Instruction(RETURN_K, queue));
         });
     all.add(new Instruction(LOAD_WORD_AT_K, source));
-    for (int at = 4; at < (six ? 16 : 4); at += 4) {
+    for (int at = 4; at < (ipv6 ? 16 : 4); at += 4) {
       all.add(new Instruction(A_TO_X, 0));
       all.add(new Instruction(LOAD_WORD_AT_K, source + at));
       all.add(new Instruction(XOR_X, 0));
     }
-    all.add(new Instruction(MODULO_K, BYTES_ALIKE));
+    all.add(new Instruction(MODULO_K, BYTE_MODULUS));
     all.add(new Instruction(MODULO_K, queues));
     all.add(new Instruction(RETURN_A, 0));
     MemorySegment code = arena.allocate(8L * all.size(), 8);

@@ -19,31 +19,25 @@ import org.jspecify.annotations.Nullable;
  * ({@link Steering}), so a roamed peer's packets can reach a queue without its keys.
  */
 final class Strays implements AutoCloseable {
-  /**
-   * The size of a socket buffer. Bounded, since anyone who has seen an SPI can fill it.
-   */
-  private static final int ROOM_BYTES = 4 << 20;
+  /** The size of a socket buffer. Bounded, since anyone who has seen an SPI can fill it. */
+  private static final int CAPACITY_BYTES = 4 << 20;
 
-  /**
-   * A generous per-packet overhead.
-   */
+  /** A generous per-packet overhead. */
   private static final int OVERHEAD_BYTES = 256;
 
   /** An ESP packet, and the {@code struct sockaddr} that it came from. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Stray(byte[] source, byte[] packet) {}
+  record Packet(byte[] source, byte[] packet) {}
 
-  private final Queue<Stray> waiting = new ConcurrentLinkedQueue<>();
-  private final Semaphore room = new Semaphore(ROOM_BYTES);
-  private final int bell =
+  private final Queue<Packet> waiting = new ConcurrentLinkedQueue<>();
+  private final Semaphore room = new Semaphore(CAPACITY_BYTES);
+  private final int wakeFd =
       Descriptors.eventfd(0, Descriptors.EFD_NONBLOCK | Descriptors.EFD_CLOEXEC);
   private final MemorySegment one = Arena.ofAuto().allocateFrom(JAVA_LONG, 1L);
-  private final MemorySegment rung = Arena.ofAuto().allocate(JAVA_LONG);
+  private final MemorySegment counter = Arena.ofAuto().allocate(JAVA_LONG);
   private volatile TunnelTable table = TunnelTable.empty();
 
-  /**
-   * Returns the inbox of the queue that holds this SPI, or null.
-   */
+  /** Returns the inbox of the queue that holds this SPI, or null. */
   static @Nullable Strays ofOwner(List<Strays> all, int spi) {
     for (int i = 0; i < all.size(); i++) { // no iterator, so a flood allocates nothing
       if (all.get(i).table.inbound().get(spi) != null) {
@@ -53,47 +47,37 @@ final class Strays implements AutoCloseable {
     return null;
   }
 
-  /**
-   * Sets the queue's table, which is used only for SPI lookups.
-   */
+  /** Sets the queue's table, which is used only for SPI lookups. */
   void publish(TunnelTable next) {
     table = next;
   }
 
-  /**
-   * An eventfd that wakes the queue.
-   */
-  int bell() {
-    return bell;
+  /** An eventfd that wakes the queue. */
+  int wakeFd() {
+    return wakeFd;
   }
 
-  /**
-   * Thread-safe.
-   */
-  void ring() {
-    long _ = Descriptors.tryWrite(bell, one, Long.BYTES);
+  /** Thread-safe. */
+  void wake() {
+    long _ = Descriptors.tryWrite(wakeFd, one, Long.BYTES);
   }
 
-  /**
-   * Thread-safe; returns false if full.
-   */
+  /** Thread-safe; returns false if full. */
   boolean offer(MemorySegment source, NativeBuffer in, int at, int length) {
     if (!room.tryAcquire(length + OVERHEAD_BYTES)) {
       return false;
     }
-    waiting.add(new Stray(source.toArray(JAVA_BYTE), in.toArray(at, length)));
-    ring();
+    waiting.add(new Packet(source.toArray(JAVA_BYTE), in.toArray(at, length)));
+    wake();
     return true;
   }
 
-  /**
-   * Drains the inbox in order, and resets the eventfd.
-   */
-  List<Stray> take() {
-    long _ = Descriptors.tryRead(bell, rung, Long.BYTES);
-    List<Stray> all = new ArrayList<>();
+  /** Drains the inbox in order, and resets the eventfd. */
+  List<Packet> take() {
+    long _ = Descriptors.tryRead(wakeFd, counter, Long.BYTES);
+    List<Packet> all = new ArrayList<>();
     int bytes = 0;
-    for (Stray next = waiting.poll(); next != null; next = waiting.poll()) {
+    for (Packet next = waiting.poll(); next != null; next = waiting.poll()) {
       all.add(next);
       bytes += next.packet().length + OVERHEAD_BYTES;
     }
@@ -101,11 +85,9 @@ final class Strays implements AutoCloseable {
     return all;
   }
 
-  /**
-   * Call after all queues have stopped.
-   */
+  /** Call after all queues have stopped. */
   @Override
   public void close() {
-    Descriptors.close(bell);
+    Descriptors.close(wakeFd);
   }
 }

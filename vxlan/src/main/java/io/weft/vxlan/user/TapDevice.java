@@ -28,14 +28,10 @@ import java.util.List;
  */
 final class TapDevice implements AutoCloseable {
 
-  /**
-   * The largest TAP MTU: 65,535 minus the Ethernet header.
-   */
+  /** The largest TAP MTU: 65,535 minus the Ethernet header. */
   static final int MTU = 65_521;
 
-  /**
-   * Locally administered MACs for the device and for all its peers.
-   */
+  /** Locally administered MACs for the device and for all its peers. */
   static final long OWN_MAC = 0x0277_6566_7401L;
 
   static final long FAR_MAC = 0x0277_6566_7402L;
@@ -68,9 +64,7 @@ final class TapDevice implements AutoCloseable {
     return "weft-tap" + queue;
   }
 
-  /**
-   * Whether tunnel GSO is enabled, in both directions.
-   */
+  /** Whether tunnel GSO is enabled, in both directions. */
   boolean takesSuperFrames() {
     return superFrames;
   }
@@ -81,6 +75,7 @@ final class TapDevice implements AutoCloseable {
 
   /**
    * Creates and configures the device in a namespace.
+   *
    * @param local the VTEP address
    * @param offload whether to request tunnel GSO, if the kernel supports it
    * @throws MissingCapabilityException without /dev/net/tun or CAP_NET_ADMIN
@@ -136,9 +131,7 @@ final class TapDevice implements AutoCloseable {
     }
   }
 
-  /**
-   * The kernel rejects the whole set if it lacks any flag.
-   */
+  /** The kernel rejects the whole set if it lacks any flag. */
   private static boolean superFrames(int fd) {
     // The argument is a value, not a pointer.
     return Descriptors.tryIoctl(fd, TUNSETOFFLOAD, MemorySegment.ofAddress(SUPER_FRAMES)) >= 0;
@@ -152,12 +145,12 @@ final class TapDevice implements AutoCloseable {
 
   private void configure(int queue, InetAddress local) {
     String name = name(queue);
-    boolean six = local instanceof Inet6Address;
-    if (six) {
+    boolean ipv6 = local instanceof Inet6Address;
+    if (ipv6) {
       enableIpv6();
     }
     withoutNeighbourDiscovery(name);
-    InetAddress any = InetAddress.ofLiteral(six ? "::" : "0.0.0.0");
+    InetAddress any = InetAddress.ofLiteral(ipv6 ? "::" : "0.0.0.0");
     try (LinuxKernel kernel = LinuxKernel.open()) {
       for (KernelChange change :
           List.of(

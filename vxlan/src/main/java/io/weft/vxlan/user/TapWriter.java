@@ -12,19 +12,15 @@ import io.weft.vxlan.ffi.NativeBuffer;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 
-/**
- * Prepends IP and Ethernet headers to a decrypted payload, and writes it to the TAP.
- */
+/** Prepends IP and Ethernet headers to a decrypted payload, and writes it to the TAP. */
 final class TapWriter {
-  /**
-   * Headroom required before the outer UDP header.
-   */
+  /** Headroom required before the outer UDP header. */
   static final int ROOM_BYTES = VnetHeader.BYTES + ETHERNET_BYTES + IPV6_BYTES;
 
   private static final int DEFAULT_HOPS = 64;
 
   private final int tap;
-  private final boolean six;
+  private final boolean ipv6;
   private final long localHigh;
   private final long localLow;
   private final Drops drops;
@@ -32,23 +28,19 @@ final class TapWriter {
   TapWriter(int tap, InetAddress local, Drops drops) {
     this.tap = tap;
     this.drops = drops;
-    six = local instanceof Inet6Address;
+    ipv6 = local instanceof Inet6Address;
     localHigh = AddressTable.high(local);
     localLow = AddressTable.low(local);
   }
 
-  /**
-   * The frame's offset, given that of its outer UDP header.
-   */
+  /** The frame's offset, given that of its outer UDP header. */
   int frameOf(int udp) {
-    return udp - (six ? IPV6_BYTES : IPV4_BYTES) - ETHERNET_BYTES;
+    return udp - (ipv6 ? IPV6_BYTES : IPV4_BYTES) - ETHERNET_BYTES;
   }
 
-  /**
-   * The GSO tunnel type for this address family.
-   */
+  /** The GSO tunnel type for this address family. */
   int tunnelBit() {
-    return six ? VnetHeader.TUNNEL6 : VnetHeader.TUNNEL4;
+    return ipv6 ? VnetHeader.TUNNEL6 : VnetHeader.TUNNEL4;
   }
 
   /** Writes one packet. */
@@ -57,14 +49,12 @@ final class TapWriter {
     write(from, buffer, udp, length);
   }
 
-  /**
-   * Writes a frame whose {@link VnetHeader} is set; {@code length} starts at the UDP header.
-   */
+  /** Writes a frame whose {@link VnetHeader} is set; {@code length} starts at the UDP header. */
   void write(TunnelTable.Entrance from, NativeBuffer buffer, int udp, int length) {
     buffer.put16(udp + 4, length);
     // Clear the checksum: the ICV covers the data, and a NAT may have changed the addresses.
     buffer.put16(udp + 6, 0);
-    if (six) {
+    if (ipv6) {
       ipv6(from, buffer, udp - IPV6_BYTES, length);
     } else {
       ipv4(from, buffer, udp - IPV4_BYTES, length);
@@ -72,7 +62,7 @@ final class TapWriter {
     int frame = frameOf(udp);
     mac(buffer, frame, TapDevice.OWN_MAC);
     mac(buffer, frame + 6, TapDevice.FAR_MAC);
-    buffer.put16(frame + 12, six ? ETHERTYPE_IPV6 : ETHERTYPE_IPV4);
+    buffer.put16(frame + 12, ipv6 ? ETHERTYPE_IPV6 : ETHERTYPE_IPV4);
     int start = frame - VnetHeader.BYTES;
     int bytes = udp + length - start;
     if (Descriptors.tryWrite(tap, buffer.segment(), start, bytes) < 0) {

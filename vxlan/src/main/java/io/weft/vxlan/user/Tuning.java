@@ -2,6 +2,7 @@ package io.weft.vxlan.user;
 
 /**
  * Performance settings. They do not affect the wire format, so hosts may differ.
+ *
  * @param crypto an {@link io.weft.vxlan.esp.AeadProvider} ID, or {@value #FASTEST}
  * @param queues the number of threads; 0 derives it from the CPU count
  */
@@ -11,7 +12,7 @@ public record Tuning(String crypto, Offloads offloads, int queues) {
 
   public static final Tuning DEFAULT = new Tuning(FASTEST, Offloads.ALL, 0);
 
-  private static final int MOST_QUEUES_BY_DEFAULT = 8;
+  private static final int MAX_DEFAULT_QUEUES = 8;
 
   public Tuning {
     if (queues < 0) {
@@ -19,18 +20,14 @@ public record Tuning(String crypto, Offloads offloads, int queues) {
     }
   }
 
-  /**
-   * Defaults to half the CPUs, leaving the rest to applications.
-   */
+  /** Defaults to half the CPUs, leaving the rest to applications. */
   int queuesOn(int processors) {
-    return queues > 0 ? queues : Math.clamp(processors / 2, 1, MOST_QUEUES_BY_DEFAULT);
+    return queues > 0 ? queues : Math.clamp(processors / 2, 1, MAX_DEFAULT_QUEUES);
   }
 
-  /**
-   * The number of per-CPU SAs for the kernel driver.
-   */
+  /** The number of per-CPU SAs for the kernel driver. */
   public int sendersOn(int processors) {
-    int senders = Math.min(processors, queues > 0 ? queues : MOST_QUEUES_BY_DEFAULT);
+    int senders = Math.min(processors, queues > 0 ? queues : MAX_DEFAULT_QUEUES);
     return senders > 1 ? senders : 0;
   }
 }

@@ -19,15 +19,17 @@ import org.jspecify.annotations.Nullable;
  * A host's userspace encryptor: a private network namespace whose only links are TAPs, UDP sockets
  * on one port in the host's namespace, and a thread per pair. VXLAN devices in the private
  * namespace have no other exit, so it fails closed (INV-SEC-1).
+ *
  * <p>Each peer belongs to one queue ({@link Steering}), selected by routes outbound and a socket
  * filter inbound. Threads thus share no counters or replay windows, and a peer's packets leave in
  * sequence (INV-SEC-2). Only {@link Strays} passes packets between them.
+ *
  * <p>{@code publish} is not thread-safe; the read methods are.
  */
 public final class UserEncryptor implements Encryptor {
   private final NetworkNamespace inside;
   private final List<EncryptorQueue> queues;
-  private final List<Strays> strays;
+  private final List<Strays> inboxes;
   private final PeerRoutes routes;
   private final SaStore store;
   private final AeadProvider crypto;
@@ -42,14 +44,14 @@ public final class UserEncryptor implements Encryptor {
   private UserEncryptor(
       NetworkNamespace inside,
       List<EncryptorQueue> queues,
-      List<Strays> strays,
+      List<Strays> inboxes,
       UserForwarding forwarding,
       Steering steering,
       AeadProvider crypto,
       EncryptorSettings settings) {
     this.inside = inside;
     this.queues = List.copyOf(queues);
-    this.strays = strays;
+    this.inboxes = inboxes;
     this.crypto = crypto;
     this.settings = settings;
     this.steering = steering;
@@ -61,6 +63,7 @@ public final class UserEncryptor implements Encryptor {
   /**
    * Creates the namespace and devices, binds the sockets in the calling thread's namespace, and
    * starts the threads. Nothing is forwarded before the first {@link #publish}.
+   *
    * @param crypto the provider from {@link CryptoLadder}
    * @throws io.weft.vxlan.ffi.MissingCapabilityException without the required privileges
    * @throws io.weft.vxlan.ffi.LibcException if a socket cannot be bound
@@ -69,9 +72,7 @@ public final class UserEncryptor implements Encryptor {
     return open(settings, crypto, NetworkNamespace.createPrivate());
   }
 
-  /**
-   * Takes over a stopped encryptor's namespace and tunnels.
-   */
+  /** Takes over a stopped encryptor's namespace and tunnels. */
   public static UserEncryptor succeed(
       EncryptorSettings settings,
       AeadProvider crypto,
@@ -92,18 +93,18 @@ public final class UserEncryptor implements Encryptor {
     Steering steering = new Steering(tuning.queuesOn(processors));
     Offloads offloads = tuning.offloads();
     List<EncryptorQueue> queues = new ArrayList<>();
-    List<Strays> strays = new ArrayList<>();
+    List<Strays> inboxes = new ArrayList<>();
     try {
-      while (strays.size() < steering.queues()) {
-        strays.add(new Strays());
+      while (inboxes.size() < steering.queues()) {
+        inboxes.add(new Strays());
       }
-      UserForwarding forwarding = new UserForwarding(strays, offloads);
+      UserForwarding forwarding = new UserForwarding(inboxes, offloads);
       for (int number = 0; number < steering.queues(); number++) {
         EspSocket socket = EspSocket.open(local, settings.espPort(), steering, offloads);
         @Nullable TapDevice tap = null;
         try {
           tap = TapDevice.open(inside, number, local, offloads == Offloads.ALL);
-          queues.add(new EncryptorQueue(number, tap, socket, strays, forwarding, settings));
+          queues.add(new EncryptorQueue(number, tap, socket, inboxes, forwarding, settings));
         } catch (RuntimeException | Error e) {
           socket.close();
           if (tap != null) {
@@ -114,10 +115,10 @@ public final class UserEncryptor implements Encryptor {
         // Use real-time priority only if a CPU remains for other threads.
         queues.getLast().start(steering.queues() < processors);
       }
-      return new UserEncryptor(inside, queues, strays, forwarding, steering, crypto, settings);
+      return new UserEncryptor(inside, queues, inboxes, forwarding, steering, crypto, settings);
     } catch (RuntimeException | Error e) {
       queues.forEach(EncryptorQueue::close);
-      strays.forEach(Strays::close);
+      inboxes.forEach(Strays::close);
       inside.close();
       throw e;
     }
@@ -125,6 +126,7 @@ public final class UserEncryptor implements Encryptor {
 
   /**
    * Checks that the namespace and a TAP can be created, and removes them again.
+   *
    * @throws io.weft.vxlan.ffi.MissingCapabilityException without the required privileges
    */
   public static void requireDevices(InetAddress local) {
@@ -141,7 +143,7 @@ public final class UserEncryptor implements Encryptor {
   @Override
   public String description() {
     String turn =
-        queues.getFirst().hasToWait()
+        queues.getFirst().isRealTimeDenied()
             ? "; no real-time priority (needs CAP_SYS_NICE or an RTPRIO of 1)"
             : "";
     return "AES-GCM by " + crypto.name() + "; " + offload() + turn;
@@ -154,6 +156,7 @@ public final class UserEncryptor implements Encryptor {
 
   /**
    * Replaces the tunnels from the next packet on.
+   *
    * @throws IllegalArgumentException if they would violate INV-SEC-2; nothing changes
    */
   public void publish(List<DesiredTunnel> tunnels, DesiredForwarding desired) {
@@ -168,7 +171,7 @@ public final class UserEncryptor implements Encryptor {
     for (int number = 0; number < queues.size(); number++) {
       queues.get(number).loop().publish(tables.get(number));
     }
-    forwarding.relay(new RelayTable(desired, spi -> Strays.ofOwner(strays, spi) != null));
+    forwarding.relay(new RelayTable(desired, spi -> Strays.ofOwner(inboxes, spi) != null));
     forwarding.held().keysChanged();
     routes.follow(tunnels);
     Map<Integer, Integer> exceptions = steering.exceptions(tunnels);
@@ -194,23 +197,17 @@ public final class UserEncryptor implements Encryptor {
     return queues.size() == 1 ? how : how + "; " + queues.size() + " queues";
   }
 
-  /**
-   * Call only from the publishing thread.
-   */
+  /** Call only from the publishing thread. */
   public List<DesiredTunnel> published() {
     return published;
   }
 
-  /**
-   * Call only from the publishing thread.
-   */
+  /** Call only from the publishing thread. */
   public DesiredForwarding forwarded() {
     return forwarded;
   }
 
-  /**
-   * Closes this encryptor, and returns the state for its successor.
-   */
+  /** Closes this encryptor, and returns the state for its successor. */
   public List<Handover> handOver() {
     close();
     return published.stream().map(store::handOver).toList();
@@ -248,7 +245,7 @@ public final class UserEncryptor implements Encryptor {
     closed = true;
     forwarding.close();
     queues.forEach(EncryptorQueue::close);
-    strays.forEach(Strays::close);
+    inboxes.forEach(Strays::close);
     inside.close();
   }
 }

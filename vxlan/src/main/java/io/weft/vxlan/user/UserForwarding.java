@@ -31,7 +31,7 @@ final class UserForwarding implements AutoCloseable {
     this.queues = queues;
     segmentation = offloads != Offloads.NONE;
     held =
-        new HeldFrames(this::toAgent, drops(DropCause.NO_KEY), () -> queues.forEach(Strays::ring));
+        new HeldFrames(this::toAgent, drops(DropCause.NO_KEY), () -> queues.forEach(Strays::wake));
   }
 
   /** A forwarder for one thread. */

@@ -18,16 +18,12 @@ final class VnetHeader {
   static final int TCP6 = 4;
   static final int UDP = 5;
 
-  /**
-   * GSO inside a UDP tunnel over IPv4; the next is for IPv6.
-   */
+  /** GSO inside a UDP tunnel over IPv4; the next is for IPv6. */
   static final int TUNNEL4 = 0x20;
 
   static final int TUNNEL6 = 0x40;
 
-  /**
-   * The first segment has CWR set.
-   */
+  /** The first segment has CWR set. */
   private static final int ECN = 0x80;
 
   private static final int TYPE = 1;
@@ -58,9 +54,7 @@ final class VnetHeader {
     return buffer.host16(at + SEGMENT_SIZE);
   }
 
-  /**
-   * Offset of the transport header, where the checksum starts.
-   */
+  /** Offset of the transport header, where the checksum starts. */
   static int checksumStart(NativeBuffer buffer, int at) {
     return buffer.host16(at + CHECKSUM_START);
   }
@@ -74,9 +68,7 @@ final class VnetHeader {
     return buffer.host16(at + INNER_NETWORK);
   }
 
-  /**
-   * Writes the header for a non-GSO frame with complete checksums.
-   */
+  /** Writes the header for a non-GSO frame with complete checksums. */
   static void plain(NativeBuffer buffer, int at) {
     for (int i = 0; i < BYTES; i += Long.BYTES) {
       buffer.put64(at + i, 0);
@@ -85,6 +77,7 @@ final class VnetHeader {
 
   /**
    * Writes the header for a tunnelled GSO frame.
+   *
    * @param headerLength the payload's offset
    */
   static void segmented(

@@ -1,8 +1,6 @@
 package io.weft.vxlan.xfrm;
 
-/**
- * XFRM_POLICY_IN or XFRM_POLICY_OUT.
- */
+/** XFRM_POLICY_IN or XFRM_POLICY_OUT. */
 public enum Direction {
   IN(0),
   OUT(1);

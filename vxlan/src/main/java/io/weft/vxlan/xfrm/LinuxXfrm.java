@@ -66,12 +66,12 @@ public final class LinuxXfrm implements Xfrm {
         .forEachOrdered(this::put);
   }
 
-  /**
-   * Describes each foreign policy that may override Weft's for this UDP port.
-   */
+  /** Describes each foreign policy that may override Weft's for this UDP port. */
   public List<String> rivals(int udpPort) {
     return dump(
-            "dump IPsec policies", XfrmCodec.dumpPolicies(), m -> XfrmCodec.decodeRival(m, udpPort))
+            "dump IPsec policies",
+            XfrmCodec.dumpPolicies(),
+            m -> XfrmCodec.decodeConflicting(m, udpPort))
         .stream()
         .map(
             words ->
@@ -112,12 +112,12 @@ public final class LinuxXfrm implements Xfrm {
 
   @Override
   public void put(Policy policy) {
-    execute("set " + policy.words(), XfrmCodec.putPolicy(policy), false);
+    execute("set " + policy.describe(), XfrmCodec.putPolicy(policy), false);
   }
 
   @Override
   public void remove(Policy policy) {
-    execute("remove " + policy.words(), XfrmCodec.removePolicy(policy), true);
+    execute("remove " + policy.describe(), XfrmCodec.removePolicy(policy), true);
   }
 
   private void execute(String doing, MessageWriter request, boolean absentIsFine) {

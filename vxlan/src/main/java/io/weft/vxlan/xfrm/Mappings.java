@@ -14,9 +14,7 @@ public final class Mappings implements AutoCloseable {
 
   private final NetlinkNews news = new NetlinkNews(Netlink.PROTOCOL_XFRM, GROUP);
 
-  /**
-   * Returns pending notifications in order, without blocking. An overflow loses some.
-   */
+  /** Returns pending notifications in order, without blocking. An overflow loses some. */
   public List<Mapping> take() {
     return news.take().stream().flatMap(m -> m.read(XfrmCodec::decodeMapping).stream()).toList();
   }

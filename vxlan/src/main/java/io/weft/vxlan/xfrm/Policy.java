@@ -2,13 +2,11 @@ package io.weft.vxlan.xfrm;
 
 import io.weft.vxlan.ip.IpPrefix;
 
-/**
- * One of Weft's XFRM policies, matching UDP to the VXLAN port.
- */
+/** One of Weft's XFRM policies, matching UDP to the VXLAN port. */
 public record Policy(
     Direction direction, IpPrefix source, IpPrefix destination, int udpPort, Rule rule) {
 
-  String words() {
+  String describe() {
     return "the policy for what %s, from %s to %s"
         .formatted(
             switch (direction) {
@@ -19,25 +17,20 @@ public record Policy(
             destination);
   }
 
-  /**
-   * The action for matching packets.
-   */
+  /** The action for matching packets. */
   public sealed interface Rule {}
 
-  /**
-   * Drops packets. Has lower priority than {@link Protect}.
-   */
+  /** Drops packets. Has lower priority than {@link Protect}. */
   public record Block() implements Rule {}
 
   /**
    * Requires ESP between the policy's two addresses.
+   *
    * @param spi the outbound SA; 0 for any of Weft's
    */
   public record Protect(int spi) implements Rule {}
 
-  /**
-   * The kernel identifies a policy by all fields except the rule.
-   */
+  /** The kernel identifies a policy by all fields except the rule. */
   public Policy withRule(Rule other) {
     return new Policy(direction, source, destination, udpPort, other);
   }

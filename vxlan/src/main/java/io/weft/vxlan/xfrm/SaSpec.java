@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An SA to add: transport mode, AES-256-GCM with a 16-byte ICV and extended sequence numbers.
+ *
  * @param source the sender's underlay address
  * @param destination the receiver's underlay address
  * @param udpPort the protected VXLAN port
@@ -23,9 +24,7 @@ public record SaSpec(
     @Nullable UdpEncapsulation encapsulation,
     @Nullable Integer sender) {
 
-  /**
-   * An SA for any CPU.
-   */
+  /** An SA for any CPU. */
   public SaSpec(
       InetAddress source,
       InetAddress destination,
@@ -35,9 +34,7 @@ public record SaSpec(
     this(source, destination, udpPort, keys, encapsulation, null);
   }
 
-  /**
-   * This SA followed by its per-CPU SAs, as the host at {@code local} installs them.
-   */
+  /** This SA followed by its per-CPU SAs, as the host at {@code local} installs them. */
   List<SaSpec> withProcessors(InetAddress local) {
     List<SaSpec> all = new ArrayList<>(List.of(this));
     for (int i = 0; i < keys.processors(); i++) {

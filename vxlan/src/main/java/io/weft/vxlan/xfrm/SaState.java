@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One of Weft's SAs, as the kernel reports it.
+ *
  * @param source the sender's underlay address
  * @param destination the receiver's underlay address
  * @param encapsulation the ports for ESP in UDP; null for raw ESP

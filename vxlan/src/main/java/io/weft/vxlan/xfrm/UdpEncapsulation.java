@@ -1,6 +1,4 @@
 package io.weft.vxlan.xfrm;
 
-/**
- * The ports of an SA's ESP-in-UDP packets (RFC 3948).
- */
+/** The ports of an SA's ESP-in-UDP packets (RFC 3948). */
 public record UdpEncapsulation(int sourcePort, int destinationPort) {}

@@ -10,24 +10,16 @@ import java.util.List;
  */
 public interface Xfrm extends AutoCloseable {
 
-  /**
-   * The reqid that marks Weft's SAs and policies ("Weft" in ASCII).
-   */
+  /** The reqid that marks Weft's SAs and policies ("Weft" in ASCII). */
   int REQUEST_ID = 0x57656674;
 
-  /**
-   * The highest priority, since lower numbers win.
-   */
+  /** The highest priority, since lower numbers win. */
   int PROTECT_PRIORITY = 0;
 
-  /**
-   * Priority of the catch-all policies that block plaintext.
-   */
+  /** Priority of the catch-all policies that block plaintext. */
   int BLOCK_PRIORITY = 1;
 
-  /**
-   * The replay window's size (RFC 4303, section 3.4.3).
-   */
+  /** The replay window's size (RFC 4303, section 3.4.3). */
   int REPLAY_WINDOW_PACKETS = 2048;
 
   List<SaState> associations();
@@ -41,17 +33,13 @@ public interface Xfrm extends AutoCloseable {
    */
   void add(SaSpec association);
 
-  /**
-   * Removes an SA if it exists.
-   */
+  /** Removes an SA if it exists. */
   void removeAssociation(InetAddress destination, int spi);
 
   /** Adds or replaces a policy. */
   void put(Policy policy);
 
-  /**
-   * Removes a policy if it exists.
-   */
+  /** Removes a policy if it exists. */
   void remove(Policy policy);
 
   /** Frees resources; associations and policies stay in force. */

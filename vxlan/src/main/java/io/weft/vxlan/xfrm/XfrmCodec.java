@@ -238,20 +238,20 @@ final class XfrmCodec {
    * Describes a foreign policy that allows UDP to this port and may take precedence; otherwise
    * empty. Addresses are ignored, since Weft blocks the port for all of them.
    */
-  static Optional<String> decodeRival(NetlinkMessage message, int udpPort) {
+  static Optional<String> decodeConflicting(NetlinkMessage message, int udpPort) {
     ByteBuffer policy = message.payload();
     if (!isInOrOut(policy) || isOwn(message)) {
       return Optional.empty();
     }
     int protocol = Byte.toUnsignedInt(policy.get(44));
     boolean rival =
-        isAmongTheFirst(policy)
+        hasTopPriority(policy)
             && policy.get(161) == ACTION_ALLOW
             && (protocol == 0 || protocol == IPPROTO_UDP)
             && ((be16(policy, 32) ^ udpPort) & be16(policy, 34)) == 0
             // A policy bound to an XFRM interface affects only that interface.
             && message.attributes(POLICY_BYTES).find(XFRMA_IF_ID) == null;
-    return rival ? Optional.of(policy(message).words()) : Optional.empty();
+    return rival ? Optional.of(policy(message).describe()) : Optional.empty();
   }
 
   private static boolean isOwn(NetlinkMessage message) {
@@ -261,14 +261,14 @@ final class XfrmCodec {
     }
     ByteBuffer template = message.attributes(POLICY_BYTES).find(XFRMA_TMPL);
     return hasFormerPriority(policy)
-        || (isAmongTheFirst(policy) && template != null && template.getInt(44) == Xfrm.REQUEST_ID);
+        || (hasTopPriority(policy) && template != null && template.getInt(44) == Xfrm.REQUEST_ID);
   }
 
   private static boolean isInOrOut(ByteBuffer policy) {
     return policy.limit() >= POLICY_BYTES && policy.get(160) <= Direction.OUT.code();
   }
 
-  private static boolean isAmongTheFirst(ByteBuffer policy) {
+  private static boolean hasTopPriority(ByteBuffer policy) {
     int priority = policy.getInt(152);
     return priority == Xfrm.PROTECT_PRIORITY || priority == Xfrm.BLOCK_PRIORITY;
   }

@@ -21,6 +21,7 @@ public final class XfrmProbe {
 
   /**
    * The probe's result.
+   *
    * @param usable whether ESP with AES-256-GCM and ESN works
    * @param reason a one-line explanation
    */
@@ -28,9 +29,7 @@ public final class XfrmProbe {
 
   private XfrmProbe() {}
 
-  /**
-   * Leaves no state in the kernel.
-   */
+  /** Leaves no state in the kernel. */
   public static Result probe(Xfrm xfrm, int vxlanPort) {
     return probe(xfrm, vxlanPort, null);
   }

@@ -24,10 +24,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reconciles the kernel's SAs and policies with the desired tunnels. Not thread-safe.
+ *
  * <p>It fails closed (INV-SEC-1): {@link #guard} blocks the VXLAN port in both directions and
  * families before any device is up, and tunnels only add exceptions.
+ *
  * <p>An SA is never re-added under the same SPI (INV-SEC-2), since resetting its sequence would
  * repeat nonces or clear the replay window. A removed SA is reported until it is rekeyed.
+ *
  * <p>SAs inherited from a previous run stay until replaced (INV-NET-4): outbound until a new one
  * exists, inbound until the peer has used a new one. Those of hosts without a tunnel are removed
  * once the host is settled.
@@ -38,7 +41,7 @@ public final class XfrmReconciler {
   private static final IpPrefix ANY_IPV6 = IpPrefix.parse("::/0");
 
   private record Id(InetAddress destination, int spi) {
-    String words() {
+    String describe() {
       return "the security association 0x%08x to %s".formatted(spi, destination.getHostAddress());
     }
   }
@@ -55,10 +58,11 @@ public final class XfrmReconciler {
   /** The last reconcile's UDP twins by their original, to derive each key only once. */
   private Map<SecurityAssociation, SecurityAssociation> twinsBefore = Map.of();
 
-  private boolean looked;
+  private boolean inheritedLoaded;
 
   /**
    * Creates a reconciler.
+   *
    * @param local this host's underlay address
    * @param vxlanPort the port to protect
    * @param espUdpPort this host's port for ESP in UDP
@@ -74,6 +78,7 @@ public final class XfrmReconciler {
   /**
    * Blocks plaintext VXLAN in both directions and families, and returns the blocks that were
    * missing.
+   *
    * @throws KernelException on failure; no VXLAN device may then come up
    */
   public List<String> guard() {
@@ -87,30 +92,26 @@ public final class XfrmReconciler {
     for (Policy block : blocks) {
       if (!present.contains(block)) {
         xfrm.put(block);
-        missing.add(block.words() + ", was missing");
+        missing.add(block.describe() + ", was missing");
       }
     }
     return missing;
   }
 
-  /**
-   * Removes Weft's SAs but keeps the policies, which blocks all traffic.
-   */
+  /** Removes Weft's SAs but keeps the policies, which blocks all traffic. */
   public void removeKeys() {
     twinsBefore = Map.of();
     xfrm.associations().forEach(sa -> xfrm.removeAssociation(sa.destination(), sa.spi()));
   }
 
-  /**
-   * Removes Weft's SAs and policies. Call only after the last VXLAN device is gone.
-   */
+  /** Removes Weft's SAs and policies. Call only after the last VXLAN device is gone. */
   public void removeAll() {
     removeKeys();
     xfrm.policies().forEach(xfrm::remove);
     added.clear();
     inherited.clear();
     wantedBefore = Set.of();
-    looked = true;
+    inheritedLoaded = true;
   }
 
   private static List<Policy> blocks(int vxlanPort) {
@@ -123,13 +124,11 @@ public final class XfrmReconciler {
     return blocks;
   }
 
-  /**
-   * Applies the tunnels, and drops inherited SAs if the state disallows them.
-   */
+  /** Applies the tunnels, and drops inherited SAs if the state disallows them. */
   public XfrmReport reconcile(DesiredState desired) {
     if (!desired.formerKeys()) {
       inherited.clear();
-      looked = true;
+      inheritedLoaded = true;
     }
     return reconcile(desired.tunnels(), desired::isSettled);
   }
@@ -137,6 +136,7 @@ public final class XfrmReconciler {
   /**
    * Applies blocks, inbound SAs, outbound SAs and removals, in that order. Continues after a failed
    * change.
+   *
    * @param settled hosts whose inherited SAs can go if they have no tunnel
    * @throws KernelException if the kernel's state cannot be read
    */
@@ -196,7 +196,7 @@ public final class XfrmReconciler {
     }
     removeStale(run, wantedPolicies, presentPolicies, keep, present);
     afterwards.forEach(
-        send -> run.attempt(send.words() + ", was for a single CPU", () -> xfrm.put(send)));
+        send -> run.attempt(send.describe() + ", was for a single CPU", () -> xfrm.put(send)));
     added.retainAll(wanted.keySet());
     wantedBefore = wantedPolicies;
     twinsBefore = run.twins;
@@ -213,17 +213,15 @@ public final class XfrmReconciler {
         .collect(Collectors.toSet());
   }
 
-  /**
-   * The inherited SAs that are still needed.
-   */
+  /** The inherited SAs that are still needed. */
   private List<SaState> stillInherited(
       List<DesiredTunnel> tunnels,
       Predicate<InetAddress> settled,
       Map<Id, SaState> present,
       Set<Id> wanted) {
-    if (!looked) {
+    if (!inheritedLoaded) {
       inherited.addAll(present.keySet());
-      looked = true;
+      inheritedLoaded = true;
     }
     if (inherited.isEmpty()) {
       return List.of();
@@ -278,14 +276,14 @@ public final class XfrmReconciler {
       for (Policy policy : presentPolicies) {
         // A policy of the same selector with another SPI has just been replaced in place.
         if (!kept.contains(policy.withRule(new Policy.Block()))) {
-          run.attempt(policy.words() + ", was unexpected", () -> xfrm.remove(policy));
+          run.attempt(policy.describe() + ", was unexpected", () -> xfrm.remove(policy));
         }
       }
     }
     for (Id id : present.keySet()) {
       if (!wanted.contains(id)) {
         run.attempt(
-            id.words() + " was unexpected",
+            id.describe() + " was unexpected",
             () -> xfrm.removeAssociation(id.destination(), id.spi()));
       }
     }
@@ -326,16 +324,14 @@ public final class XfrmReconciler {
 
     private void put(Policy policy, Set<Policy> present) {
       if (!present.contains(policy)) {
-        String what = policy.words() + ", was missing or modified";
+        String what = policy.describe() + ", was missing or modified";
         if (attempt(what, () -> xfrm.put(policy)) && wantedBefore.contains(policy)) {
           damage.add(what);
         }
       }
     }
 
-    /**
-     * Ensures that an SA and its per-CPU SAs exist; returns whether the base SA does.
-     */
+    /** Ensures that an SA and its per-CPU SAs exist; returns whether the base SA does. */
     private boolean add(SaSpec agreed, Map<Id, SaState> present, Map<Id, SaSpec> wanted) {
       List<Boolean> there = new ArrayList<>();
       for (SaSpec spec : agreed.withProcessors(local)) {
@@ -382,12 +378,12 @@ public final class XfrmReconciler {
       if (there != null || added.contains(id)) {
         String what =
             there == null ? " was removed by another process" : " no longer matches the tunnel";
-        failures.add(id.words() + what + ": new keys must be negotiated");
+        failures.add(id.describe() + what + ": new keys must be negotiated");
         InetAddress peer = spec.source().equals(local) ? spec.destination() : spec.source();
         lost.computeIfAbsent(peer, p -> new TreeSet<>()).add(agreedSpi);
         return false;
       }
-      if (attempt(id.words() + " was missing", () -> xfrm.add(spec))) {
+      if (attempt(id.describe() + " was missing", () -> xfrm.add(spec))) {
         added.add(id);
         return true;
       }

@@ -7,6 +7,7 @@ import java.util.Set;
 
 /**
  * The result of an XFRM reconcile.
+ *
  * @param found one line per attempted change
  * @param damage the subset that repaired previously applied policies
  * @param failures one line per failed change or SA that needs a rekey

@@ -14,9 +14,9 @@ class HostilePacketsTest {
 
   @ParameterizedTest
   @CsvSource({"false, ALL", "true, ALL", "false, NONE", "true, UDP"})
-  void whatIsCarriedEveryDayGetsThrough(boolean six, Offloads offloads) {
-    for (byte[] input : HostilePackets.corpus(six)) {
-      try (HostilePackets packets = new HostilePackets(six, offloads)) {
+  void whatIsCarriedEveryDayGetsThrough(boolean ipv6, Offloads offloads) {
+    for (byte[] input : HostilePackets.corpus(ipv6)) {
+      try (HostilePackets packets = new HostilePackets(ipv6, offloads)) {
         packets.carry(input);
         for (DropCause cause : DropCause.values()) {
           boolean stranger = cause == DropCause.UNKNOWN_SPI && input[0] == 1;
@@ -29,10 +29,10 @@ class HostilePacketsTest {
   @ParameterizedTest
   @CsvSource({"false, ALL", "true, ALL", "false, NONE", "true, UDP"})
   @Tag("slow")
-  void changedBytesAndLengthsStopNothing(boolean six, Offloads offloads) {
-    List<byte[]> corpus = HostilePackets.corpus(six);
+  void changedBytesAndLengthsStopNothing(boolean ipv6, Offloads offloads) {
+    List<byte[]> corpus = HostilePackets.corpus(ipv6);
     Random random = new Random(7);
-    try (HostilePackets packets = new HostilePackets(six, offloads)) {
+    try (HostilePackets packets = new HostilePackets(ipv6, offloads)) {
       for (int round = 0; round < ROUNDS; round++) {
         byte[] input = corpus.get(random.nextInt(corpus.size())).clone();
         int changes = 1 + random.nextInt(4);

@@ -15,7 +15,7 @@ final class Inner {
   static final int PSH = 0x08;
   static final int IP_AT = 30;
 
-  private final boolean six;
+  private final boolean ipv6;
   private final boolean tcp;
   private final int port;
   private final int sequence;
@@ -24,8 +24,8 @@ final class Inner {
   private final byte[] payload;
 
   /** Sequence number and flags are of TCP. */
-  Inner(boolean six, boolean tcp, int port, int sequence, int id, int flags, byte[] payload) {
-    this.six = six;
+  Inner(boolean ipv6, boolean tcp, int port, int sequence, int id, int flags, byte[] payload) {
+    this.ipv6 = ipv6;
     this.tcp = tcp;
     this.port = port;
     this.sequence = sequence;
@@ -39,7 +39,7 @@ final class Inner {
   }
 
   int transportAt() {
-    return IP_AT + (six ? 40 : 20);
+    return IP_AT + (ipv6 ? 40 : 20);
   }
 
   /** TCP with timestamps, as most of it is. */
@@ -55,7 +55,7 @@ final class Inner {
     b.putShort((short) b.capacity()).putShort((short) 0);
     b.putInt(0x0800_0000).putInt(77 << 8);
     b.put(new byte[] {2, 0, 0, 0, 0, 1, 2, 0, 0, 0, 0, 2});
-    b.putShort((short) (six ? 0x86dd : 0x0800));
+    b.putShort((short) (ipv6 ? 0x86dd : 0x0800));
     int transportBytes = b.capacity() - transportAt();
     byte[] pseudo = network(b, all, transportBytes);
     transport(b, transportBytes);
@@ -69,7 +69,7 @@ final class Inner {
 
   private byte[] network(ByteBuffer b, byte[] all, int transportBytes) {
     int protocol = tcp ? 6 : 17;
-    if (six) {
+    if (ipv6) {
       byte[] from = address(16, 1);
       byte[] to = address(16, 2);
       b.putInt(0x6000_0000).putShort((short) transportBytes).put((byte) protocol).put((byte) 64);
@@ -119,7 +119,7 @@ final class Inner {
       boolean last = at + size >= payload.length;
       byte[] part = Arrays.copyOfRange(payload, at, Math.min(at + size, payload.length));
       int pieceFlags = last ? flags : flags & ~PSH;
-      pieces.add(new Inner(six, tcp, port, sequence + at, id + at / size, pieceFlags, part));
+      pieces.add(new Inner(ipv6, tcp, port, sequence + at, id + at / size, pieceFlags, part));
     }
     return pieces;
   }
@@ -130,7 +130,7 @@ final class Inner {
     int before = 14 + 20;
     ByteBuffer b = ByteBuffer.allocate(VnetHeader.BYTES + before + inner.length);
     b.order(java.nio.ByteOrder.nativeOrder());
-    int type = tcp ? six ? VnetHeader.TCP6 : VnetHeader.TCP4 : VnetHeader.UDP;
+    int type = tcp ? ipv6 ? VnetHeader.TCP6 : VnetHeader.TCP4 : VnetHeader.UDP;
     b.put(0, (byte) VnetHeader.NEEDS_CHECKSUM).put(1, (byte) (type | VnetHeader.TUNNEL4));
     b.putShort(4, (short) size).putShort(6, (short) (before + transportAt()));
     b.putShort(8, (short) (tcp ? 16 : 6));

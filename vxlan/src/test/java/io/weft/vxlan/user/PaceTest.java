@@ -15,8 +15,8 @@ class PaceTest {
   private double shareOfOthers(long waitNanos) {
     long rested = 0;
     for (long end = now + 1_000_000_000; now < end; now += TURN_NANOS) {
-      long rest = pace.breakDue(now) + waitNanos;
-      pace.rested(now, now + rest);
+      long rest = pace.pauseDue(now) + waitNanos;
+      pace.idled(now, now + rest);
       now += rest;
       rested += rest;
     }
@@ -45,6 +45,6 @@ class PaceTest {
   @Test
   void afterTheLastFrameOfAStreamItLooksForMoreThreeTimesAtMost() {
     pace.sent(60_000, 0);
-    assertThat(pace.isStreaming(3 * Pace.BREAK_NANOS)).isFalse();
+    assertThat(pace.isStreaming(3 * Pace.PAUSE_NANOS)).isFalse();
   }
 }

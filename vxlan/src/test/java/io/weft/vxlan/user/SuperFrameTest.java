@@ -60,7 +60,7 @@ class SuperFrameTest {
 
   @PropertyTest(tries = 150)
   void aSuperFrameBecomesThePacketsThatItStandsFor(Inputs inputs) {
-    boolean six = inputs.get("six", Gen.booleans());
+    boolean ipv6 = inputs.get("six", Gen.booleans());
     boolean tcp = inputs.get("tcp", Gen.booleans());
     int size = inputs.get("size", Gen.ints(1, 1400));
     int count = inputs.get("count", Gen.ints(1, 64));
@@ -69,7 +69,7 @@ class SuperFrameTest {
     int length = Math.max(1, Math.min(size * count, 60_000) - shorter % size);
     int sequence = (int) seed; // wraps around in some
     Inner whole =
-        new Inner(six, tcp, 1, sequence, 0xfff0, Inner.ACK | Inner.PSH, random(length, seed));
+        new Inner(ipv6, tcp, 1, sequence, 0xfff0, Inner.ACK | Inner.PSH, random(length, seed));
     try (Wire wire = new Wire()) {
       assertThat(split(wire, whole.superFrame(size))).isTrue();
       List<byte[]> expected = bytes(whole.cut(size));
@@ -129,8 +129,8 @@ class SuperFrameTest {
     "true, true, 1",
     "true, true, 2"
   })
-  void vlanTagsAreOnEachPacketAndComeOutAsTheyWentIn(boolean six, boolean tcp, int tags) {
-    Inner whole = new Inner(six, tcp, 1, 1, 1, Inner.ACK, random(4500, 1));
+  void vlanTagsAreOnEachPacketAndComeOutAsTheyWentIn(boolean ipv6, boolean tcp, int tags) {
+    Inner whole = new Inner(ipv6, tcp, 1, 1, 1, Inner.ACK, random(4500, 1));
     List<byte[]> expected = whole.cut(1000).stream().map(p -> tagged(p.bytes(), 0, tags)).toList();
     try (Wire wire = new Wire()) {
       assertThat(split(wire, taggedSuperFrame(whole, tags))).isTrue();
@@ -193,8 +193,8 @@ class SuperFrameTest {
         continue;
       }
       boolean tcp = (vnet.get(1) & 0x1f) != VnetHeader.UDP;
-      boolean six = packet[42 - 14] == (byte) 0x86;
-      Inner shape = new Inner(six, tcp, 0, 0, 0, 0, new byte[0]);
+      boolean ipv6 = packet[42 - 14] == (byte) 0x86;
+      Inner shape = new Inner(ipv6, tcp, 0, 0, 0, 0, new byte[0]);
       ByteBuffer b = ByteBuffer.wrap(packet);
       int header = shape.headerBytes();
       assertThat((int) vnet.getShort(2)).isEqualTo(UDP_AT - 24 + header);
@@ -203,11 +203,11 @@ class SuperFrameTest {
       assertThat((int) vnet.getShort(22)).isEqualTo(UDP_AT - 24 + Inner.IP_AT);
       Inner whole =
           new Inner(
-              six,
+              ipv6,
               tcp,
               b.getShort(0) & 0x3fff,
               tcp ? b.getInt(shape.transportAt() + 4) : 0,
-              six ? 0 : Short.toUnsignedInt(b.getShort(Inner.IP_AT + 4)),
+              ipv6 ? 0 : Short.toUnsignedInt(b.getShort(Inner.IP_AT + 4)),
               tcp ? b.get(shape.transportAt() + 13) : 0,
               Arrays.copyOfRange(packet, header, packet.length));
       int size = Short.toUnsignedInt(vnet.getShort(4));

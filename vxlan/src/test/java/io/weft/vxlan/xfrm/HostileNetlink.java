@@ -28,7 +28,7 @@ final class HostileNetlink {
                   XfrmCodec::decodeAssociation,
                   XfrmCodec::decodePolicy,
                   XfrmCodec::decodeMapping,
-                  message -> XfrmCodec.decodeRival(message, 7943)))
+                  message -> XfrmCodec.decodeConflicting(message, 7943)))
           .toList();
 
   private HostileNetlink() {}

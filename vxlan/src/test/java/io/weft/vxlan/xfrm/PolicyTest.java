@@ -13,7 +13,7 @@ class PolicyTest {
 
   @Test
   void aPolicyIsToldInWords() {
-    assertThat(new Policy(Direction.IN, ONE, ONE, 7943, new Policy.Block()).words())
+    assertThat(new Policy(Direction.IN, ONE, ONE, 7943, new Policy.Block()).describe())
         .isEqualTo("the policy for what arrives, from 10.0.0.1/32 to 10.0.0.1/32");
   }
 

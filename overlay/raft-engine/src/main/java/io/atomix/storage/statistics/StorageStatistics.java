@@ -1,8 +1,6 @@
 package io.atomix.storage.statistics;
 
-/**
- * Reports unlimited space: compaction runs on schedule, and a full disk fails the write.
- */
+/** Reports unlimited space: compaction runs on schedule, and a full disk fails the write. */
 public final class StorageStatistics {
   public long getUsableSpace() {
     return Long.MAX_VALUE;
@@ -12,9 +10,7 @@ public final class StorageStatistics {
     return Long.MAX_VALUE;
   }
 
-  /**
-   * 0 means unknown.
-   */
+  /** 0 means unknown. */
   public long getFreeMemory() {
     return 0;
   }

@@ -1,6 +1,4 @@
-/**
- * Replaces Atomix's storage statistics with fixed values.
- */
+/** Replaces Atomix's storage statistics with fixed values. */
 @NullMarked
 package io.atomix.storage.statistics;
 

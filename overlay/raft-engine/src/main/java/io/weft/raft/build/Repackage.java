@@ -38,9 +38,7 @@ public final class Repackage {
 
   private static final String STORAGE = "io/atomix/protocols/raft/storage/";
 
-  /**
-   * Classes, including their nested ones, that this module reimplements under the same name.
-   */
+  /** Classes, including their nested ones, that this module reimplements under the same name. */
   static final Set<String> REPLACED =
       Set.of(
           STORAGE + "RaftStorage",
@@ -52,9 +50,7 @@ public final class Repackage {
           STORAGE + "system/MetaStore",
           "io/atomix/storage/statistics/StorageStatistics");
 
-  /**
-   * Prefixes of classes referenced only by code that Weft never runs.
-   */
+  /** Prefixes of classes referenced only by code that Weft never runs. */
   static final List<String> LEFT_OUT =
       List.of(
           "io/atomix/utils/serializer/Namespace",

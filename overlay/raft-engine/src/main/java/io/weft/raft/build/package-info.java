@@ -1,6 +1,4 @@
-/**
- * The build step that writes the patched classes.
- */
+/** The build step that writes the patched classes. */
 @NullMarked
 package io.weft.raft.build;
 

@@ -3,9 +3,7 @@ package io.weft.raft.mend;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 
-/**
- * Names in Atomix 3.1.12 that several patches share.
- */
+/** Names in Atomix 3.1.12 that several patches share. */
 final class Atomix {
   static final String ROLES = "io.atomix.protocols.raft.roles.";
   static final String PROTOCOL = "io.atomix.protocols.raft.protocol.";

@@ -11,9 +11,7 @@ import java.lang.classfile.MethodModel;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/**
- * A patch of specific classes, which fails unless it changes the expected number of sites.
- */
+/** A patch of specific classes, which fails unless it changes the expected number of sites. */
 abstract class ClassMend implements Mend {
   @Override
   public final byte[] apply(ClassFile classFile, ClassModel model, byte[] original) {
@@ -36,16 +34,12 @@ abstract class ClassMend implements Mend {
     return mended;
   }
 
-  /**
-   * Whether to patch this class.
-   */
+  /** Whether to patch this class. */
   abstract boolean concerns(String className);
 
   abstract int expectedHits(String className);
 
-  /**
-   * The transform must count each changed site.
-   */
+  /** The transform must count each changed site. */
   abstract ClassTransform transform(String className, Hits hits);
 
   static final class Hits {

@@ -3,19 +3,16 @@ package io.weft.raft.mend;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 
-/**
- * A patch to Atomix's class files.
- */
+/** A patch to Atomix's class files. */
 public interface Mend {
-  /**
-   * Identifies the patch in build errors and in tests that omit it.
-   */
+  /** Identifies the patch in build errors and in tests that omit it. */
   default String name() {
     return getClass().getSimpleName();
   }
 
   /**
    * Returns the patched class, or the original bytes if the patch does not apply.
+   *
    * @throws IllegalStateException if the target class does not look as expected
    */
   byte[] apply(ClassFile classFile, ClassModel model, byte[] original);

@@ -10,9 +10,7 @@ import java.util.List;
  * {@link io.weft.raft.store} replaces.
  */
 public final class Mends {
-  /**
-   * Bug fixes.
-   */
+  /** Bug fixes. */
   public static final List<Mend> REPAIRS =
       List.of(
           new StepDownOnConfigure(),
@@ -29,9 +27,7 @@ public final class Mends {
           new OneChangeAtATime(),
           new StandOnlyWithAll());
 
-  /**
-   * Adaptations: injected clock, timeouts and thread, and fewer dependencies.
-   */
+  /** Adaptations: injected clock, timeouts and thread, and fewer dependencies. */
   public static final List<Mend> FITTINGS =
       List.of(new ReadElectionTimeout(), new InjectRuntime(), new RenameLibraries());
 
@@ -39,6 +35,7 @@ public final class Mends {
 
   /**
    * Patches a class file.
+   *
    * @param original the bytes as Atomix ships them
    * @param mends the patches, in order
    * @param classes resolves the superclasses that stack maps need

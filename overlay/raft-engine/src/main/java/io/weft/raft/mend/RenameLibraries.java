@@ -67,9 +67,7 @@ public final class RenameLibraries implements Mend {
     }
   }
 
-  /**
-   * Handles both bare class names and descriptors (JVMS 4.3.2).
-   */
+  /** Handles both bare class names and descriptors (JVMS 4.3.2). */
   static String rename(String text) {
     String renamed = text;
     for (Map.Entry<String, String> name : NAMES.entrySet()) {

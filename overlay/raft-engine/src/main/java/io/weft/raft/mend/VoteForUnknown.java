@@ -10,6 +10,7 @@ import java.lang.constant.MethodTypeDesc;
  * uncommitted. Suppose leader a removes c but is partitioned before b learns of it. If b later
  * leaves, c needs a's vote and never gets it. A server must respond regardless of its configuration
  * (Raft paper, section 6); senders are authorized earlier.
+ *
  * <p>Atomix also looks up its earlier vote for logging, and that candidate may be unknown too.
  */
 public final class VoteForUnknown extends ClassMend {
@@ -35,9 +36,7 @@ public final class VoteForUnknown extends ClassMend {
         : anyMember("setLastVotedFor", hits);
   }
 
-  /**
-   * Skips the membership check.
-   */
+  /** Skips the membership check. */
   private static ClassTransform anyCandidate(Hits hits) {
     return inMethods(
         method -> method.methodName().equalsString("handleVote"),
@@ -51,9 +50,7 @@ public final class VoteForUnknown extends ClassMend {
         });
   }
 
-  /**
-   * Makes the method's member lookups succeed for non-members.
-   */
+  /** Makes the method's member lookups succeed for non-members. */
   private static ClassTransform anyMember(String methodName, Hits hits) {
     return inMethods(
         method -> method.methodName().equalsString(methodName),

@@ -1,6 +1,4 @@
-/**
- * Build-time bytecode patches, one class per defect in Atomix 3.1.12.
- */
+/** Build-time bytecode patches, one class per defect in Atomix 3.1.12. */
 @NullMarked
 package io.weft.raft.mend;
 

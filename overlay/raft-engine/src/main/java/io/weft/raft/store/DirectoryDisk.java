@@ -11,15 +11,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * A file system directory, created on first write.
- */
+/** A file system directory, created on first write. */
 public final class DirectoryDisk implements Disk {
   private final Path directory;
 
-  /**
-   * Whether its entry in the parent directory has been synced.
-   */
+  /** Whether its entry in the parent directory has been synced. */
   private boolean entrySynced;
 
   public DirectoryDisk(Path directory) {
@@ -36,9 +32,7 @@ public final class DirectoryDisk implements Disk {
     }
   }
 
-  /**
-   * Creates the directory and syncs its parents, without which a power loss could lose it.
-   */
+  /** Creates the directory and syncs its parents, without which a power loss could lose it. */
   private void create() throws IOException {
     if (entrySynced && Files.exists(directory)) {
       return;

@@ -9,9 +9,7 @@ import java.util.List;
  * deletions only after the directory is.
  */
 public interface Disk {
-  /**
-   * Suffix of temporary files, which are safe to delete.
-   */
+  /** Suffix of temporary files, which are safe to delete. */
   String UNFINISHED = ".tmp";
 
   /** One open file. */
@@ -26,43 +24,29 @@ public interface Disk {
 
     void truncate(long size) throws IOException;
 
-    /**
-     * Makes earlier writes durable.
-     */
+    /** Makes earlier writes durable. */
     void sync() throws IOException;
 
     @Override
     void close() throws IOException;
   }
 
-  /**
-   * All file names, sorted.
-   */
+  /** All file names, sorted. */
   List<String> list() throws IOException;
 
-  /**
-   * Opens or creates a file for reading and writing.
-   */
+  /** Opens or creates a file for reading and writing. */
   OpenFile open(String name) throws IOException;
 
-  /**
-   * Renames a file, replacing the target.
-   */
+  /** Renames a file, replacing the target. */
   void rename(String from, String to) throws IOException;
 
-  /**
-   * Deletes a file if it exists.
-   */
+  /** Deletes a file if it exists. */
   void delete(String name) throws IOException;
 
-  /**
-   * Makes the directory entries durable.
-   */
+  /** Makes the directory entries durable. */
   void sync() throws IOException;
 
-  /**
-   * The file's path, for messages.
-   */
+  /** The file's path, for messages. */
   String describe(String name);
 
   default byte[] read(String name) throws IOException {
@@ -73,9 +57,7 @@ public interface Disk {
     }
   }
 
-  /**
-   * Replaces a file atomically and durably.
-   */
+  /** Replaces a file atomically and durably. */
   default void replace(String name, byte[] content) throws IOException {
     String unfinished = name + UNFINISHED;
     delete(unfinished);

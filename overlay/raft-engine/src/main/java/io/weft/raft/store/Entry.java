@@ -2,9 +2,7 @@ package io.weft.raft.store;
 
 import java.util.Arrays;
 
-/**
- * A log entry. Index and term start at 1, and the content is opaque.
- */
+/** A log entry. Index and term start at 1, and the content is opaque. */
 @SuppressWarnings("ArrayRecordComponent") // compared below
 public record Entry(long index, long term, byte[] content) {
   @Override

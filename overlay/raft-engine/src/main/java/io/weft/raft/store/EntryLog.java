@@ -25,6 +25,7 @@ public final class EntryLog implements AutoCloseable {
 
   /**
    * Opens or creates the log, dropping a torn last write.
+   *
    * @param segmentBytes the size at which a new segment starts
    * @throws DamagedException on any other corruption
    */
@@ -80,9 +81,7 @@ public final class EntryLog implements AutoCloseable {
     return segments.getLast();
   }
 
-  /**
-   * The index before the first retained entry.
-   */
+  /** The index before the first retained entry. */
   public long baseIndex() {
     return segments.getFirst().first - 1;
   }
@@ -92,9 +91,7 @@ public final class EntryLog implements AutoCloseable {
     return last().next() - 1;
   }
 
-  /**
-   * The last entry's term, even if it was compacted.
-   */
+  /** The last entry's term, even if it was compacted. */
   public long lastTerm() {
     return last().lastTerm();
   }
@@ -121,9 +118,7 @@ public final class EntryLog implements AutoCloseable {
     return found;
   }
 
-  /**
-   * Returns the new entry's index.
-   */
+  /** Returns the new entry's index. */
   public long append(long term, byte[] content) throws IOException {
     Entry entry = new Entry(lastIndex() + 1, term, content);
     guarded(
@@ -138,9 +133,7 @@ public final class EntryLog implements AutoCloseable {
     return entry.index();
   }
 
-  /**
-   * Makes all appends durable.
-   */
+  /** Makes all appends durable. */
   public void sync() throws IOException {
     if (syncedIndex < lastIndex()) {
       guarded(
@@ -152,9 +145,7 @@ public final class EntryLog implements AutoCloseable {
     }
   }
 
-  /**
-   * Removes the entries after an index, which must be at least {@link #baseIndex}.
-   */
+  /** Removes the entries after an index, which must be at least {@link #baseIndex}. */
   public void truncate(long index) throws IOException {
     if (index < baseIndex()) {
       throw new IllegalArgumentException("entry " + index + " was compacted away");
@@ -173,9 +164,7 @@ public final class EntryLog implements AutoCloseable {
         });
   }
 
-  /**
-   * Removes all entries, and continues after a snapshot's last one.
-   */
+  /** Removes all entries, and continues after a snapshot's last one. */
   void beginAfter(long index, long term) throws IOException {
     guarded(
         () -> {
@@ -193,9 +182,7 @@ public final class EntryLog implements AutoCloseable {
     return index <= baseIndex() ? baseIndex() : segments.get(segmentOf(index)).first - 1;
   }
 
-  /**
-   * Removes the segments entirely before this index, which a snapshot must cover.
-   */
+  /** Removes the segments entirely before this index, which a snapshot must cover. */
   public void compact(long index) throws IOException {
     long base = baseAfterCompacting(index);
     while (baseIndex() < base) {
@@ -203,9 +190,7 @@ public final class EntryLog implements AutoCloseable {
     }
   }
 
-  /**
-   * Syncs each deletion, so that a power loss cannot leave a gap.
-   */
+  /** Syncs each deletion, so that a power loss cannot leave a gap. */
   private void drop(int which) throws IOException {
     try (Segment dropped = segments.remove(which)) {
       disk.delete(dropped.name);

@@ -5,6 +5,7 @@ import java.util.zip.CRC32C;
 
 /**
  * The format of a log segment.
+ *
  * <p>The header has the magic "weft log", version (4 bytes), header CRC-32C (4), first index (8)
  * and preceding term (8). Each record has its index (8), term (8), content length (4), distance
  * from the last synced entry (4), content CRC-32C (4), record header CRC-32C (4), the content, and
@@ -15,9 +16,7 @@ final class Layout {
   static final int HEADER_BYTES = 32;
   static final int RECORD_HEADER_BYTES = 32;
 
-  /**
-   * The unit of atomic disk writes.
-   */
+  /** The unit of atomic disk writes. */
   static final int SECTOR_BYTES = 512;
 
   private static final int VERSION = 1;
@@ -66,6 +65,7 @@ final class Layout {
 
   /**
    * Writes a record at the buffer's position.
+   *
    * @param safe the last synced index
    */
   static void put(ByteBuffer into, Entry entry, long safe) {
@@ -81,9 +81,7 @@ final class Layout {
     }
   }
 
-  /**
-   * The record's length if it is valid and has this index; otherwise 0.
-   */
+  /** The record's length if it is valid and has this index; otherwise 0. */
   static int whole(ByteBuffer file, int at, long index) {
     if (!hasRecordHeader(file, at) || file.getLong(at) != index) {
       return 0;
@@ -139,9 +137,7 @@ final class Layout {
     return at / SECTOR_BYTES * SECTOR_BYTES + SECTOR_BYTES;
   }
 
-  /**
-   * Bytes beyond the end of the file count as zero.
-   */
+  /** Bytes beyond the end of the file count as zero. */
   static boolean isZero(ByteBuffer file, int from, int to) {
     for (int i = from; i < Math.min(to, file.limit()); i++) {
       if (file.get(i) != 0) {

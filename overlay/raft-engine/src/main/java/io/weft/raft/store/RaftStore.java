@@ -11,14 +11,10 @@ import org.jspecify.annotations.Nullable;
  * after {@link EntryLog#sync}. Not thread-safe.
  */
 public final class RaftStore implements AutoCloseable {
-  /**
-   * This file's presence marks an initialized store.
-   */
+  /** This file's presence marks an initialized store. */
   public static final String VOTE = "vote";
 
-  /**
-   * Records the end of previously discarded logs.
-   */
+  /** Records the end of previously discarded logs. */
   public static final String FORGOTTEN = "forgotten";
 
   static final String MEMBERS = "members";
@@ -46,9 +42,7 @@ public final class RaftStore implements AutoCloseable {
     this.snapshot = snapshot;
   }
 
-  /**
-   * Reads the vote, even if the rest of the store is missing or corrupt.
-   */
+  /** Reads the vote, even if the rest of the store is missing or corrupt. */
   public static Vote savedVote(Disk disk) throws IOException {
     return Sealed.read(disk, VOTE).map(Vote::decode).orElse(Vote.NONE);
   }
@@ -58,9 +52,7 @@ public final class RaftStore implements AutoCloseable {
     Sealed.write(disk, VOTE, vote.encode());
   }
 
-  /**
-   * Durably records the end of a log about to be discarded, unless a later one is recorded.
-   */
+  /** Durably records the end of a log about to be discarded, unless a later one is recorded. */
   public static void keepForgotten(Disk disk, Forgotten log) throws IOException {
     Forgotten before;
     try {
@@ -78,15 +70,14 @@ public final class RaftStore implements AutoCloseable {
     return Sealed.read(disk, FORGOTTEN).map(Forgotten::decode).orElse(Forgotten.NOTHING);
   }
 
-  /**
-   * Whether the directory holds a store, even an empty or corrupt one.
-   */
+  /** Whether the directory holds a store, even an empty or corrupt one. */
   public static boolean exists(Disk disk) throws IOException {
     return disk.list().contains(VOTE);
   }
 
   /**
    * Opens or creates a store.
+   *
    * @throws DamagedException if it is corrupt
    */
   public static RaftStore open(Disk disk, int segmentBytes) throws IOException {
@@ -124,6 +115,7 @@ public final class RaftStore implements AutoCloseable {
   /**
    * Writes a new store from migrated data, or with only a vote. The vote is written last, so an
    * interrupted call can be repeated.
+   *
    * @param termBefore the term preceding the first entry
    */
   public static void write(
@@ -159,9 +151,7 @@ public final class RaftStore implements AutoCloseable {
     replaceVote(disk, vote);
   }
 
-  /**
-   * Detects a missing or outdated file.
-   */
+  /** Detects a missing or outdated file. */
   private void check() throws IOException {
     long begins = snapshot == null ? 0 : snapshot.index();
     if (log.baseIndex() > begins) {
@@ -184,9 +174,7 @@ public final class RaftStore implements AutoCloseable {
     return log;
   }
 
-  /**
-   * The end of previously discarded logs.
-   */
+  /** The end of previously discarded logs. */
   public Forgotten forgotten() {
     return forgotten;
   }
@@ -195,17 +183,13 @@ public final class RaftStore implements AutoCloseable {
     return vote;
   }
 
-  /**
-   * Must return before the vote is sent.
-   */
+  /** Must return before the vote is sent. */
   public void saveVote(Vote made) throws IOException {
     Sealed.write(disk, VOTE, made.encode());
     vote = made;
   }
 
-  /**
-   * The saved configuration, in the engine's encoding.
-   */
+  /** The saved configuration, in the engine's encoding. */
   public Optional<byte[]> members() {
     return Optional.ofNullable(members);
   }

@@ -7,6 +7,7 @@ import java.util.zip.CRC32C;
 /**
  * Stores the last synced index (8 bytes) and its CRC-32C (4), since a log that lost its tail
  * otherwise just looks shorter.
+ *
  * <p>It is a lower bound, so raising it needs no sync, and a missing or corrupt file counts as 0.
  */
 final class SafeMark implements AutoCloseable {
@@ -37,9 +38,7 @@ final class SafeMark implements AutoCloseable {
     index = safe;
   }
 
-  /**
-   * Durably lowers the mark before a truncation.
-   */
+  /** Durably lowers the mark before a truncation. */
   void lower(long kept) throws IOException {
     index = Math.min(index, kept);
     file.write(0, encode(index));

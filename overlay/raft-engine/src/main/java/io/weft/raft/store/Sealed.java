@@ -18,9 +18,7 @@ final class Sealed {
 
   private Sealed() {}
 
-  /**
-   * Replaces the file atomically and durably.
-   */
+  /** Replaces the file atomically and durably. */
   static void write(Disk disk, String name, byte[] content) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + content.length);
     bytes.put(magic(name)).putInt(VERSION).putInt(0).put(content);
@@ -28,9 +26,7 @@ final class Sealed {
     disk.replace(name, bytes.array());
   }
 
-  /**
-   * Empty if the file does not exist.
-   */
+  /** Empty if the file does not exist. */
   static Optional<byte[]> read(Disk disk, String name) throws IOException {
     if (!disk.list().contains(name)) {
       return Optional.empty();

@@ -4,15 +4,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/**
- * One log file of consecutive entries.
- */
+/** One log file of consecutive entries. */
 final class Segment implements AutoCloseable {
   private static final String PREFIX = "log-";
 
-  /**
-   * Preallocation step, so that most syncs need not update the file's length.
-   */
+  /** Preallocation step, so that most syncs need not update the file's length. */
   private static final int GROWTH_BYTES = 64 << 10;
 
   private final Disk.OpenFile file;
@@ -20,18 +16,14 @@ final class Segment implements AutoCloseable {
   final long first;
   final long termBefore;
 
-  /**
-   * Each record's offset, followed by the end offset.
-   */
+  /** Each record's offset, followed by the end offset. */
   private int[] starts = new int[64];
 
   private int count;
   private long lastTerm;
   private int fileBytes;
 
-  /**
-   * The write buffer.
-   */
+  /** The write buffer. */
   private ByteBuffer buffer = ByteBuffer.allocate(GROWTH_BYTES);
 
   private Segment(Disk.OpenFile file, String name, long first, long termBefore, int fileBytes) {
@@ -48,9 +40,7 @@ final class Segment implements AutoCloseable {
     return name.startsWith(PREFIX);
   }
 
-  /**
-   * Durably creates a segment.
-   */
+  /** Durably creates a segment. */
   static Segment create(Disk disk, long first, long termBefore) throws IOException {
     String name = PREFIX + "%019d".formatted(first);
     Disk.OpenFile file = disk.open(name);
@@ -61,9 +51,7 @@ final class Segment implements AutoCloseable {
     return new Segment(file, name, first, termBefore, Layout.HEADER_BYTES);
   }
 
-  /**
-   * Whether the file is all zeros, as after a power loss during its creation.
-   */
+  /** Whether the file is all zeros, as after a power loss during its creation. */
   static boolean isBlank(Disk disk, String name) throws IOException {
     byte[] bytes = disk.read(name);
     return Layout.isZero(ByteBuffer.wrap(bytes), 0, bytes.length);
@@ -71,6 +59,7 @@ final class Segment implements AutoCloseable {
 
   /**
    * Loads a segment.
+   *
    * @param last whether it is the newest, the only one in which a torn record is dropped
    */
   static Segment load(Disk disk, String name, boolean last) throws IOException {
@@ -104,23 +93,17 @@ final class Segment implements AutoCloseable {
     count++;
   }
 
-  /**
-   * The next index to append.
-   */
+  /** The next index to append. */
   long next() {
     return first + count;
   }
 
-  /**
-   * The last entry's term, or the preceding term if empty.
-   */
+  /** The last entry's term, or the preceding term if empty. */
   long lastTerm() {
     return lastTerm;
   }
 
-  /**
-   * The offset after the last record.
-   */
+  /** The offset after the last record. */
   int end() {
     return starts[count];
   }
@@ -138,9 +121,7 @@ final class Segment implements AutoCloseable {
     lastTerm = entry.term();
   }
 
-  /**
-   * Flushes the buffer without syncing.
-   */
+  /** Flushes the buffer without syncing. */
   private void write() throws IOException {
     if (buffer.position() == 0) {
       return;
@@ -175,9 +156,7 @@ final class Segment implements AutoCloseable {
     return Layout.entry(record);
   }
 
-  /**
-   * Durably removes the entries after this index.
-   */
+  /** Durably removes the entries after this index. */
   void truncate(long index) throws IOException {
     write();
     count = (int) (index + 1 - first);

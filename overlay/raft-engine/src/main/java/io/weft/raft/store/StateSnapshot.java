@@ -5,6 +5,7 @@ import java.util.Arrays;
 
 /**
  * A state machine snapshot.
+ *
  * @param index the last included index
  * @param term that entry's term; 0 if the sender omitted it
  * @param state in the engine's encoding

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The current term and the vote cast in it.
+ *
  * @param term 0 before the first
  * @param candidate null if no vote was cast
  */

@@ -17,9 +17,7 @@ import io.weft.security.identity.NodeId;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/**
- * Evicts revoked and removed hosts, and marks them as left once they are detected as failed.
- */
+/** Evicts revoked and removed hosts, and marks them as left once they are detected as failed. */
 public final class EvictionController implements Controller {
   private final HostContext context;
   private final RegistryReplica replica;
@@ -33,9 +31,7 @@ public final class EvictionController implements Controller {
     this.links = cluster.links();
   }
 
-  /**
-   * INV-SEC-3: a revoked host loses its links and keys, and its gossip is ignored.
-   */
+  /** INV-SEC-3: a revoked host loses its links and keys, and its gossip is ignored. */
   void registryChanged() {
     // A replica that was far behind may see only the tombstone.
     Set<NodeId> revoked = new LinkedHashSet<>(links.up());

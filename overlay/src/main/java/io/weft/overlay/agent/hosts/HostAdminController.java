@@ -40,10 +40,8 @@ import org.jspecify.annotations.Nullable;
  * the registry does not track it.
  */
 public final class HostAdminController implements Controller {
-  /**
-   * Membership may be incomplete for this long after startup.
-   */
-  static final long ACQUAINTED_MILLIS = 60_000;
+  /** Membership may be incomplete for this long after startup. */
+  static final long WARMUP_MILLIS = 60_000;
 
   private final HostContext context;
   private final Directory directory;
@@ -52,7 +50,7 @@ public final class HostAdminController implements Controller {
   private final RegistryReplica replica;
   private final Proposer proposer;
   private final LocalCa localCa;
-  private long acquaintedNanos;
+  private long warmupEndNanos;
 
   public HostAdminController(Cluster cluster) {
     this.context = cluster.context();
@@ -74,35 +72,35 @@ public final class HostAdminController implements Controller {
 
   @Override
   public void start() {
-    acquaintedNanos = context.inMillis(ACQUAINTED_MILLIS);
+    warmupEndNanos = context.inMillis(WARMUP_MILLIS);
   }
 
   void setVoterPolicy(VoterPolicy policy, Reply<CommandResult.Answer> reply) {
-    String wrong = noVoter("can set the voters");
-    wrong = wrong != null ? wrong : noMajority(policy.pinned());
-    submit(wrong, new VoterCommands.SetVoterPolicy(policy), reply);
+    String error = checkIsVoter("can set the voters");
+    error = error != null ? error : checkPinnedQuorum(policy.pinned());
+    submit(error, new VoterCommands.SetVoterPolicy(policy), reply);
   }
 
   void remove(NodeId host, Reply<CommandResult.Answer> reply) {
-    String wrong = noVoter("can remove hosts");
-    wrong = wrong != null ? wrong : notGone(host);
-    submit(wrong, new HostCommands.FenceHost(host), reply);
+    String error = checkIsVoter("can remove hosts");
+    error = error != null ? error : checkRemovable(host);
+    submit(error, new HostCommands.FenceHost(host), reply);
   }
 
   void revoke(NodeId host, Reply<CommandResult.Answer> reply) {
-    String wrong =
+    String error =
         host.equals(context.self)
             ? "a host cannot revoke itself: use 'weft leave', or revoke it from another voter"
-            : noVoter("can revoke hosts");
-    wrong = wrong != null ? wrong : needed(host);
-    submit(wrong, new HostCommands.RevokeHost(host), reply);
+            : checkIsVoter("can revoke hosts");
+    error = error != null ? error : checkRevocable(host);
+    submit(error, new HostCommands.RevokeHost(host), reply);
   }
 
   /**
    * Returns an error if revoking the host would lose quorum, or null. Its links close at once, so
    * the other voters must form a majority without it.
    */
-  private @Nullable String needed(NodeId host) {
+  private @Nullable String checkRevocable(NodeId host) {
     if (!voters.engineServes()) {
       return "this host is still becoming a voter; use another voter";
     }
@@ -118,17 +116,17 @@ public final class HostAdminController implements Controller {
   void rotateCa(ClusterCa next, Reply<CommandResult.Answer> reply) {
     RegistryView view = replica.view();
     ClusterCa present = localCa.ca();
-    String wrong = noVoter("can rotate the CA");
-    wrong = wrong != null ? wrong : notAllHere();
-    if (wrong == null
+    String error = checkIsVoter("can rotate the CA");
+    error = error != null ? error : notAllHere();
+    if (error == null
         && !new TreeSet<>(voters.status().voterIds()).equals(new TreeSet<>(view.wantedVoters()))) {
-      wrong = "a voter change is in progress; try again shortly";
+      error = "a voter change is in progress; try again shortly";
     }
-    if (wrong != null || present == null) {
+    if (error != null || present == null) {
       reply.refused(
           new Refusal(
               Refusal.Kind.REFUSED,
-              wrong != null ? wrong : "this host does not have the CA key; use another voter"));
+              error != null ? error : "this host does not have the CA key; use another voter"));
       return;
     }
     TreeMap<NodeId, Blob> keys = new TreeMap<>();
@@ -158,15 +156,15 @@ public final class HostAdminController implements Controller {
   }
 
   private void submit(
-      @Nullable String wrong, RegistryCommand command, Reply<CommandResult.Answer> reply) {
-    if (wrong != null) {
-      reply.refused(new Refusal(Refusal.Kind.REFUSED, wrong));
+      @Nullable String error, RegistryCommand command, Reply<CommandResult.Answer> reply) {
+    if (error != null) {
+      reply.refused(new Refusal(Refusal.Kind.REFUSED, error));
     } else {
       proposer.submit(command, reply);
     }
   }
 
-  private @Nullable String noVoter(String does) {
+  private @Nullable String checkIsVoter(String does) {
     List<NodeId> wanted = replica.view().wantedVoters();
     return wanted.contains(context.self)
         ? null
@@ -181,10 +179,8 @@ public final class HostAdminController implements Controller {
     return replica.view().host(id).map(Host::name).orElse(id.shortForm());
   }
 
-  /**
-   * Returns why these hosts cannot be the voters, or null. The registry rejects unknown hosts.
-   */
-  private @Nullable String noMajority(List<NodeId> pinned) {
+  /** Returns why these hosts cannot be the voters, or null. The registry rejects unknown hosts. */
+  private @Nullable String checkPinnedQuorum(List<NodeId> pinned) {
     RegistryView view = replica.view();
     for (NodeId id : pinned) {
       HostState state = view.host(id).map(Host::state).orElse(HostState.ACTIVE);
@@ -192,7 +188,7 @@ public final class HostAdminController implements Controller {
         return "%s is no longer in the cluster; specify current members".formatted(name(id));
       }
     }
-    List<NodeId> away = pinned.stream().filter(id -> !isHere(id)).toList();
+    List<NodeId> away = pinned.stream().filter(id -> !isAlive(id)).toList();
     return pinned.isEmpty() || away.size() * 2 < pinned.size()
         ? null
         : ("the registry would have no quorum because %s cannot be reached; specify hosts that are"
@@ -201,14 +197,14 @@ public final class HostAdminController implements Controller {
   }
 
   private boolean isReachable(NodeId id) {
-    return id.equals(context.self) || (isHere(id) && topology.canReach(id));
+    return id.equals(context.self) || (isAlive(id) && topology.canReach(id));
   }
 
   private boolean votes(NodeId id) {
-    return id.equals(context.self) || (isHere(id) && voters.voterHosts().containsKey(id));
+    return id.equals(context.self) || (isAlive(id) && voters.voterHosts().containsKey(id));
   }
 
-  private boolean isHere(NodeId id) {
+  private boolean isAlive(NodeId id) {
     Member member = member(id);
     return id.equals(context.self) || (member != null && member.state() == MemberState.ALIVE);
   }
@@ -217,17 +213,15 @@ public final class HostAdminController implements Controller {
     return directory.member(id).orElse(null);
   }
 
-  /**
-   * Returns why the host cannot be removed, or null.
-   */
-  private @Nullable String notGone(NodeId id) {
+  /** Returns why the host cannot be removed, or null. */
+  private @Nullable String checkRemovable(NodeId id) {
     String name = name(id);
     if (id.equals(context.self)) {
       return "%s is the local host: use 'weft leave' to remove it from the cluster".formatted(name);
     }
     Member member = member(id);
     if (member == null) {
-      return acquaintedNanos <= context.now()
+      return warmupEndNanos <= context.now()
           ? null
           : "this host has just started and does not know the state of %s yet; try again in a minute"
               .formatted(name);

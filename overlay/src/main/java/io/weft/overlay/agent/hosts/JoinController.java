@@ -58,32 +58,22 @@ import java.util.function.Consumer;
 public final class JoinController implements Controller {
   static final int MAX_PENDING = 64;
 
-  /**
-   * The timeout of a forwarded join.
-   */
+  /** The timeout of a forwarded join. */
   static final long FORWARD_MILLIS = 20_000;
 
-  /**
-   * Also limits concurrent joins from behind one NAT.
-   */
+  /** Also limits concurrent joins from behind one NAT. */
   public static final int MAX_LINKS_OF_ONE_SOURCE = 8;
 
-  /**
-   * A joiner learns the other members by gossip.
-   */
+  /** A joiner learns the other members by gossip. */
   static final int MAX_SEEDS = 32;
 
   /** A joining host dials every seed. */
   private static final int MAX_SPARSE_SEEDS = 4;
 
-  /**
-   * The maximum lifetime of an unauthenticated link.
-   */
+  /** The maximum lifetime of an unauthenticated link. */
   public static final long JOINER_MILLIS = 30_000;
 
-  /**
-   * The maximum length of a token ID, secret or host name, in characters.
-   */
+  /** The maximum length of a token ID, secret or host name, in characters. */
   public static final int MAX_TEXT = 255;
 
   private record Pending(
@@ -108,7 +98,7 @@ public final class JoinController implements Controller {
   private final RefusedJoins refused;
   private final InstanceController instances;
   private long nextForwardId = 1;
-  private int underWay;
+  private int inFlight;
 
   public JoinController(Cluster cluster, KeyringController keyring, InstanceController instances) {
     this.instances = instances;
@@ -257,7 +247,7 @@ public final class JoinController implements Controller {
       forward(request, from, reply);
       return;
     }
-    if (underWay >= MAX_PENDING) {
+    if (inFlight >= MAX_PENDING) {
       reply.accept(refusal("too many hosts are joining at once; try again in a few seconds"));
       return;
     }
@@ -283,14 +273,14 @@ public final class JoinController implements Controller {
           reply);
       return;
     }
-    underWay++;
+    inFlight++;
     proposer.submit(
         new TokenCommands.UseToken(
             request.getTokenId(), Blob.of(hash), csr.nodeId(), request.getName()),
         new Reply<CommandResult.Answer>() {
           @Override
           public void done(CommandResult.Answer answer) {
-            underWay--;
+            inFlight--;
             // The level may have been raised while the token was being committed.
             if (!refuseIfOutdated(request, from, reply)) {
               sign(ca, csr, request.getName(), from, reply);
@@ -299,7 +289,7 @@ public final class JoinController implements Controller {
 
           @Override
           public void refused(Refusal refusal) {
-            underWay--;
+            inFlight--;
             refuse(refusal.message(), from, reply);
           }
         });

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Leaves gracefully: detaches endpoints, releases blocks, hands over the vote, announces the
  * departure and exits.
+ *
  * <p>Endpoints go before blocks because quarantine starts when the release commits, and a lagging
  * or paused host could use the addresses past its end (INV-IPAM-2). The registry is probed first,
  * so that nothing is lost if it is unavailable (docs/internals/registry.md).
@@ -35,15 +36,11 @@ public final class LeaveController implements Controller {
    */
   static final long HANDOVER_MILLIS = 15_000;
 
-  /**
-   * The timeout for removing the endpoints' interfaces.
-   */
+  /** The timeout for removing the endpoints' interfaces. */
   static final long EMPTY_MILLIS = Detachments.REMOVE_MILLIS;
 
-  /**
-   * The poll interval after the handover timeout.
-   */
-  static final long LOOK_MILLIS = 500;
+  /** The poll interval after the handover timeout. */
+  static final long POLL_MILLIS = 500;
 
   private enum Phase {
     STAYING,
@@ -51,7 +48,7 @@ public final class LeaveController implements Controller {
     EMPTYING,
     RELEASING,
     HANDING_OVER,
-    SAYING_GOODBYE,
+    ANNOUNCING,
     GONE
   }
 
@@ -64,7 +61,7 @@ public final class LeaveController implements Controller {
   private long emptyDeadlineNanos = Long.MAX_VALUE;
   private long checkedIndex = -1;
   private long handoverDeadlineNanos = Long.MAX_VALUE;
-  private final PendingRelease doubt;
+  private final PendingRelease pendingRelease;
   private @Nullable Reply<NodeId> reply;
 
   public LeaveController(Cluster cluster, EndpointController endpoints) {
@@ -73,7 +70,7 @@ public final class LeaveController implements Controller {
     this.replica = cluster.replica();
     this.proposer = cluster.proposer();
     this.endpoints = endpoints;
-    this.doubt = new PendingRelease(context, proposer, endpoints);
+    this.pendingRelease = new PendingRelease(context, proposer, endpoints);
   }
 
   @Override
@@ -82,30 +79,28 @@ public final class LeaveController implements Controller {
         Signal.FromGossip.class,
         s -> {
           if (s.event() instanceof GossipEvent.LeaveComplete) {
-            goodbyeSaid();
+            onLeaveComplete();
           }
         });
   }
 
   @Override
   public void start() {
-    doubt.start();
+    pendingRelease.start();
   }
 
   boolean isUnderWay() {
     return phase != Phase.STAYING;
   }
 
-  /**
-   * Replies once the host has left, or with the reason that it cannot.
-   */
-  void begin(Reply<NodeId> whom) {
+  /** Replies once the host has left, or with the reason that it cannot. */
+  void begin(Reply<NodeId> caller) {
     if (phase != Phase.STAYING) {
-      whom.refused(new Refusal(Refusal.Kind.REFUSED, "this host is already leaving"));
+      caller.refused(new Refusal(Refusal.Kind.REFUSED, "this host is already leaving"));
       return;
     }
     phase = Phase.PROBING;
-    reply = whom;
+    reply = caller;
     proposer.probe(
         this::empty,
         unanswered -> {
@@ -147,9 +142,9 @@ public final class LeaveController implements Controller {
       return; // addresses returned individually skip the quarantine
     }
     phase = Phase.RELEASING;
-    doubt.asked();
+    pendingRelease.asked();
     if (staysUnsaved()) {
-      endpoints.releaseAsked(doubt.isOpen());
+      endpoints.releaseAsked(pendingRelease.isOpen());
       return;
     }
     proposer.submit(
@@ -163,8 +158,8 @@ public final class LeaveController implements Controller {
           @Override
           public void refused(Refusal refusal) {
             if (refusal.kind() == Refusal.Kind.NO_QUORUM) {
-              doubt.begin();
-            } else if (!doubt.isOpen()) {
+              pendingRelease.begin();
+            } else if (!pendingRelease.isOpen()) {
               endpoints.releaseAsked(false);
             }
             stay(
@@ -186,17 +181,17 @@ public final class LeaveController implements Controller {
   private void stay(Refusal.Kind kind, String message) {
     phase = Phase.STAYING;
     endpoints.open();
-    Reply<NodeId> whom = reply;
+    Reply<NodeId> caller = reply;
     reply = null;
-    if (whom != null) {
-      whom.refused(new Refusal(kind, message));
+    if (caller != null) {
+      caller.refused(new Refusal(kind, message));
     }
   }
 
   private void handOver() {
     phase = Phase.HANDING_OVER;
     endpoints.close(); // endpoints may remain if an earlier run requested the release
-    doubt.end();
+    pendingRelease.end();
     voters.leaving();
     handoverDeadlineNanos = context.inMillis(HANDOVER_MILLIS);
   }
@@ -205,7 +200,7 @@ public final class LeaveController implements Controller {
   public void runDue() {
     checkedIndex = replica.index();
     if (phase == Phase.STAYING) {
-      doubt.runDue();
+      pendingRelease.runDue();
     } else if (phase == Phase.EMPTYING) {
       releaseIfEmpty();
     }
@@ -226,11 +221,11 @@ public final class LeaveController implements Controller {
     boolean handedOver = !voters.engineServes() || alone || (late && voters.dispensable());
     // An engine that waits for its disk is stopped, but may still have a vote.
     if (handedOver && voters.logFailure() == null) {
-      phase = Phase.SAYING_GOODBYE;
+      phase = Phase.ANNOUNCING;
       context.gossip(new GossipInput.Leave());
     } else if (late) {
-      handoverDeadlineNanos = context.inMillis(LOOK_MILLIS);
-      tellThatItStays();
+      handoverDeadlineNanos = context.inMillis(POLL_MILLIS);
+      reportBlocked();
     }
   }
 
@@ -239,11 +234,11 @@ public final class LeaveController implements Controller {
     return phase != Phase.STAYING || checkedIndex != replica.index();
   }
 
-  private void tellThatItStays() {
-    Reply<NodeId> whom = reply;
-    if (whom != null) {
+  private void reportBlocked() {
+    Reply<NodeId> caller = reply;
+    if (caller != null) {
       reply = null;
-      whom.refused(
+      caller.refused(
           new Refusal(
               Refusal.Kind.NO_QUORUM,
               "this host's blocks were released, but the registry has no quorum without its vote; the"
@@ -251,9 +246,7 @@ public final class LeaveController implements Controller {
     }
   }
 
-  /**
-   * Whether this attempt has not yet sent a release, so a committed one must be earlier.
-   */
+  /** Whether this attempt has not yet sent a release, so a committed one must be earlier. */
   private boolean mayStay() {
     return phase == Phase.STAYING || phase == Phase.PROBING || phase == Phase.EMPTYING;
   }
@@ -266,14 +259,14 @@ public final class LeaveController implements Controller {
         .isPresent();
   }
 
-  void goodbyeSaid() {
-    if (phase != Phase.SAYING_GOODBYE) {
+  void onLeaveComplete() {
+    if (phase != Phase.ANNOUNCING) {
       return;
     }
     phase = Phase.GONE;
-    Reply<NodeId> whom = reply;
-    if (whom != null) {
-      whom.done(context.self);
+    Reply<NodeId> caller = reply;
+    if (caller != null) {
+      caller.done(context.self);
     }
     context.left();
   }
@@ -281,10 +274,10 @@ public final class LeaveController implements Controller {
   @Override
   public long nextDeadlineNanos() {
     return switch (phase) {
-      case STAYING -> doubt.nextDeadlineNanos();
+      case STAYING -> pendingRelease.nextDeadlineNanos();
       case EMPTYING -> emptyDeadlineNanos;
       case HANDING_OVER -> handoverDeadlineNanos;
-      case PROBING, RELEASING, SAYING_GOODBYE, GONE -> Long.MAX_VALUE;
+      case PROBING, RELEASING, ANNOUNCING, GONE -> Long.MAX_VALUE;
     };
   }
 }

@@ -8,16 +8,15 @@ import io.weft.overlay.endpoint.EndpointController;
  * Tracks an unanswered release of this host's blocks, which may have committed or may yet commit.
  * The blocks were unused, and stay so until the outcome is known (INV-IPAM-2). This state survives
  * restarts.
+ *
  * <p>The outcome is known once the registry answers a request sent after the release has expired on
  * every voter: a release not committed by then never will be.
  */
 public final class PendingRelease {
-  /**
-   * After this, no voter still tries to commit the release.
-   */
+  /** After this, no voter still tries to commit the release. */
   public static final long SETTLED_MILLIS = 2 * Proposer.REQUEST_MILLIS;
 
-  static final long ASK_MILLIS = 5_000;
+  static final long PROBE_MILLIS = 5_000;
 
   private final HostContext context;
   private final Proposer proposer;
@@ -26,11 +25,9 @@ public final class PendingRelease {
 
   private long settledNanos;
 
-  private long askNanos;
+  private long probeNanos;
 
-  /**
-   * Counts releases, so that a stale probe cannot resolve a later one.
-   */
+  /** Counts releases, so that a stale probe cannot resolve a later one. */
   private long round;
 
   PendingRelease(HostContext context, Proposer proposer, EndpointController endpoints) {
@@ -39,9 +36,7 @@ public final class PendingRelease {
     this.endpoints = endpoints;
   }
 
-  /**
-   * Resumes a release left pending by the previous run.
-   */
+  /** Resumes a release left pending by the previous run. */
   void start() {
     if (endpoints.releaseAsked()) {
       endpoints.close(); // only a file from an older version still has endpoints
@@ -50,21 +45,17 @@ public final class PendingRelease {
     }
   }
 
-  /**
-   * Persists the intent; call before sending the release.
-   */
+  /** Persists the intent; call before sending the release. */
   void asked() {
     round++;
     endpoints.releaseAsked(true);
   }
 
-  /**
-   * Marks the outcome as unknown.
-   */
+  /** Marks the outcome as unknown. */
   void begin() {
     open = true;
     settledNanos = context.inMillis(SETTLED_MILLIS);
-    askNanos = settledNanos;
+    probeNanos = settledNanos;
   }
 
   void end() {
@@ -77,26 +68,26 @@ public final class PendingRelease {
   }
 
   void runDue() {
-    if (open && askNanos <= context.now()) {
-      askNanos = Long.MAX_VALUE;
+    if (open && probeNanos <= context.now()) {
+      probeNanos = Long.MAX_VALUE;
       long about = round;
       proposer.probe(
           () -> {
             if (about == round) {
               end();
             } else {
-              askAgain();
+              scheduleProbe();
             }
           },
-          unanswered -> askAgain());
+          unanswered -> scheduleProbe());
     }
   }
 
-  private void askAgain() {
-    askNanos = Math.max(settledNanos, context.inMillis(ASK_MILLIS));
+  private void scheduleProbe() {
+    probeNanos = Math.max(settledNanos, context.inMillis(PROBE_MILLIS));
   }
 
   long nextDeadlineNanos() {
-    return open ? askNanos : Long.MAX_VALUE;
+    return open ? probeNanos : Long.MAX_VALUE;
   }
 }

@@ -5,20 +5,14 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 
-/**
- * Rate-limits failed joins per source, since each can cost a registry entry.
- */
+/** Rate-limits failed joins per source, since each can cost a registry entry. */
 public final class RefusedJoins {
-  /**
-   * After this many failures within the window, requests are rejected unchecked.
-   */
+  /** After this many failures within the window, requests are rejected unchecked. */
   public static final int MAX_OF_ONE_SOURCE = 8;
 
   public static final long WINDOW_MILLIS = 60_000;
 
-  /**
-   * The source with the oldest last failure is evicted first.
-   */
+  /** The source with the oldest last failure is evicted first. */
   public static final int MAX_SOURCES = 1024;
 
   private static final int MAX_SOURCE_CHARS = 64;

@@ -42,8 +42,8 @@ public final class RejoinController implements Controller {
   private final EndpointController endpoints;
   private final LeaveController departure;
   private boolean removed;
-  private boolean asked;
-  private long askNanos;
+  private boolean proposing;
+  private long retryNanos;
 
   public RejoinController(
       Cluster cluster, EndpointController endpoints, LeaveController departure) {
@@ -99,7 +99,7 @@ public final class RejoinController implements Controller {
     if (!removed && !before) {
       return;
     }
-    heedLeases();
+    reconcileLeases();
     if (removed && !before) {
       context.saveRegistry();
       context.event(
@@ -108,14 +108,12 @@ public final class RejoinController implements Controller {
           "this host was removed from the cluster and is registering again");
       // Peers ignore the removed generation once they have forgotten it.
       context.gossip(new GossipInput.BeginAnew());
-      askNanos = context.now();
+      retryNanos = context.now();
     }
   }
 
-  /**
-   * Drops endpoints whose lease is gone, and republishes the rest under the new fence.
-   */
-  private void heedLeases() {
+  /** Drops endpoints whose lease is gone, and republishes the rest under the new fence. */
+  private void reconcileLeases() {
     RegistryView view = replica.view();
     for (LocalEndpoint endpoint : endpoints.known()) {
       String network = endpoint.record().networkId();
@@ -144,9 +142,7 @@ public final class RejoinController implements Controller {
     }
   }
 
-  /**
-   * Whether any of the endpoint's leases is from an earlier era and missing from the registry.
-   */
+  /** Whether any of the endpoint's leases is from an earlier era and missing from the registry. */
   private boolean hasLostLease(RegistryView view, EndpointRecord endpoint) {
     List<Lease> known = new ArrayList<>();
     for (InetAddress ip : endpoint.ips()) {
@@ -159,28 +155,28 @@ public final class RejoinController implements Controller {
 
   @Override
   public void runDue() {
-    if (!removed || asked || askNanos > context.now()) {
+    if (!removed || proposing || retryNanos > context.now()) {
       return;
     }
-    askNanos = context.inMillis(RETRY_MILLIS);
+    retryNanos = context.inMillis(RETRY_MILLIS);
     if (departure.isUnderWay()) {
       return;
     }
     if (!context.storage.isWritable()) {
       return; // a restart would revive lost endpoints, and never learn of the removal
     }
-    asked = true;
+    proposing = true;
     proposer.submit(
         new HostCommands.RegisterHost(context.self, context.options.identity().name()),
         new Ignored<CommandResult.Answer>(
             () -> {
-              asked = false;
-              askNanos = context.inMillis(RETRY_MILLIS);
+              proposing = false;
+              retryNanos = context.inMillis(RETRY_MILLIS);
             }));
   }
 
   @Override
   public long nextDeadlineNanos() {
-    return removed && !asked ? askNanos : Long.MAX_VALUE;
+    return removed && !proposing ? retryNanos : Long.MAX_VALUE;
   }
 }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * and is never undone by a stale replica after a crash.
  */
 public final class CaController implements Controller {
-  static final long AGAIN_MILLIS = 500;
+  static final long RETRY_MILLIS = 500;
 
   private final HostContext context;
   private final Links links;
@@ -49,14 +49,12 @@ public final class CaController implements Controller {
 
   private CaRotation seen = CaRotation.NONE;
 
-  /**
-   * The last rotation whose failure was reported.
-   */
+  /** The last rotation whose failure was reported. */
   private int refused = -1;
 
-  private long againNanos = Long.MAX_VALUE;
+  private long retryNanos = Long.MAX_VALUE;
   private long renewNanos = Long.MIN_VALUE;
-  private boolean telling;
+  private boolean reporting;
   private boolean retiring;
   private int turns;
 
@@ -73,7 +71,8 @@ public final class CaController implements Controller {
   @Override
   public void subscribe(Bus bus) {
     bus.onMessage(
-        BodyCase.RENEWAL_REQUEST, (peer, m) -> asked(peer, m.getRenewalRequest().toByteArray()));
+        BodyCase.RENEWAL_REQUEST,
+        (peer, m) -> onRenewalRequest(peer, m.getRenewalRequest().toByteArray()));
     bus.onMessage(BodyCase.RENEWAL, (_, m) -> renewed(m.getRenewal().toByteArray()));
   }
 
@@ -88,13 +87,13 @@ public final class CaController implements Controller {
   @Override
   public void runDue() {
     CaRotation rotation = replica.view().caRotation();
-    if (rotation.equals(seen) && againNanos > context.now()) {
+    if (rotation.equals(seen) && retryNanos > context.now()) {
       return;
     }
     seen = rotation;
-    againNanos = Long.MAX_VALUE;
+    retryNanos = Long.MAX_VALUE;
     if (rotation.unrenewed().contains(context.self)) {
-      againNanos = context.inMillis(AGAIN_MILLIS);
+      retryNanos = context.inMillis(RETRY_MILLIS);
       follow(rotation);
     } else if (!rotation.isUnderWay()) {
       retire(rotation);
@@ -108,12 +107,12 @@ public final class CaController implements Controller {
 
   private void follow(CaRotation rotation) {
     if (isPresentCa(context.identity.caCertificate())) {
-      tell(rotation, true);
-    } else if (isPresentCa(context.identity.otherCa()) || believe(rotation)) {
+      report(rotation, true);
+    } else if (isPresentCa(context.identity.otherCa()) || trust(rotation)) {
       if (rotation.unaware().contains(context.self)) {
-        tell(rotation, false);
+        report(rotation, false);
       } else if (rotation.unaware().isEmpty() && renewNanos <= context.now()) {
-        renewNanos = againNanos;
+        renewNanos = retryNanos;
         renew();
       }
     }
@@ -127,14 +126,14 @@ public final class CaController implements Controller {
     return ca != null && Blob.of(Pem.der(ca)).equals(der);
   }
 
-  private boolean believe(CaRotation rotation) {
+  private boolean trust(CaRotation rotation) {
     NodeIdentity own = context.identity;
     try {
       X509Certificate next =
           Pem.certificate(replica.view().caCertificate().orElse(Blob.EMPTY).toByteArray());
       if (ClusterCa.vouched(
           own.caCertificate(), endorsement(next), rotation.endorsement().toByteArray())) {
-        return take(own.believing(next));
+        return install(own.believing(next));
       }
       refuse("the new CA is not signed by this host's CA");
     } catch (CertificateException e) {
@@ -143,12 +142,12 @@ public final class CaController implements Controller {
     return false;
   }
 
-  private void tell(CaRotation rotation, boolean renewed) {
-    if (!telling) {
-      telling = true;
+  private void report(CaRotation rotation, boolean renewed) {
+    if (!reporting) {
+      reporting = true;
       proposer.submit(
           new CaCommands.FollowCa(rotation.number(), context.self, renewed),
-          new Ignored<>(() -> telling = false));
+          new Ignored<>(() -> reporting = false));
     }
   }
 
@@ -165,7 +164,7 @@ public final class CaController implements Controller {
     }
   }
 
-  void asked(NodeId from, byte[] request) {
+  void onRenewalRequest(NodeId from, byte[] request) {
     byte[] certificate = sign(from, request);
     if (certificate != null) {
       send(from, RegistryMessage.newBuilder().setRenewal(ByteString.copyFrom(certificate)));
@@ -210,33 +209,31 @@ public final class CaController implements Controller {
               Pem.certificate(certificate),
               rotating && next != null ? next : own.caCertificate());
       if ((rotating || ExpiryController.outlasts(made.certificate(), own.certificate()))
-          && take(made.believing(rotating ? own.caCertificate() : next))) {
+          && install(made.believing(rotating ? own.caCertificate() : next))) {
         context.event("certificate-renewed", own.name(), "by CA " + made.caFingerprint());
-        againNanos = context.now();
+        retryNanos = context.now();
       }
     } catch (CertificateException | IllegalArgumentException e) {
       refuse("received an invalid certificate: " + e.getMessage());
     }
   }
 
-  /**
-   * INV-SEC-3: stops trusting the old CA, and disconnects peers that are not active hosts.
-   */
+  /** INV-SEC-3: stops trusting the old CA, and disconnects peers that are not active hosts. */
   private void retire(CaRotation rotation) {
     NodeIdentity own = context.identity;
-    boolean believed = is(own.otherCa(), rotation.former());
-    if (believed && take(own.believing(null))) {
+    boolean trusted = is(own.otherCa(), rotation.former());
+    if (trusted && install(own.believing(null))) {
       context.event(
           "ca-retired", "rotation " + rotation.number(), "all hosts have a new certificate");
-      againNanos = context.inMillis(AGAIN_MILLIS); // repeat for links that are still being reported
+      retryNanos = context.inMillis(RETRY_MILLIS); // repeat for links that are still being reported
     }
-    if (believed || retiring) {
-      cutStrangers();
+    if (trusted || retiring) {
+      disconnectInactive();
     }
-    retiring = believed;
+    retiring = trusted;
   }
 
-  private void cutStrangers() {
+  private void disconnectInactive() {
     for (NodeId peer : links.up()) {
       if (replica.view().host(peer).filter(host -> host.state() == HostState.ACTIVE).isEmpty()) {
         links.cut(peer);
@@ -244,10 +241,10 @@ public final class CaController implements Controller {
     }
   }
 
-  private boolean take(NodeIdentity identity) {
+  private boolean install(NodeIdentity identity) {
     context.saveRegistry();
     if (!context.out().saveIdentity(identity)) {
-      againNanos = context.inMillis(AGAIN_MILLIS);
+      retryNanos = context.inMillis(RETRY_MILLIS);
       refuse("disk write failed; see the log");
       return false;
     }
@@ -268,6 +265,6 @@ public final class CaController implements Controller {
 
   @Override
   public long nextDeadlineNanos() {
-    return againNanos;
+    return retryNanos;
   }
 }

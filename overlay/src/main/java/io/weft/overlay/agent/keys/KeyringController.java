@@ -38,21 +38,19 @@ import org.jspecify.annotations.Nullable;
  * Reconciles the gossip keyring with the registry, which lists the accepted and active keys but
  * holds no secrets. Missing keys are fetched over links, which need no gossip key, so a host that
  * was down can rejoin.
+ *
  * <p>A key is persisted, then used, then advertised in the host record. Until a missing key
  * arrives, the current keyring stays in use.
+ *
  * <p>A peer's keyring that is ahead of the replica cannot be verified, so it is never saved. It is
  * used only while no quorum responds, because the host would otherwise be cut off from gossip.
  */
 public final class KeyringController implements Controller {
-  /**
-   * The interval between requests for a missing key, each to a random peer.
-   */
-  static final long ASK_MILLIS = 500;
+  /** The interval between requests for a missing key, each to a random peer. */
+  static final long RETRY_MILLIS = 500;
 
-  /**
-   * A keyring that stays ahead of the replica this long is verified with a quorum.
-   */
-  static final long DOUBT_MILLIS = 30_000;
+  /** A keyring that stays ahead of the replica this long is verified with a quorum. */
+  static final long REVISION_CHECK_MILLIS = 30_000;
 
   /** How long a quorum has to confirm or refute an offered keyring before it is used. */
   private static final long VERIFY_MILLIS = 2_000;
@@ -66,26 +64,18 @@ public final class KeyringController implements Controller {
   private final RegistryReplica replica;
   private final Proposer proposer;
 
-  /**
-   * When to retry the request or save; {@link Long#MAX_VALUE} if nothing is missing.
-   */
-  private long againNanos = Long.MAX_VALUE;
+  /** When to retry the request or save; {@link Long#MAX_VALUE} if nothing is missing. */
+  private long retryNanos = Long.MAX_VALUE;
 
-  /**
-   * Rate-limits requests.
-   */
+  /** Rate-limits requests. */
   private long notBeforeNanos = Long.MIN_VALUE;
 
   private boolean unsaved;
 
-  /**
-   * When to verify the saved keyring's revision with a quorum.
-   */
-  private long doubtNanos = Long.MAX_VALUE;
+  /** When to verify the saved keyring's revision with a quorum. */
+  private long revisionCheckNanos = Long.MAX_VALUE;
 
-  /**
-   * A quorum refuted that revision; the keyring is used only until it is replaced.
-   */
+  /** A quorum refuted that revision; the keyring is used only until it is replaced. */
   private boolean disproved;
 
   private GossipKeys saved;
@@ -100,9 +90,7 @@ public final class KeyringController implements Controller {
   private long useOfferedNanos = Long.MAX_VALUE;
   private boolean verifying;
 
-  /**
-   * The last observed count of datagrams with unknown keys.
-   */
+  /** The last observed count of datagrams with unknown keys. */
   private long unknownSeen;
 
   public KeyringController(Cluster cluster, GossipKeyring keyring) {
@@ -120,11 +108,11 @@ public final class KeyringController implements Controller {
     bus.on(Signal.LinkUp.class, l -> linkUp(l.peer()));
     bus.on(Signal.RegistryChanged.class, _ -> follow());
     bus.on(HostInput.RotateGossipKey.class, r -> rotate(r.secret(), r.reply()));
-    bus.onMessage(BodyCase.KEYRING_ASK, (peer, m) -> asked(peer, m.getKeyringAsk()));
+    bus.onMessage(BodyCase.KEYRING_ASK, (peer, m) -> onRequest(peer, m.getKeyringAsk()));
     bus.onMessage(
         BodyCase.KEYRING,
         (_, m) -> {
-          if (!given(m.getKeyring())) {
+          if (!onKeyring(m.getKeyring())) {
             context.reject("MALFORMED_KEYRING");
           }
         });
@@ -134,9 +122,7 @@ public final class KeyringController implements Controller {
     return replica.view().gossipEpochs();
   }
 
-  /**
-   * Whether the replica is at least as new as the keyring, and so authoritative.
-   */
+  /** Whether the replica is at least as new as the keyring, and so authoritative. */
   private boolean registryKnows() {
     return replica.view().created() && replica.index() >= revision();
   }
@@ -145,9 +131,7 @@ public final class KeyringController implements Controller {
     return disproved ? -1 : saved.revision();
   }
 
-  /**
-   * The keys to advertise, excluding any that is only proposed.
-   */
+  /** The keys to advertise, excluding any that is only proposed. */
   public HostRecord.HeldKeys held() {
     int newest = registryKnows() ? epochs().newest() : Integer.MAX_VALUE;
     if (held == null || heldUpTo != newest) {
@@ -166,16 +150,14 @@ public final class KeyringController implements Controller {
     settle(Collections.emptySortedMap());
   }
 
-  /**
-   * Adopts the received keys that the registry accepts, and drops those it does not.
-   */
-  private void settle(SortedMap<Integer, byte[]> told) {
+  /** Adopts the received keys that the registry accepts, and drops those it does not. */
+  private void settle(SortedMap<Integer, byte[]> received) {
     if (!registryKnows()) {
-      againNanos = Long.MAX_VALUE;
-      doubtNanos = Math.min(doubtNanos, context.inMillis(DOUBT_MILLIS));
+      retryNanos = Long.MAX_VALUE;
+      revisionCheckNanos = Math.min(revisionCheckNanos, context.inMillis(REVISION_CHECK_MILLIS));
       return;
     }
-    doubtNanos = Long.MAX_VALUE;
+    revisionCheckNanos = Long.MAX_VALUE;
     GossipEpochs epochs = epochs();
     TreeMap<Integer, byte[]> secrets = new TreeMap<>();
     if (!disproved) {
@@ -183,16 +165,16 @@ public final class KeyringController implements Controller {
     }
     secrets.entrySet().removeIf(e -> e.getKey() <= epochs.newest() && !accepted(epochs, e));
 
-    for (var key : told.entrySet()) {
+    for (var key : received.entrySet()) {
       if (accepted(epochs, key)) {
         secrets.putIfAbsent(key.getKey(), key.getValue());
       }
     }
-    boolean whole = secrets.keySet().containsAll(epochs.accepted().keySet());
-    againNanos = whole ? Long.MAX_VALUE : Math.max(context.now(), notBeforeNanos);
-    long revision = whole ? epochs.revision() : Math.max(0, revision());
+    boolean complete = secrets.keySet().containsAll(epochs.accepted().keySet());
+    retryNanos = complete ? Long.MAX_VALUE : Math.max(context.now(), notBeforeNanos);
+    long revision = complete ? epochs.revision() : Math.max(0, revision());
     if (secrets.containsKey(epochs.used())) {
-      take(new GossipKeys(secrets, epochs.used(), revision));
+      install(new GossipKeys(secrets, epochs.used(), revision));
     }
   }
 
@@ -200,10 +182,8 @@ public final class KeyringController implements Controller {
     return epochs.accepts(key.getKey(), GossipKeys.fingerprint(key.getKey(), key.getValue()));
   }
 
-  /**
-   * Persists a keyring, and uses it only if that succeeds.
-   */
-  private boolean take(GossipKeys keys) {
+  /** Persists a keyring, and uses it only if that succeeds. */
+  private boolean install(GossipKeys keys) {
     if (keys.sameAs(saved)) {
       return true;
     }
@@ -214,7 +194,7 @@ public final class KeyringController implements Controller {
       keyring.use(keys);
       disproved = false;
     } else {
-      againNanos = context.inMillis(ASK_MILLIS);
+      retryNanos = context.inMillis(RETRY_MILLIS);
       if (!unsaved) {
         context.event(
             "gossip-key-not-saved", context.self.shortForm(), "disk write failed; see the log");
@@ -224,15 +204,12 @@ public final class KeyringController implements Controller {
     return written;
   }
 
-
-  /**
-   * Both ends ask, so the newer keyring wins.
-   */
+  /** Both ends ask, so the newer keyring wins. */
   void linkUp(NodeId peer) {
-    ask(peer);
+    request(peer);
   }
 
-  private void ask(NodeId peer) {
+  private void request(NodeId peer) {
     boolean neverWas = registryKnows() && revision() > epochs().revision();
     links.send(
         peer,
@@ -243,10 +220,8 @@ public final class KeyringController implements Controller {
             .toByteArray());
   }
 
-  /**
-   * Sends the keyring if it is current and the peer's is older.
-   */
-  void asked(NodeId from, KeyringAsk message) {
+  /** Sends the keyring if it is current and the peer's is older. */
+  void onRequest(NodeId from, KeyringAsk message) {
     GossipKeys own = saved;
     GossipEpochs epochs = epochs();
     if (replica.view().revoked(from)
@@ -261,23 +236,21 @@ public final class KeyringController implements Controller {
         RegistryMessage.newBuilder().setKeyring(ByteString.copyFrom(text)).build().toByteArray());
   }
 
-  /**
-   * Handles a peer's keyring; returns false if it is malformed.
-   */
-  boolean given(ByteString text) {
+  /** Handles a peer's keyring; returns false if it is malformed. */
+  boolean onKeyring(ByteString text) {
     if (text.size() > MAX_KEYRING_BYTES) {
       return false;
     }
-    GossipKeys told;
+    GossipKeys received;
     try {
-      told = KeyringFile.decode(text.toByteArray());
+      received = KeyringFile.decode(text.toByteArray());
     } catch (IllegalArgumentException e) {
       return false;
     }
-    if (replica.view().created() && replica.index() >= told.revision()) {
-      settle(told.secrets());
-    } else if (told.revision() > (offered == null ? revision() : offered.revision())) {
-      offered = told;
+    if (replica.view().created() && replica.index() >= received.revision()) {
+      settle(received.secrets());
+    } else if (received.revision() > (offered == null ? revision() : offered.revision())) {
+      offered = received;
       useOfferedNanos = Math.min(useOfferedNanos, context.inMillis(VERIFY_MILLIS));
     }
     return true;
@@ -320,12 +293,12 @@ public final class KeyringController implements Controller {
         "received from a peer; the local registry replica is only at index " + replica.index());
   }
 
-  private void doubt() {
-    doubtNanos = context.inMillis(DOUBT_MILLIS);
+  private void checkRevision() {
+    revisionCheckNanos = context.inMillis(REVISION_CHECK_MILLIS);
     long claimed = revision();
     proposer.probe(
         () -> {
-          againNanos = context.now(); // the probe itself may have advanced the replica
+          retryNanos = context.now(); // the probe itself may have advanced the replica
           if (claimed > replica.index() && revision() >= claimed) {
             disproved = true;
             refused(claimed);
@@ -339,25 +312,25 @@ public final class KeyringController implements Controller {
     if (offered != null) {
       checkOffer(offered);
     }
-    if (doubtNanos <= context.now()) {
-      doubt();
+    if (revisionCheckNanos <= context.now()) {
+      checkRevision();
     }
     if (keyring.unknownKeys() != unknownSeen) {
       // An unknown key suggests a missed rotation.
       unknownSeen = keyring.unknownKeys();
-      againNanos = Math.min(againNanos, Math.max(context.now(), notBeforeNanos));
+      retryNanos = Math.min(retryNanos, Math.max(context.now(), notBeforeNanos));
     }
-    if (againNanos > context.now()) {
+    if (retryNanos > context.now()) {
       return;
     }
     follow(); // retries a failed save
-    boolean lacks = againNanos != Long.MAX_VALUE;
-    List<NodeId> peers = whomToAsk();
+    boolean lacks = retryNanos != Long.MAX_VALUE;
+    List<NodeId> peers = keySources();
     if (!peers.isEmpty()) {
-      ask(peers.get(context.random.nextInt(peers.size())));
+      request(peers.get(context.random.nextInt(peers.size())));
     }
-    notBeforeNanos = context.inMillis(ASK_MILLIS);
-    againNanos = lacks ? notBeforeNanos : Long.MAX_VALUE;
+    notBeforeNanos = context.inMillis(RETRY_MILLIS);
+    retryNanos = lacks ? notBeforeNanos : Long.MAX_VALUE;
   }
 
   @Override
@@ -365,10 +338,8 @@ public final class KeyringController implements Controller {
     return offered != null || keyring.unknownKeys() != unknownSeen;
   }
 
-  /**
-   * The connected peers that advertise all accepted keys, or else all connected peers.
-   */
-  private List<NodeId> whomToAsk() {
+  /** The connected peers that advertise all accepted keys, or else all connected peers. */
+  private List<NodeId> keySources() {
     List<NodeId> peers = links.up();
     List<NodeId> holders = new ArrayList<>();
     for (NodeId peer : peers) {
@@ -382,13 +353,13 @@ public final class KeyringController implements Controller {
 
   @Override
   public long nextDeadlineNanos() {
-    return Math.min(useOfferedNanos, Math.min(againNanos, doubtNanos));
+    return Math.min(useOfferedNanos, Math.min(retryNanos, revisionCheckNanos));
   }
-
 
   /**
    * Starts a rotation. The key is persisted before it is proposed, so an accepted key always has a
    * holder.
+   *
    * @param secret 32 random bytes
    * @param reply receives the new epoch once it is committed; the later phases are automatic
    */
@@ -408,7 +379,7 @@ public final class KeyringController implements Controller {
     int epoch = epochs.newest() + 1;
     // Reuse a key whose proposal had an unknown outcome, since it may still commit.
     byte[] proposed = saved.secrets().getOrDefault(epoch, secret);
-    if (!take(saved.with(epoch, proposed))) {
+    if (!install(saved.with(epoch, proposed))) {
       reply.refused(
           new Refusal(Refusal.Kind.FAILED, "cannot save the new key to this host's disk"));
       return;
@@ -431,15 +402,13 @@ public final class KeyringController implements Controller {
         });
   }
 
-  /**
-   * Discards a key that the registry rejected.
-   */
+  /** Discards a key that the registry rejected. */
   private void withdraw(int epoch) {
     GossipKeys own = saved;
     if (epoch > epochs().newest() && own.secrets().containsKey(epoch)) {
       TreeSet<Integer> others = new TreeSet<>(own.secrets().keySet());
       others.remove(epoch);
-      take(own.only(others));
+      install(own.only(others));
     }
   }
 }

@@ -69,9 +69,7 @@ public final class LinkController implements Controller {
     }
   }
 
-  /**
-   * An unauthenticated peer may only send join requests.
-   */
+  /** An unauthenticated peer may only send join requests. */
   void message(long linkId, Channel channel, byte[] bytes) {
     NodeId peer = links.peerOf(linkId);
     if (channel == Channel.JOIN || peer == null || !links.admit(linkId, channel, bytes)) {

@@ -44,9 +44,7 @@ public final class Links {
   /** Every open link of a member, also one that is not, or no longer, the chosen one. */
   private final TreeMap<Long, NodeId> peerOf = new TreeMap<>();
 
-  /**
-   * Inputs and signals are queued so that the core is never re-entered.
-   */
+  /** Inputs and signals are queued so that the core is never re-entered. */
   private final Deque<LinkInput> inputs = new ArrayDeque<>();
 
   private final Deque<Runnable> news = new ArrayDeque<>();
@@ -246,9 +244,7 @@ public final class Links {
     return peerOf.get(linkId);
   }
 
-  /**
-   * The connected peers, sorted by ID.
-   */
+  /** The connected peers, sorted by ID. */
   public List<NodeId> up() {
     return List.copyOf(linkOf.keySet());
   }
@@ -305,9 +301,7 @@ public final class Links {
     step(new LinkInput.Closed(linkId, cause));
   }
 
-  /**
-   * Closes all links to a revoked peer; messages still in flight are ignored.
-   */
+  /** Closes all links to a revoked peer; messages still in flight are ignored. */
   public void cut(NodeId peer) {
     step(new LinkInput.Unwant(peer));
     for (var link : List.copyOf(peerOf.entrySet())) {
@@ -317,9 +311,7 @@ public final class Links {
     }
   }
 
-  /**
-   * Returns false if there is no link or the message is too large.
-   */
+  /** Returns false if there is no link or the message is too large. */
   public boolean send(NodeId peer, Channel channel, byte[] bytes) {
     Long link = linkOf.get(peer);
     if (link == null) {

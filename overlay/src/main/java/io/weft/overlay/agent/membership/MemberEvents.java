@@ -3,13 +3,11 @@ package io.weft.overlay.agent.membership;
 import io.weft.gossip.core.GossipEvent;
 import io.weft.overlay.agent.control.HostContext;
 
-/**
- * Translates membership changes into operator events.
- */
+/** Translates membership changes into operator events. */
 final class MemberEvents {
   private MemberEvents() {}
 
-  static void tell(HostContext context, GossipEvent event) {
+  static void report(HostContext context, GossipEvent event) {
     String type =
         switch (event) {
           case GossipEvent.MemberJoined e -> "member-joined";

@@ -67,7 +67,7 @@ public final class MembershipController implements Controller {
       context.endpointsChanged();
       return;
     }
-    MemberEvents.tell(context, event);
+    MemberEvents.report(context, event);
     changes.request(false);
     Member member = event.member();
     boolean peer = !member.id().equals(context.self);
@@ -97,7 +97,7 @@ public final class MembershipController implements Controller {
   @Override
   public void runDue() {
     if (changes.take(cluster.directory().hosts().size())) {
-      nameConflicts.tell(context, gossip::members);
+      nameConflicts.report(context, gossip::members);
       context.planIsStale();
       context.bus.publish(new Signal.MembersChanged());
     }

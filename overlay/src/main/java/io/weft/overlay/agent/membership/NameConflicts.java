@@ -22,18 +22,14 @@ public final class NameConflicts {
   private static final Comparator<Member> WINNER_FIRST =
       Comparator.comparing(Member::present).reversed().thenComparing(Member::id);
 
-  /**
-   * The last report for each duplicate name.
-   */
-  private final Map<String, String> told = new TreeMap<>();
+  /** The last report for each duplicate name. */
+  private final Map<String, String> reported = new TreeMap<>();
 
   private boolean changed;
 
   NameConflicts() {}
 
-  /**
-   * The members with this name that have not left, winner first: live, then lowest ID.
-   */
+  /** The members with this name that have not left, winner first: live, then lowest ID. */
   public static List<Member> of(String name, List<Member> members) {
     return members.stream()
         .filter(member -> member.name().equals(name) && member.state() != MemberState.LEFT)
@@ -45,17 +41,15 @@ public final class NameConflicts {
     changed = true;
   }
 
-  /**
-   * Reports each conflict among live members once.
-   */
-  void tell(HostContext context, Supplier<List<Member>> members) {
+  /** Reports each conflict among live members once. */
+  void report(HostContext context, Supplier<List<Member>> members) {
     if (!changed) {
       return;
     }
     changed = false;
     List<Member> present = members.get().stream().filter(Member::present).toList();
     if (present.stream().map(Member::name).distinct().count() == present.size()) {
-      told.clear();
+      reported.clear();
       return;
     }
     Map<String, List<Member>> byName =
@@ -65,14 +59,14 @@ public final class NameConflicts {
         .values()
         .removeIf(
             all -> all.stream().map(Member::address).allMatch(all.getFirst().address()::equals));
-    told.keySet().retainAll(byName.keySet());
+    reported.keySet().retainAll(byName.keySet());
     byName.forEach(
         (name, all) -> {
           String who =
               of(name, all).stream()
                   .map(m -> m.id().shortForm() + " at " + m.address())
                   .collect(joining(" and "));
-          if (!who.equals(told.put(name, who))) {
+          if (!who.equals(reported.put(name, who))) {
             context.event(
                 "member-name-conflict",
                 name,

@@ -26,20 +26,17 @@ import java.util.function.BinaryOperator;
 
 /**
  * Persists peer addresses for the next start.
+ *
  * <p>A host that starts in a partition sees few members, so the initial peers are kept, space
  * permitting, until their fate is known. Otherwise a host that changed its address and restarted
  * twice in a partition could lose them permanently (INV-MEM-5). A failed state is no evidence,
  * because it may refer to an outdated address.
  */
 public final class PeerStore implements Controller {
-  /**
-   * Also limits the addresses dialled at startup.
-   */
+  /** Also limits the addresses dialled at startup. */
   public static final int MAX_KEPT = 64;
 
-  /**
-   * Picks the current owner of an address shared by a reinstalled host's identities.
-   */
+  /** Picks the current owner of an address shared by a reinstalled host's identities. */
   private static final BinaryOperator<Member> LATER =
       BinaryOperator.maxBy(
           Comparator.comparing(Member::present).thenComparingLong(Member::generation));
@@ -51,9 +48,7 @@ public final class PeerStore implements Controller {
   private final Links links;
   private boolean changed;
 
-  /**
-   * The initial peers that have not been seen since startup.
-   */
+  /** The initial peers that have not been seen since startup. */
   private final List<KnownPeer> unheard;
 
   /**
@@ -153,9 +148,7 @@ public final class PeerStore implements Controller {
         .isPresent();
   }
 
-  /**
-   * Selects the peers to save, preferring live ones.
-   */
+  /** Selects the peers to save, preferring live ones. */
   public static List<KnownPeer> kept(List<Member> others, List<KnownPeer> unheard) {
     List<Member> known = new ArrayList<>(others);
     known.removeIf(member -> member.state() == MemberState.LEFT);

@@ -23,13 +23,9 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Handles labels, user events and queries.
- */
+/** Handles labels, user events and queries. */
 public final class UserEventController implements Controller {
-  /**
-   * The built-in query; every agent responds with its name and version.
-   */
+  /** The built-in query; every agent responds with its name and version. */
   static final String PING = "ping";
 
   private final HostContext context;
@@ -52,7 +48,7 @@ public final class UserEventController implements Controller {
         Signal.FromGossip.class,
         s -> {
           if (s.event() instanceof GossipEvent.OfUser event) {
-            told(event);
+            handle(event);
           }
         });
   }
@@ -72,7 +68,7 @@ public final class UserEventController implements Controller {
     TreeMap<String, String> labels = new TreeMap<>(before);
     change.delete().forEach(labels::remove);
     labels.putAll(change.set());
-    String fault = faultOf(labels);
+    String fault = validate(labels);
     if (fault != null) {
       change.reply().refused(new Refusal(Refusal.Kind.INVALID, fault));
       return;
@@ -83,7 +79,7 @@ public final class UserEventController implements Controller {
     change.reply().done(labels);
   }
 
-  private static @Nullable String faultOf(SortedMap<String, String> labels) {
+  private static @Nullable String validate(SortedMap<String, String> labels) {
     if (labels.size() > RecordLimits.MAX_HOST_LABELS) {
       return "this host would have %d labels, but the limit is %d: delete some"
           .formatted(labels.size(), RecordLimits.MAX_HOST_LABELS);
@@ -113,7 +109,7 @@ public final class UserEventController implements Controller {
     context.gossip(made);
   }
 
-  void told(GossipEvent.OfUser event) {
+  void handle(GossipEvent.OfUser event) {
     switch (event) {
       case GossipEvent.UserEventSeen e -> seen(e.event(), e.cause());
       case GossipEvent.QuerySeen q -> answer(q.query());

@@ -24,9 +24,7 @@ import org.jspecify.annotations.Nullable;
  * and the routes to its endpoints.
  */
 public final class Directory {
-  /**
-   * The record key of a member's public key, a DER SubjectPublicKeyInfo.
-   */
+  /** The record key of a member's public key, a DER SubjectPublicKeyInfo. */
   public static final String PUBLIC_KEY = "pk";
 
   private final GossipCore gossip;
@@ -56,9 +54,7 @@ public final class Directory {
         .ifPresent(host -> hosts.put(id, host));
   }
 
-  /**
-   * Drops a member's records and ignores its future ones.
-   */
+  /** Drops a member's records and ignores its future ones. */
   public void expel(NodeId id) {
     expelled.add(id);
     endpoints.remove(id);
@@ -79,9 +75,7 @@ public final class Directory {
     };
   }
 
-  /**
-   * The peers that are not expelled, sorted by ID.
-   */
+  /** The peers that are not expelled, sorted by ID. */
   public List<Member> others() {
     List<Member> others = new ArrayList<>(gossip.members());
     others.removeIf(m -> m.id().equals(self) || expelled.contains(m.id()));
@@ -97,9 +91,7 @@ public final class Directory {
     return gossip.self();
   }
 
-  /**
-   * All peers, including expelled ones, sorted by ID.
-   */
+  /** All peers, including expelled ones, sorted by ID. */
   public List<Member> everybody() {
     return gossip.members().stream().filter(m -> !m.id().equals(self)).toList();
   }
@@ -108,16 +100,12 @@ public final class Directory {
     return gossip.self().labels();
   }
 
-  /**
-   * Whether all of a member's records have arrived.
-   */
+  /** Whether all of a member's records have arrived. */
   public boolean isWhole(NodeId id) {
     return gossip.isWhole(id);
   }
 
-  /**
-   * The control and tunnel addresses of this host and of peers that have not left.
-   */
+  /** The control and tunnel addresses of this host and of peers that have not left. */
   public List<InetAddress> addresses(InetAddress own) {
     List<InetAddress> addresses = new ArrayList<>(List.of(own));
     for (Member member : others()) {
@@ -132,9 +120,7 @@ public final class Directory {
     return addresses;
   }
 
-  /**
-   * Uses the member's address, since its host record may be from an earlier generation.
-   */
+  /** Uses the member's address, since its host record may be from an earlier generation. */
   public boolean isAt(NodeId id, InetAddress address) {
     return gossip.member(id).filter(member -> member.address().ip().equals(address)).isPresent();
   }
@@ -182,9 +168,7 @@ public final class Directory {
     }
   }
 
-  /**
-   * A member's gossiped public key, unverified, or null.
-   */
+  /** A member's gossiped public key, unverified, or null. */
   public byte @Nullable [] publicKey(NodeId id) {
     return gossip.record(id, PUBLIC_KEY).orElse(null);
   }
@@ -194,9 +178,7 @@ public final class Directory {
     return gossip.member(id).map(Member::name).orElse(id.shortForm());
   }
 
-  /**
-   * The number of malformed peer records.
-   */
+  /** The number of malformed peer records. */
   public long malformed() {
     return malformed + endpoints.malformed();
   }

@@ -24,26 +24,23 @@ import java.util.Optional;
  * remote voter, and retains recent entries for watchers.
  */
 public final class RegistryReplica {
-  /**
-   * A watcher that lags further gets a snapshot.
-   */
+  /** A watcher that lags further gets a snapshot. */
   public static final int MAX_KEPT_ENTRIES = 256;
 
   /**
    * A committed command.
+   *
    * @param afterIndex the previous command's index; command indexes have gaps
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Entry(long afterIndex, long index, long timeMillis, byte[] command) {}
 
-  /**
-   * The result of applying an entry.
-   */
+  /** The result of applying an entry. */
   public record Applied(
       Blob key, RegistryCommand command, CommandResult result, boolean changedHosts)
       implements Signal {}
 
-  private final Deque<Entry> kept = new ArrayDeque<>();
+  private final Deque<Entry> recent = new ArrayDeque<>();
   private RegistryState state;
   private long index;
   private long currentNanos;
@@ -61,16 +58,12 @@ public final class RegistryReplica {
     return index;
   }
 
-  /**
-   * Records contact with a quorum: the replica is current except for entries in flight.
-   */
+  /** Records contact with a quorum: the replica is current except for entries in flight. */
   public void isCurrent(long nowNanos) {
     currentNanos = nowNanos;
   }
 
-  /**
-   * The time since the last contact with a quorum.
-   */
+  /** The time since the last contact with a quorum. */
   public long ageMillis(long nowNanos) {
     return (nowNanos - currentNanos) / HostContext.NANOS_PER_MILLI;
   }
@@ -83,17 +76,15 @@ public final class RegistryReplica {
     return state.snapshot();
   }
 
-  /**
-   * Applies an entry. Returns empty for a duplicate or malformed one.
-   */
+  /** Applies an entry. Returns empty for a duplicate or malformed one. */
   public Optional<Applied> apply(long entryIndex, long timeMillis, byte[] command) {
     if (entryIndex <= index) {
       return Optional.empty();
     }
     byte[] result = state.apply(entryIndex, timeMillis, command);
-    kept.addLast(new Entry(index, entryIndex, timeMillis, command));
-    if (kept.size() > MAX_KEPT_ENTRIES) {
-      kept.removeFirst();
+    recent.addLast(new Entry(index, entryIndex, timeMillis, command));
+    if (recent.size() > MAX_KEPT_ENTRIES) {
+      recent.removeFirst();
     }
     index = entryIndex;
     try {
@@ -109,41 +100,35 @@ public final class RegistryReplica {
     }
   }
 
-  /**
-   * Installs a snapshot if it is newer than the replica.
-   */
+  /** Installs a snapshot if it is newer than the replica. */
   public boolean restore(long stateIndex, byte[] bytes) throws MalformedRegistryException {
     if (stateIndex <= index) {
       return false;
     }
-    RegistryState told = RegistryState.restore(bytes);
-    if (told.era() > NewEra.of(stateIndex)) {
+    RegistryState restored = RegistryState.restore(bytes);
+    if (restored.era() > NewEra.of(stateIndex)) {
       // The index must prove the era, because voters discard their logs for a later one.
       throw new MalformedRegistryException("the snapshot's recovery epoch is ahead of its index");
     }
-    state = told;
+    state = restored;
     index = stateIndex;
-    kept.clear();
+    recent.clear();
     return true;
   }
 
-  /**
-   * The last entry's changes, which may include a new era.
-   */
+  /** The last entry's changes, which may include a new era. */
   public RegistryUpdate news(long formerEra) {
     boolean same = state.era() == formerEra;
     return new RegistryUpdate(index, state.timeMillis(), !same, same ? state.changes() : List.of());
   }
 
-  /**
-   * The entries after an index, or empty if some were evicted.
-   */
+  /** The entries after an index, or empty if some were evicted. */
   public Optional<List<Entry>> after(long afterIndex) {
     if (afterIndex == index) {
       return Optional.of(List.of());
     }
     List<Entry> newestFirst = new ArrayList<>();
-    for (Entry entry : kept.reversed()) {
+    for (Entry entry : recent.reversed()) {
       newestFirst.add(entry);
       if (entry.afterIndex() == afterIndex) {
         return Optional.of(newestFirst.reversed());

@@ -10,19 +10,13 @@ import io.weft.overlay.agent.state.RegistryReplica;
  * wrong guess could lose quorum, so the proof is a write committed without it (INV-MEM-5).
  */
 final class DemotionDetector {
-  /**
-   * Silence from a connected leader before the probe write.
-   */
-  static final long TRY_MILLIS = 10_000;
+  /** Silence from a connected leader before the probe write. */
+  static final long PROBE_MILLIS = 10_000;
 
-  /**
-   * Silence before the verdict; longer than a dead link can appear up.
-   */
-  static final long SURE_MILLIS = 20_000;
+  /** Silence before the verdict; longer than a dead link can appear up. */
+  static final long CONFIRM_MILLIS = 20_000;
 
-  /**
-   * A longer gap between checks is a local pause, and restarts the measurement.
-   */
+  /** A longer gap between checks is a local pause, and restarts the measurement. */
   private static final long STALL_MILLIS = 2_000;
 
   private static final long NOT_TRIED = Long.MAX_VALUE;
@@ -31,10 +25,10 @@ final class DemotionDetector {
   private final Voters voters;
   private final RegistryReplica replica;
   private final Proposer proposer;
-  private long lookedNanos;
+  private long checkedNanos;
   private long sinceNanos;
   private long triedAtIndex = NOT_TRIED;
-  private boolean trying;
+  private boolean probing;
 
   DemotionDetector(HostContext context, Voters voters, RegistryReplica replica, Proposer proposer) {
     this.context = context;
@@ -44,34 +38,32 @@ final class DemotionDetector {
   }
 
   void start() {
-    lookedNanos = context.now();
+    checkedNanos = context.now();
     sinceNanos = context.now();
   }
 
-  /**
-   * Must be called several times a second.
-   */
+  /** Must be called several times a second. */
   void look() {
-    if (!voters.missesLinkedLeader() || isOver(lookedNanos, STALL_MILLIS)) {
+    if (!voters.missesLinkedLeader() || hasElapsed(checkedNanos, STALL_MILLIS)) {
       sinceNanos = context.now();
       triedAtIndex = NOT_TRIED;
-    } else if (isOver(sinceNanos, TRY_MILLIS) && !trying && !wasWritten()) {
+    } else if (hasElapsed(sinceNanos, PROBE_MILLIS) && !probing && !wasWritten()) {
       triedAtIndex = Math.min(triedAtIndex, replica.index());
-      trying = true;
-      proposer.probe(() -> trying = false, _ -> trying = false);
+      probing = true;
+      proposer.probe(() -> probing = false, _ -> probing = false);
     }
-    lookedNanos = context.now();
+    checkedNanos = context.now();
   }
 
   boolean isProven() {
-    return wasWritten() && isOver(sinceNanos, SURE_MILLIS);
+    return wasWritten() && hasElapsed(sinceNanos, CONFIRM_MILLIS);
   }
 
   private boolean wasWritten() {
     return replica.index() > triedAtIndex;
   }
 
-  private boolean isOver(long nanos, long millis) {
+  private boolean hasElapsed(long nanos, long millis) {
     return nanos + millis * HostContext.NANOS_PER_MILLI <= context.now();
   }
 }

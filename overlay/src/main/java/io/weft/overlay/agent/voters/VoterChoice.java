@@ -15,9 +15,11 @@ import java.util.function.Function;
 
 /**
  * Selects the voters: a pure function of the hosts, the current voters and the operator's policy.
+ *
  * <p>One or two hosts have one voter, since two voters would tolerate no failure. Three hosts have
  * three. Seven have five, which leaves two spares; five voters remain until there are fewer than
  * five hosts. Directly reachable hosts are preferred, then an even spread over regions and zones.
+ *
  * <p>A change among several voters keeps a majority of them. Optional improvements swap one voter
  * at a time, and only while all voters are healthy. With three or more hosts, failures never reduce
  * the registry to one disk: a failed voter is replaced but not dropped.
@@ -25,30 +27,24 @@ import java.util.function.Function;
 final class VoterChoice {
   static final int HOSTS_FOR_FIVE = 7;
 
-  /**
-   * A host's eligibility. A host that is not a candidate has gone permanently.
-   */
-  enum Standing {
+  /** A host's eligibility. A host that is not a candidate has gone permanently. */
+  enum Eligibility {
     FIT,
-    /**
-     * Suspect or recently failed: stays a voter, but is not promoted.
-     */
+    /** Suspect or recently failed: stays a voter, but is not promoted. */
     AWAY,
-    /**
-     * Failed long ago: replaced if possible.
-     */
+    /** Failed long ago: replaced if possible. */
     LOST,
-    /**
-     * Votes until it is replaced.
-     */
+    /** Votes until it is replaced. */
     LEAVING
   }
 
   /**
    * A host; region and zone may be empty.
+   *
    * @param unreachableFrom how many hosts cannot connect to it directly
    */
-  record Candidate(NodeId id, Standing standing, String region, String zone, int unreachableFrom) {}
+  record Candidate(
+      NodeId id, Eligibility eligibility, String region, String zone, int unreachableFrom) {}
 
   private final TreeMap<NodeId, Candidate> hosts = new TreeMap<>();
   private final TreeSet<NodeId> voters;
@@ -65,6 +61,7 @@ final class VoterChoice {
 
   /**
    * Returns the next voters, sorted by ID.
+   *
    * @param voters the currently selected voters
    * @param leader never swapped out to improve the spread, which would cost an election
    * @param settled whether the actual voters equal the selected ones
@@ -84,21 +81,19 @@ final class VoterChoice {
   }
 
   private boolean fit(NodeId id) {
-    return stands(id, Standing.FIT);
+    return hasEligibility(id, Eligibility.FIT);
   }
 
   private boolean mayStay(NodeId id) {
-    return fit(id) || stands(id, Standing.AWAY);
+    return fit(id) || hasEligibility(id, Eligibility.AWAY);
   }
 
-  private boolean stands(NodeId id, Standing standing) {
+  private boolean hasEligibility(NodeId id, Eligibility eligibility) {
     Candidate host = hosts.get(id);
-    return host != null && host.standing() == standing;
+    return host != null && host.eligibility() == eligibility;
   }
 
-  /**
-   * The target number of voters.
-   */
+  /** The target number of voters. */
   private int count() {
     if (!policy.pinned().isEmpty()) {
       return policy.pinned().size();
@@ -106,15 +101,13 @@ final class VoterChoice {
     if (policy.count() > 0) {
       return policy.count();
     }
-    long there = hosts.keySet().stream().filter(this::mayStay).count();
-    boolean five = there >= HOSTS_FOR_FIVE || (there >= 5 && voters.size() > 3);
-    long lost = hosts.keySet().stream().filter(id -> stands(id, Standing.LOST)).count();
-    return five ? 5 : there + lost >= 3 ? 3 : 1;
+    long available = hosts.keySet().stream().filter(this::mayStay).count();
+    boolean five = available >= HOSTS_FOR_FIVE || (available >= 5 && voters.size() > 3);
+    long lost = hosts.keySet().stream().filter(id -> hasEligibility(id, Eligibility.LOST)).count();
+    return five ? 5 : available + lost >= 3 ? 3 : 1;
   }
 
-  /**
-   * Applies the mandatory changes: removals and the voter count.
-   */
+  /** Applies the mandatory changes: removals and the voter count. */
   private SortedSet<NodeId> needed() {
     TreeSet<NodeId> next = new TreeSet<>(voters);
     next.removeIf(id -> !mayStay(id));
@@ -124,7 +117,7 @@ final class VoterChoice {
     }
     if (count() >= 3) {
       voters.stream()
-          .filter(id -> stands(id, Standing.LOST))
+          .filter(id -> hasEligibility(id, Eligibility.LOST))
           .limit(Math.max(0, 3 - next.size() - others))
           .forEach(next::add);
     }
@@ -147,9 +140,7 @@ final class VoterChoice {
     return next;
   }
 
-  /**
-   * The voter to drop: preferably unpinned, not the leader, and unavailable.
-   */
+  /** The voter to drop: preferably unpinned, not the leader, and unavailable. */
   private NodeId worst(SortedSet<NodeId> among) {
     return among.reversed().stream()
         .min(
@@ -161,9 +152,7 @@ final class VoterChoice {
         .orElseThrow();
   }
 
-  /**
-   * The host to promote. One exists, because the size is capped by the candidates.
-   */
+  /** The host to promote. One exists, because the size is capped by the candidates. */
   private NodeId best(SortedSet<NodeId> present) {
     return hosts.keySet().stream()
         .filter(id -> fit(id) && !present.contains(id))
@@ -175,9 +164,7 @@ final class VoterChoice {
         .orElseThrow();
   }
 
-  /**
-   * Swaps one voter if that improves the selection.
-   */
+  /** Swaps one voter if that improves the selection. */
   private SortedSet<NodeId> improved(SortedSet<NodeId> present) {
     SortedSet<NodeId> best = present;
     Collection<NodeId> newcomers = distinctNewcomers(present);
@@ -216,9 +203,7 @@ final class VoterChoice {
     return first.values();
   }
 
-  /**
-   * Counts the unpinned voters, if any host is pinned.
-   */
+  /** Counts the unpinned voters, if any host is pinned. */
   private long misplaced(SortedSet<NodeId> chosen) {
     return policy.pinned().isEmpty()
         ? 0
@@ -233,9 +218,7 @@ final class VoterChoice {
         .sum();
   }
 
-  /**
-   * Lower is more even; regions take precedence over zones.
-   */
+  /** Lower is more even; regions take precedence over zones. */
   private record Spread(long regions, long zones) implements Comparable<Spread> {
     @Override
     public int compareTo(Spread other) {
@@ -250,9 +233,7 @@ final class VoterChoice {
         unevenness(chosen, host -> host.region() + '\n' + host.zone()));
   }
 
-  /**
-   * The sum of squared counts per location, which an even spread minimizes.
-   */
+  /** The sum of squared counts per location, which an even spread minimizes. */
   private long unevenness(SortedSet<NodeId> chosen, Function<Candidate, String> place) {
     TreeMap<String, Long> counts = new TreeMap<>();
     for (NodeId id : chosen) {

@@ -14,7 +14,7 @@ import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.agent.voters.VoterChoice.Candidate;
-import io.weft.overlay.agent.voters.VoterChoice.Standing;
+import io.weft.overlay.agent.voters.VoterChoice.Eligibility;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryView;
@@ -41,12 +41,10 @@ public final class VoterController implements Controller {
   private final Proposer proposer;
   private final BrokenPaths paths;
 
-  /**
-   * When each failed or unknown host was first noticed.
-   */
+  /** When each failed or unknown host was first noticed. */
   private final TreeMap<NodeId, Long> awaySince = new TreeMap<>();
 
-  private boolean asked;
+  private boolean proposing;
 
   public VoterController(Cluster cluster) {
     this.context = cluster.context();
@@ -70,12 +68,10 @@ public final class VoterController implements Controller {
     }
   }
 
-  /**
-   * Called periodically on the leader.
-   */
+  /** Called periodically on the leader. */
   void choose() {
     RegistryView view = replica.view();
-    if (!view.created() || asked) {
+    if (!view.created() || proposing) {
       return;
     }
     List<NodeId> wanted = view.wantedVoters();
@@ -85,21 +81,22 @@ public final class VoterController implements Controller {
     List<NodeId> chosen =
         VoterChoice.of(candidates(view), wanted, context.self, view.voterPolicy(), mayImprove);
     if (!chosen.equals(wanted)) {
-      asked = true;
+      proposing = true;
       proposer.submit(
-          new VoterCommands.SetWantedVoters(chosen), new Ignored<>(() -> asked = false));
+          new VoterCommands.SetWantedVoters(chosen), new Ignored<>(() -> proposing = false));
     }
   }
 
   /** The longest-standing live host, if a standby is needed and the voters are not changing. */
   Optional<NodeId> nextStandby() {
     RegistryView view = replica.view();
-    if (asked || !view.wantsStandby() || hasStandby(view) || !settled(view)) {
+    if (proposing || !view.wantsStandby() || hasStandby(view) || !settled(view)) {
       return Optional.empty();
     }
     return view.hosts().stream()
         .filter(host -> view.active(host.id()) && !host.id().equals(context.self))
-        .filter(host -> standing(host, directory.member(host.id()).orElse(null)) == Standing.FIT)
+        .filter(
+            host -> eligibility(host, directory.member(host.id()).orElse(null)) == Eligibility.FIT)
         .min(Comparator.comparingLong(Host::sinceMillis))
         .map(Host::id);
   }
@@ -108,14 +105,12 @@ public final class VoterController implements Controller {
   private boolean hasStandby(RegistryView view) {
     return view.standby()
         .flatMap(view::host)
-        .map(host -> standing(host, directory.member(host.id()).orElse(null)))
-        .filter(standing -> standing != Standing.LOST)
+        .map(host -> eligibility(host, directory.member(host.id()).orElse(null)))
+        .filter(eligibility -> eligibility != Eligibility.LOST)
         .isPresent();
   }
 
-  /**
-   * Whether exactly the selected voters vote, and each holds the CA key.
-   */
+  /** Whether exactly the selected voters vote, and each holds the CA key. */
   private boolean settled(RegistryView view) {
     List<NodeId> wanted = view.wantedVoters();
     return new TreeSet<>(voters.status().voterIds()).equals(new TreeSet<>(wanted))
@@ -132,15 +127,17 @@ public final class VoterController implements Controller {
       }
       boolean self = host.id().equals(context.self);
       Member member = members.get(host.id());
-      Standing standing =
-          self ? (voters.isLeaving() ? Standing.LEAVING : Standing.FIT) : standing(host, member);
-      if (standing != null) {
+      Eligibility eligibility =
+          self
+              ? (voters.isLeaving() ? Eligibility.LEAVING : Eligibility.FIT)
+              : eligibility(host, member);
+      if (eligibility != null) {
         SortedMap<String, String> labels =
             self ? directory.ownLabels() : member == null ? new TreeMap<>() : member.labels();
         candidates.add(
             new Candidate(
                 host.id(),
-                standing,
+                eligibility,
                 labels.getOrDefault(Routing.REGION_LABEL, ""),
                 labels.getOrDefault(Routing.ZONE_LABEL, ""),
                 paths.unreachableFrom(host.id())));
@@ -149,29 +146,27 @@ public final class VoterController implements Controller {
     return candidates;
   }
 
-  /**
-   * Returns null for a host that has left.
-   */
-  private @Nullable Standing standing(Host host, @Nullable Member member) {
+  /** Returns null for a host that has left. */
+  private @Nullable Eligibility eligibility(Host host, @Nullable Member member) {
     MemberState state = member == null ? MemberState.FAILED : member.state();
     return switch (state) {
       case ALIVE -> {
         var record = directory.host(host.id());
         if (record != null && record.registryRole().equals(Voters.LEAVING)) {
-          yield Standing.LEAVING;
+          yield Eligibility.LEAVING;
         }
         boolean known = record != null && directory.publicKey(host.id()) != null;
-        yield known ? Standing.FIT : Standing.AWAY;
+        yield known ? Eligibility.FIT : Eligibility.AWAY;
       }
-      case SUSPECT -> Standing.AWAY;
+      case SUSPECT -> Eligibility.AWAY;
       case LEFT -> null;
       case FAILED -> {
         long since = awaySince.computeIfAbsent(host.id(), any -> context.now());
-        long patience = replica.view().voterPolicy().replaceAfterMillis();
-        boolean lately = context.now() - since < patience * HostContext.NANOS_PER_MILLI;
+        long graceMillis = replica.view().voterPolicy().replaceAfterMillis();
+        boolean recent = context.now() - since < graceMillis * HostContext.NANOS_PER_MILLI;
         // A pinned voter is never replaced automatically.
         boolean pinned = replica.view().voterPolicy().pinned().contains(host.id());
-        yield lately || pinned ? Standing.AWAY : Standing.LOST;
+        yield recent || pinned ? Eligibility.AWAY : Eligibility.LOST;
       }
     };
   }

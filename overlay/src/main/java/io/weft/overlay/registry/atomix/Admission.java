@@ -25,10 +25,11 @@ final class Admission {
   private final CompletableFuture<Void> done = new CompletableFuture<>();
   private RaftRuntime.@Nullable Cancellable timer;
 
-  private boolean over;
+  private boolean finished;
 
   /**
    * Prepares an attempt.
+   *
    * @param others the voters to contact
    * @param stop stops the voter with a reason
    */
@@ -49,12 +50,10 @@ final class Admission {
     this.stop = stop;
   }
 
-  /**
-   * Completes on admission, or fails after the membership timeout.
-   */
+  /** Completes on admission, or fails after the membership timeout. */
   CompletableFuture<Void> begin() {
     timer = runtime.schedule(Duration.ofMillis(config.membershipTimeoutMillis()), this::giveUp);
-    var _ = joining.join(others).whenComplete((none, error) -> answered(error));
+    var _ = joining.join(others).whenComplete((none, error) -> onResponse(error));
     return done;
   }
 
@@ -70,27 +69,25 @@ final class Admission {
     }
   }
 
-  /**
-   * Called when the newest known configuration makes this node a voter.
-   */
-  void counted() {
-    if (over) {
+  /** Called when the newest known configuration makes this node a voter. */
+  void onPromoted() {
+    if (finished) {
       return;
     }
-    over = true;
+    finished = true;
     cancelTimer();
     // Save the configuration first, or a restarted voter would ignore candidates.
-    joining.keepConfiguration();
+    joining.saveConfiguration();
     directory.becomeVoter();
     done.complete(null);
   }
 
-  private void answered(@Nullable Throwable error) {
+  private void onResponse(@Nullable Throwable error) {
     cancelTimer();
     if (done.isDone()) {
       return;
     }
-    over = true;
+    finished = true;
     if (error == null) {
       try {
         directory.becomeVoter();

@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The consensus engine, built on the patched Atomix Raft core.
+ *
  * <p>Public methods delegate to the runtime's single thread. A {@link Voter} exists from bootstrap,
  * restart or join until leave or close. An engine can rejoin after leaving.
  */
@@ -38,17 +39,13 @@ public final class AtomixEngine implements ConsensusEngine {
   private final Joins joins;
   private volatile EngineStatus status = EngineStatus.STOPPED;
 
-  /**
-   * Whether a locally requested leave is in progress.
-   */
-  private boolean leaves;
+  /** Whether a locally requested leave is in progress. */
+  private boolean leavePending;
 
   private @Nullable Voter voter;
   private volatile boolean closed;
 
-  /**
-   * Creates an engine with its own thread.
-   */
+  /** Creates an engine with its own thread. */
   public AtomixEngine(EngineConfig config, StateMachine machine, ConsensusListener listener) {
     this(config, new DirectoryDisk(config.directory()), machine, listener);
   }
@@ -70,9 +67,7 @@ public final class AtomixEngine implements ConsensusEngine {
     this(config, runtime, new DirectoryDisk(config.directory()), machine, listener);
   }
 
-  /**
-   * Uses the given disk instead of the configured directory.
-   */
+  /** Uses the given disk instead of the configured directory. */
   public AtomixEngine(
       EngineConfig config,
       RaftRuntime runtime,
@@ -81,7 +76,7 @@ public final class AtomixEngine implements ConsensusEngine {
       ConsensusListener listener) {
     this.config = config;
     this.thread = runtime;
-    this.runtime = new GuardedRuntime(runtime, this::broken);
+    this.runtime = new GuardedRuntime(runtime, this::onFatalError);
     this.tasks = new EngineTasks(this.runtime);
     this.machine = machine;
     this.listener = listener;
@@ -105,8 +100,8 @@ public final class AtomixEngine implements ConsensusEngine {
                 "a registry already exists in " + config.directory() + ": restart it, or leave");
           }
           directory.wipe();
-          Voter made = open();
-          CompletableFuture<Void> founded = made.found();
+          Voter opened = open();
+          CompletableFuture<Void> founded = opened.bootstrap();
           directory.becomeVoter();
           return founded;
         });
@@ -147,17 +142,17 @@ public final class AtomixEngine implements ConsensusEngine {
   public CompletableFuture<Void> leave(List<NodeId> voters) {
     return tasks.begin(
         () -> {
-          if (voter == null && !hasState() && !joins.retreats()) {
+          if (voter == null && !hasState() && !joins.isRemovingSelf()) {
             return joins.withdraw(voters);
           }
           Voter leaving = running();
           if (leaving.voters().equals(List.of(config.self()))) {
             throw new IllegalStateException("the last voter cannot leave; close it");
           }
-          leaves = true;
+          leavePending = true;
           return leaving
               .leave(voters, config.membershipTimeoutMillis())
-              .whenComplete((none, error) -> leaves = false)
+              .whenComplete((none, error) -> leavePending = false)
               .thenAccept(
                   out -> {
                     stop("this node left the voters");
@@ -170,10 +165,10 @@ public final class AtomixEngine implements ConsensusEngine {
    * Stops a leader that committed its own removal at another node's request. No local caller is
    * waiting to clean up, so it could otherwise never rejoin.
    */
-  private void dropIfOut() {
+  private void stopIfRemoved() {
     Voter present = voter;
-    Forgotten out = present == null ? null : present.out();
-    if (out != null && !leaves) {
+    Forgotten out = present == null ? null : present.removal();
+    if (out != null && !leavePending) {
       stop("this node was removed from the voters");
       forgetLog(out);
     }
@@ -294,15 +289,15 @@ public final class AtomixEngine implements ConsensusEngine {
   }
 
   private Voter open() {
-    Voter made =
+    Voter opened =
         new Voter(
             config, runtime, directory.open(), machine, listener, reachability, this::publish);
-    voter = made;
-    return made;
+    voter = opened;
+    return opened;
   }
 
   private void stop(String reason) {
-    joins.stopRetreat();
+    joins.stopSelfRemoval();
     Voter stopping = voter;
     if (stopping != null) {
       voter = null;
@@ -317,7 +312,7 @@ public final class AtomixEngine implements ConsensusEngine {
    * Mutes the node immediately on a fatal error. Shutdown runs as a later task, since Atomix cannot
    * be stopped reentrantly.
    */
-  private void broken(Throwable cause) {
+  private void onFatalError(Throwable cause) {
     String why =
         "the Raft engine cannot use its log in %s: %s"
             .formatted(config.directory(), rootMessage(cause));
@@ -368,10 +363,10 @@ public final class AtomixEngine implements ConsensusEngine {
     status = now;
     Voter present = voter;
     if (present != null && present.votes()) {
-      joins.counted();
+      joins.onPromoted();
     }
-    if (present != null && present.out() != null) {
-      runtime.always(this::dropIfOut); // Atomix cannot be stopped reentrantly
+    if (present != null && present.removal() != null) {
+      runtime.always(this::stopIfRemoved); // Atomix cannot be stopped reentrantly
     }
     if (before.role() != now.role()
         || before.term() != now.term()
@@ -384,7 +379,7 @@ public final class AtomixEngine implements ConsensusEngine {
   private CompletableFuture<Void> start(Supplier<CompletableFuture<Void>> task) {
     return tasks.begin(
         () -> {
-          if (voter != null || joins.retreats()) {
+          if (voter != null || joins.isRemovingSelf()) {
             throw new IllegalStateException("the engine is already running");
           }
           try {

@@ -26,9 +26,7 @@ final class AtomixFiles {
   private static final String MEMBERS = PREFIX + ".conf";
   private static final String LOCK = "." + PREFIX + ".lock";
 
-  /**
-   * The same for segments and snapshots.
-   */
+  /** The same for segments and snapshots. */
   private static final int HEADER_BYTES = 64;
 
   private static final int ENTRY_HEAD_BYTES = 2 * Integer.BYTES;
@@ -43,9 +41,10 @@ final class AtomixFiles {
 
   /**
    * Does nothing unless the directory has the old format.
+   *
    * @throws DamagedException if acknowledged entries may be missing
    */
-  static void takeOver(Disk disk, int segmentBytes) throws IOException {
+  static void migrate(Disk disk, int segmentBytes) throws IOException {
     if (!RaftStore.exists(disk) && disk.list().contains(META)) {
       new AtomixFiles(disk).rewrite(segmentBytes);
     }
@@ -75,10 +74,7 @@ final class AtomixFiles {
     RaftStore.write(disk, segmentBytes, readVote(), readMembers(), snapshot, termBefore, entries);
   }
 
-
-  /**
-   * A segment file; {@code first} is the index of its first entry.
-   */
+  /** A segment file; {@code first} is the index of its first entry. */
   private record Segment(String name, long number, long first, ByteBuffer bytes) {}
 
   private void readLog() throws IOException {
@@ -108,13 +104,11 @@ final class AtomixFiles {
     }
   }
 
-  /**
-   * Only the last entry can be torn; an invalid entry followed by valid ones is corruption.
-   */
+  /** Only the last entry can be torn; an invalid entry followed by valid ones is corruption. */
   private void readEntries(Segment segment) throws IOException {
     ByteBuffer bytes = segment.bytes();
     int at = HEADER_BYTES;
-    for (long index = segment.first(); isWhole(bytes, at); index++) {
+    for (long index = segment.first(); isValid(bytes, at); index++) {
       byte[] content = new byte[bytes.getInt(at)];
       bytes.get(at + ENTRY_HEAD_BYTES, content);
       entries.add(new Entry(index, ((RaftLogEntry) codec.decode(content)).term(), content));
@@ -125,13 +119,13 @@ final class AtomixFiles {
       last--;
     }
     for (int later = at + 1; later + ENTRY_HEAD_BYTES <= last; later++) {
-      if (isWhole(bytes, later)) {
+      if (isValid(bytes, later)) {
         throw new DamagedException(disk, segment.name(), at);
       }
     }
   }
 
-  private static boolean isWhole(ByteBuffer bytes, int at) {
+  private static boolean isValid(ByteBuffer bytes, int at) {
     if (at + ENTRY_HEAD_BYTES > bytes.limit()) {
       return false;
     }
@@ -146,10 +140,7 @@ final class AtomixFiles {
     return (int) crc.getValue() == bytes.getInt(at + Integer.BYTES);
   }
 
-
-  /**
-   * An Atomix snapshot, which has no term; index 0 means none.
-   */
+  /** An Atomix snapshot, which has no term; index 0 means none. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Saved(String name, long index, byte[] state) {}
 

@@ -2,13 +2,9 @@ package io.weft.overlay.registry.atomix;
 
 import com.google.protobuf.ByteString;
 
-/**
- * Range checks for values from a peer or a disk.
- */
+/** Range checks for values from a peer or a disk. */
 final class Bounds {
-  /**
-   * Keeps terms, indexes and times safe from overflow.
-   */
+  /** Keeps terms, indexes and times safe from overflow. */
   static final long MAX_COUNT = 1L << 56;
 
   private Bounds() {}

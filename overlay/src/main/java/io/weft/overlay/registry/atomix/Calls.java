@@ -13,78 +13,62 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/**
- * Matches Raft responses to requests. Every call ends with a response, a timeout or link loss.
- */
+/** Matches Raft responses to requests. Every call ends with a response, a timeout or link loss. */
 final class Calls {
-  /**
-   * Above a correct engine's maximum: two appends per voter, plus submissions.
-   */
+  /** Above a correct engine's maximum: two appends per voter, plus submissions. */
   static final int MAX_OPEN_CALLS = 4096;
 
   static final int VERSION = 1;
 
-  /**
-   * Timed-out calls are retained, so that late responses still give latency samples.
-   */
+  /** Timed-out calls are retained, so that late responses still give latency samples. */
   private static final int MAX_OVERDUE_CALLS = 256;
 
-  /**
-   * Responses that do not wait for a commit, and so measure latency.
-   */
-  private static final List<Frame.BodyCase> AT_ONCE =
+  /** Responses that do not wait for a commit, and so measure latency. */
+  private static final List<Frame.BodyCase> IMMEDIATE_REPLIES =
       List.of(Frame.BodyCase.POLL_REPLY, Frame.BodyCase.VOTE_REPLY, Frame.BodyCase.APPEND_REPLY);
 
   private record Call(
       MemberId to,
-      long askedNanos,
+      long sentNanos,
       Frame.BodyCase expected,
-      CompletableFuture<Frame> answer,
+      CompletableFuture<Frame> response,
       RaftRuntime.Cancellable timer) {}
 
   private final RaftRuntime runtime;
-  private final Patience patience;
+  private final AdaptiveTimeout timeouts;
   private final BiConsumer<MemberId, Frame> send;
   private final TreeMap<Long, Call> open = new TreeMap<>();
   private final TreeMap<Long, Call> overdue = new TreeMap<>();
   private long lastCall;
 
-  Calls(RaftRuntime runtime, Patience patience, BiConsumer<MemberId, Frame> send) {
+  Calls(RaftRuntime runtime, AdaptiveTimeout timeouts, BiConsumer<MemberId, Frame> send) {
     this.runtime = runtime;
-    this.patience = patience;
+    this.timeouts = timeouts;
     this.send = send;
     // A random start keeps responses from before a restart from matching.
     this.lastCall = runtime.random().nextLong() >>> 8;
   }
 
-  /**
-   * The timeout for Raft requests to this peer.
-   */
+  /** The timeout for Raft requests to this peer. */
   long timeoutMillis(MemberId to) {
-    return patience.millis(to);
+    return timeouts.millis(to);
   }
 
-  /**
-   * For requests that may be forwarded to any peer.
-   */
+  /** For requests that may be forwarded to any peer. */
   long slowestTimeoutMillis() {
-    return patience.slowestMillis();
+    return timeouts.slowestMillis();
   }
 
-  /**
-   * The upper bound of {@link #timeoutMillis}.
-   */
-  long longestTimeoutMillis() {
-    return patience.mostMillis();
+  /** The upper bound of {@link #timeoutMillis}. */
+  long maxTimeoutMillis() {
+    return timeouts.maxMillis();
   }
 
-  void leaderIsHeard(MemberId leader) {
-    patience.led(leader, runtime.monotonicNanos());
+  void onHeartbeat(MemberId leader) {
+    timeouts.onHeartbeat(leader, runtime.monotonicNanos());
   }
 
-  /**
-   * Sends a request; the future fails without a timely, valid response of the expected type.
-   */
+  /** Sends a request; the future fails without a timely, valid response of the expected type. */
   <R> CompletableFuture<R> call(
       MemberId to,
       Frame.Builder frame,
@@ -96,37 +80,36 @@ final class Calls {
           new ConnectException("more than " + MAX_OPEN_CALLS + " calls are awaiting a response"));
     }
     long id = ++lastCall;
-    CompletableFuture<Frame> answer = new CompletableFuture<>();
+    CompletableFuture<Frame> response = new CompletableFuture<>();
     RaftRuntime.Cancellable timer =
         runtime.schedule(
             Duration.ofMillis(timeoutMillis),
             () -> {
               expire(id);
-              answer.completeExceptionally(
+              response.completeExceptionally(
                   new TimeoutException(to + " did not respond within " + timeoutMillis + " ms"));
             });
-    open.put(id, new Call(to, runtime.monotonicNanos(), expected, answer, timer));
+    open.put(id, new Call(to, runtime.monotonicNanos(), expected, response, timer));
     send.accept(to, frame.setVersion(VERSION).setCall(id).build());
-    return answer.thenApply(read);
+    return response.thenApply(read);
   }
 
-  /**
-   * Abandons all pending pre-votes. Their responses still give latency samples.
-   */
-  void giveUpPolls() {
+  /** Abandons all pending pre-votes. Their responses still give latency samples. */
+  void abandonPolls() {
     for (var entry : new TreeMap<>(open).entrySet()) {
       Call call = entry.getValue();
       if (call.expected() == Frame.BodyCase.POLL_REPLY) {
         call.timer().cancel();
         expire(entry.getKey());
-        call.answer().completeExceptionally(new TimeoutException("another candidate has priority"));
+        call.response()
+            .completeExceptionally(new TimeoutException("another candidate has priority"));
       }
     }
   }
 
   private void expire(long id) {
     Call call = open.remove(id);
-    if (call != null && AT_ONCE.contains(call.expected())) {
+    if (call != null && IMMEDIATE_REPLIES.contains(call.expected())) {
       overdue.put(id, call);
       if (overdue.size() > MAX_OVERDUE_CALLS) {
         overdue.pollFirstEntry();
@@ -134,14 +117,12 @@ final class Calls {
     }
   }
 
-  /**
-   * Completes the matching call; returns false if there is none.
-   */
-  boolean answered(MemberId from, Frame frame) {
+  /** Completes the matching call; returns false if there is none. */
+  boolean onResponse(MemberId from, Frame frame) {
     Call late = overdue.get(frame.getCall());
     if (late != null && Frames.sameMember(late.to(), from)) {
       overdue.remove(frame.getCall());
-      patience.answered(from, late.askedNanos(), runtime.monotonicNanos());
+      timeouts.onResponse(from, late.sentNanos(), runtime.monotonicNanos());
     }
     Call call = open.get(frame.getCall());
     if (call == null || !Frames.sameMember(call.to(), from)) {
@@ -153,21 +134,21 @@ final class Calls {
     }
     open.remove(frame.getCall());
     call.timer().cancel();
-    if (AT_ONCE.contains(call.expected())) {
-      patience.answered(from, call.askedNanos(), runtime.monotonicNanos());
+    if (IMMEDIATE_REPLIES.contains(call.expected())) {
+      timeouts.onResponse(from, call.sentNanos(), runtime.monotonicNanos());
     }
     if (failure) {
-      call.answer()
+      call.response()
           .completeExceptionally(new ConnectException(from + " is temporarily unavailable"));
     } else {
-      call.answer().complete(frame);
+      call.response().complete(frame);
     }
     return true;
   }
 
   /** Ends the calls to a peer whose link is down. */
   void fail(MemberId peer) {
-    patience.forget(peer);
+    timeouts.forget(peer);
     end(call -> Frames.sameMember(call.to(), peer), "the link to " + peer + " is down");
   }
 
@@ -188,7 +169,7 @@ final class Calls {
             });
     for (Call call : ended) {
       call.timer().cancel();
-      call.answer().completeExceptionally(new ConnectException(why));
+      call.response().completeExceptionally(new ConnectException(why));
     }
   }
 }

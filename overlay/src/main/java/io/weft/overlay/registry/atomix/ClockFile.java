@@ -17,25 +17,21 @@ import org.slf4j.LoggerFactory;
  * valid only for the same kernel boot ID (random(4)) and needs no fsync.
  */
 final class ClockFile {
-  /**
-   * Stored next to the log directory.
-   */
+  /** Stored next to the log directory. */
   static final String NAME = "raft-clock";
 
   private static final Logger LOG = LoggerFactory.getLogger(ClockFile.class);
   private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  /**
-   * Drift allowed before the file is rewritten.
-   */
+  /** Drift allowed before the file is rewritten. */
   private static final long TOLERANCE_MILLIS = 250;
 
   private static final long FAR_MILLIS = 60_000;
 
   private final Path file;
   private final @Nullable String boot;
-  private LogClock.@Nullable Reading kept;
+  private LogClock.@Nullable Reading saved;
 
   ClockFile(Path file) {
     this(file, BOOT_ID);
@@ -54,9 +50,7 @@ final class ClockFile {
     }
   }
 
-  /**
-   * The previous process's last reading; empty after a reboot.
-   */
+  /** The previous process's last reading; empty after a reboot. */
   Optional<LogClock.Reading> read() {
     if (boot == null || !Files.exists(file)) {
       return Optional.empty();
@@ -68,7 +62,7 @@ final class ClockFile {
       }
       LogClock.Reading last =
           new LogClock.Reading(Long.parseLong(words.get(1)), Long.parseLong(words.get(2)));
-      tellIfFarFromWallClock(last);
+      warnIfFarFromWallClock(last);
       return Optional.of(last);
     } catch (IOException | NumberFormatException e) {
       LOG.warn("cannot read {}; starting the registry clock from the wall clock", file, e);
@@ -76,7 +70,7 @@ final class ClockFile {
     }
   }
 
-  private void tellIfFarFromWallClock(LogClock.Reading last) {
+  private void warnIfFarFromWallClock(LogClock.Reading last) {
     long now = last.millis() + (System.nanoTime() - last.nanos()) / NANOS_PER_MILLI;
     long ahead = now - System.currentTimeMillis();
     if (Math.abs(ahead) > FAR_MILLIS) {
@@ -90,15 +84,13 @@ final class ClockFile {
     }
   }
 
-  /**
-   * Saves a reading if the stored one has drifted.
-   */
-  void keep(LogClock.Reading now) {
-    LogClock.Reading last = kept;
+  /** Saves a reading if the stored one has drifted. */
+  void save(LogClock.Reading now) {
+    LogClock.Reading last = saved;
     if (boot == null || (last != null && Math.abs(offset(now) - offset(last)) < TOLERANCE_MILLIS)) {
       return;
     }
-    kept = now;
+    saved = now;
     try {
       Path fresh = file.resolveSibling(NAME + ".tmp");
       Files.writeString(fresh, "%s %d %d%n".formatted(boot, now.millis(), now.nanos()));

@@ -27,9 +27,7 @@ final class Configurations {
     this.self = self;
   }
 
-  /**
-   * The voters in the newest configuration, sorted.
-   */
+  /** The voters in the newest configuration, sorted. */
   List<NodeId> voters() {
     Configuration configuration = raft.getCluster().getConfiguration();
     if (configuration == null) {
@@ -42,7 +40,7 @@ final class Configurations {
         .toList();
   }
 
-  boolean haveSelf() {
+  boolean includesSelf() {
     Configuration configuration = raft.getCluster().getConfiguration();
     return configuration != null
         && configuration.members().stream().anyMatch(m -> Frames.sameMember(m.memberId(), self));
@@ -52,16 +50,14 @@ final class Configurations {
    * Whether the stored configuration has this member. Its removal may never commit, and it may then
    * become leader (Raft paper, section 6).
    */
-  boolean committedHave(MemberId member) {
-    Configuration kept = raft.getMetaStore().loadConfiguration();
-    return kept != null
-        && kept.members().stream().anyMatch(m -> Frames.sameMember(m.memberId(), member));
+  boolean committedIncludes(MemberId member) {
+    Configuration stored = raft.getMetaStore().loadConfiguration();
+    return stored != null
+        && stored.members().stream().anyMatch(m -> Frames.sameMember(m.memberId(), member));
   }
 
-  /**
-   * Persists the current configuration, even if uncommitted.
-   */
-  void keep() {
+  /** Persists the current configuration, even if uncommitted. */
+  void save() {
     Configuration configuration = raft.getCluster().getConfiguration();
     if (configuration != null) {
       raft.getMetaStore().storeConfiguration(configuration);
@@ -72,7 +68,7 @@ final class Configurations {
    * After a restart, adopts the log's last configuration if it is newer than the stored one: by
    * index, or by term if a later leader overwrote the log.
    */
-  void recall() {
+  void recoverFromLog() {
     Configuration newest = null;
     try (RaftLogReader reader = raft.getLog().openReader(1, RaftLogReader.Mode.ALL)) {
       while (reader.hasNext()) {
@@ -83,9 +79,9 @@ final class Configurations {
         }
       }
     }
-    Configuration kept = raft.getCluster().getConfiguration();
+    Configuration stored = raft.getCluster().getConfiguration();
     // An earlier term's entry is obsolete: power was lost before it was truncated.
-    if (newest != null && kept != null && newest.term() >= kept.term()) {
+    if (newest != null && stored != null && newest.term() >= stored.term()) {
       raft.getCluster().configure(newest); // ignores an older one
     }
   }

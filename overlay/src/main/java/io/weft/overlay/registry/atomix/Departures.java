@@ -12,14 +12,10 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Handles requests to remove a member. Followers forward them to the leader.
- */
+/** Handles requests to remove a member. Followers forward them to the leader. */
 final class Departures {
-  /**
-   * Above any legitimate load; bounded because a member can name arbitrary nodes.
-   */
-  static final int MAX_PROOFS = 256;
+  /** Above any legitimate load; bounded because a member can name arbitrary nodes. */
+  static final int MAX_BARRIERS = 256;
 
   private final RaftContext raft;
   private final Proposer proposer;
@@ -28,9 +24,9 @@ final class Departures {
   /**
    * Members with a pending leadership barrier. Per term, since an old barrier may never complete.
    */
-  private record Proofs(long term, Set<String> members) {}
+  private record Barriers(long term, Set<String> members) {}
 
-  private Proofs proofs = new Proofs(0, new HashSet<>());
+  private Barriers barriers = new Barriers(0, new HashSet<>());
 
   Departures(RaftContext raft, Proposer proposer, Peers peers) {
     this.raft = raft;
@@ -42,17 +38,15 @@ final class Departures {
     return raft.getCommitIndex();
   }
 
-  /**
-   * Removes a member. A reply without a refusal means that the removal is committed.
-   */
-  CompletableFuture<MembershipReply> leave(MembershipCall wish) {
-    RaftMember member = Members.read(wish.getMember());
-    long knownIndex = Bounds.count(wish.getIndex(), "index");
+  /** Removes a member. A reply without a refusal means that the removal is committed. */
+  CompletableFuture<MembershipReply> leave(MembershipCall request) {
+    RaftMember member = Members.read(request.getMember());
+    long knownIndex = Bounds.count(request.getIndex(), "index");
     if (raft.getRole() != RaftServer.Role.LEADER) {
-      return passOn(wish);
+      return forward(request);
     }
-    if (!isIn(member)) {
-      return confirmOut(member);
+    if (!isMember(member)) {
+      return confirmRemoved(member);
     }
     // The request may predate the member's last join. Older releases send 0.
     if (knownIndex != 0 && knownIndex < configuration().index()) {
@@ -64,15 +58,13 @@ final class Departures {
         .thenApply(Frames::writeMembership);
   }
 
-  /**
-   * Bypasses Atomix, whose request cannot carry the index.
-   */
-  private CompletableFuture<MembershipReply> passOn(MembershipCall wish) {
+  /** Bypasses Atomix, whose request cannot carry the index. */
+  private CompletableFuture<MembershipReply> forward(MembershipCall request) {
     RaftMember leader = raft.getLeader();
     MembershipReply none = refusal(RaftError.Type.NO_LEADER);
     return leader == null || raft.getRole() == RaftServer.Role.INACTIVE
         ? CompletableFuture.completedFuture(none)
-        : peers.leave(leader.memberId(), wish).exceptionally(_ -> none);
+        : peers.leave(leader.memberId(), request).exceptionally(_ -> none);
   }
 
   /**
@@ -81,28 +73,26 @@ final class Departures {
    * proves that this node still leads (INV-RAFT-1). Any host can repeat the request, hence one
    * barrier at a time per member.
    */
-  private CompletableFuture<MembershipReply> confirmOut(RaftMember member) {
-    if (proofs.term() != raft.getTerm()) {
-      proofs = new Proofs(raft.getTerm(), new HashSet<>());
+  private CompletableFuture<MembershipReply> confirmRemoved(RaftMember member) {
+    if (barriers.term() != raft.getTerm()) {
+      barriers = new Barriers(raft.getTerm(), new HashSet<>());
     }
-    Set<String> underWay = proofs.members();
+    Set<String> pending = barriers.members();
     String id = member.memberId().id();
-    if (underWay.size() >= MAX_PROOFS || !underWay.add(id)) {
+    if (pending.size() >= MAX_BARRIERS || !pending.add(id)) {
       return CompletableFuture.completedFuture(refusal(RaftError.Type.PROTOCOL_ERROR));
     }
     return proposer
         .barrier()
-        .whenComplete((_, _) -> underWay.remove(id))
+        .whenComplete((_, _) -> pending.remove(id))
         .thenApply(
             passed ->
-                passed && !isIn(member) && isCommitted()
+                passed && !isMember(member) && isCommitted()
                     ? withCommitted(MembershipReply.getDefaultInstance())
                     : refusal(RaftError.Type.PROTOCOL_ERROR));
   }
 
-  /**
-   * Omits an uncommitted configuration, since a later join might reuse its index.
-   */
+  /** Omits an uncommitted configuration, since a later join might reuse its index. */
   private MembershipReply withCommitted(MembershipReply reply) {
     return isCommitted()
         ? reply.toBuilder().setConfiguration(Members.write(configuration())).build()
@@ -115,7 +105,7 @@ final class Departures {
         .build();
   }
 
-  private boolean isIn(RaftMember member) {
+  private boolean isMember(RaftMember member) {
     return configuration().members().stream()
         .anyMatch(m -> Frames.sameMember(m.memberId(), member.memberId()));
   }

@@ -7,17 +7,16 @@ import io.weft.raft.RaftRuntime;
 import java.time.Duration;
 
 /**
- * Keeps the election timeout at twice the longest {@link Patience}. When it drops, longer timers
- * are cut short, since the slow responses may have come from a healed partition or a dead leader.
+ * Keeps the election timeout at twice the longest {@link AdaptiveTimeout}. When it drops, longer
+ * timers are cut short, since the slow responses may have come from a healed partition or a dead
+ * leader.
  */
 final class ElectionTimeout {
   private final RaftContext raft;
   private final RaftRuntime runtime;
   private final EngineConfig config;
 
-  /**
-   * The longest timeout that a running timer may have.
-   */
+  /** The longest timeout that a running timer may have. */
   private long runningMillis;
 
   ElectionTimeout(RaftContext raft, RaftRuntime runtime, EngineConfig config) {
@@ -27,11 +26,9 @@ final class ElectionTimeout {
     follow(config.requestTimeoutMillis());
   }
 
-  /**
-   * Adapts to a new response timeout.
-   */
-  void follow(long answerMillis) {
-    long more = answerMillis - config.requestTimeoutMillis();
+  /** Adapts to a new response timeout. */
+  void follow(long responseMillis) {
+    long more = responseMillis - config.requestTimeoutMillis();
     long millis = config.electionTimeoutMillis() + 2 * more;
     raft.setElectionTimeout(Duration.ofMillis(millis));
     if (2 * millis > runningMillis) {

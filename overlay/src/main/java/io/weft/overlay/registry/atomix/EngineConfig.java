@@ -6,6 +6,7 @@ import java.nio.file.Path;
 
 /**
  * Raft engine settings.
+ *
  * @param directory for the log, snapshots, term and vote; must not be shared
  * @param self this node
  * @param electionTimeoutMillis a follower campaigns after one to two of these without a leader

@@ -7,13 +7,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Submits work to the engine thread until the engine ends.
- */
+/** Submits work to the engine thread until the engine ends. */
 final class EngineTasks {
-  /**
-   * Further peer messages are dropped.
-   */
+  /** Further peer messages are dropped. */
   static final int MAX_QUEUED_MESSAGES = 8192;
 
   private final GuardedRuntime runtime;
@@ -24,9 +20,7 @@ final class EngineTasks {
     this.runtime = runtime;
   }
 
-  /**
-   * Runs an asynchronous task on the engine thread, and propagates its result or exception.
-   */
+  /** Runs an asynchronous task on the engine thread, and propagates its result or exception. */
   <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> task) {
     CompletableFuture<T> result = new CompletableFuture<>();
     runtime.always(
@@ -66,18 +60,14 @@ final class EngineTasks {
         });
   }
 
-  /**
-   * Fails all later tasks with this reason. Call on the engine thread.
-   */
+  /** Fails all later tasks with this reason. Call on the engine thread. */
   void end(String why) {
     if (ended == null) {
       ended = why;
     }
   }
 
-  /**
-   * Runs a task and waits for it; returns false on timeout.
-   */
+  /** Runs a task and waits for it; returns false on timeout. */
   boolean finish(Runnable task, long seconds) {
     if (runtime.isCurrent()) {
       task.run();

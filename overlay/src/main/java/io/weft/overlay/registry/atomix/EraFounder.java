@@ -28,6 +28,7 @@ public final class EraFounder implements AutoCloseable {
 
   /**
    * The new epoch's registry.
+   *
    * @param index the log's last index
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -35,6 +36,7 @@ public final class EraFounder implements AutoCloseable {
 
   /**
    * The epoch's log must not exist yet.
+   *
    * @param random generates idempotency keys
    */
   public EraFounder(EraLogs logs, long era, RandomGenerator random) {
@@ -42,9 +44,7 @@ public final class EraFounder implements AutoCloseable {
     this.engine = new EraEngine(logs, era, () -> machine, new Listener());
   }
 
-  /**
-   * Writes the log; completes once it is committed and durable.
-   */
+  /** Writes the log; completes once it is committed and durable. */
   public CompletableFuture<Founded> found(NewEra era, byte[] state)
       throws MalformedRegistryException {
     List<RegistryCommand> commands = era.begin(state);

@@ -35,15 +35,14 @@ public final class EraLogs implements EraEngine.Logs {
   private final @Nullable RaftRuntime runtime;
   private LongConsumer fsyncNanos = _ -> {};
 
-  /**
-   * Each engine gets its own thread.
-   */
+  /** Each engine gets its own thread. */
   public EraLogs(EngineConfig config) {
     this(config, null);
   }
 
   /**
    * Engines use the given runtime.
+   *
    * @param config names the initial epoch's directory
    */
   public EraLogs(EngineConfig config, @Nullable RaftRuntime runtime) {
@@ -102,9 +101,7 @@ public final class EraLogs implements EraEngine.Logs {
     }
   }
 
-  /**
-   * Deletes all logs and the clock file, given the initial epoch's directory.
-   */
+  /** Deletes all logs and the clock file, given the initial epoch's directory. */
   public static void purge(Path directory) throws IOException {
     for (Path log : all(directory)) {
       delete(log);
@@ -113,13 +110,12 @@ public final class EraLogs implements EraEngine.Logs {
     Files.deleteIfExists(directory.resolveSibling(ClockFile.NAME));
   }
 
-  /**
-   * A logged command; its index includes the epoch offset.
-   */
+  /** A logged command; its index includes the epoch offset. */
   public record Logged(long index, long timeMillis, Blob command) {}
 
   /**
    * The end of a log. Any of its commands may have been committed.
+   *
    * @param term the last entry's term
    */
   public record Tail(long term, List<Logged> commands) {
@@ -128,12 +124,13 @@ public final class EraLogs implements EraEngine.Logs {
 
   /**
    * Reads the active log after an index. The engine must be stopped.
+   *
    * @throws IOException if the log is corrupt or starts later
    */
   public Tail tail(long after) throws IOException {
     long era = era();
     Disk disk = new DirectoryDisk(directory(era));
-    if (!RaftStore.exists(disk) || new StateFile(disk).saysOut()) {
+    if (!RaftStore.exists(disk) || new StateFile(disk).hasLeft()) {
       return Tail.NONE;
     }
     try (RaftStore store = RaftStore.open(disk, config.segmentBytes())) {
@@ -154,9 +151,7 @@ public final class EraLogs implements EraEngine.Logs {
     }
   }
 
-  /**
-   * Deletes the log of an epoch that was never activated.
-   */
+  /** Deletes the log of an epoch that was never activated. */
   public void discard(long era) throws IOException {
     delete(directory(era));
   }

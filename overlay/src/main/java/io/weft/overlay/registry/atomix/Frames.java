@@ -40,26 +40,18 @@ import org.jspecify.annotations.Nullable;
  * length, and throws IllegalArgumentException for invalid ones.
  */
 final class Frames {
-  /**
-   * Never reached, since Atomix limits a batch to 32 KiB.
-   */
+  /** Never reached, since Atomix limits a batch to 32 KiB. */
   static final int MAX_ENTRIES = 16_384;
 
-  /**
-   * Atomix sends 32 KiB chunks.
-   */
+  /** Atomix sends 32 KiB chunks. */
   static final int MAX_CHUNK_BYTES = 64 << 10;
 
-  /**
-   * Limits a snapshot to 512 MiB.
-   */
+  /** Limits a snapshot to 512 MiB. */
   static final int MAX_CHUNKS = 16_384;
 
   private static final int MAX_MESSAGE_CHARS = 200;
 
-  /**
-   * The order defines the wire codes.
-   */
+  /** The order defines the wire codes. */
   private static final List<RaftError.Type> ERRORS =
       List.of(
           RaftError.Type.NO_LEADER,
@@ -227,9 +219,7 @@ final class Frames {
     return out.build();
   }
 
-  /**
-   * The log time, if the responder knows it.
-   */
+  /** The log time, if the responder knows it. */
   static OptionalLong readTime(BallotReply in) {
     long millis = Bounds.count(in.getTimeMillis(), "time");
     return millis == 0 ? OptionalLong.empty() : OptionalLong.of(millis);

@@ -16,9 +16,7 @@ import org.jspecify.annotations.Nullable;
  * would continue with a log in an unknown state.
  */
 final class GuardedRuntime implements RaftRuntime {
-  /**
-   * Depth limit for cause chains.
-   */
+  /** Depth limit for cause chains. */
   static final int MAX_CAUSES = 16;
 
   private final RaftRuntime runtime;
@@ -27,6 +25,7 @@ final class GuardedRuntime implements RaftRuntime {
 
   /**
    * Wraps a runtime.
+   *
    * @param onFault called once, from within the failing task
    */
   GuardedRuntime(RaftRuntime runtime, Consumer<Throwable> onFault) {
@@ -34,9 +33,7 @@ final class GuardedRuntime implements RaftRuntime {
     this.onFault = onFault;
   }
 
-  /**
-   * Whether an error is fatal. Atomix also throws on invalid messages, which just time out.
-   */
+  /** Whether an error is fatal. Atomix also throws on invalid messages, which just time out. */
   static boolean isFault(@Nullable Throwable thrown) {
     boolean fault = false;
     Throwable t = thrown;
@@ -55,9 +52,7 @@ final class GuardedRuntime implements RaftRuntime {
     return fault;
   }
 
-  /**
-   * Stops the engine and returns true if the error is fatal.
-   */
+  /** Stops the engine and returns true if the error is fatal. */
   boolean check(@Nullable Throwable thrown) {
     boolean fault = isFault(thrown);
     if (fault && thrown != null) {
@@ -74,9 +69,7 @@ final class GuardedRuntime implements RaftRuntime {
     }
   }
 
-  /**
-   * Runs a task even after a fatal error.
-   */
+  /** Runs a task even after a fatal error. */
   void always(Runnable task) {
     runtime.execute(() -> run(task));
   }

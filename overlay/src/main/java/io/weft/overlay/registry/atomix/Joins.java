@@ -11,9 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Joins an existing set of voters, from any state on disk.
- */
+/** Joins an existing set of voters, from any state on disk. */
 final class Joins {
   private static final Logger LOG = LoggerFactory.getLogger(Joins.class);
 
@@ -24,15 +22,14 @@ final class Joins {
   private final Reachability reachability;
   private final Supplier<Voter> open;
   private final Consumer<String> stop;
-  private @Nullable Retreat retreat;
+  private @Nullable SelfRemoval selfRemoval;
 
-  /**
-   * The latest attempt.
-   */
+  /** The latest attempt. */
   private @Nullable Admission admission;
 
   /**
    * Creates the helper.
+   *
    * @param open opens the engine's voter from the directory
    * @param stop stops that voter with a reason
    */
@@ -53,13 +50,11 @@ final class Joins {
     this.stop = stop;
   }
 
-  /**
-   * A voter with a corrupt log has itself removed first.
-   */
+  /** A voter with a corrupt log has itself removed first. */
   CompletableFuture<Void> join(List<NodeId> voters) {
     Optional<StateFile.Content> state = directory.state();
     if (state.isPresent() && directory.damage(state.get().stage()).isPresent()) {
-      return retreat(voters).thenCompose(none -> resume(voters));
+      return removeSelf(voters).thenCompose(none -> resume(voters));
     }
     if (state.isPresent() && state.get().stage() == StateFile.Stage.VOTER) {
       throw new IllegalStateException(
@@ -68,22 +63,18 @@ final class Joins {
     return resume(voters);
   }
 
-  /**
-   * Ensures that this node is not in the configuration, without a running voter.
-   */
+  /** Ensures that this node is not in the configuration, without a running voter. */
   CompletableFuture<Void> withdraw(List<NodeId> voters) {
-    return directory.isOut() ? CompletableFuture.completedFuture(null) : retreat(voters);
+    return directory.hasLeft() ? CompletableFuture.completedFuture(null) : removeSelf(voters);
   }
 
-  /**
-   * Has the others remove this node, then discards its corrupt or lost log.
-   */
-  private CompletableFuture<Void> retreat(List<NodeId> voters) {
-    Retreat begun = new Retreat(config, runtime, listener, others(voters));
-    retreat = begun;
+  /** Has the others remove this node, then discards its corrupt or lost log. */
+  private CompletableFuture<Void> removeSelf(List<NodeId> voters) {
+    SelfRemoval begun = new SelfRemoval(config, runtime, listener, others(voters));
+    selfRemoval = begun;
     return begun
         .begin()
-        .whenComplete((last, error) -> retreat = null)
+        .whenComplete((last, error) -> selfRemoval = null)
         .thenAccept(
             last -> {
               LOG.warn("discarding the obsolete Raft log in {}", config.directory());
@@ -110,40 +101,36 @@ final class Joins {
    */
   CompletableFuture<Void> resume(List<NodeId> voters) {
     List<NodeId> others = others(voters);
-    Voter made = null;
+    Voter voter = null;
     if (directory.state().isPresent()) {
-      made = open.get();
-      if (!made.hasPromised()) {
-        made.stop();
-        made = null;
+      voter = open.get();
+      if (!voter.isInConfiguration()) {
+        voter.stop();
+        voter = null;
       }
     }
-    if (made == null) {
+    if (voter == null) {
       directory.beginJoin(others);
-      made = open.get();
+      voter = open.get();
     }
-    Admission begun = new Admission(config, runtime, directory, reachability, others, made, stop);
+    Admission begun = new Admission(config, runtime, directory, reachability, others, voter, stop);
     admission = begun;
     return begun.begin();
   }
 
-  boolean retreats() {
-    return retreat != null;
+  boolean isRemovingSelf() {
+    return selfRemoval != null;
   }
 
-  /**
-   * Returns whether the message was an expected response.
-   */
+  /** Returns whether the message was an expected response. */
   boolean receive(NodeId from, byte[] message) {
-    return retreat != null && retreat.receive(from, message);
+    return selfRemoval != null && selfRemoval.receive(from, message);
   }
 
-  /**
-   * Called when the newest known configuration makes this node a voter.
-   */
-  void counted() {
+  /** Called when the newest known configuration makes this node a voter. */
+  void onPromoted() {
     if (admission != null) {
-      admission.counted();
+      admission.onPromoted();
     }
   }
 
@@ -152,9 +139,9 @@ final class Joins {
     admission = null;
   }
 
-  void stopRetreat() {
-    if (retreat != null) {
-      retreat.stop();
+  void stopSelfRemoval() {
+    if (selfRemoval != null) {
+      selfRemoval.stop();
     }
   }
 }

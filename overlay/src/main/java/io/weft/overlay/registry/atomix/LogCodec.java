@@ -25,9 +25,7 @@ final class LogCodec extends EntryCodec {
   /** The one operation of our state machine. */
   static final OperationId APPLY = OperationId.command("apply");
 
-  /**
-   * The largest command plus its framing.
-   */
+  /** The largest command plus its framing. */
   static final int MAX_ENTRY_BYTES = ConsensusEngine.MAX_COMMAND_BYTES + 1024;
 
   @Override

@@ -13,18 +13,12 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
-/**
- * Converts Raft members between Atomix and protobuf.
- */
+/** Converts Raft members between Atomix and protobuf. */
 final class Members {
-  /**
-   * Above any real configuration, including joining members.
-   */
+  /** Above any real configuration, including joining members. */
   static final int MAX_MEMBERS = 64;
 
-  /**
-   * The order defines the stored codes.
-   */
+  /** The order defines the stored codes. */
   private static final List<RaftMember.Type> TYPES =
       List.of(
           RaftMember.Type.INACTIVE,
@@ -40,6 +34,7 @@ final class Members {
 
   /**
    * Validates an untrusted name.
+   *
    * @throws IllegalArgumentException if it is not a node ID
    */
   static MemberId id(String name) {

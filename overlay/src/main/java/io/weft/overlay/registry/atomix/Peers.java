@@ -26,9 +26,7 @@ import io.weft.raft.RaftRuntime;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
-/**
- * Sends this voter's Raft requests.
- */
+/** Sends this voter's Raft requests. */
 final class Peers extends ServerOnlyProtocol {
   private final Calls calls;
   private final RaftRuntime runtime;
@@ -36,9 +34,10 @@ final class Peers extends ServerOnlyProtocol {
 
   /**
    * Creates the protocol client.
+   *
    * @param runtime supplies the log clock
    * @param term receives the term of a peer that rejects a configuration. Atomix's response omits
-   * it, so a stale leader would otherwise retry forever
+   *     it, so a stale leader would otherwise retry forever
    */
   Peers(Calls calls, RaftRuntime runtime, LongConsumer term) {
     this.calls = calls;
@@ -46,17 +45,15 @@ final class Peers extends ServerOnlyProtocol {
     this.term = term;
   }
 
-  /**
-   * Uses the longest timeout: a timer repeats pre-votes, and an early one may get the response.
-   */
+  /** Uses the longest timeout: a timer repeats pre-votes, and an early one may get the response. */
   @Override
   public CompletableFuture<PollResponse> poll(MemberId to, PollRequest request) {
     return calls.call(
         to,
         Frame.newBuilder().setPoll(Frames.write(request)),
         Frame.BodyCase.POLL_REPLY,
-        calls.longestTimeoutMillis(),
-        frame -> Frames.readPoll(heed(frame.getPollReply())));
+        calls.maxTimeoutMillis(),
+        frame -> Frames.readPoll(observeTime(frame.getPollReply())));
   }
 
   @Override
@@ -66,13 +63,11 @@ final class Peers extends ServerOnlyProtocol {
         Frame.newBuilder().setVote(Frames.write(request)),
         Frame.BodyCase.VOTE_REPLY,
         calls.timeoutMillis(to),
-        frame -> Frames.readVote(heed(frame.getVoteReply())));
+        frame -> Frames.readVote(observeTime(frame.getVoteReply())));
   }
 
-  /**
-   * A candidate needs the log time, since it will timestamp entries if elected.
-   */
-  private BallotReply heed(BallotReply reply) {
+  /** A candidate needs the log time, since it will timestamp entries if elected. */
+  private BallotReply observeTime(BallotReply reply) {
     Frames.readTime(reply).ifPresent(runtime::told);
     return reply;
   }
@@ -128,12 +123,12 @@ final class Peers extends ServerOnlyProtocol {
   /**
    * Uses the longest timeout: the caller retries on a timer, and gets no heartbeats to adapt to.
    */
-  CompletableFuture<MembershipReply> leave(MemberId to, MembershipCall wish) {
+  CompletableFuture<MembershipReply> leave(MemberId to, MembershipCall request) {
     return calls.call(
         to,
-        Frame.newBuilder().setMembership(wish),
+        Frame.newBuilder().setMembership(request),
         Frame.BodyCase.MEMBERSHIP_REPLY,
-        calls.longestTimeoutMillis() * 2,
+        calls.maxTimeoutMillis() * 2,
         frame -> checked(frame.getMembershipReply()));
   }
 
@@ -159,9 +154,7 @@ final class Peers extends ServerOnlyProtocol {
         frame -> Frames.readMembership(ReconfigureResponse.builder(), frame.getMembershipReply()));
   }
 
-  /**
-   * Forwards a command to the leader.
-   */
+  /** Forwards a command to the leader. */
   CompletableFuture<SubmitReply> submit(MemberId to, byte[] command, long submitTimeoutMillis) {
     return calls.call(
         to,

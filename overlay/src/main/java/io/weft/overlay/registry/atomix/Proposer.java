@@ -24,26 +24,20 @@ import org.jspecify.annotations.Nullable;
  * sequences all commands in it, including forwarded ones.
  */
 final class Proposer {
-  /**
-   * Expires a former leader's session, in log time.
-   */
+  /** Expires a former leader's session, in log time. */
   static final long SESSION_TIMEOUT_MILLIS = 600_000;
 
-  /**
-   * A keep-alive lets Atomix discard cached results.
-   */
+  /** A keep-alive lets Atomix discard cached results. */
   static final int COMMANDS_BETWEEN_KEEP_ALIVES = 128;
 
-  /**
-   * The limit on queued and in-flight commands.
-   */
+  /** The limit on queued and in-flight commands. */
   static final int MAX_WAITING = 4096;
 
   /**
    * Commands that arrive during a commit are batched for up to this long, to share one message and
    * sync.
    */
-  private static final Duration GATHERING = Duration.ofMillis(5);
+  private static final Duration BATCH_DELAY = Duration.ofMillis(5);
 
   private record Waiting(ByteString command, CompletableFuture<SubmitReply> answer) {}
 
@@ -59,8 +53,8 @@ final class Proposer {
   private long completed;
   private boolean opening;
   private int inFlight;
-  private RaftRuntime.Cancellable telling = () -> {};
-  private RaftRuntime.@Nullable Cancellable gathering;
+  private RaftRuntime.Cancellable commitNotice = () -> {};
+  private RaftRuntime.@Nullable Cancellable batchTimer;
 
   Proposer(
       RaftContext raft,
@@ -87,7 +81,7 @@ final class Proposer {
     Waiting proposal = new Waiting(ByteString.copyFrom(command), new CompletableFuture<>());
     waiting.add(proposal);
     if (session != 0) {
-      gather();
+      scheduleBatch();
     } else if (!opening) {
       open();
     }
@@ -97,8 +91,9 @@ final class Proposer {
   /**
    * Commits an empty keep-alive as a read barrier (docs/internals/registry.md). Every version can
    * read it, and no state machine sees it.
+   *
    * @return true if it committed, so no later leader had committed anything before the call; may
-   * never complete if the leader steps down
+   *     never complete if the leader steps down
    */
   CompletableFuture<Boolean> barrier() {
     var handler = server.onKeepAlive;
@@ -123,9 +118,7 @@ final class Proposer {
             });
   }
 
-  /**
-   * Drops the session and tells queued commands to retry.
-   */
+  /** Drops the session and tells queued commands to retry. */
   void forgetSession() {
     session = 0;
     sequence = 0;
@@ -175,11 +168,11 @@ final class Proposer {
     drain();
   }
 
-  private void gather() {
+  private void scheduleBatch() {
     if (inFlight == 0 && waiting.size() == 1) {
       runtime.execute(this::drain); // deferred, to batch commands that arrived together
-    } else if (gathering == null) {
-      gathering = runtime.schedule(GATHERING, this::drain);
+    } else if (batchTimer == null) {
+      batchTimer = runtime.schedule(BATCH_DELAY, this::drain);
     }
   }
 
@@ -187,19 +180,19 @@ final class Proposer {
    * Followers learn of a commit with the next batch. If none follows, an early heartbeat lets their
    * hosts respond promptly.
    */
-  private void lotEnded() {
+  private void onBatchCommitted() {
     if (waiting.isEmpty()) {
-      telling.cancel();
-      telling = runtime.schedule(GATHERING, () -> WeftHooks.heartbeat(raft));
+      commitNotice.cancel();
+      commitNotice = runtime.schedule(BATCH_DELAY, () -> WeftHooks.heartbeat(raft));
     } else {
       drain();
     }
   }
 
   private void drain() {
-    if (gathering != null) {
-      gathering.cancel();
-      gathering = null;
+    if (batchTimer != null) {
+      batchTimer.cancel();
+      batchTimer = null;
     }
     var handler = server.onCommand;
     Waiting proposal;
@@ -209,7 +202,7 @@ final class Proposer {
         continue;
       }
       long number = ++sequence;
-      telling.cancel();
+      commitNotice.cancel();
       inFlight++;
       CompletableFuture<SubmitReply> answer = proposal.answer();
       var _ =
@@ -233,7 +226,7 @@ final class Proposer {
       @Nullable CommandResponse response,
       @Nullable Throwable error) {
     if (--inFlight == 0) {
-      runtime.execute(this::lotEnded);
+      runtime.execute(this::onBatchCommitted);
     }
     runtime.check(error);
     if (error != null || response == null || response.status() != RaftResponse.Status.OK) {
@@ -246,7 +239,7 @@ final class Proposer {
     }
     completed = Math.max(completed, number);
     byte[] result = response.result();
-    if (result == null || result.length == 0 || result[0] != RegistryService.ANSWERED) {
+    if (result == null || result.length == 0 || result[0] != RegistryService.OK) {
       answer.complete(SubmitReply.newBuilder().setOutcome(SubmitReply.Outcome.BROKEN).build());
       return;
     }

@@ -6,13 +6,9 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/**
- * Tracks voters' link state and last contact.
- */
+/** Tracks voters' link state and last contact. */
 final class Reachability {
-  /**
-   * Far above any number of voters.
-   */
+  /** Far above any number of voters. */
   private static final int MAX_PEERS = 4096;
 
   private final RaftRuntime runtime;
@@ -46,9 +42,7 @@ final class Reachability {
     return !down.contains(peer);
   }
 
-  /**
-   * Returns the nodes that are down or have been silent too long.
-   */
+  /** Returns the nodes that are down or have been silent too long. */
   List<NodeId> unreachable(List<NodeId> nodes) {
     long now = runtime.monotonicNanos();
     return nodes.stream()

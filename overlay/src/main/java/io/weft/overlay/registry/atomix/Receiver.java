@@ -26,9 +26,7 @@ import org.slf4j.LoggerFactory;
  * sender matches the link's certificate (INV-SEC-4). Invalid ones are counted and dropped.
  */
 final class Receiver {
-  /**
-   * An election raises the term by one, so a huge jump is an attempt to exhaust terms.
-   */
+  /** An election raises the term by one, so a huge jump is an attempt to exhaust terms. */
   static final long MAX_TERM_JUMP = 1L << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(Receiver.class);
@@ -43,12 +41,10 @@ final class Receiver {
   private final BiConsumer<MemberId, Frame> send;
   private long refused;
 
-  /**
-   * When this voter first yielded since it last had a leader; -1 if it has not.
-   */
-  private long gaveWayInTerm = -1;
+  /** When this voter first yielded since it last had a leader; -1 if it has not. */
+  private long yieldedTerm = -1;
 
-  private long gaveWayNanos;
+  private long yieldedNanos;
 
   Receiver(
       RaftContext raft,
@@ -76,8 +72,9 @@ final class Receiver {
 
   /**
    * Returns whether the message was valid.
+   *
    * @param outside the sender is not a known or designated voter. It may only request its own
-   * removal, unless the committed configuration includes it
+   *     removal, unless the committed configuration includes it
    */
   boolean receive(MemberId from, byte[] message, boolean outside) {
     try {
@@ -85,7 +82,7 @@ final class Receiver {
       if (frame.getVersion() != Calls.VERSION) {
         throw new IllegalArgumentException("version " + frame.getVersion());
       }
-      if (outside && !wantsOut(from, frame) && !configurations.committedHave(from)) {
+      if (outside && !isOwnLeave(from, frame) && !configurations.committedIncludes(from)) {
         throw new IllegalArgumentException(from + " is not a voter");
       }
       handle(from, frame);
@@ -98,7 +95,7 @@ final class Receiver {
     }
   }
 
-  private static boolean wantsOut(MemberId from, Frame frame) {
+  private static boolean isOwnLeave(MemberId from, Frame frame) {
     MembershipCall call = frame.getMembership();
     return frame.getBodyCase() == Frame.BodyCase.MEMBERSHIP
         && call.getChange() == MembershipCall.Change.LEAVE
@@ -108,7 +105,7 @@ final class Receiver {
   /**
    * Resets Atomix's retry backoff, which grows to a minute, on any sign that the member is alive.
    */
-  void heardOf(MemberId member) {
+  void resetBackoff(MemberId member) {
     RaftMemberContext state = raft.getCluster().getMemberState(member);
     if (state != null) {
       state.resetFailureCount();
@@ -120,14 +117,14 @@ final class Receiver {
       case POLL -> {
         var request = Frames.read(frame.getPoll());
         check(from, request.candidate(), request.term());
-        answer(
+        respond(
             from,
             frame,
             WeftHooks.isJoining(raft) ? r -> WeftHooks.pollWhileJoining(raft, r) : server.onPoll,
             request,
             (out, r) -> {
               if (r.accepted()) {
-                giveWayTo(from);
+                yieldTo(from);
               }
               out.setPollReply(Frames.write(r, runtime.agreedMillis()));
             });
@@ -135,7 +132,7 @@ final class Receiver {
       case VOTE -> {
         var request = Frames.read(frame.getVote());
         check(from, request.candidate(), request.term());
-        answer(
+        respond(
             from,
             frame,
             WeftHooks.isJoining(raft) ? r -> WeftHooks.voteWhileJoining(raft, r) : server.onVote,
@@ -145,14 +142,14 @@ final class Receiver {
       case APPEND -> {
         var request = WeftHooks.beyondCommitted(raft, Frames.read(frame.getAppend()));
         check(from, request.leader(), request.term());
-        calls.leaderIsHeard(from);
-        gaveWayInTerm = -1;
+        calls.onHeartbeat(from);
+        yieldedTerm = -1;
         long leaderMillis = Bounds.count(frame.getAppend().getTimeMillis(), "time");
         // Older releases send 0.
         if (leaderMillis > 0 && request.term() >= raft.getTerm()) {
           runtime.heard(leaderMillis);
         }
-        answer(
+        respond(
             from,
             frame,
             server.onAppend,
@@ -168,7 +165,7 @@ final class Receiver {
       case CONFIGURE -> {
         var request = Frames.read(frame.getConfigure());
         check(from, request.leader(), request.term());
-        answer(
+        respond(
             from,
             frame,
             server.onConfigure,
@@ -180,7 +177,7 @@ final class Receiver {
       case INSTALL -> {
         var request = Frames.read(frame.getInstall());
         check(from, request.leader(), request.term());
-        answer(
+        respond(
             from,
             frame,
             server.onInstall,
@@ -203,8 +200,8 @@ final class Receiver {
           MEMBERSHIP_REPLY,
           SUBMIT_REPLY,
           FAILURE -> {
-        if (!calls.answered(from, frame)) {
-          heardOf(from);
+        if (!calls.onResponse(from, frame)) {
+          resetBackoff(from);
           throw new IllegalArgumentException("unexpected response");
         }
       }
@@ -216,17 +213,17 @@ final class Receiver {
    * If latency exceeds the spread of election timers, all followers would campaign and split the
    * vote. So concurrent pre-votes yield to the lowest ID, for a limited time in case it cannot win.
    */
-  private void giveWayTo(MemberId poller) {
+  private void yieldTo(MemberId poller) {
     if (poller.id().compareTo(raft.getCluster().getMember().memberId().id()) >= 0) {
       return;
     }
     long nowNanos = runtime.monotonicNanos();
-    if (gaveWayInTerm != raft.getTerm()) {
-      gaveWayInTerm = raft.getTerm();
-      gaveWayNanos = nowNanos;
+    if (yieldedTerm != raft.getTerm()) {
+      yieldedTerm = raft.getTerm();
+      yieldedNanos = nowNanos;
     }
-    if ((nowNanos - gaveWayNanos) / 1_000_000 < 2 * calls.longestTimeoutMillis()) {
-      calls.giveUpPolls();
+    if ((nowNanos - yieldedNanos) / 1_000_000 < 2 * calls.maxTimeoutMillis()) {
+      calls.abandonPolls();
     }
   }
 
@@ -240,16 +237,14 @@ final class Receiver {
     }
   }
 
-  /**
-   * A change may be requested by its subject, or forwarded by a member.
-   */
+  /** A change may be requested by its subject, or forwarded by a member. */
   private void membership(MemberId from, Frame frame, MembershipCall call) {
     RaftMember member = Members.read(call.getMember());
     if (!Frames.sameMember(member.memberId(), from) && raft.getCluster().getMember(from) == null) {
       throw new IllegalArgumentException(
           from + " is not a member and sent a request for another node");
     }
-    heardOf(member.memberId());
+    resetBackoff(member.memberId());
     switch (call.getChange()) {
       case JOIN -> {
         // New members must be promotable, so that a removed voter cannot simply return.
@@ -257,16 +252,17 @@ final class Receiver {
         if (!known && member.getType() != RaftMember.Type.PROMOTABLE) {
           throw new IllegalArgumentException(member.memberId() + " was removed");
         }
-        answer(
+        respond(
             from,
             frame,
             server.onJoin,
             JoinRequest.builder().withMember(member).build(),
             Receiver::membershipReply);
       }
-      case LEAVE -> answer(from, frame, departures::leave, call, Frame.Builder::setMembershipReply);
+      case LEAVE ->
+          respond(from, frame, departures::leave, call, Frame.Builder::setMembershipReply);
       case RECONFIGURE ->
-          answer(
+          respond(
               from,
               frame,
               server.onReconfigure,
@@ -297,7 +293,7 @@ final class Receiver {
     out.setMembershipReply(Frames.writeMembership(response));
   }
 
-  private <Q, R> void answer(
+  private <Q, R> void respond(
       MemberId from,
       Frame call,
       @Nullable Function<Q, CompletableFuture<R>> handler,
@@ -327,7 +323,7 @@ final class Receiver {
     return Frame.newBuilder().setFailure(PlainReply.getDefaultInstance());
   }
 
-  private void reply(MemberId to, Frame call, Frame.Builder answer) {
-    send.accept(to, answer.setVersion(Calls.VERSION).setCall(call.getCall()).build());
+  private void reply(MemberId to, Frame call, Frame.Builder response) {
+    send.accept(to, response.setVersion(Calls.VERSION).setCall(call.getCall()).build());
   }
 }

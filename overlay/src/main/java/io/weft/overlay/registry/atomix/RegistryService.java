@@ -18,19 +18,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Adapts the state machine to Atomix, and notifies the listener.
- */
+/** Adapts the state machine to Atomix, and notifies the listener. */
 final class RegistryService implements PrimitiveService {
-  /**
-   * Status byte: the state machine's result follows.
-   */
-  static final byte ANSWERED = 0;
+  /** Status byte: the state machine's result follows. */
+  static final byte OK = 0;
 
-  /**
-   * Status byte: the state machine threw.
-   */
-  static final byte BROKE = 1;
+  /** Status byte: the state machine threw. */
+  static final byte FAILED = 1;
 
   private static final Logger LOG = LoggerFactory.getLogger(RegistryService.class);
 
@@ -61,7 +55,7 @@ final class RegistryService implements PrimitiveService {
   public byte[] apply(Commit<byte[]> commit) {
     OperationId operation = commit.operation();
     if (halted != null || !operation.equals(LogCodec.APPLY) || commit.index() <= appliedIndex) {
-      return new byte[] {BROKE};
+      return new byte[] {FAILED};
     }
     appliedIndex = commit.index();
     timeMillis = Math.max(timeMillis, commit.wallClockTime().unixTimestamp());
@@ -71,16 +65,16 @@ final class RegistryService implements PrimitiveService {
       result = machine.apply(appliedIndex, timeMillis, command);
     } catch (ReplicaHaltedException e) {
       halt(e);
-      return new byte[] {BROKE};
+      return new byte[] {FAILED};
     } catch (RuntimeException e) {
       // This fails identically on every voter, so continue and report it to the submitter.
       LOG.error("the state machine failed on the command at index {}", appliedIndex, e);
-      return new byte[] {BROKE};
+      return new byte[] {FAILED};
     }
     listener.committed(appliedIndex, timeMillis, command, result);
-    byte[] answer = new byte[1 + result.length];
-    System.arraycopy(result, 0, answer, 1, result.length);
-    return answer;
+    byte[] response = new byte[1 + result.length];
+    System.arraycopy(result, 0, response, 1, result.length);
+    return response;
   }
 
   @Override

@@ -12,9 +12,7 @@ import io.weft.raft.EntryCodec;
 import java.util.Collection;
 import java.util.List;
 
-/**
- * Registers the engine's only state machine with Atomix.
- */
+/** Registers the engine's only state machine with Atomix. */
 @SuppressWarnings("rawtypes") // as Atomix declares it
 final class RegistryType implements PrimitiveType, PrimitiveTypeRegistry {
   static final String NAME = "weft-registry";

@@ -8,9 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/**
- * Requests the removal of this or another member, retrying until it commits.
- */
+/** Requests the removal of this or another member, retrying until it commits. */
 final class Removals {
   private final EngineConfig config;
   private final GuardedRuntime runtime;
@@ -21,6 +19,7 @@ final class Removals {
 
   /**
    * Creates the helper.
+   *
    * @param departures routes a request to the known leader
    * @param peers contacts other voters
    * @param unreachable the voters to name in a quorum error
@@ -40,19 +39,21 @@ final class Removals {
 
   /**
    * Removes a member, alternating between the known leader and {@code others} until the timeout.
+   *
    * @return the position of the removal in the log
    */
   CompletableFuture<Forgotten> remove(NodeId member, long timeoutMillis, List<NodeId> others) {
     CompletableFuture<Forgotten> removed = new CompletableFuture<>();
-    WishToLeave wish =
-        new WishToLeave(member, runtime.wallMillis(), departures.committedIndex(), removed);
-    remove(member, wish, removed, runtime.monotonicNanos() + timeoutMillis * 1_000_000, others, 0);
+    RemovalRequest request =
+        new RemovalRequest(member, runtime.wallMillis(), departures.committedIndex(), removed);
+    remove(
+        member, request, removed, runtime.monotonicNanos() + timeoutMillis * 1_000_000, others, 0);
     return removed;
   }
 
   private void remove(
       NodeId member,
-      WishToLeave wish,
+      RemovalRequest request,
       CompletableFuture<Forgotten> removed,
       long deadlineNanos,
       List<NodeId> others,
@@ -72,11 +73,11 @@ final class Removals {
         () -> {
           if (!ended[0]) {
             ended[0] = true;
-            remove(member, wish, removed, deadlineNanos, others, attempt + 1);
+            remove(member, request, removed, deadlineNanos, others, attempt + 1);
           }
         };
     var _ = runtime.schedule(Duration.ofMillis(config.electionTimeoutMillis() * 2), again);
-    wish.ask(
+    request.send(
         others.isEmpty() || attempt % 2 == 0
             ? departures::leave
             : call -> peers.leave(Members.id(others.get(attempt / 2 % others.size())), call),
@@ -85,9 +86,7 @@ final class Removals {
         });
   }
 
-  /**
-   * Makes pending removals fail at their next attempt.
-   */
+  /** Makes pending removals fail at their next attempt. */
   void stop() {
     stopped = true;
   }

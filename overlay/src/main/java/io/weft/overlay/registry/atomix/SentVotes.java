@@ -9,9 +9,7 @@ import io.weft.security.identity.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/**
- * Lets the simulator compare sent votes with the disk, without knowing either format.
- */
+/** Lets the simulator compare sent votes with the disk, without knowing either format. */
 public final class SentVotes {
   private SentVotes() {}
 

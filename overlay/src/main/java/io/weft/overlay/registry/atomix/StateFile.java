@@ -17,22 +17,16 @@ final class StateFile {
   enum Stage {
     JOINING,
     VOTER,
-    /**
-     * The file is unreadable, so the stage is unknown.
-     */
+    /** The file is unreadable, so the stage is unknown. */
     DAMAGED
   }
 
-  /**
-   * A stage, and the voters to contact while joining.
-   */
+  /** A stage, and the voters to contact while joining. */
   record Content(Stage stage, List<NodeId> voters) {}
 
   static final String NAME = "state";
 
-  /**
-   * The content after a clean leave.
-   */
+  /** The content after a clean leave. */
   private static final String OUT = "OUT";
 
   private final Disk disk;
@@ -60,10 +54,8 @@ final class StateFile {
     }
   }
 
-  /**
-   * Whether this node left cleanly.
-   */
-  boolean saysOut() {
+  /** Whether this node left cleanly. */
+  boolean hasLeft() {
     try {
       return disk.list().contains(NAME) && read().isEmpty();
     } catch (IOException e) {
@@ -71,9 +63,7 @@ final class StateFile {
     }
   }
 
-  /**
-   * Replaces the file atomically and durably.
-   */
+  /** Replaces the file atomically and durably. */
   void write(Stage stage, List<NodeId> voters) {
     StringBuilder text = new StringBuilder(stage.name()).append('\n');
     voters.forEach(voter -> text.append(voter.hex()).append('\n'));

@@ -11,9 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Builds a voter's {@link EngineStatus}.
- */
+/** Builds a voter's {@link EngineStatus}. */
 final class StatusReport {
   private final RaftContext raft;
   private final NodeId self;

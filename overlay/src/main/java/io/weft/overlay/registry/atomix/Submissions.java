@@ -22,21 +22,21 @@ import org.jspecify.annotations.Nullable;
 final class Submissions {
   static final int MAX_PENDING = 1024;
 
-  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
   private final RaftRuntime runtime;
   private final long timeoutMillis;
   private final Supplier<@Nullable MemberId> leader;
   private final Supplier<List<NodeId>> unreachable;
-  private final BiFunction<MemberId, Pending, CompletableFuture<SubmitReply>> ask;
+  private final BiFunction<MemberId, Pending, CompletableFuture<SubmitReply>> send;
   private final Set<Pending> pending = new LinkedHashSet<>();
 
   final class Pending {
     final byte[] command;
     final long deadlineNanos;
-    private final CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    private final CompletableFuture<byte[]> result = new CompletableFuture<>();
     private final RaftRuntime.Cancellable timer;
-    private @Nullable MemberId asked;
+    private @Nullable MemberId target;
     private int attempt;
 
     Pending(byte[] command) {
@@ -51,7 +51,7 @@ final class Submissions {
 
     private void expire() {
       end();
-      answer.completeExceptionally(
+      result.completeExceptionally(
           new NoQuorumException("not committed by a quorum", unreachable.get()));
     }
 
@@ -67,12 +67,12 @@ final class Submissions {
       long timeoutMillis,
       Supplier<@Nullable MemberId> leader,
       Supplier<List<NodeId>> unreachable,
-      BiFunction<MemberId, Pending, CompletableFuture<SubmitReply>> ask) {
+      BiFunction<MemberId, Pending, CompletableFuture<SubmitReply>> send) {
     this.runtime = runtime;
     this.timeoutMillis = timeoutMillis;
     this.leader = leader;
     this.unreachable = unreachable;
-    this.ask = ask;
+    this.send = send;
   }
 
   CompletableFuture<byte[]> submit(byte[] command) {
@@ -80,20 +80,18 @@ final class Submissions {
       return CompletableFuture.failedFuture(
           new NoQuorumException(MAX_PENDING + " commands are already pending", List.of()));
     }
-    Pending made = new Pending(command);
-    pending.add(made);
-    attempt(made);
-    return made.answer;
+    Pending submission = new Pending(command);
+    pending.add(submission);
+    attempt(submission);
+    return submission.result;
   }
 
-  /**
-   * Resubmits pending commands to the new leader.
-   */
+  /** Resubmits pending commands to the new leader. */
   void leaderChanged() {
     MemberId now = leader.get();
     if (now != null) {
       for (Pending each : new ArrayList<>(pending)) {
-        if (each.asked == null || !Frames.sameMember(each.asked, now)) {
+        if (each.target == null || !Frames.sameMember(each.target, now)) {
           attempt(each);
         }
       }
@@ -103,7 +101,7 @@ final class Submissions {
   void failAll(String reason) {
     for (Pending each : new ArrayList<>(pending)) {
       each.end();
-      each.answer.completeExceptionally(new NoQuorumException(reason, List.of()));
+      each.result.completeExceptionally(new NoQuorumException(reason, List.of()));
     }
   }
 
@@ -113,16 +111,17 @@ final class Submissions {
     }
     int attempt = ++each.attempt;
     MemberId to = leader.get();
-    each.asked = to;
+    each.target = to;
     if (to == null) {
       retryLater(each, attempt);
       return;
     }
     var _ =
-        ask.apply(to, each).whenComplete((reply, error) -> answered(each, attempt, reply, error));
+        send.apply(to, each)
+            .whenComplete((reply, error) -> onResponse(each, attempt, reply, error));
   }
 
-  private void answered(
+  private void onResponse(
       Pending each, int attempt, @Nullable SubmitReply reply, @Nullable Throwable error) {
     if (!pending.contains(each)) {
       return;
@@ -131,12 +130,12 @@ final class Submissions {
       switch (reply.getOutcome()) {
         case DONE -> {
           each.end();
-          each.answer.complete(reply.getResult().toByteArray());
+          each.result.complete(reply.getResult().toByteArray());
           return;
         }
         case BROKEN -> {
           each.end();
-          each.answer.completeExceptionally(
+          each.result.completeExceptionally(
               new IllegalStateException("the state machine failed on this command"));
           return;
         }
@@ -149,7 +148,7 @@ final class Submissions {
   private void retryLater(Pending each, int attempt) {
     var _ =
         runtime.schedule(
-            PAUSE,
+            RETRY_DELAY,
             () -> {
               if (each.attempt == attempt) {
                 attempt(each);

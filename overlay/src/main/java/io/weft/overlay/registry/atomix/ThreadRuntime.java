@@ -14,9 +14,7 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The production runtime: the system clock, secure randomness and one daemon thread.
- */
+/** The production runtime: the system clock, secure randomness and one daemon thread. */
 public final class ThreadRuntime implements RaftRuntime, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ThreadRuntime.class);
 
@@ -28,6 +26,7 @@ public final class ThreadRuntime implements RaftRuntime, AutoCloseable {
 
   /**
    * Starts the thread.
+   *
    * @param clockFile stores the log clock across restarts
    */
   public ThreadRuntime(String threadName, Path clockFile) {
@@ -65,18 +64,18 @@ public final class ThreadRuntime implements RaftRuntime, AutoCloseable {
   @Override
   public long leaderMillis() {
     long millis = logClock.leads(System.currentTimeMillis(), System.nanoTime());
-    keepClock();
+    saveClock();
     return millis;
   }
 
-  private void keepClock() {
-    logClock.reading(System.currentTimeMillis(), System.nanoTime()).ifPresent(clockFile::keep);
+  private void saveClock() {
+    logClock.reading(System.currentTimeMillis(), System.nanoTime()).ifPresent(clockFile::save);
   }
 
   @Override
   public void heard(long leaderMillis) {
     logClock.heard(leaderMillis, System.currentTimeMillis(), System.nanoTime());
-    keepClock();
+    saveClock();
   }
 
   @Override
@@ -125,9 +124,7 @@ public final class ThreadRuntime implements RaftRuntime, AutoCloseable {
     return Thread.currentThread() == thread;
   }
 
-  /**
-   * Shuts the thread down without interrupting it.
-   */
+  /** Shuts the thread down without interrupting it. */
   @Override
   public void close() {
     executor.shutdown();

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A running Raft member, confined to the engine thread.
+ *
  * <p>It uses Atomix's {@code RaftContext} directly. Atomix's server starts and stops on the common
  * pool, and rejoins on restart, which would bring back a removed voter.
  */
@@ -49,7 +50,7 @@ final class Voter {
   private final StatusReport report;
   private RaftRuntime.Cancellable ticker = () -> {};
   private boolean stopped;
-  private @Nullable Forgotten out;
+  private @Nullable Forgotten removal;
   private boolean muted;
 
   Voter(
@@ -66,8 +67,11 @@ final class Voter {
     this.listener = listener;
     self = Members.id(config.self());
     calls =
-        new Calls(runtime, new Patience(config.requestTimeoutMillis(), this::waitFor), this::send);
-    peers = new Peers(calls, runtime, this::othersAreInTerm);
+        new Calls(
+            runtime,
+            new AdaptiveTimeout(config.requestTimeoutMillis(), this::onTimeoutChanged),
+            this::send);
+    peers = new Peers(calls, runtime, this::observeTerm);
     RegistryService service = new RegistryService(machine, listener, runtime::check);
     service.reset();
     RegistryType type = new RegistryType(service);
@@ -88,7 +92,11 @@ final class Voter {
     proposer = new Proposer(raft, peers, self, type, runtime);
     submissions =
         new Submissions(
-            runtime, config.submitTimeoutMillis(), report::leader, report::unreachable, this::ask);
+            runtime,
+            config.submitTimeoutMillis(),
+            report::leader,
+            report::unreachable,
+            this::sendToLeader);
     Departures departures = new Departures(raft, proposer, peers);
     receiver =
         new Receiver(raft, configurations, peers, calls, proposer, departures, runtime, this::send);
@@ -98,55 +106,47 @@ final class Voter {
     tick();
   }
 
-  private void waitFor(long answerMillis) {
-    electionTimeout.follow(answerMillis);
+  private void onTimeoutChanged(long responseMillis) {
+    electionTimeout.follow(responseMillis);
   }
 
-  /**
-   * Steps down on seeing a higher term (Raft paper, figure 2).
-   */
-  private void othersAreInTerm(long term) {
+  /** Steps down on seeing a higher term (Raft paper, figure 2). */
+  private void observeTerm(long term) {
     if (!stopped && term > raft.getTerm() && term <= raft.getTerm() + Receiver.MAX_TERM_JUMP) {
       raft.setTerm(term);
       raft.transition(RaftServer.Role.FOLLOWER);
     }
   }
 
-  /**
-   * Bootstraps a single-voter cluster; completes when it can commit.
-   */
-  CompletableFuture<Void> found() {
-    CompletableFuture<Void> founded = new CompletableFuture<>();
+  /** Bootstraps a single-voter cluster; completes when it can commit. */
+  CompletableFuture<Void> bootstrap() {
+    CompletableFuture<Void> ready = new CompletableFuture<>();
     var _ =
         raft.getCluster()
             .bootstrap(Set.of(self))
             .whenComplete(
                 (none, error) -> {
                   if (error != null) {
-                    founded.completeExceptionally(error);
+                    ready.completeExceptionally(error);
                     return;
                   }
-                  raft.awaitState(RaftContext.State.READY, state -> founded.complete(null));
+                  raft.awaitState(RaftContext.State.READY, state -> ready.complete(null));
                   electSelfIfAlone();
                 });
-    return founded;
+    return ready;
   }
 
-  /**
-   * Resumes the role in the stored configuration.
-   */
+  /** Resumes the role in the stored configuration. */
   void resume() {
-    configurations.recall();
+    configurations.recoverFromLog();
     raft.transition(raft.getCluster().getMember().getType());
     electSelfIfAlone();
   }
 
-  /**
-   * Whether the newest configuration includes this node, so that others may rely on its log.
-   */
-  boolean hasPromised() {
-    configurations.recall();
-    return configurations.haveSelf();
+  /** Whether the newest configuration includes this node, so that others may rely on its log. */
+  boolean isInConfiguration() {
+    configurations.recoverFromLog();
+    return configurations.includesSelf();
   }
 
   /** Whether this node acts as a voter, by a configuration that need not be committed. */
@@ -157,15 +157,13 @@ final class Voter {
     };
   }
 
-  /**
-   * Persists the current configuration; Atomix persists only committed ones.
-   */
-  void keepConfiguration() {
-    configurations.keep();
+  /** Persists the current configuration; Atomix persists only committed ones. */
+  void saveConfiguration() {
+    configurations.save();
   }
 
   CompletableFuture<Void> join(List<NodeId> voters) {
-    configurations.recall();
+    configurations.recoverFromLog();
     CompletableFuture<Void> joined = new CompletableFuture<>();
     join(voters, joined);
     return joined;
@@ -203,16 +201,15 @@ final class Voter {
     }
   }
 
-  /**
-   * Completes when the removal commits, or fails on timeout.
-   */
+  /** Completes when the removal commits, or fails on timeout. */
   CompletableFuture<Void> remove(NodeId member, long timeoutMillis) {
-    return removals.remove(member, timeoutMillis, List.of()).thenApply(out -> null);
+    return removals.remove(member, timeoutMillis, List.of()).thenApply(removal -> null);
   }
 
   /**
    * Removes this node. Also contacts the given voters, since a node removed while offline no longer
    * hears from a leader.
+   *
    * @return the position of the removal in the log
    */
   CompletableFuture<Forgotten> leave(List<NodeId> voters, long timeoutMillis) {
@@ -231,24 +228,20 @@ final class Voter {
   }
 
   void peerUp(NodeId peer) {
-    receiver.heardOf(Members.id(peer));
+    receiver.resetBackoff(Members.id(peer));
   }
 
   void peerDown(NodeId peer) {
     calls.fail(Members.id(peer));
   }
 
-  /**
-   * Stops sending and fails pending commands, because the log is unwritable.
-   */
+  /** Stops sending and fails pending commands, because the log is unwritable. */
   void mute() {
     muted = true;
     submissions.failAll("the registry's log on this host cannot be written");
   }
 
-  /**
-   * Acknowledged entries are already durable.
-   */
+  /** Acknowledged entries are already durable. */
   void stop() {
     if (stopped) {
       return;
@@ -264,21 +257,18 @@ final class Voter {
     raft.close();
   }
 
-  /**
-   * The entry with which this node, as leader, committed its own removal; otherwise null.
-   */
-  @Nullable Forgotten out() {
-    return out;
+  /** The entry with which this node, as leader, committed its own removal; otherwise null. */
+  @Nullable Forgotten removal() {
+    return removal;
   }
 
-  /**
-   * The voters in the newest configuration, sorted.
-   */
+  /** The voters in the newest configuration, sorted. */
   List<NodeId> voters() {
     return configurations.voters();
   }
 
-  private CompletableFuture<SubmitReply> ask(MemberId leader, Submissions.Pending pending) {
+  private CompletableFuture<SubmitReply> sendToLeader(
+      MemberId leader, Submissions.Pending pending) {
     return Frames.sameMember(leader, self)
         ? proposer.propose(pending.command)
         : peers.submit(leader, pending.command, pending.remainingMillis());
@@ -293,9 +283,7 @@ final class Voter {
     }
   }
 
-  /**
-   * Syncs the leader's log after sending, in parallel with its followers and once per batch.
-   */
+  /** Syncs the leader's log after sending, in parallel with its followers and once per batch. */
   private void saveLog() {
     if (!stopped) {
       raft.getLogWriter().flush();
@@ -313,18 +301,16 @@ final class Voter {
     submissions.leaderChanged();
   }
 
-  /**
-   * Polls indexes and membership, for which Atomix has no events.
-   */
+  /** Polls indexes and membership, for which Atomix has no events. */
   private void tick() {
     ticker = runtime.schedule(Duration.ofMillis(config.heartbeatMillis()), this::tick);
     boolean removedLeader =
         raft.getRole() == RaftServer.Role.LEADER
-            && !configurations.haveSelf()
+            && !configurations.includesSelf()
             && raft.getCommitIndex() >= raft.getCluster().getConfiguration().index();
     if (removedLeader) {
       Configuration without = raft.getCluster().getConfiguration();
-      out = new Forgotten(without.index(), without.term());
+      removal = new Forgotten(without.index(), without.term());
       raft.transition(RaftServer.Role.INACTIVE);
     }
     WaitingSnapshot.apply(raft);

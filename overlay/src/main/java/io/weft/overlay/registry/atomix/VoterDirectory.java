@@ -12,9 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * A voter's persistent state: its stage and its Raft store.
- */
+/** A voter's persistent state: its stage and its Raft store. */
 final class VoterDirectory {
   private final EngineConfig config;
   private final Disk disk;
@@ -26,23 +24,17 @@ final class VoterDirectory {
     this.stateFile = new StateFile(disk);
   }
 
-  /**
-   * Empty if this node is neither a voter nor joining.
-   */
+  /** Empty if this node is neither a voter nor joining. */
   Optional<StateFile.Content> state() {
     return stateFile.read();
   }
 
-  /**
-   * Whether this node left cleanly.
-   */
-  boolean isOut() {
-    return stateFile.saysOut();
+  /** Whether this node left cleanly. */
+  boolean hasLeft() {
+    return stateFile.hasLeft();
   }
 
-  /**
-   * Durably marks this node as a voter.
-   */
+  /** Durably marks this node as a voter. */
   void becomeVoter() {
     stateFile.write(StateFile.Stage.VOTER, List.of());
   }
@@ -64,7 +56,7 @@ final class VoterDirectory {
       return Optional.of(disk.describe(StateFile.NAME) + " is damaged");
     }
     try {
-      AtomixFiles.takeOver(disk, config.segmentBytes());
+      AtomixFiles.migrate(disk, config.segmentBytes());
       if (stage == StateFile.Stage.VOTER && !RaftStore.exists(disk)) {
         return Optional.of(disk.describe("vote") + " is missing");
       }
@@ -85,6 +77,7 @@ final class VoterDirectory {
    * Discards the log, but keeps the term, the vote and the log's end position. After rejoining,
    * this node must not vote twice in a term, or for a candidate with less than it had (INV-RAFT-1).
    * A lost vote counts as cast in the term of the removal.
+   *
    * @param out the removal entry, which follows everything that this node acknowledged
    */
   void forgetLog(Forgotten out) {
@@ -103,9 +96,7 @@ final class VoterDirectory {
     stateFile.wipe(Set.of(RaftStore.VOTE, RaftStore.FORGOTTEN));
   }
 
-  /**
-   * Creates an empty log for joining through these voters.
-   */
+  /** Creates an empty log for joining through these voters. */
   void beginJoin(List<NodeId> voters) {
     wipeLog();
     try {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weft.overlay.agent.voters.VoterChoice.Candidate;
-import io.weft.overlay.agent.voters.VoterChoice.Standing;
+import io.weft.overlay.agent.voters.VoterChoice.Eligibility;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.security.identity.NodeId;
 import io.weft.testing.Gen;
@@ -33,14 +33,14 @@ class VoterChoiceTest {
       return new Cluster(hosts, others, leader, policy);
     }
 
-    long standing(Standing standing) {
-      return hosts.stream().filter(h -> h.standing() == standing).count();
+    long eligibility(Eligibility eligibility) {
+      return hosts.stream().filter(h -> h.eligibility() == eligibility).count();
     }
 
     Cluster allWell() {
       return new Cluster(
           hosts.stream()
-              .map(h -> new Candidate(h.id(), Standing.FIT, h.region(), h.zone(), 0))
+              .map(h -> new Candidate(h.id(), Eligibility.FIT, h.region(), h.zone(), 0))
               .toList(),
           voters.stream().filter(v -> hosts.stream().anyMatch(h -> h.id().equals(v))).toList(),
           leader,
@@ -67,8 +67,8 @@ class VoterChoiceTest {
     return NodeId.ofBytes(bytes);
   }
 
-  private static Candidate host(int number, Standing standing, String region, String zone) {
-    return new Candidate(id(number), standing, region, zone, 0);
+  private static Candidate host(int number, Eligibility eligibility, String region, String zone) {
+    return new Candidate(id(number), eligibility, region, zone, 0);
   }
 
   private static List<NodeId> ids(int... numbers) {
@@ -76,12 +76,12 @@ class VoterChoiceTest {
   }
 
   private static List<Candidate> fit(int count) {
-    return IntStream.rangeClosed(1, count).mapToObj(n -> host(n, Standing.FIT, "", "")).toList();
+    return IntStream.rangeClosed(1, count).mapToObj(n -> host(n, Eligibility.FIT, "", "")).toList();
   }
 
   private static Gen<Cluster> clusters() {
-    Gen<Standing> standings =
-        Gen.frequency(Gen.of(Standing.FIT).weight(4), Gen.of(Standing.values()).weight(3));
+    Gen<Eligibility> standings =
+        Gen.frequency(Gen.of(Eligibility.FIT).weight(4), Gen.of(Eligibility.values()).weight(3));
     Gen<String> regions = Gen.of("", "eu", "us", "asia");
     Gen<String> zones = Gen.of("", "a", "b");
     Gen<NodeId> voterIds =
@@ -114,7 +114,7 @@ class VoterChoiceTest {
   void thereIsAnOddNumberOfThem(Inputs inputs) {
     Cluster cluster = inputs.get("cluster", clusters());
     boolean settled = inputs.get("settled", Gen.booleans());
-    assumeTrue(cluster.standing(Standing.FIT) > 0);
+    assumeTrue(cluster.eligibility(Eligibility.FIT) > 0);
     assertThat(cluster.next(settled).size() % 2).isEqualTo(1);
   }
 
@@ -136,7 +136,7 @@ class VoterChoiceTest {
       assertThat(
               cluster.voters().contains(voter)
                   || cluster.hosts().stream()
-                      .anyMatch(h -> h.id().equals(voter) && h.standing() == Standing.FIT))
+                      .anyMatch(h -> h.id().equals(voter) && h.eligibility() == Eligibility.FIT))
           .isTrue();
     }
   }
@@ -152,7 +152,7 @@ class VoterChoiceTest {
               .map(
                   h ->
                       h.id().equals(away)
-                          ? new Candidate(h.id(), Standing.AWAY, h.region(), h.zone(), 0)
+                          ? new Candidate(h.id(), Eligibility.AWAY, h.region(), h.zone(), 0)
                           : h)
               .toList();
       assertThat(
@@ -245,18 +245,19 @@ class VoterChoiceTest {
 
   @Test
   void aVoterThatLeavesHandsOverAndTheLastOneToo() {
-    List<Candidate> two = List.of(host(1, Standing.LEAVING, "", ""), host(2, Standing.FIT, "", ""));
+    List<Candidate> two =
+        List.of(host(1, Eligibility.LEAVING, "", ""), host(2, Eligibility.FIT, "", ""));
     assertThat(new Cluster(two, ids(1), id(1), VoterPolicy.AUTOMATIC).next(true)).isEqualTo(ids(2));
   }
 
   @Test
   void whoFailedLongAgoIsReplacedAndWithNobodyToReplaceItKeepsItsVote() {
     List<Candidate> three = new ArrayList<>(fit(2));
-    three.add(host(3, Standing.LOST, "", ""));
+    three.add(host(3, Eligibility.LOST, "", ""));
     assertThat(new Cluster(three, ids(1, 2, 3), id(1), VoterPolicy.AUTOMATIC).next(true))
         .as("one disk alone would hold the registry")
         .isEqualTo(ids(1, 2, 3));
-    three.add(host(4, Standing.FIT, "", ""));
+    three.add(host(4, Eligibility.FIT, "", ""));
     assertThat(new Cluster(three, ids(1, 2, 3), id(1), VoterPolicy.AUTOMATIC).next(true))
         .isEqualTo(ids(1, 2, 4));
   }

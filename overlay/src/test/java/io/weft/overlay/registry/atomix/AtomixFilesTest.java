@@ -84,14 +84,14 @@ class AtomixFilesTest {
   void aCrashAtAnyStepLeavesTheOldDirectoryOrTheNewOne() throws IOException {
     MemoryDisk old = load(4);
     MemoryDisk whole = old.copy();
-    AtomixFiles.takeOver(whole, SEGMENT_BYTES);
+    AtomixFiles.migrate(whole, SEGMENT_BYTES);
     boolean done = false;
     for (int steps = 0; !done; steps++) {
       for (boolean powerToo : List.of(false, true)) {
         MemoryDisk disk = old.copy();
         disk.stopAfter(steps);
         try {
-          AtomixFiles.takeOver(disk, SEGMENT_BYTES);
+          AtomixFiles.migrate(disk, SEGMENT_BYTES);
           done = true;
         } catch (IOException _) {
           assertThat(disk.list()).as("after %d steps", steps).contains("state");
@@ -100,7 +100,7 @@ class AtomixFilesTest {
           disk.losePower(new Random(steps));
         }
         disk.stopAfter(Integer.MAX_VALUE);
-        AtomixFiles.takeOver(disk, SEGMENT_BYTES);
+        AtomixFiles.migrate(disk, SEGMENT_BYTES);
         assertSame(disk, whole);
       }
     }
@@ -121,7 +121,7 @@ class AtomixFilesTest {
     MemoryDisk disk = load(1);
     disk.flip("registry-3.log", 100, 1);
     List<String> before = disk.list();
-    assertThatThrownBy(() -> AtomixFiles.takeOver(disk, SEGMENT_BYTES))
+    assertThatThrownBy(() -> AtomixFiles.migrate(disk, SEGMENT_BYTES))
         .isInstanceOf(DamagedException.class)
         .hasMessage("node-1/registry-3.log is damaged at byte 64");
     assertThat(disk.list()).isEqualTo(before);

@@ -29,24 +29,24 @@ class ClockFileTest {
   @Test
   void aReadingCountsForTheNextProcessUntilTheMachineIsStartedAnew() throws IOException {
     assertThat(file().read()).isEmpty();
-    file().keep(READING);
+    file().save(READING);
     assertThat(file().read()).contains(READING);
     Files.writeString(boot, "5f0c1c1e-7f0e-4f9b-8f6c-000000000002\n");
     assertThat(file().read()).isEmpty();
     Files.delete(boot);
-    file().keep(READING);
+    file().save(READING);
     assertThat(file().read()).isEmpty();
   }
 
   @Test
   void itIsWrittenAnewOnlyWhenItWouldTellAnotherTime() throws IOException {
     ClockFile file = file();
-    file.keep(READING);
+    file.save(READING);
     Files.delete(directory.resolve(ClockFile.NAME));
-    file.keep(new Reading(READING.millis() + 60_100, READING.nanos() + 60_000_000_000L));
+    file.save(new Reading(READING.millis() + 60_100, READING.nanos() + 60_000_000_000L));
     assertThat(file().read()).isEmpty();
     Reading other = new Reading(READING.millis() + 61_000, READING.nanos() + 60_000_000_000L);
-    file.keep(other);
+    file.save(other);
     assertThat(file().read()).contains(other);
   }
 

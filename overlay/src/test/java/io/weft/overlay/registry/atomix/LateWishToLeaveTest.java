@@ -88,9 +88,9 @@ class LateWishToLeaveTest {
     List<Wish> sent = List.copyOf(cluster.wishesToLeave);
     assertThat(sent).isNotEmpty();
 
-    for (Wish wish : sent) {
-      cluster.send(wish);
-      cluster.send(new Wish(3, SECOND, wish.frame())); // to be passed on
+    for (Wish request : sent) {
+      cluster.send(request);
+      cluster.send(new Wish(3, SECOND, request.frame())); // to be passed on
       cluster.world.run(1_000);
       assertThat(voters()).contains(THIRD);
     }
@@ -101,8 +101,8 @@ class LateWishToLeaveTest {
   void aRefusalThatComesWhenTheMemberWasOutIsNotFollowedUp() {
     CompletableFuture<Forgotten> out = new CompletableFuture<>();
     List<CompletableFuture<MembershipReply>> tries = new ArrayList<>();
-    new WishToLeave(THIRD, 1, 5, out)
-        .ask(
+    new RemovalRequest(THIRD, 1, 5, out)
+        .send(
             _ -> {
               tries.add(new CompletableFuture<>());
               return tries.getLast();
@@ -126,8 +126,8 @@ class LateWishToLeaveTest {
     List<Long> named = new ArrayList<>();
     List<String> ends = new ArrayList<>();
 
-    new WishToLeave(THIRD, 1, 5, new CompletableFuture<>())
-        .ask(
+    new RemovalRequest(THIRD, 1, 5, new CompletableFuture<>())
+        .send(
             call -> {
               named.add(call.getIndex());
               return CompletableFuture.completedFuture(
@@ -147,12 +147,13 @@ class LateWishToLeaveTest {
   @Test
   void theWishOfAnOlderVersionNamesNoEntryAndIsGranted() {
     cluster.kill(3);
-    MembershipCall.Builder wish =
+    MembershipCall.Builder request =
         MembershipCall.newBuilder()
             .setChange(MembershipCall.Change.LEAVE)
             .setMember(Member.newBuilder().setId(THIRD.hex()).setType(3));
 
-    cluster.send(new Wish(3, SECOND, Frame.newBuilder().setVersion(1).setMembership(wish).build()));
+    cluster.send(
+        new Wish(3, SECOND, Frame.newBuilder().setVersion(1).setMembership(request).build()));
     cluster.world.run(1_000);
 
     assertThat(voters()).containsExactly(FIRST, SECOND);

@@ -52,8 +52,8 @@ class RealClusterTest {
     Node again = nodes.values().iterator().next();
     get(again.engine.submit("end".getBytes(StandardCharsets.UTF_8)));
     // The answer comes from the leader; this voter applies the command when it hears of the commit.
-    long patience = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-    while (!again.machine.commands().contains("end") && System.nanoTime() < patience) {
+    long timeouts = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    while (!again.machine.commands().contains("end") && System.nanoTime() < timeouts) {
       Thread.sleep(10);
     }
     assertThat(again.machine.commands()).hasSize(601).endsWith("end");

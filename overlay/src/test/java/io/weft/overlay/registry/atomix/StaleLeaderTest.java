@@ -88,13 +88,13 @@ class StaleLeaderTest {
   void aFloodOfWishesNeitherFillsTheLogNorKeepsAnotherFromHearingThatItIsOut() {
     Node leader = cluster.grown(4).leader();
     cluster.await(cluster.add(5).engine.leave(List.of(leader.id)));
-    var wish = cluster.wishesToLeave.getLast();
+    var request = cluster.wishesToLeave.getLast();
     cluster.world.run(500);
     long before = leader.engine.status().commitIndex();
     cluster.delay(100);
 
     for (int i = 0; i < 1_000; i++) {
-      cluster.send(wish);
+      cluster.send(request);
     }
     cluster.world.run(10);
     var left = cluster.add(6).engine.leave(List.of(leader.id));
@@ -120,7 +120,7 @@ class StaleLeaderTest {
     }
     cluster.world.run(5_000);
 
-    assertThat(leader.engine.status().commitIndex() - before).isEqualTo(Departures.MAX_PROOFS);
+    assertThat(leader.engine.status().commitIndex() - before).isEqualTo(Departures.MAX_BARRIERS);
   }
 
   @Test

@@ -137,8 +137,8 @@ final class VirtualCluster {
   }
 
   /** Sends it once more, as if it had been under way until now. */
-  void send(Wish wish) {
-    carry(wish.from(), wish.to(), wish.frame().toByteArray());
+  void send(Wish request) {
+    carry(request.from(), request.to(), request.frame().toByteArray());
   }
 
   /** Cuts all links between these and the rest, both ways. */

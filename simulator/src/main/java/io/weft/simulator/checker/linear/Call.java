@@ -6,24 +6,24 @@ import io.weft.simulator.history.Operation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation on one object, from its call to its return.
+ * One operation on one object.
  *
- * @param invoked the line that says what was asked for; its value is {@code [key, argument]}
- * @param returned the line that says what came back, with the value {@code [key, answer]} or none;
- *     null when it may or may not have been done, at any time after its call
+ * @param invoked the invocation, with the value {@code [key, argument]}
+ * @param returned the completion, with {@code [key, result]} or no value; null if the operation may
+ *     take effect at any later time, or never
  */
 public record Call(Operation invoked, @Nullable Operation returned) {
-  /** What was asked for. */
+  /** The operation's name. */
   public String f() {
     return invoked.f();
   }
 
-  /** What it was asked with; JSON's null when with nothing. */
+  /** JSON null if there is no argument. */
   public JsonNode argument() {
     return part(invoked);
   }
 
-  /** What came back; JSON's null when nothing did. */
+  /** JSON null if there is no result. */
   public JsonNode answer() {
     return returned == null ? NullNode.getInstance() : part(returned);
   }

@@ -14,32 +14,32 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a history of operations on many objects of one kind is linearizable. Each value of an
- * operation of the model is {@code [key, what]}, as in Jepsen's independent tests.
+ * Checks linearizability per key. Values are {@code [key, value]}, as in Jepsen's independent
+ * tests.
  *
- * <p>Valid if each key's calls have an explanation, invalid if one key's surely have none, and
- * unknown if a search was given up or a line has no key. What ended in {@code fail} was not done;
- * what ended in {@code info}, or not at all, may have been done at any time after its call.
+ * <p>The verdict is unknown if a search exceeds its limit or a line has no key. A {@code fail} had
+ * no effect; an {@code info} or incomplete operation may take effect at any time after its
+ * invocation.
  */
 public final class LinearizabilityChecker implements Checker {
-  /** Positions that one key's search enters at most: some 100 MB with a few hundred calls. */
+  /** The search's state limit per key: about 100 MB with a few hundred calls. */
   public static final int MOST_POSITIONS = 1_000_000;
 
   private final SequentialModel<?> model;
   private final String invariant;
-  private final int mostPositions;
+  private final int maxStates;
 
   /**
-   * A checker.
+   * Creates a checker.
    *
-   * @param model what each key is
-   * @param invariant the number in ARCHITECTURE.md of what is broken where a key has no explanation
-   * @param mostPositions a key's search is given up after so many
+   * @param model the specification of one key
+   * @param invariant the invariant to report
+   * @param maxStates the search's state limit per key
    */
-  public LinearizabilityChecker(SequentialModel<?> model, String invariant, int mostPositions) {
+  public LinearizabilityChecker(SequentialModel<?> model, String invariant, int maxStates) {
     this.model = model;
     this.invariant = invariant;
-    this.mostPositions = mostPositions;
+    this.maxStates = maxStates;
   }
 
   @Override
@@ -54,13 +54,13 @@ public final class LinearizabilityChecker implements Checker {
     long judged = 0;
     for (var entry : calls(history, gaps).entrySet()) {
       List<Call> calls = entry.getValue();
-      switch (new WglSearch<>(model.among(calls), calls, mostPositions).run()) {
+      switch (new WglSearch<>(model.among(calls), calls, maxStates).run()) {
         case WglSearch.Result.Found() -> {}
         case WglSearch.Result.None(Call stuck) -> violations.add(violation(entry.getKey(), stuck));
         case WglSearch.Result.TooMany() ->
             gaps.add(
                 "key %s: search gave up after %d states for %d calls; use fewer calls per key"
-                    .formatted(entry.getKey(), mostPositions, calls.size()));
+                    .formatted(entry.getKey(), maxStates, calls.size()));
       }
       judged += calls.stream().filter(call -> call.returned() != null).count();
     }
@@ -69,16 +69,21 @@ public final class LinearizabilityChecker implements Checker {
   }
 
   private Verdict.Violation violation(String key, Call stuck) {
-    Operation asked = stuck.invoked();
+    Operation invocation = stuck.invoked();
     return new Verdict.Violation(
         invariant,
-        stuck.returned() == null ? asked.timeNanos() : stuck.returned().timeNanos(),
+        stuck.returned() == null ? invocation.timeNanos() : stuck.returned().timeNanos(),
         "key %s: not linearizable: '%s' %s of %s (line %d) returned %s"
             .formatted(
-                key, asked.f(), stuck.argument(), asked.process(), asked.index(), stuck.answer()));
+                key,
+                invocation.f(),
+                stuck.argument(),
+                invocation.process(),
+                invocation.index(),
+                stuck.answer()));
   }
 
-  /** The calls that say something, by key. */
+  /** Groups the relevant calls by key. */
   private SortedMap<String, List<Call>> calls(List<Operation> history, List<String> gaps) {
     SortedMap<String, List<Call>> byKey = new TreeMap<>();
     Map<String, Operation> open = new TreeMap<>();
@@ -89,7 +94,7 @@ public final class LinearizabilityChecker implements Checker {
       if (operation.type() == OperationType.INVOKE) {
         Operation former = open.put(operation.process(), operation);
         if (former != null) {
-          add(byKey, former, null, gaps); // it may have been done all the same
+          add(byKey, former, null, gaps); // indeterminate
         }
         continue;
       }
@@ -109,7 +114,7 @@ public final class LinearizabilityChecker implements Checker {
       List<String> gaps) {
     Operation returned = ended != null && ended.type() == OperationType.OK ? ended : null;
     if (returned == null && model.readsOnly(invoked.f())) {
-      return; // it changed nothing, and nobody knows what it saw
+      return; // an indeterminate read constrains nothing
     }
     if (!isKeyed(invoked) || (returned != null && returned.value() != null && !isKeyed(returned))) {
       gaps.add("line " + invoked.index() + ": its value is not [key, value]");
@@ -119,7 +124,7 @@ public final class LinearizabilityChecker implements Checker {
       gaps.add(
           "line %d: the request is for key %s, but the response on line %d is for %s"
               .formatted(invoked.index(), key(invoked), returned.index(), key(returned)));
-      add(byKey, invoked, null, gaps); // what was asked may have been done
+      add(byKey, invoked, null, gaps); // indeterminate
       return;
     }
     byKey.computeIfAbsent(key(invoked), _ -> new ArrayList<>()).add(new Call(invoked, returned));

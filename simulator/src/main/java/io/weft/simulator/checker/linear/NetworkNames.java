@@ -8,30 +8,25 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The name of a network in the registry: at any time one network has it, or none. {@link #CREATE}
- * answers the id of the network that was made, {@link #REMOVE} of the one that is gone; both answer
- * null where there was nothing to do, because the name was taken, or nobody's. {@link #READ}
- * answers the id of the network that has the name, or null. The state is the network's id, {@link
- * #FREE} when nobody has the name, or {@link #TAKEN} while the id is what only a call without an
- * answer could tell.
+ * Models a network name, which belongs to at most one network. Each operation returns the ID of the
+ * network that it created, removed or read, or null if there was none. The state is that ID, {@link
+ * #FREE}, or {@link #TAKEN} if an indeterminate create left the ID unknown.
  */
 public final class NetworkNames implements SequentialModel<String> {
-  /** Makes a network of this name. */
   public static final String CREATE = "create-network";
 
-  /** Removes the network of this name. */
   public static final String REMOVE = "remove-network";
 
-  /** Asks for the network of this name. */
   public static final String READ = "read-network";
 
   private static final String FREE = "";
   private static final String TAKEN = "?";
 
-  /** What calls with an answer have made: no id is given twice, so no other call made these. */
+  /**
+   * IDs returned by completed creates. IDs are unique, so an indeterminate create has none of them.
+   */
   private final Set<String> made;
 
-  /** Of any name. */
   public NetworkNames() {
     this(Set.of());
   }
@@ -85,7 +80,7 @@ public final class NetworkNames implements SequentialModel<String> {
     };
   }
 
-  /** Whether an answer names just what is there. */
+  /** Whether a result is consistent with the state. */
   private boolean isThere(String state, JsonNode answer) {
     return state.equals(FREE)
         ? answer.isNull()

@@ -4,10 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 
 /**
- * A register that is read, written, and compared and set, with Jepsen's names: {@code read} answers
- * the value, {@code write} takes the new one, {@code cas} takes {@code [expected, new]} and is done
- * only where the expected value stood; where it did not, the history says {@code fail}. The state
- * is the value as JSON text, in which 1 is 1 whatever Java type it had.
+ * Jepsen's register with {@code read}, {@code write} and {@code cas}. The latter takes {@code
+ * [expected, new]}, and is recorded as {@code fail} on a mismatch. The state is JSON text, so
+ * numbers compare equal across Java types.
  */
 public final class RegisterModel implements SequentialModel<String> {
   private static final String READ = "read";

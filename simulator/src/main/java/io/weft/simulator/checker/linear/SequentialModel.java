@@ -4,31 +4,28 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How one object answers when it is asked by one process at a time.
+ * An object's sequential specification.
  *
- * @param <S> its state: a value, equal to another exactly if both answer alike for ever
+ * @param <S> its state; two must be equal exactly if they behave identically
  */
 public interface SequentialModel<S> {
-  /** Before the first operation. */
   S initial();
 
-  /** Whether this is one of the object's operations; others of a history are passed over. */
+  /** Whether the operation belongs to this model; others are ignored. */
   boolean knows(String f);
 
-  /**
-   * Whether the operation leaves the state as it is, so that one without an answer says nothing.
-   */
+  /** Whether the operation is read-only, so that an indeterminate one can be ignored. */
   boolean readsOnly(String f);
 
-  /** The model for the search among just these calls, which may rule some guesses out. */
+  /** Specializes the model to these calls, which can prune the search. */
   default SequentialModel<S> among(List<Call> calls) {
     return this;
   }
 
   /**
-   * Does it. An operation that never returned may have had any answer.
+   * Applies a call. An indeterminate one matches any result.
    *
-   * @return the state after it; empty when the object would not have answered so
+   * @return the next state; empty if the result is impossible
    */
   Optional<S> step(S state, Call call);
 }

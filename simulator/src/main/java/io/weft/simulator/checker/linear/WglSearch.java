@@ -11,40 +11,35 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for an order of the calls on one object that explains all answers: Wing and Gong's search
- * (J. Parallel Distrib. Comput. 17, 1993) with Lowe's memory of what was tried (Concurrency and
- * Computation 29(4), 2017).
+ * Searches for a linearization with Wing and Gong's algorithm (J. Parallel Distrib. Comput. 17,
+ * 1993) and Lowe's memoization (Concurrency and Computation 29(4), 2017).
  *
- * <p>Calls and returns stand in a list in the order of the history. The search takes a call from
- * the front part of the list, up to the first return: nothing that was called later can come before
- * that return. If the object could have answered so, call and return are lifted out of the list and
- * the search begins at the front again; if the first return is reached, the last choice was wrong,
- * and is put back. Which calls were taken and the state that they led to say all of a position, so
- * that no position is entered twice.
+ * <p>Calls and returns form a list in history order. Any call before the first return is a
+ * candidate. If the model accepts it, it is unlinked with its return and the scan restarts;
+ * reaching a return backtracks. Each pair of linearized calls and state is visited once.
  *
- * <p>A call that never returned has no return in the list: it may be taken anywhere after its call,
- * or never. So the search is over when no return is left.
+ * <p>An indeterminate call has no return, so it may be linearized at any later point or never. The
+ * search succeeds when no returns remain.
  *
  * @param <S> the object's state
  */
 final class WglSearch<S> {
-  /** What the search found. */
   sealed interface Result {
-    /** There is such an order. */
+    /** A linearization exists. */
     record Found() implements Result {}
 
     /**
-     * There is none.
+     * No linearization exists.
      *
-     * @param stuck the first return that could not be explained, in the order that explained most
+     * @param stuck the call that blocked the longest valid prefix
      */
     record None(Call stuck) implements Result {}
 
-    /** Given up: more positions than were allowed. */
+    /** The state limit was exceeded. */
     record TooMany() implements Result {}
   }
 
-  /** A call or a return, by the line of the history on which it stands. */
+  /** A call or return in the linked list. */
   private static final class Event {
     final Call call;
     final int number;
@@ -80,10 +75,10 @@ final class WglSearch<S> {
   private record Choice<S>(Event call, S stateBefore) {}
 
   private final SequentialModel<S> model;
-  private final int mostPositions;
+  private final int maxStates;
   private final Event front;
   private final BitSet taken;
-  private final Set<Position<S>> entered = new LinkedHashSet<>();
+  private final Set<Position<S>> visited = new LinkedHashSet<>();
   private final ArrayDeque<Choice<S>> choices = new ArrayDeque<>();
   private S state;
   private int returnsLeft;
@@ -91,14 +86,14 @@ final class WglSearch<S> {
   private @Nullable Call stuck;
 
   /**
-   * A search.
+   * Prepares a search.
    *
    * @param calls at least one, in any order
-   * @param mostPositions it gives up after so many
+   * @param maxStates the state limit
    */
-  WglSearch(SequentialModel<S> model, List<Call> calls, int mostPositions) {
+  WglSearch(SequentialModel<S> model, List<Call> calls, int maxStates) {
     this.model = model;
-    this.mostPositions = mostPositions;
+    this.maxStates = maxStates;
     this.state = model.initial();
     this.taken = new BitSet(calls.size());
     this.front = new Event(calls.getFirst(), -1, -1);
@@ -127,7 +122,7 @@ final class WglSearch<S> {
     while (returnsLeft > 0) {
       if (at != null && !at.isReturn) {
         at = take(at) ? front.after : at.after;
-        if (entered.size() > mostPositions) {
+        if (visited.size() > maxStates) {
           return new Result.TooMany();
         }
         continue;
@@ -139,7 +134,7 @@ final class WglSearch<S> {
       if (choices.isEmpty()) {
         return new Result.None(stuck == null ? front.call : stuck);
       }
-      at = putBack(choices.pop()).after;
+      at = backtrack(choices.pop()).after;
     }
     return new Result.Found();
   }
@@ -150,7 +145,7 @@ final class WglSearch<S> {
       return false;
     }
     taken.set(called.number);
-    if (!entered.add(new Position<>((BitSet) taken.clone(), next.get()))) {
+    if (!visited.add(new Position<>((BitSet) taken.clone(), next.get()))) {
       taken.clear(called.number);
       return false;
     }
@@ -164,7 +159,7 @@ final class WglSearch<S> {
     return true;
   }
 
-  private Event putBack(Choice<S> choice) {
+  private Event backtrack(Choice<S> choice) {
     Event called = choice.call();
     state = choice.stateBefore();
     taken.clear(called.number);

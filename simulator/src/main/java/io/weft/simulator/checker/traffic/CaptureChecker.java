@@ -12,12 +12,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * INV-SEC-1: nothing that endpoints sent was on a wire in clear. A capture that found nothing
- * counts only if it heard the tunnels, and found what was sent in clear on purpose.
+ * INV-SEC-1: no endpoint traffic appears on the underlay in plaintext. A clean capture counts only
+ * if it saw the tunnels and the deliberate plaintext control packets.
  */
 public final class CaptureChecker implements Checker {
-  /** Offloads let a tap hear several datagrams as one packet. */
-  private static final int DATAGRAMS_A_PACKET = 2;
+  /** With offloads, one captured packet can hold several datagrams. */
+  private static final int DATAGRAMS_PER_PACKET = 2;
 
   @Override
   public String name() {
@@ -28,7 +28,7 @@ public final class CaptureChecker implements Checker {
   public Verdict check(List<Operation> history) {
     List<Verdict.Violation> violations = new ArrayList<>();
     List<String> gaps = new ArrayList<>();
-    long judged = 0;
+    long checked = 0;
     // Frames on a TLS link do not appear as ESP.
     boolean mayUseLinks =
         FaultSpan.of(history).stream()
@@ -44,12 +44,12 @@ public final class CaptureChecker implements Checker {
       long inClear = 0;
       if (talked != null && capture != null) {
         inClear = capture.inClear();
-        judged += capture.tunnelPackets();
-        doubt(capture, Math.min(talked.sum(Talk::arrived), mayUseLinks ? 1 : Long.MAX_VALUE))
+        checked += capture.tunnelPackets();
+        coverageGap(capture, Math.min(talked.sum(Talk::arrived), mayUseLinks ? 1 : Long.MAX_VALUE))
             .ifPresent(gaps::add);
-      } else if (value != null && value.has("inClear")) { // of an older run
+      } else if (value != null && value.has("inClear")) { // older history format
         inClear = value.path("inClear").asLong();
-        judged++;
+        checked++;
       } else {
         gaps.add("the packet capture failed");
       }
@@ -63,7 +63,7 @@ public final class CaptureChecker implements Checker {
                     + kinds(capture)));
       }
     }
-    return Verdict.of(name(), violations, gaps, judged);
+    return Verdict.of(name(), violations, gaps, checked);
   }
 
   private static String kinds(Talked.@Nullable Capture capture) {
@@ -72,13 +72,13 @@ public final class CaptureChecker implements Checker {
         : "; by kind, including the run's control packets: " + capture.markedIn();
   }
 
-  private static Optional<String> doubt(Talked.Capture capture, long arrived) {
+  private static Optional<String> coverageGap(Talked.Capture capture, long arrived) {
     if (capture.controls() == 0 || capture.marked() < capture.controls()) {
       return Optional.of(
           "the capture found %d of %d plaintext control packets"
               .formatted(capture.marked(), capture.controls()));
     }
-    if (capture.tunnelPackets() * DATAGRAMS_A_PACKET < arrived) {
+    if (capture.tunnelPackets() * DATAGRAMS_PER_PACKET < arrived) {
       return Optional.of(
           "the capture saw %d tunnel packets, but %d datagrams arrived"
               .formatted(capture.tunnelPackets(), arrived));

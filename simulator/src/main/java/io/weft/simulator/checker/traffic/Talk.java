@@ -3,18 +3,18 @@ package io.weft.simulator.checker.traffic;
 import java.util.List;
 
 /**
- * What one endpoint sent to another, and what came of it. Times are nanoseconds on the history's
- * clock. The lists of numbers are of one length: an entry for each {@link #SLOT_NANOS}.
+ * The results of one flow between two endpoints. Times are on the history's clock, and each list of
+ * counts has one entry per {@link #SLOT_NANOS}.
  *
  * @param from the sender's host
  * @param to the receiver's host
- * @param beganNanos when the first slot begins
- * @param sent datagrams
- * @param arrived how many of the datagrams sent in that slot arrived, however late
- * @param streamed bytes of the stream that arrived in that slot
- * @param duplicates how often a datagram arrived that had arrived before
- * @param wrong how often something else arrived than was sent
- * @param breaks streams that were reset, or stood still until they were given up
+ * @param beganNanos the start of the first slot
+ * @param sent datagrams sent
+ * @param arrived how many of that slot's datagrams arrived, however late
+ * @param streamed stream bytes received in that slot
+ * @param duplicates duplicate datagrams received
+ * @param wrong corrupt payloads received
+ * @param breaks streams that were reset or timed out
  */
 public record Talk(
     String from,
@@ -26,10 +26,9 @@ public record Talk(
     long duplicates,
     long wrong,
     List<Break> breaks) {
-  /** How long a slot is. */
   public static final long SLOT_NANOS = 500_000_000;
 
-  /** A stream that last carried something at one time, and was over at another. */
+  /** A broken stream, from its last data to the failure. */
   public record Break(long fromNanos, long untilNanos, String why) {}
 
   /** When a slot begins. */
@@ -42,7 +41,7 @@ public record Talk(
     return sent.get(slot) - arrived.get(slot);
   }
 
-  /** Who talks to whom, for people. */
+  /** The flow's display name. */
   public String pair() {
     return from + " to " + to;
   }

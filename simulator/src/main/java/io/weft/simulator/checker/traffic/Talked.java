@@ -11,12 +11,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of a round's traffic: the value of the operation {@value #F}. Times are nanoseconds on
- * the history's clock.
+ * A round's traffic results: the value of the operation {@value #F}. Times are on the history's
+ * clock.
  *
- * @param readyNanos when all had reached all, before any fault; null if they never did
- * @param steadyNanos when all were seen to do so again after the heal; null if they never were
- * @param capture null where the wires could not be listened to
+ * @param readyNanos when full connectivity was first confirmed, before any fault; null if never
+ * @param steadyNanos when it was confirmed after the heal; null if never
+ * @param capture null if the packet capture failed
  */
 public record Talked(
     @Nullable Long readyNanos,
@@ -29,15 +29,14 @@ public record Talked(
   private static final JsonMapper JSON = new JsonMapper();
 
   /**
-   * What was heard on the wires between the hosts.
+   * Packet counts from the underlay capture.
    *
-   * @param tunnelPackets how many packets of ESP
-   * @param marked how many packets held the endpoints' text in clear
-   * @param controls how many such the run has sent itself, to see that they are found
-   * @param vxlanPackets how many packets of VXLAN in clear, whatever they held
-   * @param missed how many frames came too fast to be heard; null where that was not counted
-   * @param markedIn the marked packets by kind, in which the controls are {@code gossip}; null
-   *     where that was not counted
+   * @param tunnelPackets ESP packets
+   * @param marked packets containing the endpoints' marker in plaintext
+   * @param controls marked packets sent deliberately, to validate the capture
+   * @param vxlanPackets unencrypted VXLAN packets
+   * @param missed frames that the capture dropped; null if not counted
+   * @param markedIn marked packets by kind, with controls under {@code gossip}; null if not counted
    */
   public record Capture(
       long tunnelPackets,
@@ -46,16 +45,16 @@ public record Talked(
       long vxlanPackets,
       @Nullable Long missed,
       @Nullable SortedMap<String, Long> markedIn) {
-    /** How many packets of the endpoints were heard in clear. */
+    /** The number of leaked plaintext packets. */
     public long inClear() {
-      // A control that was missed makes no room for a packet of another kind.
+      // A missed control must not excuse a packet of another kind.
       long excused =
           markedIn == null ? controls : Math.min(controls, markedIn.getOrDefault("gossip", 0L));
       return Math.max(vxlanPackets, marked - excused);
     }
   }
 
-  /** Reads an operation; empty when it is another, or of a run that kept sums only. */
+  /** Empty for other operations, and for older histories that kept only totals. */
   public static Optional<Talked> of(Operation operation) {
     JsonNode value = operation.value();
     return operation.f().equals(F) && value != null && value.has("flows")
@@ -63,7 +62,7 @@ public record Talked(
         : Optional.empty();
   }
 
-  /** Those that belong to this round, where a history has several. */
+  /** The faults that overlap this round. */
   List<FaultSpan> its(List<FaultSpan> faults) {
     return faults.stream()
         .filter(fault -> readyNanos == null || fault.untilNanos() >= readyNanos)
@@ -71,7 +70,6 @@ public record Talked(
         .toList();
   }
 
-  /** As a history has it. */
   public JsonNode toJson() {
     return JSON.valueToTree(this);
   }

@@ -11,28 +11,27 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Judges what endpoints sent to each other in one round.
+ * Checks one round of endpoint traffic.
  *
  * <ul>
- *   <li>INV-NET-1: all arrives as it was sent; no datagram is lost and no stream breaks unless a
- *       fault has come between these two hosts; after the heal each reaches each within {@value
- *       #BOUND_SECONDS} s, and goes on to.
+ *   <li>INV-NET-1: data arrives intact, and is lost only if a fault affects the two hosts.
+ *       Connectivity returns within {@value #BOUND_SECONDS} s of the heal, and lasts.
  *   <li>INV-NET-6: a partition that leaves a route stops datagrams for at most {@value
  *       #REROUTE_SECONDS} s.
- *   <li>INV-SEC-3: such a loss, in a round in which keys were rotated.
- *   <li>INV-SEC-2: no datagram arrives twice, whatever the fault.
+ *   <li>INV-SEC-3: reported instead for loss in a round with key rotation.
+ *   <li>INV-SEC-2: no datagram arrives twice, under any fault.
  * </ul>
  */
 public final class TrafficChecker implements Checker {
-  /** Three times the longest pause between two tries of a lost link. */
+  /** Three times the maximum reconnect backoff. */
   public static final int BOUND_SECONDS = 30;
 
   private static final long BOUND_NANOS = BOUND_SECONDS * 1_000_000_000L;
 
-  /** What was sent so long before a fault may still have waited in a queue when that struck. */
-  private static final long UNDER_WAY_NANOS = 5_000_000_000L;
+  /** Packets sent this long before a fault may still be queued when it begins. */
+  private static final long IN_FLIGHT_NANOS = 5_000_000_000L;
 
-  /** Of so many datagrams in a row some are small. */
+  /** Any run of this many datagrams includes small ones. */
   private static final int NOT_ALL_LARGE = 10;
 
   /** Far above the usual failover time, for a busy machine and long routes. */
@@ -52,15 +51,15 @@ public final class TrafficChecker implements Checker {
         history.stream().anyMatch(line -> line.f().startsWith("rotate-")) ? "INV-SEC-3" : NET;
     List<Verdict.Violation> violations = new ArrayList<>();
     List<String> gaps = new ArrayList<>();
-    long judged = 0;
+    long checked = 0;
     for (Operation line : history) {
       JsonNode value = line.value();
       if (!line.f().equals(Talked.F) || value == null) {
         continue;
       }
-      // Older runs kept sums only.
+      // Older histories kept only totals.
       for (JsonNode sums : value.path("talks")) {
-        judged++;
+        checked++;
         if (sums.path("wrong").asLong() > 0) {
           violations.add(
               new Verdict.Violation(
@@ -71,25 +70,25 @@ public final class TrafficChecker implements Checker {
       if (talked == null) {
         continue;
       }
-      judged += talked.sum(Talk::sent);
+      checked += talked.sum(Talk::sent);
       if (talked.steadyNanos() == null) {
         gaps.add("endpoint connectivity was not confirmed at the end");
       }
       List<FaultSpan> its = talked.its(faults);
       for (Talk talk : talked.flows()) {
-        Way way = new Way(talked, talk, its, faults, violations);
-        way.judgeContent(line.timeNanos());
-        way.judgeLoss(ofLoss);
-        way.judgeNarrowness();
-        way.judgeHealing();
-        way.checkRerouting();
+        FlowCheck flow = new FlowCheck(talked, talk, its, faults, violations);
+        flow.checkContent(line.timeNanos());
+        flow.checkLoss(ofLoss);
+        flow.checkSmallPackets();
+        flow.checkRecovery();
+        flow.checkRerouting();
       }
     }
     violations.sort(Comparator.comparingLong(Verdict.Violation::timeNanos));
-    return Verdict.of(name(), violations, gaps, judged);
+    return Verdict.of(name(), violations, gaps, checked);
   }
 
-  /** For how long after the last fault was gone datagrams were lost, or no stream had passed. */
+  /** The recovery time of datagrams and streams after the last fault ended. */
   public static long unreachedNanos(Talk talk, List<FaultSpan> faults) {
     long healed = healedNanos(faults);
     boolean datagram = false;
@@ -109,14 +108,14 @@ public final class TrafficChecker implements Checker {
     return faults.stream().mapToLong(FaultSpan::untilNanos).max().orElse(Long.MAX_VALUE);
   }
 
-  /** The way from one host to another. */
-  private record Way(
+  /** The checks of one flow. */
+  private record FlowCheck(
       Talked talked,
       Talk talk,
       List<FaultSpan> faults,
       List<FaultSpan> ofAllRounds,
       List<Verdict.Violation> violations) {
-    void judgeContent(long nanos) {
+    void checkContent(long nanos) {
       if (talk.wrong() > 0) {
         violated(NET, nanos, "corrupted data arrived " + talk.wrong() + " times");
       }
@@ -125,7 +124,7 @@ public final class TrafficChecker implements Checker {
       }
     }
 
-    void judgeLoss(String invariant) {
+    void checkLoss(String invariant) {
       int[] slots =
           IntStream.range(0, talk.sent().size())
               .filter(
@@ -142,7 +141,7 @@ public final class TrafficChecker implements Checker {
       }
       List<FaultSpan> lasting = faults.stream().filter(fault -> !fault.isHandover()).toList();
       for (Talk.Break broken : talk.breaks()) {
-        if (!explained(lasting, owedFrom(broken), broken.untilNanos()) || hadHealed(broken)) {
+        if (!explained(lasting, countedFrom(broken), broken.untilNanos()) || hadHealed(broken)) {
           violated(
               invariant,
               broken.untilNanos(),
@@ -151,8 +150,11 @@ public final class TrafficChecker implements Checker {
       }
     }
 
-    /** One that broke once all was ready counts from then, though its last block came before. */
-    private long owedFrom(Talk.Break broken) {
+    /**
+     * A stream that broke after setup counts from the end of setup, even if its last data was
+     * earlier.
+     */
+    private long countedFrom(Talk.Break broken) {
       Long ready = talked.readyNanos();
       return ready == null
           ? broken.fromNanos()
@@ -160,8 +162,8 @@ public final class TrafficChecker implements Checker {
     }
 
     /**
-     * Whether it carried a block after the heal. Who has parted may still lose its endpoint, and a
-     * way that the cluster is mending may be half open: those have the bound.
+     * Whether the stream carried data after the heal. Allows the time bound for a departing host,
+     * which may still lose its endpoint, and for a path that the cluster is still repairing.
      */
     private boolean hadHealed(Talk.Break broken) {
       boolean lingers =
@@ -170,8 +172,8 @@ public final class TrafficChecker implements Checker {
       return broken.fromNanos() - healedNanos(faults) > (lingers ? BOUND_NANOS : 0);
     }
 
-    /** Nearly all datagrams fit through the narrowest way: it must not be shut to them. */
-    void judgeNarrowness() {
+    /** An MTU fault must not block small datagrams. */
+    void checkSmallPackets() {
       List<FaultSpan> between =
           faults.stream().filter(fault -> fault.comesBetween(talk.from(), talk.to())).toList();
       if (between.isEmpty() || !between.stream().allMatch(FaultSpan::sparesSmallPackets)) {
@@ -208,7 +210,7 @@ public final class TrafficChecker implements Checker {
       }
     }
 
-    void judgeHealing() {
+    void checkRecovery() {
       if (unreachedNanos(talk, faults) > BOUND_NANOS) {
         violated(
             NET, healedNanos(faults), "not reached within " + BOUND_SECONDS + " s after the heal");
@@ -226,7 +228,7 @@ public final class TrafficChecker implements Checker {
               .anyMatch(
                   fault ->
                       fault.comesBetween(talk.from(), talk.to())
-                          && untilNanos > fault.fromNanos() - UNDER_WAY_NANOS
+                          && untilNanos > fault.fromNanos() - IN_FLIGHT_NANOS
                           && fromNanos <= recoveredNanos(fault.untilNanos()));
     }
 

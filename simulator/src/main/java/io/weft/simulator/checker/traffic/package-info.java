@@ -1,4 +1,4 @@
-/** Judges what became of the frames that endpoints sent, and what was heard on the wires. */
+/** Checkers for endpoint traffic and underlay captures. */
 @NullMarked
 package io.weft.simulator.checker.traffic;
 

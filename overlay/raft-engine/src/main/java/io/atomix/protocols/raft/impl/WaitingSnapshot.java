@@ -9,9 +9,7 @@ import io.atomix.protocols.raft.storage.snapshot.Snapshot;
 public final class WaitingSnapshot {
   private WaitingSnapshot() {}
 
-  /**
-   * Call on the server thread. Does nothing if no snapshot is pending.
-   */
+  /** Call on the server thread. Does nothing if no snapshot is pending. */
   public static void apply(RaftContext raft) {
     Snapshot snapshot = raft.getSnapshotStore().getCurrentSnapshot();
     if (snapshot != null

@@ -1,6 +1,4 @@
-/**
- * Weft code that needs package-private access to Atomix's server.
- */
+/** Weft code that needs package-private access to Atomix's server. */
 @NullMarked
 package io.atomix.protocols.raft.impl;
 

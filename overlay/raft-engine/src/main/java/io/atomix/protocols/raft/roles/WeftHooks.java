@@ -34,18 +34,14 @@ import org.jspecify.annotations.Nullable;
 public final class WeftHooks {
   private WeftHooks() {}
 
-  /**
-   * Sends an immediate heartbeat, which carries the commit index, if this node leads.
-   */
+  /** Sends an immediate heartbeat, which carries the commit index, if this node leads. */
   public static void heartbeat(RaftContext raft) {
     if (raft.getRaftRole() instanceof LeaderRole leader) {
       var _ = appenderOf(leader).appendEntries();
     }
   }
 
-  /**
-   * Restarts a follower's election timer with the current timeout.
-   */
+  /** Restarts a follower's election timer with the current timeout. */
   public static void awaitLeaderAnew(RaftContext raft) {
     if (raft.getRaftRole() instanceof FollowerRole follower) {
       try {
@@ -70,6 +66,7 @@ public final class WeftHooks {
 
   /**
    * Patch 1: a leader or candidate steps down on a configure request with a higher term.
+   *
    * @return the response, or null if the current role should handle the request
    */
   public static @Nullable CompletableFuture<ConfigureResponse> stepDown(
@@ -87,9 +84,7 @@ public final class WeftHooks {
     return raft.getRaftRole().onConfigure(request);
   }
 
-  /**
-   * Patch 4: returns a refusal for a stale term, otherwise null.
-   */
+  /** Patch 4: returns a refusal for a stale term, otherwise null. */
   public static @Nullable CompletableFuture<ConfigureResponse> refuseStale(
       RaftContext raft, ConfigureRequest request) {
     return request.term() < raft.getTerm() ? CompletableFuture.completedFuture(refusal()) : null;
@@ -102,9 +97,7 @@ public final class WeftHooks {
         .build();
   }
 
-  /**
-   * Patch 3: defers a query until the leader's first entry is applied; null if it already is.
-   */
+  /** Patch 3: defers a query until the leader's first entry is applied; null if it already is. */
   static @Nullable CompletableFuture<QueryResponse> awaitFirstEntry(
       RaftRole leader, RaftContext raft, LeaderAppender appender, QueryRequest request) {
     long first = appender.getIndex();
@@ -141,9 +134,7 @@ public final class WeftHooks {
     return answer;
   }
 
-  /**
-   * Whether this node is catching up to become a voter.
-   */
+  /** Whether this node is catching up to become a voter. */
   public static boolean isJoining(RaftContext raft) {
     return switch (raft.getRole()) {
       case PASSIVE, PROMOTABLE -> true;
@@ -160,17 +151,13 @@ public final class WeftHooks {
     return CompletableFuture.completedFuture(new Joiner(raft).vote(request));
   }
 
-  /**
-   * The same for a pre-vote.
-   */
+  /** The same for a pre-vote. */
   public static CompletableFuture<PollResponse> pollWhileJoining(
       RaftContext raft, PollRequest request) {
     return CompletableFuture.completedFuture(new Joiner(raft).poll(request));
   }
 
-  /**
-   * Votes like a follower, but never campaigns.
-   */
+  /** Votes like a follower, but never campaigns. */
   private static final class Joiner extends ActiveRole {
     Joiner(RaftContext raft) {
       super(raft);
@@ -186,9 +173,7 @@ public final class WeftHooks {
       return handleVote(request);
     }
 
-    /**
-     * Adopts the term first, since the candidate ignores responses from other terms.
-     */
+    /** Adopts the term first, since the candidate ignores responses from other terms. */
     PollResponse poll(PollRequest request) {
       follow(request.term());
       return handlePoll(request);
@@ -211,9 +196,7 @@ public final class WeftHooks {
     return counts ? (others + 1) / 2 + 1 : others / 2 + 2;
   }
 
-  /**
-   * Patch 14: looks up a candidate, using a placeholder for an unknown one.
-   */
+  /** Patch 14: looks up a candidate, using a placeholder for an unknown one. */
   public static DefaultRaftMember candidate(RaftClusterContext cluster, MemberId id) {
     DefaultRaftMember known = cluster.getMember(id);
     return known != null || id == null
@@ -221,16 +204,12 @@ public final class WeftHooks {
         : new DefaultRaftMember(id, RaftMember.Type.ACTIVE, Instant.EPOCH);
   }
 
-  /**
-   * Patch 15: whether a candidate's log is behind the one that this server discarded.
-   */
+  /** Patch 15: whether a candidate's log is behind the one that this server discarded. */
   static boolean hadMore(RaftContext raft, long lastIndex, long lastTerm) {
     return raft.getMetaStore().hadMoreThan(lastIndex, lastTerm);
   }
 
-  /**
-   * Patch 18: whether the local log is still behind the one that this server discarded.
-   */
+  /** Patch 18: whether the local log is still behind the one that this server discarded. */
   public static boolean lacksForgotten(RaftContext raft) {
     Indexed<RaftLogEntry> last = raft.getLogWriter().getLastEntry();
     return last == null ? hadMore(raft, 0, 0) : hadMore(raft, last.index(), last.entry().term());

@@ -1,6 +1,4 @@
-/**
- * Weft code that needs package-private access to Atomix's roles.
- */
+/** Weft code that needs package-private access to Atomix's roles. */
 @NullMarked
 package io.atomix.protocols.raft.roles;
 

@@ -11,9 +11,7 @@ import io.weft.raft.store.RaftStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/**
- * Atomix's entry point to the log, metadata and snapshots.
- */
+/** Atomix's entry point to the log, metadata and snapshots. */
 public final class RaftStorage {
   private final RaftStore store;
   private final EntryCodec codec;
@@ -21,6 +19,7 @@ public final class RaftStorage {
 
   /**
    * Wraps a store, which Atomix will close.
+   *
    * @param codec encodes entries and configurations
    */
   public RaftStorage(RaftStore store, EntryCodec codec) {
@@ -29,9 +28,7 @@ public final class RaftStorage {
     this.log = new RaftLog(store.log(), codec);
   }
 
-  /**
-   * Reports a disk failure directly, since Atomix may swallow the exception in a future.
-   */
+  /** Reports a disk failure directly, since Atomix may swallow the exception in a future. */
   public static UncheckedIOException failed(IOException cause) {
     RaftRuntime.current().diskFailed(cause);
     return new UncheckedIOException(cause);
@@ -51,9 +48,7 @@ public final class RaftStorage {
 
   // The remaining methods return fixed values that Atomix requires.
 
-  /**
-   * The agent already ensures exclusive use of the directory.
-   */
+  /** The agent already ensures exclusive use of the directory. */
   public boolean lock(String member) {
     return true;
   }
@@ -63,16 +58,12 @@ public final class RaftStorage {
     return false;
   }
 
-  /**
-   * Disables compaction on memory pressure.
-   */
+  /** Disables compaction on memory pressure. */
   public StorageLevel storageLevel() {
     return StorageLevel.DISK;
   }
 
-  /**
-   * Disables early compaction on low disk space.
-   */
+  /** Disables early compaction on low disk space. */
   public StorageStatistics statistics() {
     return new StorageStatistics();
   }

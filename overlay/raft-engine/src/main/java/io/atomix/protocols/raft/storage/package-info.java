@@ -1,6 +1,4 @@
-/**
- * Replaces Atomix's storage classes with adapters to {@link io.weft.raft.store}.
- */
+/** Replaces Atomix's storage classes with adapters to {@link io.weft.raft.store}. */
 @NullMarked
 package io.atomix.protocols.raft.storage;
 

@@ -33,22 +33,17 @@ public final class MemoryDisk implements Disk {
     this.place = place;
   }
 
-
   /** While it is full, no file grows. */
   public void full(boolean on) {
     full = on;
   }
 
-  /**
-   * Fails all changes after this many more.
-   */
+  /** Fails all changes after this many more. */
   public void stopAfter(int changes) {
     changesLeft = changes;
   }
 
-  /**
-   * Simulates a power loss that keeps a random part of the unsynced changes.
-   */
+  /** Simulates a power loss that keeps a random part of the unsynced changes. */
   public void losePower(RandomGenerator random) {
     names = new TreeMap<>(syncedNames);
     int lasting = random.nextInt(unsynced.size() + 1);
@@ -59,9 +54,7 @@ public final class MemoryDisk implements Disk {
     changesLeft = Integer.MAX_VALUE;
   }
 
-  /**
-   * Simulates a power loss that drops all unsynced changes.
-   */
+  /** Simulates a power loss that drops all unsynced changes. */
   public void loseUnsynced() {
     names = new TreeMap<>(syncedNames);
     names.values().forEach(MemoryFile::loseUnsynced);
@@ -69,30 +62,23 @@ public final class MemoryDisk implements Disk {
     changesLeft = Integer.MAX_VALUE;
   }
 
-  /**
-   * XORs a byte with the mask.
-   */
+  /** XORs a byte with the mask. */
   public void flip(String name, int at, int mask) throws IOException {
     find(name).flip(at, (byte) mask);
   }
 
-  /**
-   * The number of file syncs.
-   */
+  /** The number of file syncs. */
   public int syncs() {
     return syncs;
   }
 
-  /**
-   * Returns a fully synced copy.
-   */
+  /** Returns a fully synced copy. */
   public MemoryDisk copy() {
     MemoryDisk copy = new MemoryDisk(place);
     names.forEach((name, file) -> copy.names.put(name, file.copy()));
     copy.syncedNames = new TreeMap<>(copy.names);
     return copy;
   }
-
 
   @Override
   public List<String> list() {

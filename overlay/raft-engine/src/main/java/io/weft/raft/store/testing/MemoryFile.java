@@ -9,14 +9,13 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/**
- * A file's content and its unsynced changes.
- */
+/** A file's content and its unsynced changes. */
 final class MemoryFile {
   private static final int SECTOR_BYTES = 512;
 
   /**
    * An unsynced change.
+   *
    * @param size the previous file length
    * @param before the overwritten bytes
    * @param after the new bytes; empty for a truncation
@@ -79,9 +78,7 @@ final class MemoryFile {
     }
   }
 
-  /**
-   * Rolls back to the synced state, then reapplies a random part of the changes.
-   */
+  /** Rolls back to the synced state, then reapplies a random part of the changes. */
   void losePower(RandomGenerator random) {
     rollBack();
     int lastingCuts = random.nextInt(unsynced.size() + 1);
@@ -117,9 +114,7 @@ final class MemoryFile {
     size = Math.max(size, at + length);
   }
 
-  /**
-   * Truncates and zeroes the remainder, in case the file grows again.
-   */
+  /** Truncates and zeroes the remainder, in case the file grows again. */
   private void cut(int to) {
     if (to < size) {
       Arrays.fill(bytes, to, size, (byte) 0);

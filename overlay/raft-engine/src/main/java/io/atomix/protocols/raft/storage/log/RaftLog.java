@@ -11,18 +11,12 @@ import io.weft.raft.store.EntryLog;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Adapts {@link EntryLog} to Atomix's entry types.
- */
+/** Adapts {@link EntryLog} to Atomix's entry types. */
 public final class RaftLog implements AutoCloseable {
-  /**
-   * Size of the cache of recently appended entries.
-   */
+  /** Size of the cache of recently appended entries. */
   private static final int RECENT = 1 << 10;
 
-  /**
-   * Larger entries are not cached.
-   */
+  /** Larger entries are not cached. */
   private static final int MAX_RECENT_BYTES = 4 << 10;
 
   private final EntryLog log;
@@ -44,9 +38,7 @@ public final class RaftLog implements AutoCloseable {
     return writer;
   }
 
-  /**
-   * Opens a reader positioned at this index.
-   */
+  /** Opens a reader positioned at this index. */
   public RaftLogReader openReader(long index, JournalReader.Mode mode) {
     return new RaftLogReader(this, index, mode == JournalReader.Mode.COMMITS);
   }
@@ -56,9 +48,7 @@ public final class RaftLog implements AutoCloseable {
     return log.baseAfterCompacting(index) > log.baseIndex();
   }
 
-  /**
-   * The first entry that would remain after compaction.
-   */
+  /** The first entry that would remain after compaction. */
   public long getCompactableIndex(long index) {
     return log.baseAfterCompacting(index) + 1;
   }
@@ -80,23 +70,17 @@ public final class RaftLog implements AutoCloseable {
     return log.lastIndex();
   }
 
-  /**
-   * Whether the index is committed and not below the log's base.
-   */
+  /** Whether the index is committed and not below the log's base. */
   public boolean hasCommitted(long index) {
     return index >= base() && index <= committed();
   }
 
-  /**
-   * The known commit index.
-   */
+  /** The known commit index. */
   public long committed() {
     return Math.max(base(), committed);
   }
 
-  /**
-   * Reads an entry. For the compacted base index, returns an empty entry with its term.
-   */
+  /** Reads an entry. For the compacted base index, returns an empty entry with its term. */
   public Indexed<RaftLogEntry> read(long index) {
     try {
       if (index == base()) {

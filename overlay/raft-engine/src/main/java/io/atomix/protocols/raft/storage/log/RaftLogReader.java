@@ -6,9 +6,7 @@ import io.atomix.storage.journal.JournalReader;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A log cursor. If its position is compacted, it moves to the first remaining entry.
- */
+/** A log cursor. If its position is compacted, it moves to the first remaining entry. */
 public final class RaftLogReader implements JournalReader<RaftLogEntry> {
   private final RaftLog log;
   private final boolean onlyCommitted;

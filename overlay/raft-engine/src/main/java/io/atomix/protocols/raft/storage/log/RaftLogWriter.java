@@ -21,9 +21,7 @@ public final class RaftLogWriter implements JournalWriter<RaftLogEntry> {
     return log.last();
   }
 
-  /**
-   * The last entry, or an empty one with its term if it was compacted.
-   */
+  /** The last entry, or an empty one with its term if it was compacted. */
   @Override
   public @Nullable Indexed<RaftLogEntry> getLastEntry() {
     return log.last() == 0 ? null : log.read(log.last());

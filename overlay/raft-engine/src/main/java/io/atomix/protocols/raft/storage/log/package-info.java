@@ -1,6 +1,4 @@
-/**
- * Replaces Atomix's log classes with adapters to {@link io.weft.raft.store}.
- */
+/** Replaces Atomix's log classes with adapters to {@link io.weft.raft.store}. */
 @NullMarked
 package io.atomix.protocols.raft.storage.log;
 

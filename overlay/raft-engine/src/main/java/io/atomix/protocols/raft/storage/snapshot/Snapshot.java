@@ -19,9 +19,7 @@ public final class Snapshot implements AutoCloseable {
     this.saved = saved;
   }
 
-  /**
-   * The last included index.
-   */
+  /** The last included index. */
   public long index() {
     return saved.index();
   }
@@ -34,16 +32,12 @@ public final class Snapshot implements AutoCloseable {
     return WallClockTimestamp.from(saved.term());
   }
 
-  /**
-   * Atomix's snapshot format.
-   */
+  /** Atomix's snapshot format. */
   public int version() {
     return 1;
   }
 
-  /**
-   * Opens a writer that appends.
-   */
+  /** Opens a writer that appends. */
   public SnapshotWriter openWriter() {
     return new SnapshotWriter(HeapBuffer.allocate(FIRST_BYTES, Integer.MAX_VALUE), this);
   }
@@ -63,16 +57,12 @@ public final class Snapshot implements AutoCloseable {
   /** Called by the reader as it closes. */
   void closeReader(SnapshotReader reader) {}
 
-  /**
-   * Does nothing; {@link #complete} saves the snapshot.
-   */
+  /** Does nothing; {@link #complete} saves the snapshot. */
   public Snapshot persist() {
     return this;
   }
 
-  /**
-   * Saves the snapshot durably.
-   */
+  /** Saves the snapshot durably. */
   public Snapshot complete() {
     store.save(new StateSnapshot(saved.index(), saved.term(), written.toByteArray()));
     return this;
@@ -81,8 +71,6 @@ public final class Snapshot implements AutoCloseable {
   @Override
   public void close() {}
 
-  /**
-   * Called for an aborted transfer, which has written nothing to disk.
-   */
+  /** Called for an aborted transfer, which has written nothing to disk. */
   public void delete() {}
 }

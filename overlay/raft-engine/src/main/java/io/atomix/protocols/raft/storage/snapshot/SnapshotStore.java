@@ -8,9 +8,7 @@ import io.weft.raft.store.StateSnapshot;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Keeps only the latest snapshot.
- */
+/** Keeps only the latest snapshot. */
 public final class SnapshotStore implements AutoCloseable {
   private final RaftStore store;
   private final RaftLog log;
@@ -31,8 +29,9 @@ public final class SnapshotStore implements AutoCloseable {
 
   /**
    * Starts a snapshot.
+   *
    * @param told a received snapshot's term (see {@link Snapshot#timestamp}); ignored for a local
-   * one
+   *     one
    */
   public Snapshot newTemporarySnapshot(long index, WallClockTimestamp told) {
     long term = log.hasCommitted(index) ? log.read(index).entry().term() : told.unixTimestamp();

@@ -1,6 +1,4 @@
-/**
- * Replaces Atomix's snapshot classes with adapters to {@link io.weft.raft.store}.
- */
+/** Replaces Atomix's snapshot classes with adapters to {@link io.weft.raft.store}. */
 @NullMarked
 package io.atomix.protocols.raft.storage.snapshot;
 

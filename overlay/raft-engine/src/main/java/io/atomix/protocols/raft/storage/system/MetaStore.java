@@ -8,9 +8,7 @@ import io.weft.raft.store.Vote;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Stores the term, vote and configuration.
- */
+/** Stores the term, vote and configuration. */
 public final class MetaStore implements AutoCloseable {
   private final RaftStore store;
   private final EntryCodec codec;
@@ -20,9 +18,7 @@ public final class MetaStore implements AutoCloseable {
     this.codec = codec;
   }
 
-  /**
-   * Also clears the vote.
-   */
+  /** Also clears the vote. */
   public void storeTerm(long term) {
     save(new Vote(term, null));
   }
@@ -40,9 +36,7 @@ public final class MetaStore implements AutoCloseable {
     return candidate == null ? null : MemberId.from(candidate);
   }
 
-  /**
-   * Whether a log with this end is behind the one that this server discarded.
-   */
+  /** Whether a log with this end is behind the one that this server discarded. */
   public boolean hadMoreThan(long lastIndex, long lastTerm) {
     return store.forgotten().isLackedBy(lastIndex, lastTerm);
   }

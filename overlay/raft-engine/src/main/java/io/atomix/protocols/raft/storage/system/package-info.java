@@ -1,6 +1,4 @@
-/**
- * Replaces Atomix's metadata store with an adapter to {@link io.weft.raft.store}.
- */
+/** Replaces Atomix's metadata store with an adapter to {@link io.weft.raft.store}. */
 @NullMarked
 package io.atomix.protocols.raft.storage.system;
 

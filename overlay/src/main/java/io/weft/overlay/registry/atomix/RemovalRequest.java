@@ -14,38 +14,39 @@ import java.util.function.Function;
  * A removal request across its retries. A delayed attempt could arrive after the member rejoined,
  * so each names a committed index, and the leader rejects it if membership has changed since.
  */
-final class WishToLeave {
-  /**
-   * No member joins at the first entry, and 0 would match any configuration.
-   */
+final class RemovalRequest {
+  /** No member joins at the first entry, and 0 would match any configuration. */
   private static final long FIRST_INDEX = 1;
 
   private final RaftMember member;
-  private final CompletableFuture<Forgotten> out;
+  private final CompletableFuture<Forgotten> removed;
   private long knownIndex;
 
   /**
    * Creates a request.
+   *
    * @param committedIndex the known commit index; 0 for none
-   * @param out completed with the removal's position; the request is active until then
+   * @param removed completed with the removal's position; the request is active until then
    */
-  WishToLeave(NodeId node, long wallMillis, long committedIndex, CompletableFuture<Forgotten> out) {
+  RemovalRequest(
+      NodeId node, long wallMillis, long committedIndex, CompletableFuture<Forgotten> removed) {
     this.member =
         new DefaultRaftMember(
             Members.id(node), RaftMember.Type.ACTIVE, Instant.ofEpochMilli(wallMillis));
     this.knownIndex = Math.max(FIRST_INDEX, committedIndex);
-    this.out = out;
+    this.removed = removed;
   }
 
   /**
    * Makes an attempt, with one immediate retry if the refusal names a newer configuration.
+   *
    * @param failed runs if the attempt fails
    */
-  void ask(Function<MembershipCall, CompletableFuture<MembershipReply>> voter, Runnable failed) {
-    ask(voter, () -> ask(voter, failed, failed), failed);
+  void send(Function<MembershipCall, CompletableFuture<MembershipReply>> voter, Runnable failed) {
+    send(voter, () -> send(voter, failed, failed), failed);
   }
 
-  private void ask(
+  private void send(
       Function<MembershipCall, CompletableFuture<MembershipReply>> voter,
       Runnable outdated,
       Runnable failed) {
@@ -55,18 +56,19 @@ final class WishToLeave {
             .apply(Frames.write(MembershipCall.Change.LEAVE, member, namedIndex, 0))
             .whenComplete(
                 (reply, error) -> {
-                  if (out.isDone()) {
+                  if (removed.isDone()) {
                     return; // this reply may describe the configuration after a rejoin
                   }
                   if (error != null) {
                     failed.run();
                     return;
                   }
-                  var told = reply.getConfiguration();
+                  var configuration = reply.getConfiguration();
                   if (!reply.hasRefusal()) {
-                    out.complete(new Forgotten(told.getIndex(), told.getTerm()));
-                  } else if (told.getIndex() > namedIndex) {
-                    knownIndex = Math.max(knownIndex, told.getIndex());
+                    removed.complete(
+                        new Forgotten(configuration.getIndex(), configuration.getTerm()));
+                  } else if (configuration.getIndex() > namedIndex) {
+                    knownIndex = Math.max(knownIndex, configuration.getIndex());
                     outdated.run();
                   } else {
                     failed.run();

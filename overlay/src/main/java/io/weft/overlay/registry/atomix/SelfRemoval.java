@@ -15,22 +15,23 @@ import java.util.concurrent.CompletableFuture;
  * Requests the removal of this voter after it lost its log, and thus its acknowledged entries. It
  * can then join as a new member.
  */
-final class Retreat {
+final class SelfRemoval {
   private final EngineConfig config;
   private final GuardedRuntime runtime;
   private final List<NodeId> others;
   private final Calls calls;
   private final Peers peers;
-  private final CompletableFuture<Forgotten> out = new CompletableFuture<>();
-  private final WishToLeave wish;
+  private final CompletableFuture<Forgotten> removed = new CompletableFuture<>();
+  private final RemovalRequest request;
   private final long deadlineNanos;
   private int attempts;
 
   /**
    * Prepares the removal.
+   *
    * @param others contacted in turn; followers forward to the leader
    */
-  Retreat(
+  SelfRemoval(
       EngineConfig config,
       GuardedRuntime runtime,
       ConsensusListener listener,
@@ -41,57 +42,53 @@ final class Retreat {
     calls =
         new Calls(
             runtime,
-            new Patience(config.requestTimeoutMillis(), _ -> {}),
+            new AdaptiveTimeout(config.requestTimeoutMillis(), _ -> {}),
             (to, frame) -> listener.send(Members.node(to), frame.toByteArray()));
     peers = new Peers(calls, runtime, term -> {});
-    wish = new WishToLeave(config.self(), runtime.wallMillis(), 0, out);
+    request = new RemovalRequest(config.self(), runtime.wallMillis(), 0, removed);
     deadlineNanos = runtime.monotonicNanos() + config.membershipTimeoutMillis() * 1_000_000;
   }
 
-  /**
-   * Retries until the removal commits or times out, and returns its position in the log.
-   */
+  /** Retries until the removal commits or times out, and returns its position in the log. */
   CompletableFuture<Forgotten> begin() {
-    ask(0);
-    return out;
+    send(0);
+    return removed;
   }
 
-  private void ask(int attempt) {
-    if (out.isDone() || attempt < attempts) {
+  private void send(int attempt) {
+    if (removed.isDone() || attempt < attempts) {
       return;
     }
     attempts++;
     if (runtime.monotonicNanos() > deadlineNanos) {
-      out.completeExceptionally(
+      removed.completeExceptionally(
           new NoQuorumException(
               "the local log is damaged or lost, and no quorum confirmed this node's removal",
               others));
       return;
     }
     // Try the next voter if this one is slow; the first response wins.
-    Runnable next = () -> ask(attempt + 1);
+    Runnable next = () -> send(attempt + 1);
     var _ = runtime.schedule(Duration.ofMillis(config.electionTimeoutMillis() * 2), next);
     MemberId voter = Members.id(others.get(attempt % others.size()));
-    wish.ask(
+    request.send(
         call -> peers.leave(voter, call),
         () -> {
           var _ = runtime.schedule(Duration.ofMillis(config.heartbeatMillis()), next);
         });
   }
 
-  /**
-   * Returns whether the message was an expected response.
-   */
+  /** Returns whether the message was an expected response. */
   boolean receive(NodeId from, byte[] message) {
     try {
-      return calls.answered(Members.id(from), Frame.parseFrom(message));
+      return calls.onResponse(Members.id(from), Frame.parseFrom(message));
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
       return false;
     }
   }
 
   void stop() {
-    out.completeExceptionally(new IllegalStateException("the engine is closed"));
+    removed.completeExceptionally(new IllegalStateException("the engine is closed"));
     calls.failAll();
   }
 }
