@@ -1,5 +1,6 @@
 package io.weft.node.cni;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.node.control.CoreClient;
 import io.weft.node.control.Gateways;
 import io.weft.overlay.agent.HostCore;
@@ -97,7 +98,7 @@ final class CniChecks {
   }
 
   private static Optional<String> obstacle(HostCore core, Network network) {
-    if (network.kind() == NetworkKind.POOL || core.registry().featureLevel() == FeatureLevel.BASE) {
+    if (network.kind() == NetworkKind.POOL || !core.registry().supports(Capability.GATEWAYS)) {
       return Optional.of("the plugin needs an overlay network and feature level 2");
     }
     LocalEndpoints local = core.controller(LocalEndpoints.class);

@@ -1,5 +1,6 @@
 package io.weft.node.docker;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.docker.Bindings.Binding;
@@ -224,8 +225,7 @@ final class NetworkController {
     }
     boolean keepsKey =
         CreateNetwork.isComposeKey(docker.composeKey())
-            && control.look(core -> core.registry().featureLevel())
-                >= CreateNetwork.COMPOSE_KEY_LEVEL;
+            && control.look(core -> core.registry().supports(Capability.COMPOSE_KEYS));
     RegistryCommand create =
         new CreateNetwork(
                 name,

@@ -1,5 +1,6 @@
 package io.weft.node.docker;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.dns.DnsService;
@@ -167,7 +168,7 @@ final class Sandboxes implements AutoCloseable {
       stage = endpoint.stage(); // without labels any policy might select it
     } else if (isMoved(endpoint)) {
       if ((filtersInside
-              || control.look(core -> core.registry().featureLevel() == FeatureLevel.BASE))
+              || control.look(core -> !core.registry().supports(Capability.HOST_POLICY)))
           && policies.stream().anyMatch(policy -> policy.selects(metadata.labels()))) {
         // Throws if no filter can be installed, and the port stays closed.
         new PortFilters(kernel).shut(new LocalPort(record.id(), record.mac()), netns);

@@ -78,7 +78,8 @@ final class Controllers {
     var tunnels = new TunnelController(cluster, exchange);
     var paths = new PathController(cluster, keyring, tunnels);
     var takeover = new TakeoverController(cluster, tunnels);
-    var ranges = new RangeExchange(cluster);
+    var rpc = new RpcController(cluster.context(), cluster.links(), cluster.topology());
+var ranges = new RangeExchange(cluster, rpc);
     var mtu = new MtuController(cluster);
     var local = new LocalEndpoints(cluster, ranges, mtu);
     var endpoints = local.lifecycle();
@@ -109,7 +110,7 @@ final class Controllers {
         tunnels,
         new MembershipController(cluster, gossip),
         new UserEventController(cluster.context(), cluster.directory()::ownLabels),
-        new RpcController(cluster.context(), cluster.links(), cluster.topology()),
+        rpc,
         new RegistryController(cluster),
         new EvictionController(cluster),
         keys,

@@ -1,5 +1,6 @@
 package io.weft.overlay.check;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.check.AddressFinding.Kind;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseCommands;
@@ -25,7 +26,7 @@ final class BlockRules {
   BlockRules(Hosts hosts, RegistryView registry, List<AddressFinding> findings) {
     this.hosts = hosts;
     this.quarantineMillis = registry.quarantineMillis();
-    this.returnsRanges = registry.featureLevel() >= LeaseCommands.ReturnRange.LEVEL;
+    this.returnsRanges = registry.supports(Capability.RANGE_RETURNS);
     this.findings = findings;
   }
 

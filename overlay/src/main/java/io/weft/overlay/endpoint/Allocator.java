@@ -1,5 +1,6 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.endpoint.EndpointRequest.Allocate;
 import io.weft.overlay.endpoint.EndpointRequest.Families;
 import io.weft.overlay.ipam.LocalAddresses;
@@ -94,7 +95,7 @@ final class Allocator {
 
   /** Otherwise {@link #choose} explains why the address cannot be assigned. */
   private boolean isLeasable(Network network, IpAddress wanted) {
-    return host.registry().featureLevel() >= LeaseCommands.ReturnRange.LEVEL
+    return host.registry().supports(Capability.RANGE_RETURNS)
         && Stream.of(network.subnet(), network.subnet6())
             .anyMatch(
                 s -> s != null && s.contains(wanted) && !LocalAddresses.isNeverGiven(s, wanted));

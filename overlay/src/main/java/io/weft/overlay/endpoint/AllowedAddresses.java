@@ -1,5 +1,6 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.records.RecordLimits;
 import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.RegistryView;
@@ -37,7 +38,7 @@ public final class AllowedAddresses {
               .formatted(RecordLimits.MAX_ADDRESSES));
     }
     // An older host would keep its ARP proxy, which discards the replies that the others then need.
-    if (!allowed.isEmpty() && registry.featureLevel() == FeatureLevel.BASE) {
+    if (!allowed.isEmpty() && !registry.supports(Capability.HOST_POLICY)) {
       return new Refusal(
           Refusal.Kind.REFUSED,
           "an allowed address requires feature level 2; upgrade every host first");

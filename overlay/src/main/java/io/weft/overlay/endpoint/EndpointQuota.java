@@ -1,5 +1,6 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.GossipUsage;
 import io.weft.overlay.records.RecordCodec;
@@ -25,7 +26,7 @@ final class EndpointQuota {
 
   /** Usage far above the level 1 limit proves level 2, even if the replica has been lost. */
   boolean sharesLabels() {
-    return host.registry().featureLevel() > FeatureLevel.BASE
+    return host.registry().supports(Capability.LABEL_SETS)
         || usage.bytes(false) > RecordLimits.MAX_ENDPOINTS_BYTES;
   }
 

@@ -1,5 +1,6 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.Network;
@@ -45,7 +46,7 @@ final class GatewayLifecycle {
   void set(EndpointRequest.SetGateway request) {
     Network network = request.network();
     Reply<LocalEndpoint> reply = request.reply();
-    if (host.registry().featureLevel() == FeatureLevel.BASE) {
+    if (!host.registry().supports(Capability.GATEWAYS)) {
       reply.refused(
           new Refusal(
               Refusal.Kind.REFUSED, "routing requires feature level 2; upgrade every host first"));

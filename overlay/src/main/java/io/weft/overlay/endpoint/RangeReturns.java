@@ -1,5 +1,6 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.ipam.SpareRanges;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseCommands.ReleaseAddress;
@@ -55,7 +56,7 @@ public final class RangeReturns {
   }
 
   private List<IpPrefix> returnable(Network network) {
-    return host.registry().featureLevel() < ReturnRange.LEVEL
+    return !host.registry().supports(Capability.RANGE_RETURNS)
         ? List.of()
         : usable(network).stream().filter(b -> !b.isIpv6() && !network.reserves(b)).toList();
   }

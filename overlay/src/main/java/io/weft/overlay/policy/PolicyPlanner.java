@@ -1,5 +1,6 @@
 package io.weft.overlay.policy;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.planner.NetworkEndpoints;
 import io.weft.overlay.planner.Plan;
 import io.weft.overlay.registry.FeatureLevel;
@@ -65,7 +66,7 @@ public final class PolicyPlanner {
             new DesiredPolicy(
                 planned.isEmpty() ? 0 : registry.policyRevision(),
                 planned,
-                registry.featureLevel() == FeatureLevel.BASE,
+                !registry.supports(Capability.HOST_POLICY),
                 anyEgress));
   }
 }

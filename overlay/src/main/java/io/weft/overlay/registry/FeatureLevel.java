@@ -17,10 +17,6 @@ public final class FeatureLevel {
   /** The highest level that this build supports. */
   public static final int SUPPORTED = 3;
 
-  /** The level that a command needs, and the name of the feature for error messages. */
-  public record Requirement(int level, String feature) {}
-
-  static final Requirement NONE = new Requirement(BASE, "this command");
 
   private FeatureLevel() {}
 
@@ -31,11 +27,11 @@ public final class FeatureLevel {
 
   /** Why a cluster at this level does not allow the command, or null if it does. */
   public static @Nullable String refusal(RegistryCommand command, int clusterLevel) {
-    Requirement required = command.requirement();
+    Capability required = command.requirement();
     return required.level() <= clusterLevel
         ? null
         : "%s requires feature level %d, but the cluster is at level %d"
-            .formatted(required.feature(), required.level(), clusterLevel);
+            .formatted(required.description(), required.level(), clusterLevel);
   }
 
   /** Reads a level from a protobuf field, where absent means {@link #BASE}. */

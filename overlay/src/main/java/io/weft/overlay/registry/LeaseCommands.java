@@ -63,8 +63,8 @@ public final class LeaseCommands {
   public record LeaseBlockAt(String network, NodeId host, IpAddress address)
       implements RegistryCommand {
     @Override
-    public FeatureLevel.Requirement requirement() {
-      return new FeatureLevel.Requirement(2, "an address outside this host's blocks");
+    public Capability requirement() {
+      return Capability.ADDRESS_LEASES;
     }
 
     @Override
@@ -214,7 +214,6 @@ public final class LeaseCommands {
    */
   public record ReturnRange(NodeId host, String networkId, IpPrefix range, long fence)
       implements RegistryCommand {
-    public static final int LEVEL = 2;
 
     public boolean appliesTo(Lease lease) {
       return lease.state() == LeaseState.LEASED
@@ -225,8 +224,8 @@ public final class LeaseCommands {
     }
 
     @Override
-    public FeatureLevel.Requirement requirement() {
-      return new FeatureLevel.Requirement(LEVEL, "returning unused addresses");
+    public Capability requirement() {
+      return Capability.RANGE_RETURNS;
     }
 
     @Override

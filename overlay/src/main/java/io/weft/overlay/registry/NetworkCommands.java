@@ -32,8 +32,6 @@ public final class NetworkCommands {
       NetworkKind kind,
       String composeKey)
       implements RegistryCommand {
-    /** The feature level from which a network keeps its Compose key. */
-    public static final int COMPOSE_KEY_LEVEL = 3;
 
     public CreateNetwork {
       avoid = List.copyOf(avoid);
@@ -105,13 +103,11 @@ public final class NetworkCommands {
     }
 
     @Override
-    public FeatureLevel.Requirement requirement() {
+    public Capability requirement() {
       if (!composeKey.isEmpty()) {
-        return new FeatureLevel.Requirement(COMPOSE_KEY_LEVEL, "a Compose key");
+        return Capability.COMPOSE_KEYS;
       }
-      return kind == NetworkKind.OVERLAY
-          ? FeatureLevel.NONE
-          : new FeatureLevel.Requirement(2, "network kind '" + kind.text() + "'");
+      return switch (kind) { case OVERLAY -> Capability.BASIC; case INTERNAL -> Capability.INTERNAL_NETWORKS; case POOL -> Capability.POOL_NETWORKS; };
     }
 
     @Override

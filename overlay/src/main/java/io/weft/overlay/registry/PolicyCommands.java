@@ -17,16 +17,16 @@ public final class PolicyCommands {
   /** Creates a policy, or replaces the one with its name. */
   public record ApplyPolicy(Policy policy) implements RegistryCommand {
     @Override
-    public FeatureLevel.Requirement requirement() {
+    public Capability requirement() {
       if (policy.kubernetes()) {
-        return new FeatureLevel.Requirement(2, "a Kubernetes NetworkPolicy");
+        return Capability.KUBERNETES_POLICIES;
       }
       boolean sctp =
           policy
               .rules()
               .flatMap(rule -> rule.ports().stream())
               .anyMatch(port -> port.protocol() == PortRange.Protocol.SCTP);
-      return sctp ? new FeatureLevel.Requirement(2, "an SCTP port") : FeatureLevel.NONE;
+      return sctp ? Capability.SCTP_PORTS : Capability.BASIC;
     }
 
     @Override

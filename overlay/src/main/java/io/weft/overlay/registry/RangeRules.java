@@ -75,6 +75,6 @@ final class RangeRules {
   }
 
   static boolean splits(RegistryData data, IpPrefix range) {
-    return data.featureLevel >= ReturnRange.LEVEL && !range.isIpv6();
+    return Capability.RANGE_RETURNS.availableAt(data.featureLevel) && !range.isIpv6();
   }
 }

@@ -16,8 +16,8 @@ public interface RegistryCommand {
   void encode(Command.Builder envelope);
 
   /** Every new command, field, enum value or raised limit must declare its feature level here. */
-  default FeatureLevel.Requirement requirement() {
-    return FeatureLevel.NONE;
+  default Capability requirement() {
+    return Capability.BASIC;
   }
 
   /** Emits this command's events after it succeeded. */

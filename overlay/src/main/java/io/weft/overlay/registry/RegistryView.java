@@ -18,6 +18,8 @@ public interface RegistryView {
   /** The cluster's {@link FeatureLevel}. */
   int featureLevel();
 
+default boolean supports(Capability capability) { return capability.availableAt(featureLevel()); }
+
   /**
    * The recovery epoch, initially 0. Each recovery or restore starts a log whose indexes exceed
    * this number and all earlier indexes, so the later epoch wins.

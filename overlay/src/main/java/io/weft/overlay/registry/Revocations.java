@@ -35,7 +35,7 @@ final class Revocations {
   }
 
   boolean enabled() {
-    return data.featureLevel > FeatureLevel.BASE;
+    return Capability.REVOCATION_TRACKING.availableAt(data.featureLevel);
   }
 
   RequiredKeys required() {

@@ -8,8 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands for services. */
 public final class ServiceCommands {
-  private static final FeatureLevel.Requirement BALANCING =
-      new FeatureLevel.Requirement(2, "a load-balanced service");
 
   private ServiceCommands() {}
 
@@ -27,16 +25,16 @@ public final class ServiceCommands {
     }
 
     @Override
-    public FeatureLevel.Requirement requirement() {
+    public Capability requirement() {
       if (spec == null) {
-        return FeatureLevel.NONE;
+        return Capability.BASIC;
       }
       if (spec.preserveClient()) {
-        return new FeatureLevel.Requirement(3, "--preserve-client");
+        return Capability.PRESERVE_CLIENT;
       }
       return spec.ports().stream().allMatch(ServicePort::isPlain)
-          ? BALANCING
-          : new FeatureLevel.Requirement(3, "publishing on one address or on several ports");
+          ? Capability.BALANCING
+          : Capability.PUBLISH_OPTIONS;
     }
 
     @Override
@@ -109,8 +107,8 @@ public final class ServiceCommands {
   public record SetBackend(String service, BackendSetting setting, List<String> forget)
       implements RegistryCommand {
     @Override
-    public FeatureLevel.Requirement requirement() {
-      return BALANCING;
+    public Capability requirement() {
+      return Capability.BALANCING;
     }
 
     @Override

@@ -9,8 +9,6 @@ import java.util.regex.Pattern;
  * tell whose network it is.
  */
 public final class TemporaryNetwork {
-  /** From this level on, every host recognizes these names. */
-  public static final int LEVEL = 3;
 
   private static final String PREFIX = "weft-verify-";
   private static final int HOST_DIGITS = 12;

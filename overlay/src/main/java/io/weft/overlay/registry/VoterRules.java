@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The rules for voters and their custody of the CA key. */
 final class VoterRules {
-  private static final int STANDBY_LEVEL = 3;
 
   private VoterRules() {}
 
@@ -108,14 +107,14 @@ final class VoterRules {
 
   /** Withdraws the key from a standby that has departed or is no longer wanted. */
   static void reviewStandby(RegistryData data) {
-    if (data.featureLevel >= STANDBY_LEVEL) {
+    if (Capability.CA_STANDBY.availableAt(data.featureLevel)) {
       withdrawCaKeys(data);
     }
   }
 
   /** An operator who pins the voters has also decided which hosts are trusted with the key. */
   static boolean wantsStandby(RegistryData data) {
-    return data.featureLevel >= STANDBY_LEVEL
+    return Capability.CA_STANDBY.availableAt(data.featureLevel)
         && data.wantedVoters.size() == 1
         && data.voterPolicy.pinned().isEmpty();
   }

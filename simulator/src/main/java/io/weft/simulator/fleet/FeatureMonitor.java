@@ -1,5 +1,6 @@
 package io.weft.simulator.fleet;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.dns.HostProbe;
 import io.weft.overlay.registry.FeatureLevel;
@@ -165,7 +166,7 @@ final class FeatureMonitor implements Probes {
   private Viewpoint viewpoint(FleetHost host, List<FleetHost> members, List<Container> live) {
     HostCore core = Objects.requireNonNull(host.core());
     Set<FleetHost> hosts = new LinkedHashSet<>(graph.reachable(host, members));
-    if (core.registry().featureLevel() == FeatureLevel.BASE) {
+    if (!core.registry().supports(Capability.RELAYS)) {
       hosts.removeIf(to -> to != host && graph.obstructed(host, to));
     }
     List<NodeId> voters = truth.view().wantedVoters();

@@ -1,5 +1,6 @@
 package io.weft.simulator.fleet;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.FeatureLevel;
 import io.weft.simulator.checker.Exemption;
 import io.weft.simulator.network.Addressing;
@@ -96,8 +97,7 @@ final class RelayMonitor {
             .filter(
                 host ->
                     !fleet.disruptions().holdsFeatureLevel()
-                        || Objects.requireNonNull(host.core()).registry().featureLevel()
-                            > FeatureLevel.BASE)
+                        || Objects.requireNonNull(host.core()).registry().supports(Capability.RELAYS))
             .toList();
     if (!members.equals(sampledMembers)) {
       sampledMembers = members;

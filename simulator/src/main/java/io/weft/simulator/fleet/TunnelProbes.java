@@ -1,5 +1,6 @@
 package io.weft.simulator.fleet;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.underlay.MtuController;
@@ -79,7 +80,7 @@ final class TunnelProbes {
       HostCore core = host.core();
       if (core == null
           || (fleet.disruptions().holdsFeatureLevel()
-              && core.registry().featureLevel() == FeatureLevel.BASE)) {
+              && !core.registry().supports(Capability.RELAYS))) {
         continue;
       }
       for (WatchedPeer peer : core.watchedPeers()) {

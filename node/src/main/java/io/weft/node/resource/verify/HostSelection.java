@@ -1,5 +1,6 @@
 package io.weft.node.resource.verify;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.gossip.Member;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -38,7 +39,7 @@ record HostSelection(
                         "this host has not received the registry yet; retry shortly"));
     List<Host> active =
         registry.hosts().stream().filter(h -> h.state() == HostState.ACTIVE).toList();
-    List<Host> required = registry.featureLevel() < TemporaryNetwork.LEVEL ? active : List.of();
+    List<Host> required = !registry.supports(Capability.TEMPORARY_NETWORKS) ? active : List.of();
     if (!names.isEmpty()) {
       List<Host> named =
           names.stream().map(name -> HostLookup.find(registry, name)).distinct().toList();

@@ -1,5 +1,6 @@
 package io.weft.node.resource.verify;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.node.api.ApiException;
 import io.weft.node.resource.explain.ExplainResource;
 import io.weft.overlay.registry.Host;
@@ -109,7 +110,7 @@ final class Verification {
               TaskResult.failed(
                   "not created, because a host with an older release would show it in Docker",
                   "upgrade and start every host; from feature level %d on, hosts may be down"
-                      .formatted(TemporaryNetwork.LEVEL))));
+                      .formatted(Capability.TEMPORARY_NETWORKS.level()))));
       return List.of();
     }
     return selection.tested().stream().filter(responding::contains).toList();

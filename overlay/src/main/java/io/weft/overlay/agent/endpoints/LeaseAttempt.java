@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.endpoints;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.ipam.LocalAddresses;
 import io.weft.overlay.registry.CommandResult;
@@ -74,7 +75,7 @@ final class LeaseAttempt {
   private void refused(Refusal refusal) {
     RegistryView view = cluster.replica().view();
     if (refusal.kind() != Refusal.Kind.REFUSED
-        || view.featureLevel() < ReturnRange.LEVEL
+        || !view.supports(Capability.RANGE_RETURNS)
         || view.isYoung()) {
       reply.refused(refusal);
       return;

@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.endpoints;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -189,7 +190,7 @@ public final class LeaseRecovery implements Controller {
   private boolean maySplit(Network network, IpPrefix range) {
     RegistryView view = replica.view();
     return view.isYoung()
-        && view.featureLevel() >= LeaseCommands.ReturnRange.LEVEL
+        && view.supports(Capability.RANGE_RETURNS)
         && !range.isIpv6()
         && !network.reserves(range);
   }
@@ -259,7 +260,7 @@ public final class LeaseRecovery implements Controller {
         .filter(
             one ->
                 network.subnet().contains(one)
-                    && replica.view().featureLevel() >= LeaseCommands.ReturnRange.LEVEL);
+                    && replica.view().supports(Capability.RANGE_RETURNS));
   }
 
   @Override

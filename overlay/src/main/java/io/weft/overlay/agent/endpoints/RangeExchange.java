@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.endpoints;
 
+import io.weft.overlay.agent.rpc.RpcController;
 import com.google.protobuf.ByteString;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.control.Bus;
@@ -43,13 +44,11 @@ public final class RangeExchange implements Controller {
       ServiceCommands.CreateService command, Reply<CommandResult.Answer> reply)
       implements HostInput {}
 
-  private record Pending(NodeId holder, long deadlineNanos, Consumer<Outcome> then) {}
 
   private final Cluster cluster;
-  private final TreeMap<Long, Pending> pending = new TreeMap<>();
-  private long lastId;
+private final RpcController rpc;
 
-  public RangeExchange(Cluster cluster) {
+  public RangeExchange(Cluster cluster, RpcController rpc) { this.rpc = rpc;
     this.cluster = cluster;
   }
 
@@ -57,7 +56,7 @@ public final class RangeExchange implements Controller {
   public void subscribe(Bus bus) {
     bus.on(ClaimForService.class, this::claim);
     bus.onMessage(BodyCase.RANGE_REQUEST, (peer, m) -> requested(peer, m.getRangeRequest()));
-    bus.onMessage(BodyCase.RANGE_RESPONSE, (peer, m) -> responded(peer, m.getRangeResponse()));
+    bus.onMessage(BodyCase.RANGE_RESPONSE, (peer, m) -> rpc.complete(peer, m.getRangeResponse().getId(), m));
   }
 
   private void claim(ClaimForService c) {
@@ -79,16 +78,17 @@ public final class RangeExchange implements Controller {
       cluster.context().bus.publish(new Requested(network, wanted, reply));
       return;
     }
-    var request = RangeRequest.newBuilder().setId(++lastId).setNetworkId(network.id());
+    var request = RangeRequest.newBuilder().setNetworkId(network.id());
     if (wanted != null) {
       request.setIp(ByteString.copyFrom(wanted.toBytes()));
     }
-    if (send(holder, RegistryMessage.newBuilder().setRangeRequest(request))) {
-      pending.put(lastId, new Pending(holder, cluster.context().inMillis(TIMEOUT_MILLIS), then));
-    } else {
-      then.accept(Outcome.NO_RESPONSE);
-    }
-  }
+rpc.call(holder, TIMEOUT_MILLIS, id -> RegistryMessage.newBuilder().setRangeRequest(request.setId(id)), Reply.of(response -> then.accept(outcome(response.getRangeResponse())), _ -> then.accept(Outcome.NO_RESPONSE)));
+}
+
+private static Outcome outcome(RangeResponse response) {
+ Outcome declined = response.getBusy() ? Outcome.BUSY : Outcome.NONE_FREE;
+ return response.getReturned() ? Outcome.RETURNED : declined;
+}
 
   private void requested(NodeId peer, RangeRequest request) {
     RegistryView view = cluster.replica().view();
@@ -104,38 +104,13 @@ public final class RangeExchange implements Controller {
     Reply<Boolean> reply =
         Reply.of(
             returned ->
-                send(
+                rpc.send(
                     peer,
                     RegistryMessage.newBuilder().setRangeResponse(response.setReturned(returned))),
-            _ -> send(peer, RegistryMessage.newBuilder().setRangeResponse(response.setBusy(true))));
+            _ -> rpc.send(peer, RegistryMessage.newBuilder().setRangeResponse(response.setBusy(true))));
     cluster
         .context()
         .bus
         .publish(new Requested(network, ip.length == 0 ? null : IpAddress.ofBytes(ip), reply));
-  }
-
-  private void responded(NodeId peer, RangeResponse response) {
-    Pending request = pending.get(response.getId());
-    if (request != null && request.holder().equals(peer)) {
-      pending.remove(response.getId());
-      Outcome declined = response.getBusy() ? Outcome.BUSY : Outcome.NONE_FREE;
-      request.then().accept(response.getReturned() ? Outcome.RETURNED : declined);
-    }
-  }
-
-  private boolean send(NodeId peer, RegistryMessage.Builder message) {
-    return cluster.topology().send(peer, Channel.REGISTRY, message.build().toByteArray());
-  }
-
-  @Override
-  public void runDue() {
-    while (nextDeadlineNanos() <= cluster.context().now()) {
-      pending.pollFirstEntry().getValue().then().accept(Outcome.NO_RESPONSE);
-    }
-  }
-
-  @Override
-  public long nextDeadlineNanos() {
-    return pending.isEmpty() ? Long.MAX_VALUE : pending.firstEntry().getValue().deadlineNanos();
   }
 }

@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.hosts;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -54,7 +55,7 @@ public final class RotationScheduler implements Controller {
     RegistryView view = view();
     if (applied.command() instanceof HostCommands.RevokeHost
         && applied.changedHosts()
-        && view.featureLevel() == FeatureLevel.BASE) {
+        && !view.supports(Capability.REVOCATION_TRACKING)) {
       local = local.replacing(view.caRotation()).replacing(view.gossipEpochs());
     } else if (local.caRotation() > 0 && !local.pending(view.caRotation())) {
       local = RequiredKeys.NONE.replacing(view.gossipEpochs());
@@ -144,7 +145,7 @@ public final class RotationScheduler implements Controller {
               Objects.requireNonNullElse(
                   ca ? caBlocker() : null, "check progress with 'weft keys'")));
     } else if (view().caExposed()
-        && (view().featureLevel() > FeatureLevel.BASE || view().caRotation().number() == 0)) {
+        && (view().supports(Capability.REVOCATION_TRACKING) || view().caRotation().number() == 0)) {
       // Not automatic, because an upgrade must not invalidate tokens and backups unasked.
       report.accept(
           Problem.warn(

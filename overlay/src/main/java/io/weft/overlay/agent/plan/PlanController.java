@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.plan;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.gossip.Member;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
@@ -113,7 +114,7 @@ public final class PlanController implements Controller {
     log.registryUpdated(update);
     if (last != null
         && last.policy().rollbackPossible()
-        && replica.view().featureLevel() > FeatureLevel.BASE) {
+        && replica.view().supports(Capability.HOST_POLICY)) {
       context.planIsStale();
     }
     if (update.reset()) {

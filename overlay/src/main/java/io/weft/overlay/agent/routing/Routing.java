@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.routing;
 
+import io.weft.overlay.registry.Capability;
 import com.google.protobuf.ByteString;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
@@ -31,7 +32,6 @@ public final class Routing {
   /** Set to {@code true}, it confines the outside traffic of the host's region to such hosts. */
   public static final String GATEWAY_LABEL = "region-gateway";
 
-  private static final int FEATURE_LEVEL = 2;
 
   /** A search considers at most this many relays, whatever the cluster's size. */
   private static final int MAX_CANDIDATES = 40;
@@ -78,8 +78,8 @@ public final class Routing {
 
   /** Whether the feature level allows relays. A joiner may need them to get its first replica. */
   public boolean enabled() {
-    return context.options.maxFeatureLevel() >= FEATURE_LEVEL
-        && Math.max(reportedLevel, replica.view().featureLevel()) >= FEATURE_LEVEL;
+    return Capability.RELAYS.availableAt(context.options.maxFeatureLevel())
+        && Capability.RELAYS.availableAt(Math.max(reportedLevel, replica.view().featureLevel()));
   }
 
   /** Increases whenever routes or permissions may have changed. */

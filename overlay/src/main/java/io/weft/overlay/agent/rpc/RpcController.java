@@ -1,5 +1,7 @@
 package io.weft.overlay.agent.rpc;
 
+import io.weft.overlay.registry.Capability;
+import java.util.function.LongFunction;
 import com.google.protobuf.ByteString;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.control.Bus;
@@ -27,7 +29,6 @@ public final class RpcController implements Controller {
   public static final int MAX_PENDING = 256;
   public static final long TIMEOUT_MILLIS = 20_000;
 
-  private static final int FEATURE_LEVEL = 2;
   private static final String DEFAULT_TOPIC = "";
   private static final Refusal OLDER =
       new Refusal(Refusal.Kind.NOT_FOUND, "it runs an older version");
@@ -53,14 +54,13 @@ public final class RpcController implements Controller {
   /** Completes a peer's request. */
   public record Respond(Request request, byte[] payload) implements HostInput {}
 
-  private record Pending(NodeId peer, String topic, long deadlineNanos, Reply<byte[]> reply) {}
+  private record Pending(NodeId peer, long deadlineNanos, Reply<RegistryMessage> reply) {}
 
   private final HostContext context;
   private final Links links;
   private final Topology topology;
 
-  /** In deadline order. */
-  private final LinkedHashMap<Long, Pending> pending = new LinkedHashMap<>();
+private final Map<Long, Pending> pending = new LinkedHashMap<>();
 
   private final Map<String, Consumer<Request>> handlers = new TreeMap<>();
 
@@ -75,60 +75,48 @@ public final class RpcController implements Controller {
     bus.on(Call.class, this::call);
     bus.on(Serve.class, serve -> handlers.put(serve.topic(), serve.handler()));
     bus.on(
-        Respond.class,
-        r ->
-            send(
-                r.request().peer(),
-                Rpc.newBuilder()
-                    .setId(r.request().id())
-                    .setTopic(r.request().topic())
-                    .setResponse(true),
-                r.payload()));
+        Respond.class, r -> respond(r.request(), r.payload()));
     bus.on(
         Signal.LinkDown.class,
         down -> fail(call -> call.peer().equals(down.peer()), "the link closed"));
-    bus.onMessage(RegistryMessage.BodyCase.RPC, (peer, message) -> receive(peer, message.getRpc()));
+    bus.onMessage(RegistryMessage.BodyCase.RPC, this::receive);
   }
 
-  private void call(Call call) {
-    // Random, so that a response to this agent's predecessor matches nothing.
-    long id = context.random.nextLong();
-    if (links.featureLevel(call.peer()).orElse(FEATURE_LEVEL) < FEATURE_LEVEL) {
-      call.reply().refused(OLDER);
-    } else if (pending.size() >= MAX_PENDING) {
-      call.reply().refused(new Refusal(Refusal.Kind.REFUSED, "too many requests in progress"));
-    } else if (send(
-        call.peer(), Rpc.newBuilder().setId(id).setTopic(call.topic()), call.payload())) {
-      pending.put(
-          id,
-          new Pending(call.peer(), call.topic(), context.inMillis(TIMEOUT_MILLIS), call.reply()));
-    } else {
-      call.reply().refused(new Refusal(Refusal.Kind.FAILED, "there is no link to it"));
-    }
-  }
+private void call(Call call) {
+ var rpc = Rpc.newBuilder().setTopic(call.topic()).setPayload(ByteString.copyFrom(call.payload()));
+ call(call.peer(), TIMEOUT_MILLIS, id -> RegistryMessage.newBuilder().setRpc(rpc.setId(id)), Reply.of(response -> {
+   if (response.hasRpc() && response.getRpc().getTopic().equals(call.topic())) { call.reply().done(response.getRpc().getPayload().toByteArray()); } else { call.reply().refused(OLDER); }
+ }, call.reply()::refused));
+}
 
-  private boolean send(NodeId peer, Rpc.Builder rpc, byte[] payload) {
-    var message = RegistryMessage.newBuilder().setRpc(rpc.setPayload(ByteString.copyFrom(payload)));
-    return topology.send(peer, Channel.REGISTRY, message.build().toByteArray());
-  }
+/** Sends a request that has a message type of its own. Pass its response to {@link #complete}. */
+public void call(NodeId peer, long timeoutMillis, LongFunction<RegistryMessage.Builder> request, Reply<RegistryMessage> reply) {
+ // Random, so that a response to this agent's predecessor matches nothing.
+ long id = context.random.nextLong();
+ if (!links.featureLevel(peer).stream().allMatch(Capability.RPC::availableAt)) { reply.refused(OLDER);
+ } else if (pending.size() >= MAX_PENDING) { reply.refused(new Refusal(Refusal.Kind.REFUSED, "too many requests in progress"));
+ } else if (send(peer, request.apply(id))) { pending.put(id, new Pending(peer, context.inMillis(timeoutMillis), reply));
+ } else { reply.refused(new Refusal(Refusal.Kind.FAILED, "there is no link to it")); }
+}
 
-  private void receive(NodeId peer, Rpc rpc) {
-    long id = rpc.getId();
-    byte[] payload = rpc.getPayload().toByteArray();
-    Pending call = pending.get(id);
-    if (!rpc.getResponse()) {
-      handlers
-          .getOrDefault(rpc.getTopic(), _ -> {})
-          .accept(new Request(peer, id, rpc.getTopic(), payload));
-    } else if (call != null && call.peer().equals(peer)) {
-      pending.remove(id);
-      if (rpc.getTopic().equals(call.topic())) {
-        call.reply().done(payload);
-      } else {
-        call.reply().refused(OLDER);
-      }
-    }
-  }
+/** Ignores a response that is late, or comes from another peer than was called. */
+public void complete(NodeId peer, long id, RegistryMessage response) {
+ Pending call = pending.get(id);
+ if (call != null && call.peer().equals(peer)) { pending.remove(id); call.reply().done(response); }
+}
+
+/** Returns false if the peer is unreachable. */
+public boolean send(NodeId peer, RegistryMessage.Builder message) { return topology.send(peer, Channel.REGISTRY, message.build().toByteArray()); }
+
+private void respond(Request request, byte[] payload) {
+ var rpc = Rpc.newBuilder().setId(request.id()).setTopic(request.topic()).setResponse(true);
+ send(request.peer(), RegistryMessage.newBuilder().setRpc(rpc.setPayload(ByteString.copyFrom(payload))));
+}
+
+private void receive(NodeId peer, RegistryMessage message) {
+Rpc rpc = message.getRpc();
+if (rpc.getResponse()) { complete(peer, rpc.getId(), message); } else { handlers.getOrDefault(rpc.getTopic(), _ -> {}).accept(new Request(peer, rpc.getId(), rpc.getTopic(), rpc.getPayload().toByteArray())); }
+}
 
   @Override
   public void runDue() {
@@ -139,7 +127,7 @@ public final class RpcController implements Controller {
 
   @Override
   public long nextDeadlineNanos() {
-    return pending.isEmpty() ? Long.MAX_VALUE : pending.firstEntry().getValue().deadlineNanos();
+    return pending.isEmpty() ? Long.MAX_VALUE : pending.values().stream().mapToLong(Pending::deadlineNanos).min().orElseThrow();
   }
 
   private void fail(Predicate<Pending> which, String cause) {

@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.topology;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.link.LinkInput;
@@ -160,8 +161,8 @@ public final class Topology implements Controller {
 
   private boolean exceeds(int limit) {
     return replica.view().created()
-        ? replica.view().featureLevel() > FeatureLevel.BASE && Math.max(members, registered) > limit
-        : context.options.maxFeatureLevel() > FeatureLevel.BASE && members > limit;
+        ? replica.view().supports(Capability.SPARSE_MESH) && Math.max(members, registered) > limit
+        : Capability.SPARSE_MESH.availableAt(context.options.maxFeatureLevel()) && members > limit;
   }
 
   private void reconcile(boolean everyLink) {

@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.underlay;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -99,7 +100,7 @@ public final class MtuController implements Controller {
 
   /** Older hosts would lower their bridges but not their endpoints, and so drop local traffic. */
   private boolean isFixed() {
-    return cluster.replica().view().featureLevel() == FeatureLevel.BASE;
+    return !cluster.replica().view().supports(Capability.DYNAMIC_MTU);
   }
 
   private void update() {
