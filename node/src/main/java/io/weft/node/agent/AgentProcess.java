@@ -22,9 +22,9 @@ import io.weft.node.datadir.HostFiles;
 import io.weft.node.datadir.InstanceFile;
 import io.weft.node.datadir.PeerIdFile;
 import io.weft.node.datadir.RegistryWriter;
-import io.weft.node.dataplane.AddressMonitor;
 import io.weft.node.dataplane.DataPlaneWorker;
 import io.weft.node.dataplane.HostManagers;
+import io.weft.node.dataplane.KernelEvents;
 import io.weft.node.dataplane.LinkCarrier;
 import io.weft.node.dataplane.PathMessages;
 import io.weft.node.dataplane.PathMonitor;
@@ -37,6 +37,7 @@ import io.weft.node.health.HostProblems;
 import io.weft.node.metrics.AgentMetrics;
 import io.weft.node.metrics.RaftMetrics;
 import io.weft.node.metrics.TunnelMetrics;
+import io.weft.node.metrics.WorkMetrics;
 import io.weft.node.resource.diagnostics.DiagnosticsResource;
 import io.weft.node.resource.diagnostics.RecentLog;
 import io.weft.node.resource.networks.NetworkResource;
@@ -47,6 +48,7 @@ import io.weft.node.resource.registry.RegistryWatch;
 import io.weft.node.runtime.PodHook;
 import io.weft.node.runtime.RuntimeAdapter;
 import io.weft.node.services.BalancerWorker;
+import io.weft.node.underlay.AddressTask;
 import io.weft.node.underlay.HostMonitor;
 import io.weft.node.underlay.SeedResolver;
 import io.weft.overlay.agent.HostCore;
@@ -316,27 +318,39 @@ final class AgentProcess implements AutoCloseable {
         };
     LinkCarrier carrier = new LinkCarrier(transport, plane, inbox);
     worker.listen(carrier::send);
+    WorkMetrics.queues(metrics, loop::queueDepth, worker::queueDepth);
+    worker.onPass(WorkMetrics.passes(metrics));
+    opened(
+        new KernelEvents(
+            plane.kind(),
+            scope -> {
+              worker.kernelChanged(scope);
+              if (scope == Scope.DRIFT) {
+                monitor.wake();
+              }
+            }));
+    loop.afterEachStep(paths::observe);
     worker.start();
     loop.start();
     Consumer<HostEvent> emit = event -> loop.run(() -> effects.emit(event));
-    paths.start(() -> loop.look(HostCore::watchedPeers), emit, loop::put);
+    paths.start(emit, loop::put);
     opened(health).start();
     admin.serve(AgentAdmin.of(api, meters));
     flows.start(emit);
     health.add(opened(AutomaticBackups.start(calls, files.backups()))::problems);
     transport.start(carrier);
-    monitor.start();
     health.add(monitor::problems);
     opened(new SeedResolver(settings, options.address(), seeds.configured(), loop::put));
     LOG.info("event=address-chosen why=\"{}\"", network.explain(settings, seeds.addresses()));
     if (settings.advertise().isEmpty()) {
-      opened(
-          new AddressMonitor(
+      monitor.add(
+          new AddressTask(
               local,
               network.link().device(),
               () -> Seeds.of(settings, files).addresses(),
               next -> finish(End.MOVED)));
     }
+    monitor.start();
     watch.onChange(() -> runtimes.forEach(RuntimeAdapter::registryChanged));
     Router router = api.router();
     var networks = new NetworkResource(calls, runtimes);

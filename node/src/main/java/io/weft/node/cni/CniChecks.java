@@ -1,6 +1,5 @@
 package io.weft.node.cni;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.node.control.CoreClient;
 import io.weft.node.control.Gateways;
 import io.weft.overlay.agent.HostCore;
@@ -8,7 +7,7 @@ import io.weft.overlay.agent.endpoints.LocalEndpoints;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.ipam.LocalAddresses;
 import io.weft.overlay.records.EndpointRecord;
-import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;

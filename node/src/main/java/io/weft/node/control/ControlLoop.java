@@ -119,6 +119,10 @@ public final class ControlLoop implements AutoCloseable {
     }
   }
 
+  public int queueDepth() {
+    return queue.size();
+  }
+
   public long droppedDatagrams() {
     return backlog.dropped();
   }

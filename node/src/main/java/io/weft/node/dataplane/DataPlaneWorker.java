@@ -1,5 +1,7 @@
 package io.weft.node.dataplane;
 
+import java.util.HashMap;
+import java.util.Map;
 import static java.util.stream.Collectors.toSet;
 
 import io.weft.gossip.PeerAddress;
@@ -18,53 +20,42 @@ import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.DataPlane;
 import io.weft.vxlan.driver.Managers;
 import io.weft.vxlan.driver.Scope;
-import io.weft.vxlan.driver.TunnelStats;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.kernel.KernelException;
-import io.weft.vxlan.netlink.Netlink;
-import io.weft.vxlan.netlink.NetlinkWatch;
 import io.weft.vxlan.relay.SidebandMessage;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one thread that changes the kernel. Plans that come while one is applied are merged: only the
- * newest counts, as each is whole. A pass runs for each plan and after rtnetlink notifications, and
- * costs only as much as has changed. Tunnels and firewalls, whose state does not grow with the
- * endpoints, are checked on a tick.
+ * The one thread that changes the kernel. Only the newest plan is applied. New interfaces come
+ * before passes and cleanups, so an attach never waits for a backlog of either.
  */
 public final class DataPlaneWorker implements AutoCloseable {
-  private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  /** Bounds how long a burst of attaches delays a pass. */
+  private static final int MAX_ATTACHES = 16;
 
-  /** Notifications come in bursts, mostly from Weft's own changes. */
-  private static final long DEBOUNCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  /** A repair that keeps recurring is reported this often. */
+  private static final long REPORT_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** One who breaks the same thing again and again is told of so often. */
-  private static final long TELL_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
-
-  private static final int MOST_TOLD = 5;
+  private static final int MAX_REPORTED = 5;
 
   private static final Logger LOG = LoggerFactory.getLogger(DataPlaneWorker.class);
 
   private record Plan(long version, DesiredState desired) {}
-
-  private record Sent(long packets, long bytes) {}
 
   private final DataPlane plane;
   private final PortWirer ports;
@@ -72,25 +63,28 @@ public final class DataPlaneWorker implements AutoCloseable {
   private final Consumer<HostInput> inputs;
   private final Consumer<String> failed;
   private final AtomicReference<@Nullable Plan> next = new AtomicReference<>();
-  private final BlockingQueue<Runnable> work = new LinkedBlockingQueue<>();
-  private final Map<InetAddress, Sent> told = new HashMap<>();
+  private final Queue<WireOrder> attaches = new LinkedBlockingQueue<>();
+  private final Queue<Runnable> cleanups = new LinkedBlockingQueue<>();
+
+  /** The endpoints that have a task among the cleanups, once for each task. */
+  private final Queue<String> inCleanup = new LinkedBlockingQueue<>();
+
+  private final Semaphore wakeups = new Semaphore(0);
+  private final PassSchedule schedule = new PassSchedule(System.nanoTime());
+  private final TrafficSampler traffic;
   private final Thread thread;
-  private final TunnelActivity activity = new TunnelActivity();
-  private final AtomicBoolean woken = new AtomicBoolean();
+  private ObjLongConsumer<Scope> timings = (_, _) -> {};
   private @Nullable Plan current;
-  private @Nullable NetlinkWatch watch;
-  private long resyncedNanos = System.nanoTime();
   private Set<InetAddress> keysPending = Set.of();
   private volatile String lastFailure = "";
-  private String lastMended = "";
-  private long mendedToldNanos;
+  private String lastRepairs = "";
+  private long reportedNanos;
   private volatile boolean closed;
 
   /**
    * A worker that has yet to be started.
    *
-   * @param failed told when nothing can be applied or carried any more, and why: a host without a
-   *     data plane must not stand in the cluster as one that has it
+   * @param failed receives the cause when the data plane stops, so that the agent exits
    */
   public DataPlaneWorker(
       DataPlane plane,
@@ -103,6 +97,7 @@ public final class DataPlaneWorker implements AutoCloseable {
     this.managers = managers;
     this.inputs = inputs;
     this.failed = failed;
+    this.traffic = new TrafficSampler(plane, inputs);
     this.thread = Thread.ofPlatform().name("weft-dataplane").daemon(true).unstarted(this::run);
   }
 
@@ -118,28 +113,28 @@ public final class DataPlaneWorker implements AutoCloseable {
     }
   }
 
+  /** Sets the receiver of each pass's duration in nanoseconds; call it before {@link #start}. */
+  public void onPass(ObjLongConsumer<Scope> receiver) {
+    timings = receiver;
+  }
+
+  public int queueDepth() {
+    return attaches.size() + cleanups.size() + (next.get() == null ? 0 : 1);
+  }
+
   public void start() {
-    watch =
-        NetlinkWatch.open(
-            Netlink.PROTOCOL_ROUTE,
-            NetlinkWatch.LINKS | NetlinkWatch.NEIGHBOURS,
-            () -> {
-              LockSupport.parkNanos(DEBOUNCE_NANOS);
-              wake();
-            });
     thread.start();
   }
 
-  /** Requests a pass because the kernel has changed. Thread-safe. */
-  public void wake() {
-    if (woken.compareAndSet(false, true)) {
-      work.add(() -> {});
-    }
+  /** Requests a pass. Thread-safe. */
+  public void kernelChanged(Scope scope) {
+    schedule.notified(System.nanoTime(), scope);
+    wakeups.release();
   }
 
   public void plan(long version, DesiredState desired) {
     next.set(new Plan(version, desired));
-    work.add(() -> {});
+    wakeups.release();
   }
 
   /** Turns the packet path's probes and demand into inputs, and passes on its packets for links. */
@@ -168,35 +163,62 @@ public final class DataPlaneWorker implements AutoCloseable {
   }
 
   public void wire(WireOrder order) {
-    work.add(
-        () -> {
-          String error = null;
-          try {
-            ports.attach(order);
-          } catch (RuntimeException e) {
-            error = line(e);
-          }
-          inputs.accept(new HostInput.Wired(order.endpointId(), error));
-        });
+    if (inCleanup.contains(order.endpointId())) {
+      cleanUp(order.endpointId(), () -> attach(order, 0));
+    } else {
+      attaches.add(order);
+      wakeups.release();
+    }
+  }
+
+  /**
+   * A cleanup that was overtaken may hold the interface's name, so a failure is retried after them.
+   */
+  private void attach(WireOrder order, int overtaken) {
+    String error = null;
+    try {
+      ports.attach(order);
+    } catch (RuntimeException e) {
+      error = line(e);
+    }
+    if (error != null && overtaken > 0 && !inCleanup.contains(order.endpointId())) {
+      for (int i = 0; i < overtaken; i++) {
+        cleanups.remove().run();
+      }
+      attach(order, 0);
+    } else {
+      inputs.accept(new HostInput.Wired(order.endpointId(), error));
+    }
   }
 
   public void unwire(String endpointId) {
-    work.add(
+    cleanUp(endpointId, () -> detach(endpointId));
+  }
+
+  private void detach(String endpointId) {
+    String error = null;
+    try {
+      ports.detach(endpointId);
+    } catch (RuntimeException e) {
+      error = line(e);
+      LOG.warn("event=detach-failed endpoint={} cause=\"{}\"", endpointId, error);
+    }
+    inputs.accept(new HostInput.Unwired(endpointId, error));
+  }
+
+  private void cleanUp(String endpointId, Runnable task) {
+    inCleanup.add(endpointId);
+    cleanups.add(
         () -> {
-          String error = null;
-          try {
-            ports.detach(endpointId);
-          } catch (RuntimeException e) {
-            error = line(e);
-            LOG.warn("event=detach-failed endpoint={} cause=\"{}\"", endpointId, error);
-          }
-          inputs.accept(new HostInput.Unwired(endpointId, error));
+          inCleanup.remove(endpointId);
+          task.run();
         });
+    wakeups.release();
   }
 
   public void forgetNeighbour(InetAddress ip, List<String> namespaces) {
     for (String netns : namespaces) {
-      work.add(
+      cleanups.add(
           () -> {
             try {
               EndpointInterface.forgetNeighbour(Path.of(netns), ip);
@@ -205,6 +227,7 @@ public final class DataPlaneWorker implements AutoCloseable {
             }
           });
     }
+    wakeups.release();
   }
 
   private static String line(RuntimeException e) {
@@ -222,26 +245,18 @@ public final class DataPlaneWorker implements AutoCloseable {
   }
 
   private void work() {
-    long tickNanos = System.nanoTime() + TICK_NANOS;
     while (!closed) {
       try {
-        Runnable task = work.poll(tickNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-        if (task != null) {
-          task.run();
+        awaitWork();
+        for (int i = 0; i < MAX_ATTACHES && !attaches.isEmpty(); i++) {
+          attach(attaches.remove(), cleanups.size());
         }
-        boolean tick = System.nanoTime() - tickNanos >= 0;
-        if (tick) {
-          tickNanos = System.nanoTime() + TICK_NANOS;
+        if (!cleanups.isEmpty()) {
+          cleanups.remove().run();
         }
-        if (!pass(tick)) {
-          continue;
-        }
-        List<TunnelStats> tunnels = plane.tunnels();
-        tellCarried(tunnels);
-        if (tick) {
-          reportActive(tunnels);
-        }
-        Optional<String> broken = plane.failure();
+        pass();
+        Optional<String> broken =
+            System.nanoTime() >= traffic.nextNanos() ? traffic.sample() : Optional.empty();
         if (broken.isPresent()) {
           failed.accept(broken.get());
           return;
@@ -255,33 +270,33 @@ public final class DataPlaneWorker implements AutoCloseable {
     }
   }
 
-  /** Returns whether the tunnels were due for a check. */
-  private boolean pass(boolean tick) {
-    Plan before = current;
-    Plan fresh = next.getAndSet(null);
-    Plan plan = fresh != null ? fresh : before;
-    // A retry that fails may itself cause notifications, so it waits for the tick.
-    boolean notified = woken.getAndSet(false) && lastFailure.isEmpty();
-    if (plan == null || (fresh == null && !notified && !tick)) {
-      return tick;
+  private void awaitWork() throws InterruptedException {
+    if (queueDepth() == 0) {
+      long due = Math.min(schedule.nextCheckNanos(), traffic.nextNanos());
+      var _ = wakeups.tryAcquire(due - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
-    Scope scope = tick ? Scope.DRIFT : Scope.CHANGES;
-    if (System.nanoTime() - resyncedNanos >= DataPlane.RESYNC.toNanos()) {
-      resyncedNanos = System.nanoTime();
-      scope = Scope.RESYNC;
-    }
-    current = plan;
-    boolean tunnels =
-        tick
-            || before == null
-            || !lastFailure.isEmpty()
-            || !keysPending.isEmpty()
-            || !plan.desired().differsOnlyInEndpoints(before.desired());
-    apply(plan, fresh != null, scope);
-    return tunnels;
+    wakeups.drainPermits();
   }
 
-  private void apply(Plan plan, boolean tell, Scope scope) {
+  private void pass() {
+    Plan fresh = next.getAndSet(null);
+    if (fresh != null) {
+      current = fresh;
+      traffic.expectTraffic();
+    }
+    Plan plan = current;
+    long start = System.nanoTime();
+    Scope scope = schedule.take(start, fresh != null);
+    if (plan == null || scope == null) {
+      return;
+    }
+    apply(plan, fresh != null, scope);
+    long end = System.nanoTime();
+    timings.accept(scope, end - start);
+    schedule.finished(end, managers.needsRetry(), fresh != null || managers.needsPolling());
+  }
+
+  private void apply(Plan plan, boolean fresh, Scope scope) {
     List<PlanFailure> failures = new ArrayList<>();
     List<String> lines = new ArrayList<>();
     Set<InetAddress> pendingBefore = keysPending;
@@ -296,9 +311,9 @@ public final class DataPlaneWorker implements AutoCloseable {
         }
       }
       // Most of what a fresh plan changes is merely new.
-      List<String> mended = tell ? report.damage() : report.found();
-      if (!mended.isEmpty()) {
-        tellMended(mended);
+      List<String> repairs = fresh ? report.damage() : report.found();
+      if (!repairs.isEmpty()) {
+        reportRepairs(repairs);
       }
       report.lostKeys().forEach((peer, spis) -> inputs.accept(new HostInput.KeysLost(peer, spis)));
     } catch (RuntimeException e) {
@@ -314,58 +329,28 @@ public final class DataPlaneWorker implements AutoCloseable {
         LOG.warn("event=dataplane-incomplete cause=\"{}\"", failure);
       }
     }
-    if (tell || !keysPending.equals(pendingBefore)) {
+    if (fresh || !keysPending.equals(pendingBefore)) {
       inputs.accept(new HostInput.PlanApplied(plan.version(), failures, keysPending));
     }
   }
 
-  private void tellMended(List<String> found) {
-    String text = String.join("; ", found.subList(0, Math.min(MOST_TOLD, found.size())));
-    if (found.size() > MOST_TOLD) {
-      text += "; and " + (found.size() - MOST_TOLD) + " more";
+  private void reportRepairs(List<String> found) {
+    String text = String.join("; ", found.subList(0, Math.min(MAX_REPORTED, found.size())));
+    if (found.size() > MAX_REPORTED) {
+      text += "; and " + (found.size() - MAX_REPORTED) + " more";
     }
     long now = System.nanoTime();
-    if (!text.equals(lastMended) || now - mendedToldNanos > TELL_AGAIN_NANOS) {
-      lastMended = text;
-      mendedToldNanos = now;
+    if (!text.equals(lastRepairs) || now - reportedNanos > REPORT_AGAIN_NANOS) {
+      lastRepairs = text;
+      reportedNanos = now;
       inputs.accept(new HostInput.Mended(text));
-    }
-  }
-
-  private void reportActive(List<TunnelStats> tunnels) {
-    Map<InetAddress, Long> frames = new HashMap<>();
-    for (TunnelStats tunnel : tunnels) {
-      frames.put(
-          tunnel.peer(),
-          tunnel.txPackets() + tunnel.rxPackets() - plane.probeLink().packets(tunnel.peer()));
-    }
-    Set<InetAddress> active = activity.sample(frames);
-    if (!active.isEmpty()) {
-      inputs.accept(new TrafficInput.Active(active));
-    }
-  }
-
-  /** The key exchange wants to know how much went under a key. */
-  private void tellCarried(List<TunnelStats> tunnels) {
-    for (TunnelStats tunnel : tunnels) {
-      Sent now = new Sent(tunnel.txPackets(), tunnel.txBytes());
-      Sent before = told.getOrDefault(tunnel.peer(), now); // what a former run sent does not count
-      if (now.packets() > before.packets()) {
-        inputs.accept(
-            new HostInput.Carried(
-                tunnel.peer(), now.packets() - before.packets(), now.bytes() - before.bytes()));
-      }
-      told.put(tunnel.peer(), now);
     }
   }
 
   @Override
   public void close() {
     closed = true;
-    if (watch != null) {
-      watch.close();
-    }
-    work.add(() -> {});
+    wakeups.release();
     try {
       thread.join(TimeUnit.SECONDS.toMillis(5));
     } catch (InterruptedException e) {

@@ -1,9 +1,11 @@
 package io.weft.node.dataplane;
 
 import io.weft.node.metrics.TunnelMetrics;
+import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.TrafficInput;
+import io.weft.overlay.agent.plan.PlanController;
 import io.weft.overlay.agent.underlay.UnderlayInput;
 import io.weft.overlay.path.PathCore;
 import io.weft.overlay.path.PathEffects;
@@ -16,11 +18,9 @@ import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,8 +31,14 @@ import org.slf4j.LoggerFactory;
 public final class PathMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PathMonitor.class);
 
-  /** So often the control plane is asked who the peers are, if nothing says sooner to ask. */
-  private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  /** How often statuses are reported while a tunnel is busy, changing or not up. */
+  private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final long IDLE_REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long BUSY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** Listing the peers is too costly for every step of the control plane. */
+  private static final long LIST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final ProbeLink link;
   private final TunnelPinger pinger;
@@ -42,14 +48,18 @@ public final class PathMonitor implements AutoCloseable {
   private final Queue<PathInput> inputs = new ConcurrentLinkedQueue<>();
   private final Thread thread =
       Thread.ofPlatform().name("weft-paths").daemon(true).unstarted(this::run);
-  private Supplier<CompletableFuture<List<WatchedPeer>>> peers =
-      () -> CompletableFuture.completedFuture(List.of());
+
   private Consumer<HostEvent> events = event -> {};
   private Consumer<HostInput> results = _ -> {};
   private long reportAt = System.nanoTime();
   private volatile List<PathStatus> statuses = List.of();
-  private volatile boolean askNow = true;
+  private long busyUntil = Long.MIN_VALUE;
   private volatile boolean closed;
+
+  // For the control thread.
+  private List<WatchedPeer> peers = List.of();
+  private long listAt = Long.MIN_VALUE;
+  private long listedVersion;
 
   private final PathEffects effects =
       new PathEffects() {
@@ -65,16 +75,15 @@ public final class PathMonitor implements AutoCloseable {
 
         @Override
         public void changed(PathStatus status) {
-          tell(status);
+          announce(status);
         }
 
         @Override
         public void wentSilent() {
-          reportAt = System.nanoTime();
+          reportNow();
         }
       };
 
-  /** A watch that has yet to be started. */
   public PathMonitor(ProbeLink link, PathMessages text, TunnelMetrics metrics) {
     this.link = link;
     this.pinger = new TunnelPinger(link);
@@ -83,31 +92,45 @@ public final class PathMonitor implements AutoCloseable {
   }
 
   /**
-   * Begins; once.
+   * Starts probing.
    *
-   * @param whoHasTunnels asks the control plane
    * @param listener is told when a path has changed
    * @param controlPlane receives the status of all paths
    */
-  public void start(
-      Supplier<CompletableFuture<List<WatchedPeer>>> whoHasTunnels,
-      Consumer<HostEvent> listener,
-      Consumer<HostInput> controlPlane) {
+  public void start(Consumer<HostEvent> listener, Consumer<HostInput> controlPlane) {
     results = controlPlane;
-    peers = whoHasTunnels;
     events = listener;
     thread.start();
   }
 
-  /** Hears what the data plane tells the control plane. */
+  /** Receives a copy of what the data plane reports. */
   public void heed(HostInput input) {
     if (input instanceof TrafficInput.Active active) {
       active.peers().forEach(peer -> inputs.add(new PathInput.Active(peer)));
       link.wake();
-    } else if (input instanceof HostInput.PlanApplied) {
-      askNow = true;
+    }
+  }
+
+  /** Passes on changes of the peers. For the control thread, after each step. */
+  public void observe(HostCore host) {
+    long version = host.controller(PlanController.class).appliedVersion();
+    if (version == listedVersion && System.nanoTime() < listAt) {
+      return;
+    }
+    listedVersion = version;
+    listAt = System.nanoTime() + LIST_NANOS;
+    List<WatchedPeer> all = host.watchedPeers();
+    metrics.peers(all);
+    if (!all.equals(peers)) {
+      peers = all;
+      inputs.add(new PathInput.Peers(all));
       link.wake();
     }
+  }
+
+  private void reportNow() {
+    reportAt = System.nanoTime();
+    busyUntil = reportAt + BUSY_NANOS;
   }
 
   public TunnelPinger pinger() {
@@ -118,13 +141,13 @@ public final class PathMonitor implements AutoCloseable {
     return text;
   }
 
-  /** How it stands with each tunnel, by address. */
+  /** Each tunnel's status, by address. */
   public List<PathStatus> statuses() {
     return statuses;
   }
 
-  private void tell(PathStatus status) {
-    reportAt = System.nanoTime();
+  private void announce(PathStatus status) {
+    reportNow();
     if (status.state() != PathState.CONNECTING) {
       events.accept(
           new HostEvent(
@@ -133,16 +156,10 @@ public final class PathMonitor implements AutoCloseable {
   }
 
   private void run() {
-    long askAt = System.nanoTime();
     while (!closed) {
       try {
-        if (askNow || System.nanoTime() - askAt >= 0) {
-          askNow = false;
-          askAt = System.nanoTime() + ASK_NANOS;
-          ask();
-        }
         pinger.flush();
-        long due = Math.min(core.nextDeadlineNanos() - System.nanoTime(), ASK_NANOS);
+        long due = Math.min(core.nextDeadlineNanos(), reportAt) - System.nanoTime();
         // What has arrived comes first: after a pause an answer may lie beside its own deadline.
         ProbeLink.Packet packet = link.receive(inputs.isEmpty() ? millis(due) : 0);
         for (; packet != null; packet = link.receive(0)) {
@@ -151,11 +168,16 @@ public final class PathMonitor implements AutoCloseable {
         }
         for (PathInput input = inputs.poll(); input != null; input = inputs.poll()) {
           step(input);
+          busyUntil = System.nanoTime() + BUSY_NANOS;
+          reportAt = Math.min(reportAt, System.nanoTime() + REPORT_NANOS);
         }
         step(new PathInput.Timer());
         statuses = core.statuses();
         if (System.nanoTime() - reportAt >= 0) {
-          reportAt = System.nanoTime() + ASK_NANOS;
+          boolean idle =
+              System.nanoTime() > busyUntil
+                  && statuses.stream().allMatch(path -> path.state() == PathState.UP && !path.silent() && !path.poor());
+          reportAt = System.nanoTime() + (idle ? IDLE_REPORT_NANOS : REPORT_NANOS);
           results.accept(new UnderlayInput.Paths(statuses));
         }
       } catch (RuntimeException e) {
@@ -173,21 +195,9 @@ public final class PathMonitor implements AutoCloseable {
     core.step(System.nanoTime(), input, effects);
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // its end comes back as an input
-  private void ask() {
-    peers
-        .get()
-        .thenAccept(
-            all -> {
-              inputs.add(new PathInput.Peers(all));
-              metrics.peers(all);
-              link.wake();
-            });
-  }
-
   private static void pause() {
     try {
-      Thread.sleep(TimeUnit.NANOSECONDS.toMillis(ASK_NANOS));
+      Thread.sleep(TimeUnit.NANOSECONDS.toMillis(REPORT_NANOS));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -74,4 +74,10 @@ final class PolicyManager implements Manager {
       inputs.accept(state);
     }
   }
+
+  /** Filters inside endpoints notify only their own namespaces. */
+  @Override
+  public boolean needsPolling() {
+    return !enforcer.hostSide();
+  }
 }

@@ -1,10 +1,10 @@
 package io.weft.node.docker;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.docker.Bindings.Binding;
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkCommands.CreateNetwork;

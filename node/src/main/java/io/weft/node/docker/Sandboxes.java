@@ -1,6 +1,5 @@
 package io.weft.node.docker;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.dns.DnsService;
@@ -12,7 +11,7 @@ import io.weft.overlay.endpoint.MetadataBudget;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.endpoint.Stage;
 import io.weft.overlay.records.EndpointRecord;
-import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Policy;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.filter.PortFilters;
@@ -167,8 +166,7 @@ final class Sandboxes implements AutoCloseable {
     if (endpoint.stage() == Stage.JOINED || (described == null && !policies.isEmpty())) {
       stage = endpoint.stage(); // without labels any policy might select it
     } else if (isMoved(endpoint)) {
-      if ((filtersInside
-              || control.look(core -> !core.registry().supports(Capability.HOST_POLICY)))
+      if ((filtersInside || control.look(core -> !core.registry().supports(Capability.HOST_POLICY)))
           && policies.stream().anyMatch(policy -> policy.selects(metadata.labels()))) {
         // Throws if no filter can be installed, and the port stays closed.
         new PortFilters(kernel).shut(new LocalPort(record.id(), record.mac()), netns);

@@ -44,7 +44,11 @@ public final class HealthMonitor implements AutoCloseable {
   }
 
   private record CoreHealth(
-      Quorum quorum, List<Member> members, List<Host> unreachable, List<Problem> problems) {}
+      Quorum quorum,
+      List<Member> members,
+      List<Host> unreachable,
+      List<Problem> problems,
+      long revision) {}
 
   private record Counted(long revision, long atNanos, List<AddressUse> subnets) {}
 
@@ -78,7 +82,10 @@ public final class HealthMonitor implements AutoCloseable {
 
   /** Not for the control thread, which it waits for. */
   public Health check() {
-    CoreHealth core = calls.look(HealthMonitor::inspect);
+    return check(calls.look(HealthMonitor::inspect));
+  }
+
+  private Health check(CoreHealth core) {
     List<Problem> problems = new ArrayList<>(core.problems());
     List<PathStatus> statuses = paths.get();
     synchronized (tunnels) {
@@ -92,7 +99,14 @@ public final class HealthMonitor implements AutoCloseable {
 
   /** The current use of each subnet. Not for the control thread. */
   public List<AddressUse> addresses() {
-    long revision = calls.look(core -> core.topologyRevision() + core.registryIndex());
+    return addresses(calls.look(HealthMonitor::revision));
+  }
+
+  private static long revision(HostCore core) {
+    return core.topologyRevision() + core.registryIndex();
+  }
+
+  private List<AddressUse> addresses(long revision) {
     long now = System.nanoTime();
     Counted last = counted;
     if (last.revision() != revision || now - last.atNanos() > ADDRESSES_MAX_AGE_NANOS) {
@@ -111,7 +125,8 @@ public final class HealthMonitor implements AutoCloseable {
     List<Problem> problems = new ArrayList<>();
     ClusterProblems.find(core, quorum, problems::add);
     problems.addAll(core.problems());
-    return new CoreHealth(quorum, core.members(), ClusterProblems.unreachable(core), problems);
+    return new CoreHealth(
+        quorum, core.members(), ClusterProblems.unreachable(core), problems, revision(core));
   }
 
   private static TunnelCountsView count(List<PathStatus> statuses, CoreHealth core) {
@@ -133,8 +148,9 @@ public final class HealthMonitor implements AutoCloseable {
 
   private void logChanges() {
     try {
-      var _ = addresses();
-      log.update(check().problems());
+      CoreHealth core = calls.look(HealthMonitor::inspect);
+      var _ = addresses(core.revision());
+      log.update(check(core).problems());
     } catch (RuntimeException e) {
       if (!timer.isShutdown()) {
         LOG.warn(

@@ -26,8 +26,12 @@ public final class RaftMetrics {
         histogram(registry, "weft.raft.fsync.duration", "Duration of an fsync of the Raft store");
   }
 
-  private static Timer histogram(MeterRegistry registry, String name, String help) {
-    return Timer.builder(name).description(help).serviceLevelObjectives(BUCKETS).register(registry);
+  static Timer histogram(MeterRegistry registry, String name, String help, String... tags) {
+    return Timer.builder(name)
+        .description(help)
+        .tags(tags)
+        .serviceLevelObjectives(BUCKETS)
+        .register(registry);
   }
 
   public void committed(long nanos) {

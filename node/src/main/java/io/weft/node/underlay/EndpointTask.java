@@ -93,4 +93,9 @@ final class EndpointTask implements HostTask {
       return false;
     }
   }
+
+  @Override
+  public boolean needsRetry() {
+    return finished == null;
+  }
 }

@@ -16,15 +16,20 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the {@link HostTask}s, and collects their problems. */
+/** Runs the {@link HostTask}s after the kernel or the plan changes, and collects their problems. */
 public final class HostMonitor implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostMonitor.class);
-  private static final long INTERVAL_MILLIS = 1_000;
+  private static final long PAUSE_MILLIS = 1_000;
+
+  /** Counters change without a notification. */
+  private static final long IDLE_SECONDS = 15;
 
   private final CoreClient core;
 
@@ -34,19 +39,41 @@ public final class HostMonitor implements AutoCloseable {
 
   private volatile List<Problem> reported = List.of();
   private volatile boolean closed;
+  private final Semaphore wakeups = new Semaphore(0);
+  private long revision = -1;
 
   public HostMonitor(WeftConfig settings, InetAddress local, DataPlane plane, ControlLoop loop) {
     core = new CoreClient(loop);
+    loop.afterEachStep(this::observe);
     Consumer<HostInput> inputs = loop::put;
     inputs.accept(new UnderlayInput.Bound(local));
     tasks =
-        List.of(
-            new FloodTask(settings.vxlan().floodLimit()),
-            new LinkMtuTask(settings, local, plane, inputs),
-            new EndpointTask(),
-            new AdvertisedLinkTask(core),
-            new NeighbourTask(Path.of("/proc/sys")),
-            new RouteTask());
+        new ArrayList<>(
+            List.of(
+                new FloodTask(settings.vxlan().floodLimit()),
+                new LinkMtuTask(settings, local, plane, inputs),
+                new EndpointTask(),
+                new AdvertisedLinkTask(core),
+                new NeighbourTask(Path.of("/proc/sys")),
+                new RouteTask()));
+  }
+
+  /** Adds a task; call it before {@link #start}. */
+  public void add(HostTask task) {
+    tasks.add(task);
+  }
+
+  /** Requests a run. Thread-safe. */
+  public void wake() {
+    wakeups.release();
+  }
+
+  private void observe(HostCore host) {
+    long latest = host.topologyRevision() + host.controller(PlanController.class).appliedVersion();
+    if (revision != latest) {
+      revision = latest;
+      wake();
+    }
   }
 
   public void start() {
@@ -56,7 +83,10 @@ public final class HostMonitor implements AutoCloseable {
   private void run() {
     try {
       while (!closed) {
-        Thread.sleep(INTERVAL_MILLIS);
+        if (wakeups.tryAcquire(IDLE_SECONDS, TimeUnit.SECONDS)) {
+          Thread.sleep(PAUSE_MILLIS);
+        }
+        wakeups.drainPermits();
         try {
           runTasks(core.look(HostMonitor::snapshot));
         } catch (ApiException e) {
@@ -75,6 +105,7 @@ public final class HostMonitor implements AutoCloseable {
         problems.addAll(task.run(state));
       } catch (RuntimeException e) {
         LOG.debug("event=host-check-failed", e);
+        wake();
         problems.add(
             Problem.warn(
                 "host-check-failed",
@@ -83,6 +114,9 @@ public final class HostMonitor implements AutoCloseable {
       }
     }
     reported = problems;
+    if (tasks.stream().anyMatch(HostTask::needsRetry)) {
+      wake();
+    }
   }
 
   /** Reports the problems of the last run; thread-safe. */

@@ -6,8 +6,8 @@ import io.weft.overlay.registry.Network;
 import io.weft.vxlan.desired.DesiredNetwork;
 import java.util.List;
 
-/** A job that {@link HostMonitor} runs once a second. */
-interface HostTask {
+/** A job that {@link HostMonitor} runs at most once a second. */
+public interface HostTask {
 
   /**
    * The control plane's state.
@@ -26,4 +26,9 @@ interface HostTask {
 
   /** Returns what is wrong now. */
   List<Problem> run(Snapshot state);
+
+  /** Whether to run again in a second even if nothing changes. */
+  default boolean needsRetry() {
+    return false;
+  }
 }

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,10 +18,10 @@ import org.slf4j.LoggerFactory;
 final class NeighbourTask implements HostTask {
 
   private static final Logger LOG = LoggerFactory.getLogger(NeighbourTask.class);
-  private static final int INTERVAL_RUNS = 5;
+  private static final int INTERVAL_SECONDS = 5;
 
-  /** The dump lists every device, so the interval grows by one run for this many endpoints. */
-  private static final int ENDPOINTS_PER_RUN = 40;
+  /** The dump lists every device, so the interval grows by a second for this many endpoints. */
+  private static final int ENDPOINTS_PER_SECOND = 40;
 
   /** Entries are allocated on demand, at about 512 bytes each. */
   private static final int MAX_ENTRIES = 1 << 18;
@@ -34,7 +35,8 @@ final class NeighbourTask implements HostTask {
   private final Map<Boolean, NeighbourTable> baseline = new HashMap<>();
 
   private List<Problem> problems = List.of();
-  private int runsToSkip;
+  private long dueNanos = Long.MIN_VALUE;
+  private boolean skipped;
 
   NeighbourTask(Path sysctls) {
     this.sysctls = sysctls;
@@ -42,8 +44,12 @@ final class NeighbourTask implements HostTask {
 
   @Override
   public List<Problem> run(Snapshot state) {
-    if (--runsToSkip <= 0) {
-      runsToSkip = INTERVAL_RUNS + state.endpoints().size() / ENDPOINTS_PER_RUN;
+    skipped = System.nanoTime() < dueNanos;
+    if (!skipped) {
+      dueNanos =
+          System.nanoTime()
+              + TimeUnit.SECONDS.toNanos(
+                  INTERVAL_SECONDS + (long) state.endpoints().size() / ENDPOINTS_PER_SECOND);
       // Each local endpoint may resolve every endpoint of its network.
       long entries =
           state.present().stream()
@@ -97,5 +103,10 @@ final class NeighbourTask implements HostTask {
       Files.writeString(file, Long.toString(value), StandardOpenOption.WRITE);
       LOG.info("event=sysctl-raised name={} value={}", name, value);
     }
+  }
+
+  @Override
+  public boolean needsRetry() {
+    return skipped;
   }
 }

@@ -7,19 +7,21 @@ import io.weft.overlay.registry.NetworkKind;
 import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** Warns when a network hides a destination of this host from its endpoints. */
 final class RouteTask implements HostTask {
 
-  private static final int INTERVAL_RUNS = 30;
+  private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private List<Network> checked = List.of();
   private List<Problem> problems = List.of();
-  private long runs;
+  private long dueNanos = Long.MIN_VALUE;
 
   @Override
   public List<Problem> run(Snapshot state) {
-    if (runs++ % INTERVAL_RUNS == 0 || !state.networks().equals(checked)) {
+    if (System.nanoTime() >= dueNanos || !state.networks().equals(checked)) {
+      dueNanos = System.nanoTime() + INTERVAL_NANOS;
       checked = state.networks();
       List<IpPrefix> routes = HostNetwork.routes();
       // A pool is meant for a bridge or LAN of the host.

@@ -12,6 +12,7 @@ import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.DriverManager;
 import io.weft.vxlan.driver.Managers;
+import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,8 +25,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A host whose data plane is gone must not stand in the cluster as one that has it. */
 class DataPlaneWorkerTest {
@@ -132,5 +136,90 @@ class DataPlaneWorkerTest {
         new ApplyReport(
             List.of("wfx7 was down", "wfx8 was gone"), List.of("wfx7 was down"), List.of());
     assertThat(heard(1, () -> report)).containsExactly(new HostInput.Mended("wfx7 was down"));
+  }
+
+  /** The first results of a backlog. The endpoint "heir" needs the interface name of "old". */
+  private static List<HostInput> results(int count, Consumer<DataPlaneWorker> backlog)
+      throws Exception {
+    PortWirer ports =
+        new PortWirer() {
+          private boolean nameFree;
+
+          @Override
+          public void attach(WireOrder order) {
+            if (order.endpointId().equals("heir") && !nameFree) {
+              throw new IllegalStateException("eth0 exists");
+            }
+          }
+
+          @Override
+          public void detach(String endpointId) {
+            nameFree |= endpointId.equals("old");
+          }
+        };
+    BlockingQueue<HostInput> inputs = new LinkedBlockingQueue<>();
+    try (var worker =
+        new DataPlaneWorker(
+            new FakeDataPlane(List.of(), Optional.empty()),
+            ports,
+            new Managers(List.of()),
+            inputs::add,
+            _ -> {})) {
+      backlog.accept(worker);
+      worker.start();
+      List<HostInput> results = new ArrayList<>();
+      while (results.size() < count) {
+        results.add(Objects.requireNonNull(inputs.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)));
+      }
+      return results;
+    }
+  }
+
+  private static WireOrder order(String id) {
+    return new WireOrder(
+        id,
+        "",
+        "eth0",
+        MacAddress.of(new byte[] {2, 0, 0, 0, 0, 1}),
+        List.of(),
+        1400,
+        1,
+        false,
+        false,
+        List.of());
+  }
+
+  @Test
+  void anAttachOvertakesPlansAndCleanupsAndOnlyTheLastPlanIsApplied() throws Exception {
+    List<HostInput> results =
+        results(
+            3,
+            worker -> {
+              for (int i = 1; i <= 800; i++) {
+                worker.plan(i, DesiredState.empty(PEER));
+                worker.unwire("e" + i);
+              }
+              worker.wire(order("new"));
+              assertThat(worker.queueDepth()).isEqualTo(802);
+            });
+    assertThat(results)
+        .containsExactly(
+            new HostInput.Wired("new", null),
+            new HostInput.Unwired("e1", null),
+            new HostInput.PlanApplied(800, List.of()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"old", "heir"})
+  void anAttachFollowsADetachThatItDependsOn(String id) throws Exception {
+    List<HostInput> results =
+        results(
+            2,
+            worker -> {
+              worker.unwire("old");
+              worker.wire(order(id));
+            });
+    assertThat(results)
+        .containsExactly(new HostInput.Unwired("old", null), new HostInput.Wired(id, null));
   }
 }

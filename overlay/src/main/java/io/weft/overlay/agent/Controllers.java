@@ -79,7 +79,7 @@ final class Controllers {
     var paths = new PathController(cluster, keyring, tunnels);
     var takeover = new TakeoverController(cluster, tunnels);
     var rpc = new RpcController(cluster.context(), cluster.links(), cluster.topology());
-var ranges = new RangeExchange(cluster, rpc);
+    var ranges = new RangeExchange(cluster, rpc);
     var mtu = new MtuController(cluster);
     var local = new LocalEndpoints(cluster, ranges, mtu);
     var endpoints = local.lifecycle();

@@ -1,9 +1,8 @@
 package io.weft.overlay.check;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.check.AddressFinding.Kind;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Lease;
-import io.weft.overlay.registry.LeaseCommands;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.weft.overlay.endpoint;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.endpoint.EndpointRequest.Allocate;
 import io.weft.overlay.endpoint.EndpointRequest.Families;
 import io.weft.overlay.ipam.LocalAddresses;
 import io.weft.overlay.records.EndpointMac;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseCommands;

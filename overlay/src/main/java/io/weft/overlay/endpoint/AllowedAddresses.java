@@ -1,8 +1,7 @@
 package io.weft.overlay.endpoint;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.records.RecordLimits;
-import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.request.Refusal;
 import io.weft.vxlan.ip.IpAddress;

@@ -1,11 +1,10 @@
 package io.weft.overlay.endpoint;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.GossipUsage;
 import io.weft.overlay.records.RecordCodec;
 import io.weft.overlay.records.RecordLimits;
-import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.request.Refusal;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,7 @@
 package io.weft.overlay.endpoint;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.records.GatewayRole;
-import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.request.Refusal;

@@ -1,7 +1,7 @@
 package io.weft.overlay.endpoint;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.ipam.SpareRanges;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseCommands.ReleaseAddress;
 import io.weft.overlay.registry.LeaseCommands.ReturnRange;

@@ -42,6 +42,7 @@ final class NetworkGroups {
   /** Matches by label set, for one plan: replicas share their labels. */
   private Map<Map<String, String>, List<String>> matches = new LinkedHashMap<>();
 
+  private final Map<LabelSelector, String> selectorIds = new LinkedHashMap<>();
   private String name = "";
   private long revision = UNKNOWN;
   private List<PublishedAccess.Target> published = List.of();
@@ -121,6 +122,7 @@ final class NetworkGroups {
                           direction,
                           rules(direction, rules))));
     }
+    selectorIds.values().retainAll(selectors.keySet());
     policies = List.copyOf(compiled);
     return !selectors.equals(before) || wasPublished || !published.isEmpty();
   }
@@ -142,7 +144,7 @@ final class NetworkGroups {
   }
 
   private String group(LabelSelector selector) {
-    String id = selector.id();
+    String id = selectorIds.computeIfAbsent(selector, LabelSelector::id);
     selectors.put(id, selector);
     return id;
   }

@@ -1,9 +1,8 @@
 package io.weft.overlay.policy;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.planner.NetworkEndpoints;
 import io.weft.overlay.planner.Plan;
-import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredPolicy;

@@ -2,39 +2,48 @@ package io.weft.overlay.registry;
 
 /** What each {@link FeatureLevel} allows. A released capability never changes its level. */
 public enum Capability {
-BASIC(1, "this command"),
-ADDRESS_LEASES(2, "an address outside this host's blocks"),
-RANGE_RETURNS(2, "returning unused addresses"),
-INTERNAL_NETWORKS(2, "network kind 'internal'"),
-POOL_NETWORKS(2, "network kind 'pool'"),
-KUBERNETES_POLICIES(2, "a Kubernetes NetworkPolicy"),
-SCTP_PORTS(2, "an SCTP port"),
-BALANCING(2, "a load-balanced service"),
-HOST_POLICY(2, "enforcing policy on the host"),
-GATEWAYS(2, "a gateway"),
-LABEL_SETS(2, "sharing label sets"),
-RELAYS(2, "relaying"),
-SPARSE_MESH(2, "a sparse mesh"),
-RPC(2, "a request between agents"),
-ESP_FALLBACK(2, "the fallback to ESP in UDP"),
-DYNAMIC_MTU(2, "following the path MTU"),
-REVOCATION_TRACKING(2, "tracking the keys of revoked hosts"),
-COMPOSE_KEYS(3, "a Compose key"),
-PRESERVE_CLIENT(3, "--preserve-client"),
-PUBLISH_OPTIONS(3, "publishing on one address or on several ports"),
-TEMPORARY_NETWORKS(3, "a temporary network"),
-CA_STANDBY(3, "a standby holder of the CA key");
+  BASIC(1, "this command"),
+  ADDRESS_LEASES(2, "an address outside this host's blocks"),
+  RANGE_RETURNS(2, "returning unused addresses"),
+  INTERNAL_NETWORKS(2, "network kind 'internal'"),
+  POOL_NETWORKS(2, "network kind 'pool'"),
+  KUBERNETES_POLICIES(2, "a Kubernetes NetworkPolicy"),
+  SCTP_PORTS(2, "an SCTP port"),
+  BALANCING(2, "a load-balanced service"),
+  HOST_POLICY(2, "enforcing policy on the host"),
+  GATEWAYS(2, "a gateway"),
+  LABEL_SETS(2, "sharing label sets"),
+  RELAYS(2, "relaying"),
+  SPARSE_MESH(2, "a sparse mesh"),
+  RPC(2, "a request between agents"),
+  ESP_FALLBACK(2, "the fallback to ESP in UDP"),
+  DYNAMIC_MTU(2, "following the path MTU"),
+  REVOCATION_TRACKING(2, "tracking the keys of revoked hosts"),
+  COMPOSE_KEYS(3, "a Compose key"),
+  PRESERVE_CLIENT(3, "--preserve-client"),
+  PUBLISH_OPTIONS(3, "publishing on one address or on several ports"),
+  TEMPORARY_NETWORKS(3, "a temporary network"),
+  CA_STANDBY(3, "a standby holder of the CA key");
 
-private final int level;
-private final String description;
+  private final int level;
+  private final String description;
 
-Capability(int level, String description) { this.level = level; this.description = description; }
+  Capability(int level, String description) {
+    this.level = level;
+    this.description = description;
+  }
 
-public int level() { return level; }
+  public int level() {
+    return level;
+  }
 
-/** The subject of an error message. */
-public String description() { return description; }
+  /** The subject of an error message. */
+  public String description() {
+    return description;
+  }
 
-/** Whether a cluster or a peer at this feature level has the capability. */
-public boolean availableAt(int featureLevel) { return featureLevel >= level; }
+  /** Whether a cluster or a peer at this feature level has the capability. */
+  public boolean availableAt(int featureLevel) {
+    return featureLevel >= level;
+  }
 }

@@ -17,7 +17,6 @@ public final class FeatureLevel {
   /** The highest level that this build supports. */
   public static final int SUPPORTED = 3;
 
-
   private FeatureLevel() {}
 
   /** The lowest cluster level that allows the command. */

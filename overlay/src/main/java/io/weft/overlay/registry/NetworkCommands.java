@@ -107,7 +107,11 @@ public final class NetworkCommands {
       if (!composeKey.isEmpty()) {
         return Capability.COMPOSE_KEYS;
       }
-      return switch (kind) { case OVERLAY -> Capability.BASIC; case INTERNAL -> Capability.INTERNAL_NETWORKS; case POOL -> Capability.POOL_NETWORKS; };
+      return switch (kind) {
+        case OVERLAY -> Capability.BASIC;
+        case INTERNAL -> Capability.INTERNAL_NETWORKS;
+        case POOL -> Capability.POOL_NETWORKS;
+      };
     }
 
     @Override

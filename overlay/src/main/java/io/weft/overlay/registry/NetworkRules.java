@@ -192,7 +192,8 @@ final class NetworkRules {
     PolicyRules.removeAllOf(data, network);
     data.networks.retire(network, data.timeMillis + data.quarantineMillis);
     for (Lease lease : data.leases.of(network.id(), LeaseState.LEASED)) {
-      if (Capability.TEMPORARY_NETWORKS.availableAt(data.featureLevel) && TemporaryNetwork.matches(c.name())) {
+      if (Capability.TEMPORARY_NETWORKS.availableAt(data.featureLevel)
+          && TemporaryNetwork.matches(c.name())) {
         data.leases.release(lease); // no workload ever had these addresses
       } else {
         data.quarantine(lease, LeaseState.QUARANTINED);

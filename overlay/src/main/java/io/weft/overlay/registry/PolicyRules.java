@@ -59,6 +59,7 @@ final class PolicyRules {
     }
     if (!policy.equals(former)) {
       data.policies.put(policy.id(), policy);
+      data.encodedPolicies.remove(policy.id());
       changed(data, new RegistryChange.PolicyIs(policy));
     }
     return new Done(new Nothing());
@@ -123,6 +124,7 @@ final class PolicyRules {
 
   private static void drop(RegistryData data, String name) {
     data.policies.remove(name);
+    data.encodedPolicies.remove(name);
     changed(data, new RegistryChange.PolicyGone(name));
   }
 

@@ -1,5 +1,6 @@
 package io.weft.overlay.registry;
 
+import io.weft.overlay.registry.proto.NetworkPolicy;
 import io.weft.security.identity.NodeId;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -58,6 +59,9 @@ final class RegistryData {
   final LinkedHashMap<Blob, Blob> cachedResults = new LinkedHashMap<>();
 
   final TreeMap<String, Policy> policies = new TreeMap<>();
+
+  /** A cache, because every host saves a snapshot after each policy change. */
+  final TreeMap<String, NetworkPolicy> encodedPolicies = new TreeMap<>();
 
   /** The sequence of the last policy change; initially 0. */
   long policyRevision;

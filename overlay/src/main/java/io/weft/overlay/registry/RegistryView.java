@@ -18,7 +18,9 @@ public interface RegistryView {
   /** The cluster's {@link FeatureLevel}. */
   int featureLevel();
 
-default boolean supports(Capability capability) { return capability.availableAt(featureLevel()); }
+  default boolean supports(Capability capability) {
+    return capability.availableAt(featureLevel());
+  }
 
   /**
    * The recovery epoch, initially 0. Each recovery or restore starts a log whose indexes exceed

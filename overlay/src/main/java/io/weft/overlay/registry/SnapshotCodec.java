@@ -69,7 +69,10 @@ final class SnapshotCodec {
                         .setNetwork(StateCodec.network(r.network()))
                         .setReusableAtMillis(r.reusableAtMillis())));
     data.leases.all().forEach(l -> snapshot.addLeases(StateCodec.lease(l)));
-    data.policies.values().forEach(p -> snapshot.addPolicies(PolicyCodec.encode(p)));
+    data.policies.forEach(
+        (id, p) ->
+            snapshot.addPolicies(
+                data.encodedPolicies.computeIfAbsent(id, _ -> PolicyCodec.encode(p))));
     snapshot.setPolicyRevision(data.policyRevision);
     data.tokens.values().forEach(t -> snapshot.addTokens(StateCodec.token(t)));
     data.wantedVoters.forEach(v -> snapshot.addWantedVoters(ProtoValues.node(v)));

@@ -1,9 +1,8 @@
 package io.weft.simulator.fleet;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.dns.HostProbe;
-import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.Capability;
 import io.weft.security.identity.NodeId;
 import io.weft.simulator.checker.Exemption;
 import io.weft.simulator.scenario.FaultKind;

@@ -1,7 +1,6 @@
 package io.weft.simulator.fleet;
 
 import io.weft.overlay.registry.Capability;
-import io.weft.overlay.registry.FeatureLevel;
 import io.weft.simulator.checker.Exemption;
 import io.weft.simulator.network.Addressing;
 import io.weft.simulator.scenario.FaultSpec;
@@ -97,7 +96,9 @@ final class RelayMonitor {
             .filter(
                 host ->
                     !fleet.disruptions().holdsFeatureLevel()
-                        || Objects.requireNonNull(host.core()).registry().supports(Capability.RELAYS))
+                        || Objects.requireNonNull(host.core())
+                            .registry()
+                            .supports(Capability.RELAYS))
             .toList();
     if (!members.equals(sampledMembers)) {
       sampledMembers = members;

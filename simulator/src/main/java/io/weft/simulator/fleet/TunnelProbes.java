@@ -1,6 +1,5 @@
 package io.weft.simulator.fleet;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.underlay.MtuController;
@@ -10,7 +9,7 @@ import io.weft.overlay.path.PathEffects;
 import io.weft.overlay.path.PathInput;
 import io.weft.overlay.path.PathStatus;
 import io.weft.overlay.path.WatchedPeer;
-import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.Capability;
 import io.weft.simulator.scenario.FaultKind;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.Scenario;

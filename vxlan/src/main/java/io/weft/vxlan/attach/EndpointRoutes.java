@@ -121,7 +121,7 @@ public final class EndpointRoutes implements Manager {
   }
 
   @Override
-  public boolean hasBacklog() {
+  public boolean needsPolling() {
     return !dirty.isEmpty() || !unaudited.isEmpty();
   }
 

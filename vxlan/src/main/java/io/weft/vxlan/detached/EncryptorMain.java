@@ -32,11 +32,13 @@ public final class EncryptorMain {
   static final String READY = "ready";
 
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long CONNECTED_NANOS = TimeUnit.SECONDS.toNanos(15);
   private static final long LONGEST_ALONE_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private final UserEncryptor encryptor;
   private final ControlFolder folder;
   private boolean handedOver;
+  private volatile boolean connected;
 
   /** Only a plan counts: an agent whose start fails again and again revokes nothing. */
   private volatile long plannedNanos = System.nanoTime();
@@ -94,14 +96,18 @@ public final class EncryptorMain {
 
   private void run(ServerSocketChannel agents) throws IOException {
     Thread serving = Thread.currentThread();
-    Thread.ofPlatform().name("weft-watch").daemon(true).start(() -> watch(serving));
+    Thread watcher =
+        Thread.ofPlatform().name("weft-watch").daemon(true).start(() -> watch(serving));
     do {
       SocketChannel accepted = agents.accept();
+      connected = true;
       try (ControlLink agent = new ControlLink(accepted)) {
         serve(agent);
       } catch (IOException ended) {
         // In order or not: frames go on.
       }
+      connected = false;
+      LockSupport.unpark(watcher);
     } while (!handedOver && !encryptor.published().isEmpty());
     if (!handedOver) {
       folder.remove();
@@ -143,7 +149,7 @@ public final class EncryptorMain {
   private void watch(Thread serving) {
     while (Files.exists(folder.socket())
         && System.nanoTime() - plannedNanos < LONGEST_ALONE_NANOS) {
-      LockSupport.parkNanos(LOOK_NANOS);
+      LockSupport.parkNanos(connected ? CONNECTED_NANOS : LOOK_NANOS);
     }
     serving.interrupt(); // closes whatever it waits on
   }

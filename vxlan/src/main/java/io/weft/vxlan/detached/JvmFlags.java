@@ -20,6 +20,7 @@ public final class JvmFlags {
           "-XX:-AOTReplayTraining",
           "-XX:-AOTAdapterCaching",
           "-XX:AsyncDeflationInterval=10000",
+          "-XX:ServiceThreadCleanupInterval=60000",
           "-XX:+UseSerialGC");
 
   /** Names the directory of AOT caches; set only if they match the installed jars. */

@@ -27,4 +27,13 @@ public final class DriverManager implements Manager {
     last = desired;
     return endpoints ? plane.applyEndpoints(desired) : plane.apply(desired);
   }
+
+  /** Neither iptables-legacy nor the first packet under a new key causes a notification. */
+  @Override
+  public boolean needsPolling() {
+    return plane.needsPolling()
+        || (last != null && !last.settled().byDefault())
+        || LegacyFilter.IPV4.exists()
+        || LegacyFilter.IPV6.exists();
+  }
 }

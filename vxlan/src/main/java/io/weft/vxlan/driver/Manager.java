@@ -18,13 +18,16 @@ public interface Manager {
     return true;
   }
 
-  /** Whether it has deferred work, which is not a failure, to a later {@link Scope#DRIFT} pass. */
-  default boolean hasBacklog() {
-    return false;
-  }
-
   /** The part of the state that later managers may apply, given this one's result. */
   default DesiredState admit(DesiredState desired, ApplyReport result) {
     return desired;
+  }
+
+  /**
+   * Whether it has deferred work or depends on state that changes without a notification, and must be checked each
+   * second.
+   */
+  default boolean needsPolling() {
+    return false;
   }
 }

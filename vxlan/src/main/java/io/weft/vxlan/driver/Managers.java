@@ -71,11 +71,15 @@ public final class Managers {
 
   /** Whether the last pass left work undone. */
   public boolean needsRetry() {
-    return !owed.isEmpty() || managers.stream().anyMatch(Manager::hasBacklog);
+    return !owed.isEmpty();
   }
 
   /** Why each failing manager that is not critical failed, by name. Thread-safe. */
   public Map<String, String> degraded() {
     return degraded;
+  }
+
+  public boolean needsPolling() {
+    return managers.stream().anyMatch(Manager::needsPolling);
   }
 }

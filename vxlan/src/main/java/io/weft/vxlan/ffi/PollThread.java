@@ -50,11 +50,15 @@ public final class PollThread implements AutoCloseable {
   /** Waits, uninterruptibly, until the descriptor is safe to close. Call it once. */
   @Override
   public void close() {
+    stop().join();
+  }
+
+  /** Like {@link #close}, but does not wait. */
+  public CompletableFuture<Void> stop() {
     closed = true;
     try (Arena arena = Arena.ofConfined()) {
       Descriptors.write(stop, arena.allocateFrom(ValueLayout.JAVA_LONG, 1L), Long.BYTES);
     }
-    exited.join();
-    Descriptors.close(stop);
+    return exited.thenRun(() -> Descriptors.close(stop));
   }
 }

@@ -87,6 +87,11 @@ public final class FlowLog implements AutoCloseable {
     return samples;
   }
 
+  /** The socket, for poll(2). */
+  public int fd() {
+    return packets.fd();
+  }
+
   private String name(int index) {
     try {
       return links

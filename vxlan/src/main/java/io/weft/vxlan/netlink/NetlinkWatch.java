@@ -1,19 +1,15 @@
 package io.weft.vxlan.netlink;
 
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-
 import io.weft.vxlan.ffi.Descriptors;
 import io.weft.vxlan.ffi.Errno;
 import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.ffi.PollThread;
 import io.weft.vxlan.ffi.Sockets;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * Calls somebody when the kernel tells of changes of some kind, whoever made them. What changed is
- * not said: whoever wants to know looks. Has a thread of its own, which ends within a second of
- * {@link #close}.
- */
+/** Runs a callback on its own thread after the kernel notifies a multicast group. */
 public final class NetlinkWatch implements AutoCloseable {
   /** Changes to IPsec policies (XFRMNLGRP_POLICY of {@code linux/xfrm.h}, as a bit). */
   public static final int XFRM_POLICIES = 1 << 3;
@@ -36,67 +32,53 @@ public final class NetlinkWatch implements AutoCloseable {
   /** RTNLGRP_IPV4_NETCONF and RTNLGRP_IPV6_NETCONF: per-interface forwarding switches. */
   public static final int NETCONF = 1 << 23 | 1 << 24;
 
-  private static final int LOOK_UP_SECONDS = 1;
-  private static final int RECEIVE_BYTES = 4096; // the rest of a longer message is of no interest
-  private static final int ADDRESS_BYTES = 12;
+  /** RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV4_RULE and their IPv6 counterparts. */
+  public static final int ROUTING = 1 << 6 | 1 << 7 | 1 << 10 | 1 << 18;
 
+  /** XFRMNLGRP_EXPIRE, XFRMNLGRP_SA and XFRMNLGRP_MAPPING. */
+  public static final int XFRM_STATES = 1 << 1 | 1 << 2 | 1 << 7;
+
+  private static final int MAX_BATCH = 8192;
+
+  /** The contents are ignored, so messages are truncated. */
+  private final MemorySegment buffer = Arena.ofAuto().allocate(1);
+
+  private final AtomicBoolean closed = new AtomicBoolean();
   private final int fd;
-  private final Runnable changed;
-  private volatile boolean closed;
+  private final PollThread thread;
 
   private NetlinkWatch(int fd, Runnable changed) {
     this.fd = fd;
-    this.changed = changed;
+    thread = new PollThread("weft-kernel-watch", fd, () -> drain(changed));
   }
 
   /**
-   * Watches the calling thread's network namespace.
+   * Watches the calling thread's network namespace. The callback runs once for each batch.
    *
-   * @param protocol the one that the groups are of
-   * @param groups what to hear of
-   * @param changed called on the watch's thread, once for several changes in a row
-   * @throws LibcException EPROTONOSUPPORT when the kernel lacks the protocol
+   * @throws LibcException EPROTONOSUPPORT if the kernel lacks the protocol
    */
   public static NetlinkWatch open(int protocol, int groups, Runnable changed) {
-    NetlinkWatch watch =
-        new NetlinkWatch(NetlinkSocket.bound(protocol, groups, LOOK_UP_SECONDS), changed);
-    Thread.ofPlatform().name("weft-kernel-watch").daemon(true).start(watch::run);
-    return watch;
+    return new NetlinkWatch(NetlinkSocket.bound(protocol, groups, 0), changed);
   }
 
-  private void run() {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment buffer = arena.allocate(RECEIVE_BYTES, 8);
-      MemorySegment from = arena.allocate(ADDRESS_BYTES, 8);
-      MemorySegment fromLength = arena.allocate(JAVA_INT);
-      while (!closed) {
-        if (heard(buffer, from, fromLength, 0)) {
-          while (heard(buffer, from, fromLength, Sockets.MSG_DONTWAIT)) {
-            // One look is enough for all of them.
-          }
-          changed.run();
-        }
-      }
-    } finally {
-      Descriptors.close(fd);
+  private int drain(Runnable changed) {
+    int count = 0;
+    // An error counts too: ENOBUFS means that notifications were lost.
+    while (count < MAX_BATCH
+        && Sockets.tryRecvfrom(fd, buffer, 1, Sockets.MSG_DONTWAIT, null, null) != -Errno.EAGAIN) {
+      count++;
     }
+    if (count > 0) {
+      changed.run();
+    }
+    return PollThread.FOREVER;
   }
 
-  private boolean heard(
-      MemorySegment buffer, MemorySegment from, MemorySegment fromLength, int flags) {
-    fromLength.set(JAVA_INT, 0, ADDRESS_BYTES);
-    long length = Sockets.tryRecvfrom(fd, buffer, RECEIVE_BYTES, flags, from, fromLength);
-    if (length >= 0 || length == -Errno.ENOBUFS) { // too much at once: there were changes
-      return true;
-    }
-    if (length == -Errno.EAGAIN || length == -Errno.EINTR) {
-      return false;
-    }
-    throw new LibcException("receive from netlink", (int) -length);
-  }
-
+  /** Does not wait for a running callback, which may need the caller's lock. */
   @Override
   public void close() {
-    closed = true;
+    if (!closed.getAndSet(true)) {
+      var _ = thread.stop().thenRun(() -> Descriptors.close(fd));
+    }
   }
 }

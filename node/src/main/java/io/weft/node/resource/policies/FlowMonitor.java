@@ -5,6 +5,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.policy.ScanDetector;
+import io.weft.vxlan.ffi.PollThread;
 import io.weft.vxlan.flow.FlowLog;
 import io.weft.vxlan.flow.FlowSample;
 import io.weft.vxlan.policy.PolicyEnforcer;
@@ -13,6 +14,8 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +29,8 @@ public final class FlowMonitor implements AutoCloseable {
   /** Of each verdict, so that busy traffic does not push out the denials. */
   private static final int RETAINED = 1_000;
 
-  private static final long POLL_MILLIS = 250;
+  /** The pause after a batch, since each one interrupts the control thread. */
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final CoreClient core;
   private final PolicyEnforcer enforcer;
@@ -35,7 +39,7 @@ public final class FlowMonitor implements AutoCloseable {
   private final Deque<FlowView> denied = new ArrayDeque<>();
   private long index;
   private volatile @Nullable String unavailable;
-  private volatile boolean closed;
+  private Runnable stop = () -> {};
 
   public FlowMonitor(CoreClient core, PolicyEnforcer enforcer) {
     this.core = core;
@@ -45,23 +49,30 @@ public final class FlowMonitor implements AutoCloseable {
   /** Starts reading samples, if the kernel provides them. */
   public void start(Consumer<HostEvent> events) {
     if (enforcer.kernel().flowLog()) {
-      Thread.ofPlatform().name("weft-flows").daemon().start(() -> run(events));
+      subscribe(events);
     } else {
       unavailable = "this kernel cannot log bridged packets; run 'weft doctor'";
     }
   }
 
-  private void run(Consumer<HostEvent> events) {
-    try (FlowLog log = new FlowLog()) {
-      while (!closed) {
-        process(log.take(), events);
-        Thread.sleep(POLL_MILLIS);
-      }
-    } catch (InterruptedException | RuntimeException e) {
+  private void subscribe(Consumer<HostEvent> events) {
+    try {
+      FlowLog log = new FlowLog();
+      PollThread reader =
+          new PollThread(
+              "weft-flows",
+              log.fd(),
+              () -> {
+                process(log.take(), events);
+                return PollThread.FOREVER;
+              });
+      stop =
+          () -> {
+            var _ = reader.stop().thenRun(log::close);
+          };
+    } catch (RuntimeException e) {
       unavailable = String.valueOf(e.getMessage());
-      if (!closed) {
-        LOG.warn("event=flows-unavailable cause=\"{}\"", unavailable);
-      }
+      LOG.warn("event=flows-unavailable cause=\"{}\"", unavailable);
     }
   }
 
@@ -86,6 +97,7 @@ public final class FlowMonitor implements AutoCloseable {
     } catch (ApiException e) {
       LOG.debug("event=flows-skipped cause=\"{}\"", e.getMessage()); // the control loop is busy
     }
+    LockSupport.parkNanos(PAUSE_NANOS);
   }
 
   private static HostEvent scan(FlowView last) {
@@ -131,6 +143,6 @@ public final class FlowMonitor implements AutoCloseable {
 
   @Override
   public void close() {
-    closed = true;
+    stop.run();
   }
 }

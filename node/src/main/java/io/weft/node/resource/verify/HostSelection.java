@@ -1,15 +1,14 @@
 package io.weft.node.resource.verify;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.gossip.Member;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.control.HostLookup;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryView;
-import io.weft.overlay.registry.TemporaryNetwork;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,10 +1,9 @@
 package io.weft.node.resource.verify;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.node.api.ApiException;
 import io.weft.node.resource.explain.ExplainResource;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Host;
-import io.weft.overlay.registry.TemporaryNetwork;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -1,12 +1,13 @@
 package io.weft.overlay.agent.control;
 
 /**
- * Limits how often a change causes a pass over all hosts. The pause grows with the cluster, so the
- * passes take a constant share of the control thread. An isolated change is not delayed.
+ * Limits how often a change causes a pass over all hosts or policies. The pause grows with their
+ * number, so the passes take a constant share of the control thread. An isolated change is not
+ * delayed.
  */
 public final class Coalescer {
-  private static final int MIN_HOSTS = 64;
-  private static final long PAUSE_MILLIS_PER_HOST = 2;
+  private static final int MIN_ITEMS = 64;
+  private static final long PAUSE_MILLIS_PER_ITEM = 2;
   private static final long MAX_PAUSE_MILLIS = 2_000;
 
   private final HostContext context;
@@ -26,13 +27,13 @@ public final class Coalescer {
   }
 
   /** Whether to run the pass now. */
-  public boolean take(int hosts) {
+  public boolean take(int items) {
     if (!pending || context.now() < notBeforeNanos) {
       return false;
     }
     pending = false;
-    if (hosts > MIN_HOSTS) {
-      notBeforeNanos = context.inMillis(Math.min(hosts * PAUSE_MILLIS_PER_HOST, MAX_PAUSE_MILLIS));
+    if (items > MIN_ITEMS) {
+      notBeforeNanos = context.inMillis(Math.min(items * PAUSE_MILLIS_PER_ITEM, MAX_PAUSE_MILLIS));
     }
     return true;
   }

@@ -1,13 +1,12 @@
 package io.weft.overlay.agent.endpoints;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.ipam.LocalAddresses;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseCommands;
-import io.weft.overlay.registry.LeaseCommands.ReturnRange;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryCommand;

@@ -1,8 +1,6 @@
 package io.weft.overlay.agent.endpoints;
 
-import io.weft.overlay.agent.rpc.RpcController;
 import com.google.protobuf.ByteString;
-import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostInput;
@@ -12,6 +10,7 @@ import io.weft.overlay.agent.proto.RangeResponse;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
 import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.rpc.RpcController;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.Network;
@@ -20,7 +19,6 @@ import io.weft.overlay.registry.ServiceCommands;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.ip.IpAddress;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,11 +42,11 @@ public final class RangeExchange implements Controller {
       ServiceCommands.CreateService command, Reply<CommandResult.Answer> reply)
       implements HostInput {}
 
-
   private final Cluster cluster;
-private final RpcController rpc;
+  private final RpcController rpc;
 
-  public RangeExchange(Cluster cluster, RpcController rpc) { this.rpc = rpc;
+  public RangeExchange(Cluster cluster, RpcController rpc) {
+    this.rpc = rpc;
     this.cluster = cluster;
   }
 
@@ -56,7 +54,8 @@ private final RpcController rpc;
   public void subscribe(Bus bus) {
     bus.on(ClaimForService.class, this::claim);
     bus.onMessage(BodyCase.RANGE_REQUEST, (peer, m) -> requested(peer, m.getRangeRequest()));
-    bus.onMessage(BodyCase.RANGE_RESPONSE, (peer, m) -> rpc.complete(peer, m.getRangeResponse().getId(), m));
+    bus.onMessage(
+        BodyCase.RANGE_RESPONSE, (peer, m) -> rpc.complete(peer, m.getRangeResponse().getId(), m));
   }
 
   private void claim(ClaimForService c) {
@@ -82,13 +81,19 @@ private final RpcController rpc;
     if (wanted != null) {
       request.setIp(ByteString.copyFrom(wanted.toBytes()));
     }
-rpc.call(holder, TIMEOUT_MILLIS, id -> RegistryMessage.newBuilder().setRangeRequest(request.setId(id)), Reply.of(response -> then.accept(outcome(response.getRangeResponse())), _ -> then.accept(Outcome.NO_RESPONSE)));
-}
+    rpc.call(
+        holder,
+        TIMEOUT_MILLIS,
+        id -> RegistryMessage.newBuilder().setRangeRequest(request.setId(id)),
+        Reply.of(
+            response -> then.accept(outcome(response.getRangeResponse())),
+            _ -> then.accept(Outcome.NO_RESPONSE)));
+  }
 
-private static Outcome outcome(RangeResponse response) {
- Outcome declined = response.getBusy() ? Outcome.BUSY : Outcome.NONE_FREE;
- return response.getReturned() ? Outcome.RETURNED : declined;
-}
+  private static Outcome outcome(RangeResponse response) {
+    Outcome declined = response.getBusy() ? Outcome.BUSY : Outcome.NONE_FREE;
+    return response.getReturned() ? Outcome.RETURNED : declined;
+  }
 
   private void requested(NodeId peer, RangeRequest request) {
     RegistryView view = cluster.replica().view();
@@ -107,7 +112,9 @@ private static Outcome outcome(RangeResponse response) {
                 rpc.send(
                     peer,
                     RegistryMessage.newBuilder().setRangeResponse(response.setReturned(returned))),
-            _ -> rpc.send(peer, RegistryMessage.newBuilder().setRangeResponse(response.setBusy(true))));
+            _ ->
+                rpc.send(
+                    peer, RegistryMessage.newBuilder().setRangeResponse(response.setBusy(true))));
     cluster
         .context()
         .bus

@@ -1,6 +1,5 @@
 package io.weft.overlay.agent.hosts;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -10,9 +9,9 @@ import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.keys.ExpiryController;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.ClusterCommands;
 import io.weft.overlay.registry.CommandResult;
-import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.HostCommands;
 import io.weft.overlay.registry.RegistryView;

@@ -165,6 +165,11 @@ public final class KeyRotationController implements Controller {
     }
   }
 
+  @Override
+  public boolean isDirty() {
+    return lookNanos <= context.now();
+  }
+
   /** Whether nobody is behind who is there, or has not been away for long. */
   private boolean mayGoOn(List<Behind> behind) {
     TreeSet<NodeId> absent = new TreeSet<>();
@@ -213,6 +218,8 @@ public final class KeyRotationController implements Controller {
 
   @Override
   public long nextDeadlineNanos() {
-    return lookNanos;
+    return replica.view().gossipEpochs().phase() == GossipEpochs.Phase.STEADY
+        ? Long.MAX_VALUE
+        : lookNanos;
   }
 }

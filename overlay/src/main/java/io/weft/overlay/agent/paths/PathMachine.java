@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.paths;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.gossip.IpText;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.PeerAddress;
@@ -115,7 +116,7 @@ final class PathMachine {
         && routing.hasDirectPath(peer)
         && watched.path().equals(SelectedPath.direct(watched.address()))
         // An older peer would never withdraw a request for UDP.
-        && cluster.replica().view().featureLevel() > FeatureLevel.BASE
+        && cluster.replica().view().supports(Capability.ESP_FALLBACK)
         && evidence.confirmsOutage(status, report)
         && canUseRawEsp()
         && udp == requestsUdp()) {

@@ -1,6 +1,5 @@
 package io.weft.overlay.agent.plan;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.gossip.Member;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
@@ -28,7 +27,7 @@ import io.weft.overlay.planner.Planner;
 import io.weft.overlay.planner.PlannerInput;
 import io.weft.overlay.policy.PolicyPlanner;
 import io.weft.overlay.records.ClusterEndpoints;
-import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.Capability;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.ServiceNetwork;
@@ -60,6 +59,7 @@ public final class PlanController implements Controller {
   private Set<Finding> findings = Set.of();
   private Optional<List<ServiceNetwork>> services = Optional.of(List.of());
   private long topologyRevision;
+  private long appliedVersion;
   private final UnreachablePeers unreachable = new UnreachablePeers();
 
   public PlanController(
@@ -245,6 +245,7 @@ public final class PlanController implements Controller {
     moves.applied(appliedVersion);
     if (appliedVersion == context.planVersion()) {
       applied = last;
+      this.appliedVersion = appliedVersion;
       if (last != null) {
         context.bus.publish(new Signal.PlanInForce(last));
       }
@@ -254,5 +255,10 @@ public final class PlanController implements Controller {
   /** The last plan that the data plane is known to have applied; null before the first. */
   public @Nullable DesiredState inForce() {
     return applied;
+  }
+
+  /** The version of {@link #inForce}. */
+  public long appliedVersion() {
+    return appliedVersion;
   }
 }

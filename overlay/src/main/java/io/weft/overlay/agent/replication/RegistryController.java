@@ -18,15 +18,20 @@ import io.weft.overlay.registry.RegistryCommand;
 
 /** Takes operators' registry requests, and announces what the registry has applied. */
 public final class RegistryController implements Controller {
+  /** Caps the pause between the plans of a burst of policies at 200 ms. */
+  private static final int MAX_POLICIES_COUNTED = 100;
+
   private final HostContext context;
   private final Cluster cluster;
   private final Coalescer changes;
+  private final Coalescer policies;
 
   public RegistryController(Cluster cluster) {
     this.context = cluster.context();
     this.cluster = cluster;
     changes = new Coalescer(context);
     changes.request(true);
+    policies = new Coalescer(context);
   }
 
   @Override
@@ -61,9 +66,16 @@ public final class RegistryController implements Controller {
         update.reset() || update.changes().stream().anyMatch(RegistryController::isDeparture));
     if (update.reset()) {
       context.planIsStale();
+    } else if (!update.changes().isEmpty()
+        && update.changes().stream().allMatch(RegistryController::isPolicy)) {
+      policies.request(false); // any earlier plan, such as a new endpoint's, includes them too
     } else if (update.isOfAddresses()) {
       context.endpointsChanged();
     }
+  }
+
+  private static boolean isPolicy(RegistryChange change) {
+    return change instanceof RegistryChange.PolicyIs || change instanceof RegistryChange.PolicyGone;
   }
 
   private static boolean isDeparture(RegistryChange change) {
@@ -72,6 +84,9 @@ public final class RegistryController implements Controller {
 
   @Override
   public void runDue() {
+    if (policies.take(Math.min(cluster.replica().view().policies().size(), MAX_POLICIES_COUNTED))) {
+      context.endpointsChanged();
+    }
     if (changes.take(cluster.directory().hosts().size())) {
       context.bus.publish(new Signal.RegistryChanged());
     }
@@ -79,6 +94,6 @@ public final class RegistryController implements Controller {
 
   @Override
   public long nextDeadlineNanos() {
-    return changes.nextDeadlineNanos();
+    return Math.min(changes.nextDeadlineNanos(), policies.nextDeadlineNanos());
   }
 }

@@ -1,6 +1,5 @@
 package io.weft.overlay.agent.routing;
 
-import io.weft.overlay.registry.Capability;
 import com.google.protobuf.ByteString;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
@@ -14,6 +13,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.routing.HostGraph.Edge;
 import io.weft.overlay.agent.routing.HostGraph.Vertex;
 import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.registry.Capability;
 import io.weft.security.identity.NodeId;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -31,7 +31,6 @@ public final class Routing {
 
   /** Set to {@code true}, it confines the outside traffic of the host's region to such hosts. */
   public static final String GATEWAY_LABEL = "region-gateway";
-
 
   /** A search considers at most this many relays, whatever the cluster's size. */
   private static final int MAX_CANDIDATES = 40;

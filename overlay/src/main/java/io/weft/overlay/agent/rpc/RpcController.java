@@ -1,7 +1,5 @@
 package io.weft.overlay.agent.rpc;
 
-import io.weft.overlay.registry.Capability;
-import java.util.function.LongFunction;
 import com.google.protobuf.ByteString;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.control.Bus;
@@ -13,6 +11,7 @@ import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.Rpc;
 import io.weft.overlay.agent.topology.Topology;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
 /** Matches requests to responses. Payloads are opaque here. */
@@ -60,7 +60,7 @@ public final class RpcController implements Controller {
   private final Links links;
   private final Topology topology;
 
-private final Map<Long, Pending> pending = new LinkedHashMap<>();
+  private final Map<Long, Pending> pending = new LinkedHashMap<>();
 
   private final Map<String, Consumer<Request>> handlers = new TreeMap<>();
 
@@ -74,49 +74,81 @@ private final Map<Long, Pending> pending = new LinkedHashMap<>();
   public void subscribe(Bus bus) {
     bus.on(Call.class, this::call);
     bus.on(Serve.class, serve -> handlers.put(serve.topic(), serve.handler()));
-    bus.on(
-        Respond.class, r -> respond(r.request(), r.payload()));
+    bus.on(Respond.class, r -> respond(r.request(), r.payload()));
     bus.on(
         Signal.LinkDown.class,
         down -> fail(call -> call.peer().equals(down.peer()), "the link closed"));
     bus.onMessage(RegistryMessage.BodyCase.RPC, this::receive);
   }
 
-private void call(Call call) {
- var rpc = Rpc.newBuilder().setTopic(call.topic()).setPayload(ByteString.copyFrom(call.payload()));
- call(call.peer(), TIMEOUT_MILLIS, id -> RegistryMessage.newBuilder().setRpc(rpc.setId(id)), Reply.of(response -> {
-   if (response.hasRpc() && response.getRpc().getTopic().equals(call.topic())) { call.reply().done(response.getRpc().getPayload().toByteArray()); } else { call.reply().refused(OLDER); }
- }, call.reply()::refused));
-}
+  private void call(Call call) {
+    var rpc =
+        Rpc.newBuilder().setTopic(call.topic()).setPayload(ByteString.copyFrom(call.payload()));
+    call(
+        call.peer(),
+        TIMEOUT_MILLIS,
+        id -> RegistryMessage.newBuilder().setRpc(rpc.setId(id)),
+        Reply.of(
+            response -> {
+              if (response.hasRpc() && response.getRpc().getTopic().equals(call.topic())) {
+                call.reply().done(response.getRpc().getPayload().toByteArray());
+              } else {
+                call.reply().refused(OLDER);
+              }
+            },
+            call.reply()::refused));
+  }
 
-/** Sends a request that has a message type of its own. Pass its response to {@link #complete}. */
-public void call(NodeId peer, long timeoutMillis, LongFunction<RegistryMessage.Builder> request, Reply<RegistryMessage> reply) {
- // Random, so that a response to this agent's predecessor matches nothing.
- long id = context.random.nextLong();
- if (!links.featureLevel(peer).stream().allMatch(Capability.RPC::availableAt)) { reply.refused(OLDER);
- } else if (pending.size() >= MAX_PENDING) { reply.refused(new Refusal(Refusal.Kind.REFUSED, "too many requests in progress"));
- } else if (send(peer, request.apply(id))) { pending.put(id, new Pending(peer, context.inMillis(timeoutMillis), reply));
- } else { reply.refused(new Refusal(Refusal.Kind.FAILED, "there is no link to it")); }
-}
+  /** Sends a request that has a message type of its own. Pass its response to {@link #complete}. */
+  public void call(
+      NodeId peer,
+      long timeoutMillis,
+      LongFunction<RegistryMessage.Builder> request,
+      Reply<RegistryMessage> reply) {
+    // Random, so that a response to this agent's predecessor matches nothing.
+    long id = context.random.nextLong();
+    if (!links.featureLevel(peer).stream().allMatch(Capability.RPC::availableAt)) {
+      reply.refused(OLDER);
+    } else if (pending.size() >= MAX_PENDING) {
+      reply.refused(new Refusal(Refusal.Kind.REFUSED, "too many requests in progress"));
+    } else if (send(peer, request.apply(id))) {
+      pending.put(id, new Pending(peer, context.inMillis(timeoutMillis), reply));
+    } else {
+      reply.refused(new Refusal(Refusal.Kind.FAILED, "there is no link to it"));
+    }
+  }
 
-/** Ignores a response that is late, or comes from another peer than was called. */
-public void complete(NodeId peer, long id, RegistryMessage response) {
- Pending call = pending.get(id);
- if (call != null && call.peer().equals(peer)) { pending.remove(id); call.reply().done(response); }
-}
+  /** Ignores a response that is late, or comes from another peer than was called. */
+  public void complete(NodeId peer, long id, RegistryMessage response) {
+    Pending call = pending.get(id);
+    if (call != null && call.peer().equals(peer)) {
+      pending.remove(id);
+      call.reply().done(response);
+    }
+  }
 
-/** Returns false if the peer is unreachable. */
-public boolean send(NodeId peer, RegistryMessage.Builder message) { return topology.send(peer, Channel.REGISTRY, message.build().toByteArray()); }
+  /** Returns false if the peer is unreachable. */
+  public boolean send(NodeId peer, RegistryMessage.Builder message) {
+    return topology.send(peer, Channel.REGISTRY, message.build().toByteArray());
+  }
 
-private void respond(Request request, byte[] payload) {
- var rpc = Rpc.newBuilder().setId(request.id()).setTopic(request.topic()).setResponse(true);
- send(request.peer(), RegistryMessage.newBuilder().setRpc(rpc.setPayload(ByteString.copyFrom(payload))));
-}
+  private void respond(Request request, byte[] payload) {
+    var rpc = Rpc.newBuilder().setId(request.id()).setTopic(request.topic()).setResponse(true);
+    send(
+        request.peer(),
+        RegistryMessage.newBuilder().setRpc(rpc.setPayload(ByteString.copyFrom(payload))));
+  }
 
-private void receive(NodeId peer, RegistryMessage message) {
-Rpc rpc = message.getRpc();
-if (rpc.getResponse()) { complete(peer, rpc.getId(), message); } else { handlers.getOrDefault(rpc.getTopic(), _ -> {}).accept(new Request(peer, rpc.getId(), rpc.getTopic(), rpc.getPayload().toByteArray())); }
-}
+  private void receive(NodeId peer, RegistryMessage message) {
+    Rpc rpc = message.getRpc();
+    if (rpc.getResponse()) {
+      complete(peer, rpc.getId(), message);
+    } else {
+      handlers
+          .getOrDefault(rpc.getTopic(), _ -> {})
+          .accept(new Request(peer, rpc.getId(), rpc.getTopic(), rpc.getPayload().toByteArray()));
+    }
+  }
 
   @Override
   public void runDue() {
@@ -127,7 +159,9 @@ if (rpc.getResponse()) { complete(peer, rpc.getId(), message); } else { handlers
 
   @Override
   public long nextDeadlineNanos() {
-    return pending.isEmpty() ? Long.MAX_VALUE : pending.values().stream().mapToLong(Pending::deadlineNanos).min().orElseThrow();
+    return pending.isEmpty()
+        ? Long.MAX_VALUE
+        : pending.values().stream().mapToLong(Pending::deadlineNanos).min().orElseThrow();
   }
 
   private void fail(Predicate<Pending> which, String cause) {

@@ -1,6 +1,5 @@
 package io.weft.overlay.agent.topology;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.link.LinkInput;
@@ -15,7 +14,7 @@ import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.config.TopologyConfig;
-import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.HostState;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.weft.overlay.agent.underlay;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -10,7 +9,7 @@ import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.path.PathStatus;
 import io.weft.overlay.path.WatchedPeer;
 import io.weft.overlay.records.HostRecord;
-import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Network;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.DesiredNetwork;

@@ -84,6 +84,9 @@ public final class EngineController implements Controller {
   private long ledNanos;
   private int failedLeaves;
 
+  /** A host that neither votes nor is to vote needs no timer for its checks. */
+  private boolean bystander;
+
   public EngineController(Cluster cluster, VoterController controller) {
     this.context = cluster.context();
     this.directory = cluster.directory();
@@ -103,6 +106,7 @@ public final class EngineController implements Controller {
     bus.on(HostInput.EngineChanged.class, e -> voters.engineChanged(e.status()));
     bus.on(HostInput.EngineTaskEnded.class, e -> taskEnded(e.task(), e.error()));
     bus.on(HostInput.EngineDiskFailed.class, e -> diskFailed(e.cause()));
+    bus.on(Signal.RegistryUpdated.class, _ -> bystander = false);
     bus.onChannel(Channel.RAFT, this::raftMessage);
   }
 
@@ -220,6 +224,10 @@ public final class EngineController implements Controller {
       return;
     }
     lookNanos = context.inMillis(LOOK_MILLIS);
+    bystander =
+        voters.status().role() == EngineStatus.Role.STOPPED
+            && replica.view().created()
+            && !replica.view().wantedVoters().contains(context.self);
     pending.refresh();
     if (replica.view().era() > era) {
       if (running == null && notBeforeNanos <= context.now()) {
@@ -248,6 +256,11 @@ public final class EngineController implements Controller {
     if (running == null && notBeforeNanos <= context.now()) {
       followRegistry();
     }
+  }
+
+  @Override
+  public boolean isDirty() {
+    return lookNanos <= context.now();
   }
 
   private void found() {
@@ -370,6 +383,6 @@ public final class EngineController implements Controller {
 
   @Override
   public long nextDeadlineNanos() {
-    return lookNanos;
+    return bystander ? Long.MAX_VALUE : lookNanos;
   }
 }

@@ -1,10 +1,11 @@
-package io.weft.node.dataplane;
+package io.weft.node.underlay;
 
 import io.weft.gossip.IpText;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.PeerLookup;
 import io.weft.node.api.ApiException;
 import io.weft.node.config.AddressChoice;
+import io.weft.overlay.agent.control.Problem;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.kernel.AddressOwner;
 import io.weft.vxlan.kernel.KernelException;
@@ -13,28 +14,22 @@ import io.weft.vxlan.netlink.NetlinkException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Notices that this host has lost the address at which its peers reach it, and which one it has
- * instead: a lease has run out, or the machine was moved to another network. What the agent has
- * open is all bound to the old one, so that a new start is the way to go on.
- */
-public final class AddressMonitor implements AutoCloseable {
+/** Detects that another address has replaced the one that the agent's sockets are bound to. */
+public final class AddressTask implements HostTask {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
-  private static final long LOOK_MILLIS = 1_000;
 
-  /** A network service that starts anew takes addresses away for a moment. */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+  /** A restarting network service removes addresses briefly. */
+  private static final int GRACE_RUNS = 3;
 
   private final InetAddress local;
   private final Supplier<List<PeerAddress>> peers;
   private final Consumer<InetAddress> moved;
-  private final Thread thread;
+  private int missingRuns;
   private String device;
 
   /**
@@ -43,9 +38,9 @@ public final class AddressMonitor implements AutoCloseable {
    * @param local the address to watch
    * @param device the interface that had it last
    * @param peers the new address is the one on the way to them
-   * @param moved hears of the new address, once
+   * @param moved receives the new address
    */
-  public AddressMonitor(
+  public AddressTask(
       InetAddress local,
       String device,
       Supplier<List<PeerAddress>> peers,
@@ -55,31 +50,27 @@ public final class AddressMonitor implements AutoCloseable {
     this.device = device;
     this.peers = peers;
     this.moved = moved;
-    thread = Thread.ofPlatform().name("weft-address-watch").daemon(true).start(this::work);
   }
 
-  private void work() {
-    long seenNanos = System.nanoTime();
-    try {
-      while (true) {
-        Thread.sleep(LOOK_MILLIS);
-        if (isHere()) {
-          seenNanos = System.nanoTime();
-        } else if (System.nanoTime() - seenNanos > PATIENCE_NANOS) {
-          // Not one of the other family, which may be back sooner: peers would look for it in vain.
-          Optional<InetAddress> next =
-              replacement().filter(a -> a.getClass().equals(local.getClass()) && !a.equals(local));
-          if (next.isPresent()) {
-            LOG.warn(
-                "event=address-changed from={} to={}", IpText.of(local), IpText.of(next.get()));
-            moved.accept(next.get());
-            return;
-          }
-        }
+  @Override
+  public List<Problem> run(Snapshot state) {
+    missingRuns = isHere() ? 0 : missingRuns + 1;
+    if (missingRuns > GRACE_RUNS) {
+      // The other family may return sooner, but peers could not reach it.
+      Optional<InetAddress> next =
+          replacement().filter(a -> a.getClass().equals(local.getClass()) && !a.equals(local));
+      if (next.isPresent()) {
+        LOG.warn("event=address-changed from={} to={}", IpText.of(local), IpText.of(next.get()));
+        missingRuns = 0;
+        moved.accept(next.get());
       }
-    } catch (InterruptedException e) {
-      // Closed.
     }
+    return List.of();
+  }
+
+  @Override
+  public boolean needsRetry() {
+    return missingRuns > 0;
   }
 
   /** Without a route to go by, another interface's address is no replacement. */
@@ -107,16 +98,6 @@ public final class AddressMonitor implements AutoCloseable {
       return owner.isPresent();
     } catch (NetlinkException | LibcException e) {
       return true; // nothing is known: no reason to give up what works
-    }
-  }
-
-  @Override
-  public void close() {
-    thread.interrupt();
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 }

@@ -1,0 +1,61 @@
+package io.weft.node.dataplane;
+
+import io.weft.vxlan.driver.DriverKind;
+import io.weft.vxlan.driver.Scope;
+import io.weft.vxlan.ffi.Errno;
+import io.weft.vxlan.ffi.LibcException;
+import io.weft.vxlan.netlink.Netlink;
+import io.weft.vxlan.netlink.NetlinkWatch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/** Reports changes in the calling thread's network namespace, by the scope that finds them. */
+public final class KernelEvents implements AutoCloseable {
+  /** Notifications come in bursts, mostly from Weft's own changes. */
+  private static final long DEBOUNCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final List<NetlinkWatch> watches = new ArrayList<>();
+  private final Consumer<Scope> listener;
+
+  public KernelEvents(DriverKind driver, Consumer<Scope> listener) {
+    this.listener = listener;
+    watch(Netlink.PROTOCOL_ROUTE, NetlinkWatch.LINKS | NetlinkWatch.NEIGHBOURS, Scope.CHANGES);
+    watch(
+        Netlink.PROTOCOL_ROUTE,
+        NetlinkWatch.LINKS | NetlinkWatch.ADDRESSES | NetlinkWatch.ROUTING | NetlinkWatch.NETCONF,
+        Scope.DRIFT);
+    watch(Netlink.PROTOCOL_NETFILTER, NetlinkWatch.NFTABLES, Scope.DRIFT);
+    if (driver == DriverKind.KERNEL) {
+      watch(
+          Netlink.PROTOCOL_XFRM,
+          NetlinkWatch.XFRM_POLICIES | NetlinkWatch.XFRM_STATES,
+          Scope.DRIFT);
+    }
+  }
+
+  private void watch(int protocol, int groups, Scope scope) {
+    try {
+      watches.add(
+          NetlinkWatch.open(
+              protocol,
+              groups,
+              () -> {
+                LockSupport.parkNanos(DEBOUNCE_NANOS);
+                listener.accept(scope);
+              }));
+    } catch (LibcException e) {
+      if (e.errno() != Errno.EPROTONOSUPPORT) {
+        close();
+        throw e;
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    watches.forEach(NetlinkWatch::close);
+  }
+}

@@ -1,0 +1,66 @@
+package io.weft.node.dataplane;
+
+import io.weft.vxlan.driver.DataPlane;
+import io.weft.vxlan.driver.Scope;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Decides when the next pass over the kernel runs, and how much it reads. Thread-safe. */
+final class PassSchedule {
+  /** The least time between drift checks, since Weft's own changes cause notifications too. */
+  static final long DRIFT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The longest time, for sysctls and helper processes, which change without a notification. */
+  static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+  /** How long a check that is due yields to new plans. */
+  static final long YIELD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  private long checkedNanos;
+  private long checkNanos;
+  private long resyncNanos;
+  private boolean entriesChanged;
+  private boolean retrying;
+
+  PassSchedule(long now) {
+    checkedNanos = now;
+    checkNanos = now + IDLE_NANOS;
+    resyncNanos = now + DataPlane.RESYNC.toNanos();
+  }
+
+  synchronized void notified(long now, Scope scope) {
+    if (scope == Scope.CHANGES) {
+      entriesChanged = !retrying; // or a failing change could trigger itself
+    } else {
+      checkNanos = Math.min(checkNanos, Math.max(now, checkedNanos + DRIFT_NANOS));
+    }
+  }
+
+  /** The pass to run now, or null. */
+  synchronized @Nullable Scope take(long now, boolean newPlan) {
+    Scope scope = newPlan || entriesChanged ? Scope.CHANGES : null;
+    entriesChanged = false;
+    if (now >= checkNanos + (newPlan ? YIELD_NANOS : 0)) {
+      scope = Scope.DRIFT;
+      if (now >= resyncNanos) {
+        scope = Scope.RESYNC;
+        resyncNanos = now + DataPlane.RESYNC.toNanos();
+      }
+      checkedNanos = now;
+      checkNanos = Math.min(now + IDLE_NANOS, resyncNanos);
+    }
+    return scope;
+  }
+
+  /** Records whether the pass left work undone, and whether it needs a check for another reason. */
+  synchronized void finished(long now, boolean retry, boolean recheck) {
+    retrying = retry;
+    if (retry || recheck) {
+      checkNanos = Math.min(checkNanos, now + DRIFT_NANOS);
+    }
+  }
+
+  synchronized long nextCheckNanos() {
+    return checkNanos;
+  }
+}

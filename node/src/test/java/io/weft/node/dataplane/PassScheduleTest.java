@@ -1,0 +1,54 @@
+package io.weft.node.dataplane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.vxlan.driver.Scope;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PassScheduleTest {
+  private static final long MILLI = 1_000_000;
+  private final PassSchedule schedule = new PassSchedule(0);
+
+  @Test
+  void anIdleHostRunsFourPassesAMinute() {
+    List<Scope> passes = new ArrayList<>();
+    while (schedule.nextCheckNanos() <= 60_000 * MILLI) {
+      long now = schedule.nextCheckNanos();
+      passes.add(schedule.take(now, false));
+      schedule.finished(now, false, false);
+    }
+    assertThat(passes).containsExactly(Scope.DRIFT, Scope.DRIFT, Scope.DRIFT, Scope.RESYNC);
+  }
+
+  @Test
+  void aStormOfPlansAndNotificationsNeitherStarvesNorFloodsTheDriftCheck() {
+    List<Long> checks = new ArrayList<>();
+    for (long millis = 0; millis < 4_000; millis += 10) {
+      schedule.notified(millis * MILLI, Scope.DRIFT);
+      if (schedule.take(millis * MILLI, true) == Scope.DRIFT) {
+        checks.add(millis);
+      }
+      schedule.finished(millis * MILLI, false, true);
+    }
+    assertThat(checks).containsExactly(1_250L, 2_500L, 3_750L);
+  }
+
+  @Test
+  void aNotificationDuringAPassCausesAnother() {
+    schedule.notified(5_000 * MILLI, Scope.DRIFT);
+    assertThat(schedule.take(5_000 * MILLI, false)).isEqualTo(Scope.DRIFT);
+    schedule.notified(5_001 * MILLI, Scope.DRIFT);
+    schedule.finished(5_002 * MILLI, false, false);
+    assertThat(schedule.nextCheckNanos()).isEqualTo(6_000 * MILLI);
+  }
+
+  @Test
+  void aFailureIsRetriedByTheTimerAndNotByItsOwnNotifications() {
+    schedule.finished(0, true, false);
+    schedule.notified(MILLI, Scope.CHANGES);
+    assertThat(schedule.take(MILLI, false)).isNull();
+    assertThat(schedule.take(1_000 * MILLI, false)).isEqualTo(Scope.DRIFT);
+  }
+}
