@@ -6,16 +6,14 @@ import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.weft.gossip.IpText;
+import io.weft.gossip.transport.netty.EventLoops;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.config.WeftConfig;
@@ -36,9 +34,7 @@ public final class AdminServer implements AutoCloseable {
   /** Remote clients must not exhaust the agent's file descriptors. */
   private static final int MAX_CONNECTIONS = 128;
 
-  private final EventLoopGroup loop =
-      new MultiThreadIoEventLoopGroup(
-          1, new DefaultThreadFactory("weft-admin", true), NioIoHandler.newFactory());
+  private final EventLoopGroup loop = EventLoops.create("weft-admin", 1, true);
   private final ChannelGroup listeners = new DefaultChannelGroup(loop.next());
   private final ChannelGroup connections = new DefaultChannelGroup(loop.next());
 

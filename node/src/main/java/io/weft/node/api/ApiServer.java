@@ -6,16 +6,14 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.timeout.IdleStateHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import io.weft.gossip.transport.netty.EventLoops;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
@@ -52,9 +50,7 @@ public final class ApiServer implements AutoCloseable {
       throws IOException {
     this.socket = socket;
     this.workers = Executors.newVirtualThreadPerTaskExecutor();
-    this.loop =
-        new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("weft-api", true), NioIoHandler.newFactory());
+    this.loop = EventLoops.create("weft-api", 1, true);
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(loop)

@@ -1,7 +1,5 @@
 package io.weft.node.dataplane;
 
-import java.util.HashMap;
-import java.util.Map;
 import static java.util.stream.Collectors.toSet;
 
 import io.weft.gossip.PeerAddress;
@@ -26,7 +24,9 @@ import io.weft.vxlan.relay.SidebandMessage;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;

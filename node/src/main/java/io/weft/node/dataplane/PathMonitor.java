@@ -176,7 +176,9 @@ public final class PathMonitor implements AutoCloseable {
         if (System.nanoTime() - reportAt >= 0) {
           boolean idle =
               System.nanoTime() > busyUntil
-                  && statuses.stream().allMatch(path -> path.state() == PathState.UP && !path.silent() && !path.poor());
+                  && statuses.stream()
+                      .allMatch(
+                          path -> path.state() == PathState.UP && !path.silent() && !path.poor());
           reportAt = System.nanoTime() + (idle ? IDLE_REPORT_NANOS : REPORT_NANOS);
           results.accept(new UnderlayInput.Paths(statuses));
         }

@@ -24,8 +24,8 @@ public interface Manager {
   }
 
   /**
-   * Whether it has deferred work or depends on state that changes without a notification, and must be checked each
-   * second.
+   * Whether it has deferred work or depends on state that changes without a notification, and must
+   * be checked each second.
    */
   default boolean needsPolling() {
     return false;

@@ -10,9 +10,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.FixedRecvByteBufAllocator;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -103,7 +101,7 @@ public final class NettyTransport implements Transport {
   public NettyTransport(PeerAddress bind, NodeIdentity identity, PeerCheck peerCheck) {
     this.peerCheck = peerCheck;
     use(identity);
-    this.loops = new MultiThreadIoEventLoopGroup(EVENT_LOOP_THREADS, NioIoHandler.newFactory());
+    this.loops = EventLoops.create("weft-transport", EVENT_LOOP_THREADS, false);
     Sockets sockets = bindBoth(bind);
     this.server = sockets.tcp();
     this.udp = sockets.udp();

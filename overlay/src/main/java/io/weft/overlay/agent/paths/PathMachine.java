@@ -1,6 +1,5 @@
 package io.weft.overlay.agent.paths;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.gossip.IpText;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.PeerAddress;
@@ -14,7 +13,7 @@ import io.weft.overlay.path.WatchedPeer;
 import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.records.UdpWish;
-import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.Capability;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.TunnelPath;
