@@ -13,8 +13,10 @@ import io.weft.security.identity.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -70,19 +72,24 @@ final class NodeRoster {
     Set<String> departed = new TreeSet<>(nodes.keySet());
     state.activeHosts().forEach(host -> departed.remove(host.id().hex()));
     departed.forEach(id -> put(id, null));
-    for (NodeId id : failed(state)) {
-      String node = nodes.get(id.hex());
-      if (node == null) {
-        continue;
-      }
-      boolean replaced =
-          state.liveMembers().stream().anyMatch(m -> node.equals(nodes.get(m.id().hex())));
-      if (replaced || client.nodes().withName(node).get() == null) {
-        api.removeNode(id.hex());
-      }
-    }
+    removable(state, nodes, node -> client.nodes().withName(node).get() != null)
+        .forEach(id -> api.removeNode(id.hex()));
     checkedHosts = state.activeHosts();
     checkedNanos = System.nanoTime();
+  }
+
+  /** The failed hosts whose Node is gone, or now runs another host. */
+  static List<NodeId> removable(
+      ClusterState state, Map<String, String> nodes, Predicate<String> exists) {
+    Predicate<String> replaced =
+        node -> state.liveMembers().stream().anyMatch(m -> node.equals(nodes.get(m.id().hex())));
+    return failed(state).stream()
+        .filter(
+            id ->
+                Optional.ofNullable(nodes.get(id.hex()))
+                    .filter(replaced.or(exists.negate()))
+                    .isPresent())
+        .toList();
   }
 
   private static Set<NodeId> failed(ClusterState state) {

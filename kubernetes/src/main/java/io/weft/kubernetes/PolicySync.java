@@ -24,6 +24,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 
 /** Copies NetworkPolicy objects to the registry, from which every host enforces them. */
@@ -103,44 +106,56 @@ final class PolicySync {
     // The registry is read first, so that a policy that another node has just added is not removed.
     catchUp();
     Set<Policy> stored = stored().getOrDefault(namespace, Set.of());
-    Set<Policy> desired = fetch(namespace);
-    // Allow rules, then default denies, then removals: no gap in either direction.
-    List<Policy> missing =
-        desired.stream()
-            .filter(policy -> !stored.contains(policy))
-            .sorted(Comparator.comparing(policy -> policy.rules().findAny().isEmpty()))
-            .toList();
-    boolean isolated = true;
-    for (Policy policy : missing) {
-      Policy closed = PolicyTranslation.withoutRules(policy);
-      isolated &=
-          apply(namespace, policy)
-              || PolicyTranslation.isPart(policy)
-              || stored.contains(closed)
-              || apply(namespace, closed);
+    return new Writer(
+            this::submit,
+            () -> calls.look(core -> core.registry().policies().size()),
+            cause -> rejected.put(namespace, cause))
+        .replace(stored, fetch(namespace));
+  }
+
+  /** Orders one namespace's writes. {@code submit} returns the registry's refusal, if any. */
+  record Writer(
+      Function<RegistryCommand, Optional<String>> submit,
+      IntSupplier policyCount,
+      Consumer<String> rejected) {
+    boolean replace(Set<Policy> stored, Set<Policy> desired) {
+      // Allow rules, then default denies, then removals: no gap in either direction.
+      List<Policy> missing =
+          desired.stream()
+              .filter(policy -> !stored.contains(policy))
+              .sorted(Comparator.comparing(policy -> policy.rules().findAny().isEmpty()))
+              .toList();
+      boolean isolated = true;
+      for (Policy policy : missing) {
+        Policy closed = PolicyTranslation.withoutRules(policy);
+        isolated &=
+            apply(policy)
+                || PolicyTranslation.isPart(policy)
+                || stored.contains(closed)
+                || apply(closed);
+      }
+      Set<String> kept = desired.stream().map(Policy::id).collect(Collectors.toSet());
+      stored.stream()
+          .map(Policy::id)
+          .filter(id -> !kept.contains(id))
+          .forEach(id -> submit.apply(new PolicyCommands.RemovePolicy(id)));
+      return isolated;
     }
-    Set<String> kept = desired.stream().map(Policy::id).collect(Collectors.toSet());
-    stored.stream()
-        .map(Policy::id)
-        .filter(id -> !kept.contains(id))
-        .forEach(id -> submit(new PolicyCommands.RemovePolicy(id)));
-    return isolated;
-  }
 
-  private boolean apply(String namespace, Policy policy) {
-    Optional<String> refusal =
-        PolicyCommands.defect(policy)
-            .or(() -> noRoomForPart(policy))
-            .or(() -> submit(new PolicyCommands.ApplyPolicy(policy)));
-    refusal.ifPresent(cause -> rejected.put(namespace, policy.name() + ": " + cause));
-    return refusal.isEmpty();
-  }
+    private boolean apply(Policy policy) {
+      Optional<String> refusal =
+          PolicyCommands.defect(policy)
+              .or(() -> noRoomForPart(policy))
+              .or(() -> submit.apply(new PolicyCommands.ApplyPolicy(policy)));
+      refusal.ifPresent(cause -> rejected.accept(policy.name() + ": " + cause));
+      return refusal.isEmpty();
+    }
 
-  private Optional<String> noRoomForPart(Policy policy) {
-    return PolicyTranslation.isPart(policy)
-            && calls.look(core -> core.registry().policies().size()) >= PART_LIMIT
-        ? Optional.of("a large policy needs one entry per rule, and the registry is nearly full")
-        : Optional.empty();
+    private Optional<String> noRoomForPart(Policy policy) {
+      return PolicyTranslation.isPart(policy) && policyCount.getAsInt() >= PART_LIMIT
+          ? Optional.of("a large policy needs one entry per rule, and the registry is nearly full")
+          : Optional.empty();
+    }
   }
 
   /** Returns the registry's refusal, if any. Throws if the registry did not decide. */

@@ -43,14 +43,14 @@ class ClusterStateTest {
     return new NodeIdentity(id(number), "host" + number, "cluster", null, null, null, null);
   }
 
-  private static Member member(int number, boolean watching) {
+  static Member member(int number, boolean watching) {
     var labels = new TreeMap<>(Map.of(ClusterState.WATCHING, String.valueOf(watching)));
     var address = new PeerAddress(InetAddress.getLoopbackAddress(), number);
     return new Member(
         id(number), "host" + number, address, MemberState.ALIVE, 1, 1, 1, 0, labels, false);
   }
 
-  private static NodeId id(int number) {
+  static NodeId id(int number) {
     return new NodeId("%064x".formatted(number));
   }
 }
