@@ -3,9 +3,8 @@ package io.weft.node.docker;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.config.HostNetwork;
-import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.registry.RegistryLimits;
-import io.weft.vxlan.ip.IpAddress;
+import io.weft.overlay.registry.RegistryView;
 import io.weft.vxlan.ip.IpPrefix;
 import java.math.BigInteger;
 import java.security.SecureRandom;
@@ -61,16 +60,14 @@ final class AutomaticSubnets {
 
   private List<IpPrefix> registered() {
     List<IpPrefix> taken = new ArrayList<>();
-    control.look(core -> core.registry().networks()).forEach(n -> taken.add(n.subnet()));
-    control.look(core -> core.registry().leases()).forEach(lease -> taken.add(lease.block()));
+    control.registry(RegistryView::networks).forEach(n -> taken.add(n.subnet()));
+    control.registry(RegistryView::leases).forEach(lease -> taken.add(lease.block()));
     return taken;
   }
 
   private IpPrefix free() {
     List<IpPrefix> taken = registered();
-    control.look(HostCore::members).stream()
-        .map(member -> IpAddress.of(member.address().ip()))
-        .forEach(ip -> taken.add(IpPrefix.around(ip, ip.bits())));
+    control.hostAddresses().forEach(ip -> taken.add(IpPrefix.around(ip, ip.bits())));
     taken.addAll(offered);
     bindings.all().values().forEach(binding -> taken.addAll(binding.placeholders()));
     List<IpPrefix> routes = HostNetwork.routes();

@@ -3,12 +3,14 @@ package io.weft.node.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.api.ApiException;
 import io.weft.overlay.dns.Attachment;
+import io.weft.overlay.endpoint.LocalEndpoint;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -85,6 +87,31 @@ final class ContainerNames implements AutoCloseable {
     }
   }
 
+  /** An inspection returns only after the process has started, so its first queries would wait. */
+  void joined(String id, LocalEndpoint endpoint) {
+    inspectors.execute(() -> predict(id, endpoint));
+  }
+
+  private void predict(String id, LocalEndpoint endpoint) {
+    try {
+      Optional<JsonNode> details =
+          NamedContainer.predict(
+              engine.stored(id),
+              endpoint.netns(),
+              endpoint.owner().slot(),
+              endpoint.record().ips().getFirst());
+      if (details.isPresent()) {
+        NamedContainer predicted = parse(details.get());
+        synchronized (this) {
+          store(id, containers.getOrDefault(id, predicted));
+          refresh(id); // the start may yet fail
+        }
+      }
+    } catch (IOException | ApiException | IllegalArgumentException e) {
+      LOG.debug("event=docker-config-unreadable container={} cause=\"{}\"", id, e.getMessage());
+    }
+  }
+
   /** Repeats the inspections that failed. */
   synchronized void retry() {
     List.copyOf(stale).forEach(this::refresh);
@@ -100,13 +127,7 @@ final class ContainerNames implements AutoCloseable {
   private void inspectUntilCurrent(String id) {
     try {
       while (takeStale(id)) {
-        JsonNode details = engine.inspect(id);
-        List<EngineNetwork> known = networks;
-        if (!NamedContainer.isCovered(details, known)) {
-          known = engine.networks();
-          networks = known;
-        }
-        store(id, NamedContainer.of(details, known));
+        store(id, parse(engine.inspect(id)));
       }
     } catch (IOException | ApiException | IllegalArgumentException e) {
       LOG.debug("event=docker-inspect-failed container={} cause=\"{}\"", id, e.getMessage());
@@ -116,6 +137,15 @@ final class ContainerNames implements AutoCloseable {
         publish(id);
       }
     }
+  }
+
+  private NamedContainer parse(JsonNode details) throws IOException {
+    List<EngineNetwork> known = networks;
+    if (!NamedContainer.isCovered(details, known)) {
+      known = engine.networks();
+      networks = known;
+    }
+    return NamedContainer.of(details, known);
   }
 
   private synchronized boolean takeStale(String id) {

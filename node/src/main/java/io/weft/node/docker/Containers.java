@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,21 +44,22 @@ final class Containers {
     this.engineReady = engineReady;
   }
 
-  /** Caches name and labels of a joining container, if the engine responds in time. */
-  void identify(Owner owner) {
+  /** Caches a joining container's name and labels, and returns its ID, if the engine responds. */
+  Optional<String> identify(Owner owner) {
     int timeout = engineReady.getAsBoolean() ? JOIN_MILLIS : BOOT_MILLIS;
     try {
       for (JsonNode endpoint : engine.endpoints(owner.slot(), timeout)) {
         if (endpoint.path("EndpointID").asText().equals(owner.id())) {
           String name = endpoint.path("Name").asText();
-          engine
-              .container(name, timeout)
-              .ifPresent(summary -> remember(owner, partial(name, summary)));
+          Optional<JsonNode> found = engine.container(name, timeout);
+          found.ifPresent(summary -> remember(owner, partial(name, summary)));
+          return found.map(summary -> summary.path("Id").asText());
         }
       }
     } catch (IOException | ApiException _) {
       // The controller asks again.
     }
+    return Optional.empty();
   }
 
   /** All that the engine can say by now; null if it lists no container of this name. */

@@ -10,8 +10,11 @@ import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.request.Reply;
+import io.weft.security.identity.NodeId;
+import io.weft.vxlan.ip.IpAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -39,6 +42,21 @@ public interface ControlPlane {
     return look(core -> question.apply(core.controller(LocalEndpoints.class).lifecycle()));
   }
 
+  /** Reads the replica between two steps. */
+  default <T> T registry(Function<RegistryView, T> question) {
+    return look(core -> question.apply(core.registry()));
+  }
+
+  /** This host. */
+  default NodeId self() {
+    return look(core -> core.self().id());
+  }
+
+  /** The members' underlay addresses. */
+  default List<IpAddress> hostAddresses() {
+    return look(HostCore::members).stream().map(m -> IpAddress.of(m.address().ip())).toList();
+  }
+
   /** The load-balanced services. */
   default List<Service> balancedServices() {
     return look(core -> core.controller(ServiceController.class).services());
@@ -56,7 +74,7 @@ public interface ControlPlane {
 
   /** This host's endpoints of one runtime, in every stage. */
   default List<LocalEndpoint> ownedBy(Owner.Kind runtime) {
-    return look(HostCore::allocations).stream()
+    return endpoints(EndpointController::known).stream()
         .filter(e -> e.owner().runtime() == runtime)
         .toList();
   }

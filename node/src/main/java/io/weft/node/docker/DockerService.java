@@ -69,10 +69,10 @@ public final class DockerService implements AutoCloseable {
             bindings,
             subnets,
             new ReturningContainers(control, engine, claims, () -> events != null));
-    sandboxes = new Sandboxes(control, descriptions, dns);
+    names = new ContainerNames(engine, dns::describe);
+    sandboxes = new Sandboxes(control, descriptions, names, dns);
     containers = new ContainerController(control, engine, bindings, descriptions, sandboxes);
     health = new ContainerHealth(control, engine);
-    names = new ContainerNames(engine, dns::describe);
     NetworkDriver driver =
         new NetworkDriver(control, releases, networks, bindings, ipam, sandboxes);
     try {

@@ -29,6 +29,7 @@ final class Engine {
 
   private final Path socket;
   private volatile String version = "";
+  private volatile String dataRoot = "";
 
   Engine(Path socket) {
     this.socket = socket;
@@ -57,6 +58,7 @@ final class Engine {
   /** Negotiates the API version and opens the event stream, one event per line. */
   HttpExchange subscribe() throws IOException {
     version = ""; // the engine may have been upgraded
+    dataRoot = "";
     JsonNode supported = get("/version", TIMEOUT_MILLIS);
     version =
         "/v1."
@@ -128,6 +130,16 @@ final class Engine {
 
   JsonNode inspect(String containerId, int timeoutMillis) throws IOException {
     return get("/containers/" + containerId + "/json", timeoutMillis);
+  }
+
+  /**
+   * A container's configuration file, which unlike {@link #inspect} is readable while it starts.
+   */
+  JsonNode stored(String containerId) throws IOException {
+    if (dataRoot.isEmpty()) {
+      dataRoot = get("/info", TIMEOUT_MILLIS).required("DockerRootDir").asText();
+    }
+    return JSON.readTree(Path.of(dataRoot, "containers", containerId, "config.v2.json").toFile());
   }
 
   /** The summaries of all containers. */

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.EndpointRequest.Families;
 import io.weft.overlay.endpoint.LocalEndpoint;
@@ -12,6 +11,7 @@ import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.registry.RegistryView;
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
 import java.io.IOException;
@@ -96,7 +96,7 @@ final class IpamDriver {
       throw new ApiException(
           ErrorKind.USAGE, "%s is too small; use a /%d or larger".formatted(range, longest));
     }
-    for (Network other : control.look(core -> core.registry().networks())) {
+    for (Network other : control.registry(RegistryView::networks)) {
       if (EngineNetwork.subnetsOf(other).stream()
           .anyMatch(s -> s.overlaps(range) && !s.equals(range))) {
         throw new ApiException(
@@ -104,7 +104,7 @@ final class IpamDriver {
             "%s overlaps Weft network '%s'; choose another subnet".formatted(range, other.name()));
       }
     }
-    for (IpAddress host : hostAddresses()) {
+    for (IpAddress host : control.hostAddresses()) {
       if (range.contains(host)) {
         throw new ApiException(
             ErrorKind.REFUSED,
@@ -112,12 +112,6 @@ final class IpamDriver {
                 .formatted(range, host));
       }
     }
-  }
-
-  private List<IpAddress> hostAddresses() {
-    return control.look(HostCore::members).stream()
-        .map(m -> IpAddress.of(m.address().ip()))
-        .toList();
   }
 
   private Pool choosePool(@Nullable String name, boolean ipv6) {

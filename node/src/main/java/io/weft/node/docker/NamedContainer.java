@@ -1,6 +1,7 @@
 package io.weft.node.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.overlay.dns.Attachment;
 import io.weft.overlay.dns.SharedName;
 import java.net.InetAddress;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -58,6 +60,25 @@ record NamedContainer(String sandbox, String project, List<Endpoint> endpoints) 
             .filter(endpoint -> !endpoint.network().name().equals(DEFAULT_BRIDGE))
             .sorted(PRECEDENCE)
             .toList());
+  }
+
+  /**
+   * What inspecting a starting container will show, given its stored configuration. Empty unless
+   * the endpoint is its only one, since the search order depends on addresses that are not assigned
+   * yet.
+   */
+  static Optional<JsonNode> predict(
+      JsonNode stored, String sandbox, String networkId, InetAddress address) {
+    JsonNode details = stored.deepCopy();
+    JsonNode networks = details.at("/NetworkSettings/Networks");
+    if (details.at("/State/Running").asBoolean(true)
+        || networks.size() != 1
+        || !(networks.iterator().next() instanceof ObjectNode only)) {
+      return Optional.empty();
+    }
+    only.put("NetworkID", networkId).put("IPAddress", address.getHostAddress());
+    details.withObject("/NetworkSettings").put("SandboxKey", sandbox);
+    return Optional.of(details);
   }
 
   /** Whether the list has all of an inspected container's networks. */

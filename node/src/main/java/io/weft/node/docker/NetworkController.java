@@ -172,13 +172,13 @@ final class NetworkController {
   /** Other hosts may be creating a network of the same name, or on the same automatic subnet. */
   private Binding adopt(EngineNetwork docker) {
     for (int attempt = 1; ; attempt++) {
-      List<Network> before = control.look(core -> core.registry().networks());
+      List<Network> before = control.registry(RegistryView::networks);
       try {
         return findOrCreate(docker);
       } catch (ApiException e) {
         if (attempt == MAX_CREATE_ATTEMPTS
             || !control.confirm()
-            || before.equals(control.look(core -> core.registry().networks()))) {
+            || before.equals(control.registry(RegistryView::networks))) {
           throw e;
         }
       }
@@ -225,7 +225,7 @@ final class NetworkController {
     }
     boolean keepsKey =
         CreateNetwork.isComposeKey(docker.composeKey())
-            && control.look(core -> core.registry().supports(Capability.COMPOSE_KEYS));
+            && control.registry(view -> view.supports(Capability.COMPOSE_KEYS));
     RegistryCommand create =
         new CreateNetwork(
                 name,
@@ -269,7 +269,7 @@ final class NetworkController {
     Set<String> present =
         bindings.all().values().stream().map(Binding::networkId).collect(Collectors.toSet());
     boolean created = false;
-    for (Network network : control.look(core -> core.registry().networks())) {
+    for (Network network : control.registry(RegistryView::networks)) {
       if (network.kind() == NetworkKind.POOL
           || TemporaryNetwork.matches(network.name())
           || present.contains(network.id())) {
@@ -308,10 +308,11 @@ final class NetworkController {
 
   /** One host's {@code docker system prune} must not take what the cluster relies on. */
   private void removeIfPrivate(Network network) {
+    NodeId self = control.self();
     String kept = null;
     if (!control.confirm()) {
       kept = "there is no quorum";
-    } else if (control.look(core -> isShared(core.registry(), core.self().id(), network))) {
+    } else if (control.registry(view -> isShared(view, self, network))) {
       kept = "it has policies or services, or another host has used it";
     } else {
       try {
@@ -337,7 +338,7 @@ final class NetworkController {
   }
 
   private Optional<Network> networkOf(Binding binding) {
-    return control.look(core -> core.registry().networkById(binding.networkId()));
+    return control.registry(view -> view.networkById(binding.networkId()));
   }
 
   /** The network that the pool's addresses come from. */
@@ -350,11 +351,11 @@ final class NetworkController {
   }
 
   Optional<Network> named(String name) {
-    return control.look(core -> core.registry().network(name));
+    return control.registry(view -> view.network(name));
   }
 
   Optional<Network> withSubnet(IpPrefix subnet) {
-    return control.look(core -> core.registry().networks()).stream()
+    return control.registry(RegistryView::networks).stream()
         .filter(n -> EngineNetwork.subnetsOf(n).contains(subnet))
         .findFirst();
   }

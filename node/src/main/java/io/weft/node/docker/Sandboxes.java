@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,12 +46,14 @@ final class Sandboxes implements AutoCloseable {
 
   private final ControlPlane control;
   private final Containers containers;
+  private final ContainerNames names;
   private final DnsService dns;
   private final Kernel kernel = LinuxKernel.open();
   private final boolean filtersInside = !KernelSupport.probe().hostSide();
   private final Set<Owner> watched = ConcurrentHashMap.newKeySet();
 
-  Sandboxes(ControlPlane control, Containers containers, DnsService dns) {
+  Sandboxes(ControlPlane control, Containers containers, ContainerNames names, DnsService dns) {
+    this.names = names;
     this.control = control;
     this.containers = containers;
     this.dns = dns;
@@ -58,8 +61,9 @@ final class Sandboxes implements AutoCloseable {
 
   LocalEndpoint join(Owner owner, String netns) {
     dns.prepare();
-    containers.identify(owner);
+    Optional<String> container = containers.identify(owner);
     LocalEndpoint joined = advance(owner, netns);
+    container.ifPresent(id -> names.joined(id, joined));
     watched.add(owner);
     serveDns(joined);
     Thread.ofPlatform().name("weft-docker-join").daemon().start(() -> watch(joined));

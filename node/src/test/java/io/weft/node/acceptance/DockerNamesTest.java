@@ -65,6 +65,8 @@ class DockerNamesTest {
 
   @Test
   void linksWinAndReachOtherHosts() {
+    assertThat(one.sh("docker run --rm --network weft --link app:db busybox wget -qO- http://db"))
+        .isEqualTo("app");
     serve(one, "linked", "--network weft --link app:db --link shop-db:far");
     one.sh("docker network connect blog_default linked");
     assertThat(one.sh(fetch("linked", "db"))).isEqualTo("app");

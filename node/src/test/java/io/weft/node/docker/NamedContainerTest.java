@@ -2,11 +2,15 @@ package io.weft.node.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.weft.overlay.dns.Attachment;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class NamedContainerTest {
@@ -59,6 +63,30 @@ class NamedContainerTest {
                 container("other", "b: {NetworkID: b, IPAddress: 10.0.1.1}")));
     assertThat(all.get("web").getFirst().names()).containsOnlyKeys("web", "db", "sql", "pg");
     assertThat(all.get("other").getFirst().names()).containsOnlyKeys("other");
+  }
+
+  @Test
+  void aStartingContainerWithOneNetworkIsKnownWithItsLinks() throws IOException {
+    JsonNode details = predict(false, "a: {Links: ['db:sql']}").orElseThrow();
+    var container =
+        NamedContainer.of(details, List.of(EngineNetworkTest.network("{Id: id, Name: a}")));
+    assertThat(NamedContainer.attachments(List.of(container)).get("sandbox"))
+        .singleElement()
+        .extracting(Attachment::links)
+        .isEqualTo(Map.of("sql", "db"));
+  }
+
+  @Test
+  void aContainerWithFurtherNetworksIsNotPredicted() throws IOException {
+    assertThat(predict(false, "a: {}, b: {}")).isEmpty();
+    assertThat(predict(true, "b: {}")).isEmpty();
+  }
+
+  private static Optional<JsonNode> predict(boolean running, String networks) throws IOException {
+    String yaml =
+        "{State: {Running: %s}, NetworkSettings: {Networks: {%s}}}".formatted(running, networks);
+    return NamedContainer.predict(
+        new YAMLMapper().readTree(yaml), "sandbox", "id", InetAddress.ofLiteral("10.0.0.1"));
   }
 
   private static NamedContainer container(String name, String endpoints) throws IOException {
