@@ -80,9 +80,8 @@ final class FeatureProbes {
     expect(DENIED, flow(host, CLIENT, host, SERVER, CLOSED_PORT), null, null);
 
     expect(ALLOWED, flow(deployed.first, TENANT, host, SERVER, STEADY_PORT), SETUP, RELEASE);
-    // Its own host must deny the heir's first packet.
-    String informed = host.equals(deployed.third) ? null : REUSE;
-    expect(DENIED, flow(deployed.third, HEIR, host, SERVER, STEADY_PORT), informed, null);
+    // From its first packet, even if the server's host has not learned of the reuse.
+    expect(DENIED, flow(deployed.third, HEIR, host, SERVER, STEADY_PORT), null, null);
     // Shows that it is policy that stops the heir.
     expect(ALLOWED, flow(deployed.third, HEIR, host, CLIENT, STEADY_PORT), REUSE, null);
   }

@@ -63,6 +63,45 @@ class PolicyEnforcerTest {
   }
 
   @Test
+  void aNewOwnerInheritsNothingOnAHostThatMissedTheChange() throws IOException { // INV-POL-1
+    rig.enforce(DB, DB.replace("ingress", "egress").replace("from", "to"));
+    host.down = true;
+    rig.two.unconfirmed = true;
+    rig.sync();
+    assertDelivery(web, db, ++nextPort, true);
+    assertDelivery(db, web, ++nextPort, true);
+
+    EndpointRecord r = web.record();
+    Pod heir =
+        new Pod(
+            rig.two,
+            web.namespace(),
+            new EndpointRecord(
+                r.id(),
+                "heir",
+                r.networkId(),
+                r.vni(),
+                r.ips(),
+                r.mac(),
+                new TreeMap<>(),
+                r.fence()));
+    // The second plan is that of a restarted agent, to which the other host never reports.
+    for (List<Pod> known : List.of(List.of(db, heir, other), List.of(heir))) {
+      rig.two.restart();
+      rig.two.apply(rig.two.plan(known), true);
+      assertDelivery(heir, db, ++nextPort, false);
+      assertDelivery(db, heir, ++nextPort, false);
+      assertDelivery(heir, other, ++nextPort, true);
+    }
+  }
+
+  @Test
+  void anUnconfirmedEndpointGetsReplies() throws IOException {
+    rig.two.unconfirmed = true;
+    repliesPassUntilTheRuleIsRevoked();
+  }
+
+  @Test
   void repliesPassAfterAnotherVniTakesTheConntrackZone() throws IOException {
     rig.enforce(DB, "{podSelector: {matchLabels: {app: db}}, policyTypes: [Egress]}");
     assertDelivery(web, db, 53, true);

@@ -52,6 +52,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The real reader, registry, planner and enforcer on two hosts. A veth pair stands in for the
@@ -79,6 +80,12 @@ final class PolicyRig implements AutoCloseable {
     Kernel kernel = LinuxKernel.open(namespace);
     private final PolicyPlanner planner = new PolicyPlanner();
     PolicyEnforcer enforcer = start();
+
+    /** Whether the other host has yet to confirm this host's endpoints. */
+    boolean unconfirmed;
+
+    /** Whether {@link PolicyRig#sync} skips this host, as if its agent were down. */
+    boolean down;
 
     private PolicyEnforcer start() {
       return namespace.call(() -> new PolicyEnforcer(kernel, support.apply(KernelSupport.load())));
@@ -111,6 +118,7 @@ final class PolicyRig implements AutoCloseable {
       }
       NetworkEndpoints endpoints =
           new NetworkEndpoints(network.id(), network.vni(), Optional.of(network), local, holders);
+      planner.unconfirmed(unconfirmed ? local : PersistentMap.empty());
       return planner
           .addTo(
               new Plan(
@@ -244,7 +252,8 @@ final class PolicyRig implements AutoCloseable {
   }
 
   void sync() {
-    List.of(one, two)
+    Stream.of(one, two)
+        .filter(node -> !node.down)
         .forEach(node -> assertThat(node.apply(node.plan(pods), true).damage()).isEmpty());
   }
 

@@ -30,10 +30,17 @@ class RandomPolicyTest {
   private final List<SpecOracle.Workload> workloads = new ArrayList<>();
   private int probes;
   private int allowed;
+  private boolean oneSided;
 
   @Test
   void theHostsRulesFollowTheSpecification() throws Exception {
     check(UnaryOperator.identity(), 1, 15);
+  }
+
+  @Test
+  void anUnconfirmedEndpointsHostEnforcesBothSides() throws Exception {
+    oneSided = true;
+    check(UnaryOperator.identity(), 1, 10);
   }
 
   @Test
@@ -50,6 +57,8 @@ class RandomPolicyTest {
   private void check(UnaryOperator<KernelSupport> support, long seed, int rounds) throws Exception {
     RandomSpecs random = new RandomSpecs(new Random(seed));
     try (PolicyRig rig = new PolicyRig(support)) {
+      rig.one.unconfirmed = oneSided;
+      rig.two.down = oneSided;
       for (int i = 0; i < 5; i++) {
         workloads.add(random.workload());
         rig.attach(i % 2 == 0 ? rig.one : rig.two, labels(workloads.get(i)));
@@ -99,7 +108,8 @@ class RandomPolicyTest {
       for (int b = 0; b < sockets.size(); b++) {
         Pod from = rig.pods.get(a);
         Pod to = rig.pods.get(b);
-        for (int port : a == b ? List.<Integer>of() : RandomSpecs.PORTS) {
+        boolean skipped = a == b || (from.node().down && to.node().down);
+        for (int port : skipped ? List.<Integer>of() : RandomSpecs.PORTS) {
           var connection =
               new SpecOracle.Connection(
                   workloads.get(a), from.ip(ipv6), workloads.get(b), to.ip(ipv6), protocol, port);

@@ -30,6 +30,7 @@ import io.weft.overlay.agent.names.NameController;
 import io.weft.overlay.agent.paths.AliasController;
 import io.weft.overlay.agent.paths.PathController;
 import io.weft.overlay.agent.plan.PlanController;
+import io.weft.overlay.agent.policy.OwnerConfirmations;
 import io.weft.overlay.agent.policy.PolicyController;
 import io.weft.overlay.agent.relay.Forwarder;
 import io.weft.overlay.agent.relay.GossipRouter;
@@ -90,7 +91,9 @@ final class Controllers {
     var expiry = new ExpiryController(cluster, certificates);
     var admin = new HostAdminController(cluster);
     var replication = new ReplicationController(cluster);
-    var plans = new PlanController(cluster, tunnels, takeover, endpoints, paths);
+    var confirmations = new OwnerConfirmations(cluster, tunnels::isIdle);
+    var plans =
+        new PlanController(cluster, tunnels, takeover, endpoints, paths, confirmations);
     var health = new HealthController(cluster, endpoints);
     return List.of(
         cluster.context().storage,
@@ -141,6 +144,7 @@ final class Controllers {
         new HostRecordPublisher(cluster, paths::udpWish, keys),
         new PolicyController(cluster),
         new PublishController(cluster, endpoints),
+        confirmations,
         plans,
         new NameController(cluster, endpoints, tunnels),
         health,

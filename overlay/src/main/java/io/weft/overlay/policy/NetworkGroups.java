@@ -51,6 +51,7 @@ final class NetworkGroups {
   private List<FilterPolicy> policies = List.of();
   private SortedMap<String, LabelSelector> selectors = new TreeMap<>();
   private PersistentMap<String, EndpointRecord> local = PersistentMap.empty();
+  private PersistentMap<String, EndpointRecord> unconfirmed = PersistentMap.empty();
   private PersistentMap<InetAddress, PlacedEndpoint> holders =
       PersistentMap.empty(AddressOrder.BY_OCTETS);
   private PersistentMap<String, FilterNetwork.Port> ports = PersistentMap.empty();
@@ -64,10 +65,13 @@ final class NetworkGroups {
       RegistryView registry,
       NetworkEndpoints network,
       UnaryOperator<String> namespaces,
-      List<IpPrefix> gateway) {
+      List<IpPrefix> gateway,
+      PersistentMap<String, EndpointRecord> nowUnconfirmed) {
     Set<String> changed = new TreeSet<>(withoutNamespace);
     network.local().diff(local, (id, _, _) -> changed.add(id));
     local = network.local();
+    PersistentMap<String, EndpointRecord> wasUnconfirmed = unconfirmed;
+    unconfirmed = nowUnconfirmed;
     if (network.known().isPresent()
         && isOutdated(registry, network.known().get())
         && compile(registry, network.known().get())) {
@@ -76,6 +80,7 @@ final class NetworkGroups {
     }
     network.holders().diff(holders, (ip, _, holder) -> updateAddress(ip, holder));
     holders = network.holders();
+    unconfirmed.diff(wasUnconfirmed, (id, _, _) -> updateAddresses(id));
     changed.forEach(id -> updatePort(id, namespaces));
     matches = new LinkedHashMap<>();
     return new FilterNetwork(
@@ -149,9 +154,19 @@ final class NetworkGroups {
     return id;
   }
 
+  private void updateAddresses(String id) {
+    EndpointRecord endpoint = local.get(id);
+    if (endpoint != null) {
+      endpoint.ips().forEach(ip -> updateAddress(ip, holders.get(ip)));
+    }
+  }
+
   private void updateAddress(InetAddress ip, @Nullable PlacedEndpoint holder) {
     addresses =
-        holder == null ? addresses.without(ip) : addresses.with(ip, identity(holder.endpoint()));
+        holder == null
+            ? addresses.without(ip)
+            : addresses.with(
+                ip, identity(holder.endpoint(), unconfirmed.containsKey(holder.endpoint().id())));
   }
 
   private void updatePort(String id, UnaryOperator<String> namespaces) {
@@ -173,19 +188,23 @@ final class NetworkGroups {
     ports =
         ports.with(
             id,
-            new FilterNetwork.Port(new LocalPort(id, endpoint.mac()), netns, identity(endpoint)));
+            new FilterNetwork.Port(
+                new LocalPort(id, endpoint.mac()), netns, identity(endpoint, false)));
   }
 
-  private FilterNetwork.Identity identity(EndpointRecord endpoint) {
+  private FilterNetwork.Identity identity(EndpointRecord endpoint, boolean isUnconfirmed) {
     boolean isLocal = endpoint.equals(local.get(endpoint.id()));
     return new FilterNetwork.Identity(
         isLocal ? endpoint.id() : null,
         endpoint.mac(),
         endpoint.allowedAddresses(),
-        groupsOf(endpoint),
-        isLocal
-            ? PublishedAccess.namedPorts(definitions, endpoint, published)
-            : PolicyLabels.namedPorts(endpoint.labels()));
+        isUnconfirmed
+            ? Stream.concat(groupsOf(endpoint).stream(), Stream.of(FilterNetwork.UNCONFIRMED))
+                .toList()
+            : groupsOf(endpoint),
+        published.isEmpty()
+            ? PolicyLabels.namedPorts(endpoint.labels())
+            : PublishedAccess.namedPorts(definitions, endpoint, published));
   }
 
   /** No selector matches a gateway, whose address stands for masqueraded clients. */

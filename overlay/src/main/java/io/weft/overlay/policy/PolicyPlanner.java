@@ -3,7 +3,9 @@ package io.weft.overlay.policy;
 import io.weft.overlay.planner.NetworkEndpoints;
 import io.weft.overlay.planner.Plan;
 import io.weft.overlay.registry.Capability;
+import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
@@ -25,6 +27,12 @@ public final class PolicyPlanner {
   private Map<String, NetworkGroups> networks = Map.of();
   private long revision;
   private boolean anyEgress;
+  private PersistentMap<String, EndpointRecord> unconfirmed = PersistentMap.empty();
+
+  /** Sets the members of {@link FilterNetwork#UNCONFIRMED} for later plans, by ID. */
+  public void unconfirmed(PersistentMap<String, EndpointRecord> endpoints) {
+    unconfirmed = endpoints;
+  }
 
   /**
    * Adds policy to a plan.
@@ -47,7 +55,7 @@ public final class PolicyPlanner {
           Objects.requireNonNullElseGet(networks.get(network.id()), NetworkGroups::new);
       next.put(network.id(), groups);
       List<IpPrefix> gateway = gateways.getOrDefault(network.vni(), List.of());
-      planned.add(groups.plan(registry, network, namespaces, gateway));
+      planned.add(groups.plan(registry, network, namespaces, gateway, unconfirmed));
       // On some kernels the filter lives in the endpoint's namespace, so the port waits for one.
       groups
           .selectedWithoutNamespace()

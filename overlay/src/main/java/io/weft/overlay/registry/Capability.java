@@ -23,6 +23,7 @@ public enum Capability {
   PRESERVE_CLIENT(3, "--preserve-client"),
   PUBLISH_OPTIONS(3, "publishing on one address or on several ports"),
   TEMPORARY_NETWORKS(3, "a temporary network"),
+  OWNER_CONFIRMATIONS(3, "confirming an address's owner"),
   CA_STANDBY(3, "a standby holder of the CA key");
 
   private final int level;

@@ -3,16 +3,19 @@ package io.weft.simulator.fleet;
 import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.FilterPolicy;
 import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ip.IpAddress;
+import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.nftables.SetContents;
 import io.weft.vxlan.nftables.SetElement;
 import io.weft.vxlan.policy.PolicySets;
 import io.weft.vxlan.policy.SetNames;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** A kernel's policy tables. The agent's own code fills the sets; the rules are interpreted. */
 final class FilterModel {
@@ -73,11 +76,29 @@ final class FilterModel {
     if (!has(SetNames.isolated(direction), endpointId)) {
       return OPEN;
     }
+    return rulesOf(
+        vni, policies(vni, direction, group -> has(SetNames.selected(vni, group), endpointId)));
+  }
+
+  /** The rules of a remote endpoint that this host applies to a local address. */
+  List<Rule> remoteRules(int vni, MacAddress remote, PolicyDirection direction, IpAddress local) {
+    List<FilterPolicy> policies =
+        policies(vni, direction, group -> has(SetNames.remotes(vni, group), remote.octets()));
+    String unconfirmed = SetNames.family(SetNames.peers(vni, FilterNetwork.UNCONFIRMED), false);
+    return policies.isEmpty() || !has(unconfirmed, local.toBytes()) ? OPEN : rulesOf(vni, policies);
+  }
+
+  private List<FilterPolicy> policies(
+      int vni, PolicyDirection direction, Predicate<String> selects) {
     return applied.networks().stream()
         .filter(network -> network.vni() == vni)
         .flatMap(network -> network.policies().stream())
-        .filter(
-            p -> p.direction() == direction && has(SetNames.selected(vni, p.group()), endpointId))
+        .filter(p -> p.direction() == direction && selects.test(p.group()))
+        .toList();
+  }
+
+  private static List<Rule> rulesOf(int vni, List<FilterPolicy> policies) {
+    return policies.stream()
         .flatMap(policy -> policy.rules().stream())
         .map(
             rule ->
@@ -108,7 +129,7 @@ final class FilterModel {
 
   private boolean matches(Rule rule, IpAddress peer) {
     for (String set : rule.peerSets()) {
-      if (installed.of(set).contains(SetElement.of(set, peer.toBytes()))) {
+      if (has(set, peer.toBytes())) {
         return true;
       }
     }
@@ -121,8 +142,10 @@ final class FilterModel {
   }
 
   private boolean has(String set, String endpointId) {
-    return installed
-        .of(set)
-        .contains(SetElement.of(set, SetElement.device(DeviceNames.port(endpointId))));
+    return has(set, SetElement.device(DeviceNames.port(endpointId)));
+  }
+
+  private boolean has(String set, byte[] key) {
+    return installed.of(set).contains(SetElement.of(set, key));
   }
 }

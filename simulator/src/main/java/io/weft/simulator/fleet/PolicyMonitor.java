@@ -3,6 +3,7 @@ package io.weft.simulator.fleet;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.simulator.checker.Exemption;
 import io.weft.simulator.scenario.FeatureWork;
+import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
 
 /**
  * INV-POL-1 and INV-POL-2. Each host's tables are compared with the oracle on their own, so that
@@ -122,6 +124,26 @@ final class PolicyMonitor {
             }
           }
         });
+    checkNewOwners(host);
+  }
+
+  /**
+   * A host whose agent is down applies nothing, so a change at the other end triggers its check.
+   */
+  private void checkNewOwners(FleetHost host) {
+    List<Container> reused = containers.on(host).stream().filter(c -> c.owners.size() > 1).toList();
+    for (FleetHost other : fleet.hosts()) {
+      if (other != host && !reused.isEmpty()) {
+        eachPair(
+            other,
+            Stream.concat(containers.on(other).stream(), reused.stream()).toList(),
+            (pair, passing) -> {
+              if (pair.peer().host == host) {
+                checkDenied(pair, passing);
+              }
+            });
+      }
+    }
   }
 
   private void checkDenied(Pair pair, long passing) {
@@ -138,16 +160,68 @@ final class PolicyMonitor {
     if (peer.host == host && !RoundTrips.isBridged(peer)) {
       return;
     }
+    long unexplained = denied;
     if (peer.host != host || !containers.isLive(peer)) {
       for (Container other : peer.owners) {
-        denied &= ~allowed(inForce, pair, other);
+        unexplained &= ~allowed(inForce, pair, other);
       }
     }
-    if (denied == 0) {
+    if (unexplained != 0) {
+      fleet.findings().violated("INV-POL-1", host, "passes denied " + describe(pair, unexplained));
+    } else {
+      checkStoppedByPeer(pair, denied);
+    }
+  }
+
+  /** What stale rules pass for an address's former owner, the new owner's host must drop. */
+  private void checkStoppedByPeer(Pair pair, long stale) {
+    Container local = pair.local();
+    Container peer = pair.peer();
+    long leaked = stale & passingAtPeer(pair);
+    if (leaked == 0 || !delivers(pair)) {
+      return;
+    }
+    // The new owner's host may itself lack the policy, or the other address's present owner.
+    for (Container owner : local.owners) {
+      leaked &= ~oracle.allowed(filter(peer.host).highestRevision(), owner, pair.direction(), peer);
+    }
+    if (leaked == 0 || peer != peer.owners.getLast() || !isKnown(local, peer.host)) {
       fleet.findings().exempt(Exemption.ADDRESS_JUST_REUSED);
     } else {
-      fleet.findings().violated("INV-POL-1", host, "passes denied " + describe(pair, denied));
+      fleet
+          .findings()
+          .violated(
+              "INV-POL-1", peer.host, "an address's new owner inherits " + describe(pair, leaked));
     }
+  }
+
+  private static boolean isKnown(Container container, FleetHost to) {
+    return to.kernel()
+            .forwarding()
+            .neighbour(DeviceNames.vxlan(container.vni), container.ip.toInetAddress())
+        != null;
+  }
+
+  /**
+   * Whether forwarding entries lead from the source to the destination, whatever the underlay does.
+   */
+  private static boolean delivers(Pair pair) {
+    return RoundTrips.isBridged(pair.peer())
+        && (pair.direction() == PolicyDirection.INGRESS
+            ? isKnown(pair.local(), pair.peer().host)
+            : isKnown(pair.peer(), pair.local().host));
+  }
+
+  /**
+   * The ports on which the peer's host passes the pair, when it enforces the local end's policy.
+   */
+  private long passingAtPeer(Pair pair) {
+    Container peer = pair.peer();
+    FilterModel filter = filter(peer.host);
+    return filter.passing(
+        filter.remoteRules(peer.vni, HostKernel.mac(pair.local().port), pair.direction(), peer.ip),
+        peer.ip,
+        oracle.ports());
   }
 
   /** The liveness checks: a host catches up with the policies and owners that it can learn of. */
@@ -169,13 +243,15 @@ final class PolicyMonitor {
                     List.of(pair, latest),
                     "still passes denied " + describe(pair, passing & ~allowed)));
           }
-          if ((allowed & ~passing) != 0) {
+          boolean peerIsCurrent = filter(pair.peer().host).highestRevision() == latest;
+          long dropped = allowed & ~(peerIsCurrent ? passing & passingAtPeer(pair) : passing);
+          if (dropped != 0) {
             lapses.accept(
                 new Lapse(
                     "INV-POL-2",
                     view.host(),
                     List.of(pair, latest),
-                    "drops allowed " + describe(pair, allowed & ~passing)));
+                    "drops allowed " + describe(pair, dropped)));
           }
         });
   }

@@ -22,6 +22,11 @@ final class FeatureMutantsTest {
   static Stream<Arguments> mutants() {
     return Stream.of(
         bug(
+            "regressions/address-reused-while-a-peer-is-down.yaml",
+            "INV-POL-1",
+            "a new owner's host leaves ingress to a peer whose agent is down",
+            new Mutant.DoesNothing(OVERLAY + "policy.PolicyPlanner", "unconfirmed")),
+        bug(
             "policy-restarts",
             "INV-POL-1",
             "a restarted agent enforces the policies of its old replica",

@@ -26,6 +26,9 @@ public record FilterNetwork(
     PersistentMap<InetAddress, Identity> addresses,
     List<IpPrefix> gateway,
     PersistentMap<String, List<PortRange>> preserved) {
+  /** The group of local endpoints that a peer may still mistake for an address's former owner. */
+  public static final String UNCONFIRMED = "unconfirmed";
+
   /**
    * What policy knows of an endpoint.
    *

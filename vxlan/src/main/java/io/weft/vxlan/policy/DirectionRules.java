@@ -5,6 +5,8 @@ import static io.weft.vxlan.nftables.Field.PROTOCOL;
 import static io.weft.vxlan.policy.Protocols.FAMILIES;
 import static io.weft.vxlan.policy.Protocols.icmpv6;
 
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.FilterPolicy;
 import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.NamedPort;
@@ -14,9 +16,12 @@ import io.weft.vxlan.nftables.Field;
 import io.weft.vxlan.nftables.NamedSet;
 import io.weft.vxlan.nftables.RuleWriter;
 import io.weft.vxlan.nftables.Ruleset;
+import io.weft.vxlan.nftables.SetElement;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The chains that decide one direction of an isolated device's traffic.
@@ -44,6 +49,7 @@ final class DirectionRules {
   private final boolean ingress;
   private final Field device;
   private final String allow;
+  private final String drop;
 
   /** A gateway link leads to no endpoint, so its table needs no selectors or named ports. */
   private final boolean bridged;
@@ -55,6 +61,7 @@ final class DirectionRules {
     ingress = direction == PolicyDirection.INGRESS;
     device = ingress ? Field.OIFNAME : Field.IIFNAME;
     allow = "allow-" + direction;
+    drop = "drop-" + direction;
     bridged = rules.table().isBridge();
   }
 
@@ -65,6 +72,51 @@ final class DirectionRules {
       write(chain);
     }
     rules.rule(base).in(NamedSet.of(SetNames.isolated(direction), device)).jump(chain);
+    for (Layout.Network network : layout.networks()) {
+      if (bridged && !policies(network).isEmpty()) {
+        String remote = remote(network);
+        onTunnel(rules.rule(base), network.vni()).jump(remote);
+      }
+    }
+  }
+
+  /**
+   * Writes the chain that applies remote endpoints' policies to this host's unconfirmed endpoints,
+   * whose addresses the remote host may still attribute to a former owner (INV-POL-1).
+   */
+  private String remote(Layout.Network network) {
+    int vni = network.vni();
+    String entry = "remote-" + direction + "-" + vni;
+    if (!rules.chain(entry)) {
+      return entry;
+    }
+    String check = entry + "-check";
+    acceptReplies(check);
+    acceptDiscovery(check);
+    Field mac = ingress ? Field.DESTINATION_MAC : Field.SOURCE_MAC;
+    Function<String, RuleWriter> selected =
+        group -> rules.rule(check).in(NamedSet.of(SetNames.remotes(vni, group), mac));
+    List<FilterPolicy> policies = policies(network);
+    policies.forEach(p -> selected.apply(p.group()).jump(policyChain(p)));
+    policies.forEach(
+        p -> selected.apply(p.group()).count(rules.counter(SetNames.denials(p.name()))).end());
+    policies.stream()
+        .map(FilterPolicy::group)
+        .distinct()
+        .forEach(group -> selected.apply(group).jump(drop));
+    matchAddress(
+        entry,
+        vni,
+        SetNames.peers(vni, FilterNetwork.UNCONFIRMED),
+        this::peer,
+        NamedSet::of,
+        match -> match.jump(check));
+    return entry;
+  }
+
+  private RuleWriter onTunnel(RuleWriter rule, int vni) {
+    String exact = new String(SetElement.device(DeviceNames.vxlan(vni)), StandardCharsets.US_ASCII);
+    return ingress ? rule.outByName(exact) : rule.inByName(exact);
   }
 
   private void write(String chain) {
@@ -84,9 +136,10 @@ final class DirectionRules {
     }
     rules.rule(chain).jump(deny);
     if (layout.kernel().flowLog()) {
-      FlowRules.logDenied(rules, deny, direction);
+      FlowRules.logDenied(rules, drop, direction);
     }
-    rules.rule(deny).drop();
+    rules.rule(drop).drop();
+    rules.rule(deny).jump(drop);
     rules.rule(allow).accept();
   }
 
@@ -104,7 +157,7 @@ final class DirectionRules {
     }
   }
 
-  private void exempt(String chain) {
+  private void acceptReplies(String chain) {
     // Replies only, not all that is established: revoking a rule also cuts its connections.
     if (bridged && layout.kernel().conntrack() == KernelSupport.Conntrack.BR_NETFILTER) {
       rules.rule(chain).has(Field.MARK, Marks.REPLY, Marks.REPLY).accept();
@@ -112,6 +165,23 @@ final class DirectionRules {
       rules.rule(chain).reply().accept();
       rules.rule(chain).related().accept();
     }
+  }
+
+  private void acceptDiscovery(String chain) {
+    if (bridged) {
+      rules.rule(chain).is(Field.ETHER_TYPE, Protocols.ETH_ARP).accept();
+    }
+    for (int type :
+        List.of(
+            Protocols.MLD_QUERY,
+            Protocols.NEIGHBOUR_SOLICITATION,
+            Protocols.NEIGHBOUR_ADVERTISEMENT)) {
+      icmpv6(rules.rule(chain), type).accept();
+    }
+  }
+
+  private void exempt(String chain) {
+    acceptReplies(chain);
     if (size() > CACHE_THRESHOLD) {
       for (boolean ipv6 : FAMILIES) {
         NamedSet cache =
@@ -127,16 +197,7 @@ final class DirectionRules {
         rules.rule(allow).family(ipv6).update(cache).end();
       }
     }
-    if (bridged) {
-      rules.rule(chain).is(Field.ETHER_TYPE, Protocols.ETH_ARP).accept();
-    }
-    for (int type :
-        List.of(
-            Protocols.MLD_QUERY,
-            Protocols.NEIGHBOUR_SOLICITATION,
-            Protocols.NEIGHBOUR_ADVERTISEMENT)) {
-      icmpv6(rules.rule(chain), type).accept();
-    }
+    acceptDiscovery(chain);
     if (ingress) {
       rules.rule(chain).in(NamedSet.of(SetNames.MIGRATING, device)).accept();
       // Flooded unicast for another endpoint is no denial.
@@ -172,8 +233,12 @@ final class DirectionRules {
     return size;
   }
 
+  private String policyChain(FilterPolicy policy) {
+    return "policy-" + SetNames.digest(direction + policy.name());
+  }
+
   private String policy(int vni, FilterPolicy policy) {
-    String chain = "policy-" + SetNames.digest(direction + policy.name());
+    String chain = policyChain(policy);
     rules.chain(chain);
     for (FilterPolicy.Rule rule : policy.rules()) {
       String ports = rule.allPorts() ? allow : ports(vni, rule);
@@ -182,7 +247,13 @@ final class DirectionRules {
         rules.rule(chain).family(ipv6).within(peer(ipv6), block.cidr(), block.except()).jump(ports);
       }
       for (String group : rule.groups()) {
-        matchPeer(chain, vni, SetNames.peers(vni, group), NamedSet::of, match -> match.jump(ports));
+        matchAddress(
+            chain,
+            vni,
+            SetNames.peers(vni, group),
+            this::peer,
+            NamedSet::of,
+            match -> match.jump(ports));
       }
     }
     return chain;
@@ -211,26 +282,31 @@ final class DirectionRules {
       Consumer<RuleWriter> finish = match -> match.protocol(port.protocol().number()).jump(allow);
       if (ingress) {
         finish.accept(rules.rule(chain).in(withPort(SetNames.localPort(port.name()), device)));
-      } else {
-        matchPeer(
-            chain, vni, SetNames.peerPort(vni, port.name()), DirectionRules::withPort, finish);
       }
+      matchAddress(
+          chain,
+          vni,
+          SetNames.peerPort(vni, port.name()),
+          Field::destination,
+          DirectionRules::withPort,
+          match -> finish.accept(ingress ? onTunnel(match, vni) : match));
     }
     return chain;
   }
 
-  /** Looks up the peer's address. An allowed address counts only while no endpoint owns it. */
-  private void matchPeer(
+  /** Looks up an address. An allowed address counts only while no endpoint owns it. */
+  private void matchAddress(
       String chain,
       int vni,
       String set,
+      Function<Boolean, Field> field,
       BiFunction<String, Field, NamedSet> lookup,
       Consumer<RuleWriter> finish) {
     if (!bridged) {
       return;
     }
     for (boolean ipv6 : FAMILIES) {
-      Field peer = peer(ipv6);
+      Field peer = field.apply(ipv6);
       NamedSet assigned = NamedSet.of(SetNames.family(SetNames.addresses(vni), ipv6), peer);
       finish.accept(
           rules.rule(chain).family(ipv6).in(lookup.apply(SetNames.family(set, ipv6), peer)));

@@ -11,6 +11,8 @@ import io.weft.vxlan.nftables.SetElement;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,12 +38,29 @@ final class Elements {
     peers.forEach(contents::add);
     inherited =
         peers.stream()
-            .collect(Collectors.groupingBy(SetElement::key, HashMap::new, Collectors.toList()));
+            .collect(
+                Collectors.groupingBy(
+                    Elements::ownerKey, HashMap::new, Collectors.toCollection(ArrayList::new)));
+  }
+
+  /** The address or MAC that an element describes. */
+  private static String ownerKey(SetElement element) {
+    byte[] key = element.bytes();
+    int length =
+        element.set().endsWith(".v4") ? 4 : element.set().endsWith(".v6") ? 16 : key.length;
+    return SetElement.of("", Arrays.copyOf(key, length)).key();
   }
 
   void dropInherited() {
-    inherited.values().forEach(peers -> peers.forEach(contents::remove));
-    inherited = new HashMap<>();
+    dropInherited(_ -> true);
+  }
+
+  void dropInherited(Predicate<String> sets) {
+    for (List<SetElement> peers : inherited.values()) {
+      peers.stream().filter(peer -> sets.test(peer.set())).forEach(contents::remove);
+      peers.removeIf(peer -> sets.test(peer.set()));
+    }
+    inherited.values().removeIf(List::isEmpty);
   }
 
   /** The addresses that local endpoints under policy have given up since the last call. */
@@ -112,8 +132,10 @@ final class Elements {
     }
     if (owner != null) {
       ofAddress(before.vni(), ip, owner, contents::add);
-      Optional.ofNullable(inherited.remove(SetElement.of("", ip.getAddress()).key()))
-          .ifPresent(stale -> stale.forEach(contents::remove));
+      for (byte[] key : List.of(ip.getAddress(), owner.mac().octets())) {
+        Optional.ofNullable(inherited.remove(SetElement.of("", key).key()))
+            .ifPresent(stale -> stale.forEach(contents::remove));
+      }
     }
   }
 
@@ -127,6 +149,9 @@ final class Elements {
     for (String group : owner.groups()) {
       String peers = SetNames.peers(vni, group);
       eachAddress(ip, owner, peers, (set, key) -> out.accept(SetElement.of(set, key)));
+      if (owner.localId() == null) {
+        out.accept(SetElement.of(SetNames.remotes(vni, group), owner.mac().octets()));
+      }
       if (!owner.allowed().isEmpty()) { // VRRP for IPv6 sends from it
         out.accept(SetElement.of(family(peers, linkLocal), linkLocal.getAddress()));
       }

@@ -1,6 +1,7 @@
 package io.weft.vxlan.policy;
 
 import io.weft.vxlan.desired.DesiredPolicy;
+import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.nftables.SetContents;
 import io.weft.vxlan.nftables.SetElement;
 import java.util.Collection;
@@ -31,12 +32,21 @@ public final class PolicySets {
     started = true;
     elements.update(desired.networks());
     if (settled) {
-      elements.dropInherited();
+      // A host that has not reported may still forward, and its policies still apply here.
+      boolean needed = desired.networks().stream().anyMatch(this::hasUnconfirmed);
+      elements.dropInherited(set -> !needed || !SetNames.describesRemotes(set));
     }
     elements.replace("revision", List.of(PreviousRun.revision(desired.revision())));
     elements.replace(
         "unknown networks",
         desired.networks().stream().flatMap(n -> previous.isolation(n).stream()).toList());
     return elements.contents();
+  }
+
+  private boolean hasUnconfirmed(FilterNetwork network) {
+    return !elements
+        .contents()
+        .names(SetNames.peers(network.vni(), FilterNetwork.UNCONFIRMED))
+        .isEmpty();
   }
 }

@@ -73,6 +73,16 @@ public final class SetNames {
     return CLUSTER + "peers-" + vni + "-" + group;
   }
 
+  /** MACs of the remote endpoints that match a selector. */
+  public static String remotes(int vni, String group) {
+    return CLUSTER + "remotes-" + vni + "-" + group;
+  }
+
+  /** Whether a set is needed to enforce a remote endpoint's policies. */
+  static boolean describesRemotes(String set) {
+    return set.startsWith(CLUSTER + "remotes-") || set.startsWith(CLUSTER + "named-");
+  }
+
   /** Address, protocol and number of a named port. */
   static String peerPort(int vni, String name) {
     return CLUSTER + "named-" + vni + "-" + name;

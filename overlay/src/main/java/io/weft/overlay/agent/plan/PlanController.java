@@ -10,6 +10,7 @@ import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.control.RegistryUpdate;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.paths.PathController;
+import io.weft.overlay.agent.policy.OwnerConfirmations;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
@@ -49,6 +50,7 @@ public final class PlanController implements Controller {
   private final TakeoverController takeover;
   private final EndpointController local;
   private final PathController paths;
+  private final OwnerConfirmations confirmations;
   private final PlanLog log;
   private final PolicyPlanner policies = new PolicyPlanner();
   private List<NetworkEndpoints> networks = List.of();
@@ -67,7 +69,9 @@ public final class PlanController implements Controller {
       TunnelController tunnels,
       TakeoverController takeover,
       EndpointController local,
-      PathController paths) {
+      PathController paths,
+      OwnerConfirmations confirmations) {
+    this.confirmations = confirmations;
     this.paths = paths;
     this.local = local;
     this.takeover = takeover;
@@ -171,6 +175,7 @@ public final class PlanController implements Controller {
     Plan plan = planner.plan(endpoints);
     log.endpoints(endpoints);
     networks = plan.networks();
+    policies.unconfirmed(confirmations.plan(networks, hostsChanged));
     report(plan.findings());
     forgetKeysOfLosers(plan.findings());
     DesiredState desired =

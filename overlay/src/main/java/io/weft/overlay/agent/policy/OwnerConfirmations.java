@@ -1,0 +1,293 @@
+package io.weft.overlay.agent.policy;
+
+import io.weft.overlay.registry.Capability;
+import io.weft.overlay.registry.LabelSelector;
+import io.weft.gossip.Member;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.rpc.RpcController;
+import io.weft.overlay.planner.NetworkEndpoints;
+import io.weft.overlay.planner.PlacedEndpoint;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.HostState;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.RegistryChange;
+import io.weft.overlay.request.Reply;
+import io.weft.security.identity.NodeId;
+import io.weft.vxlan.collect.PersistentMap;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks which local endpoints every peer has applied. Until then a peer's rules may mistake an
+ * endpoint for a former owner of its address, so this host also enforces the peer's side of its
+ * flows (INV-POL-1). A confirmation only ends that duplicate check; no allowed flow waits for one.
+ */
+public final class OwnerConfirmations implements Controller {
+  private static final String TOPIC = "confirm-owners";
+  private static final int MAX_BATCH = 256;
+  private static final int MAX_IN_FLIGHT = 32;
+  private static final long MIN_RETRY_MILLIS = 50;
+  private static final long MAX_RETRY_MILLIS = 10_000;
+  private static final byte[] CONFIRMED = {1};
+
+  private static final class Peer {
+    final NodeId id;
+    final long generation;
+    long confirmedSequence;
+    long retryMillis = MIN_RETRY_MILLIS;
+    long dueNanos = Long.MIN_VALUE;
+
+    Peer(NodeId id, long generation) {
+      this.id = id;
+      this.generation = generation;
+    }
+  }
+
+  private final Cluster cluster;
+  private final HostContext context;
+  private final Predicate<NodeId> isIdle;
+
+  /** The local endpoints of networks with policies, in the order of their last change. */
+  private final NavigableMap<Long, EndpointRecord> bySequence = new TreeMap<>();
+
+  private final Map<String, Long> sequences = new TreeMap<>();
+  private Map<String, PersistentMap<String, EndpointRecord>> tracked = new TreeMap<>();
+  private PersistentMap<String, EndpointRecord> unconfirmed = PersistentMap.empty();
+  private Map<NodeId, Peer> peers = Map.of();
+  private List<NetworkEndpoints> networks = List.of();
+  private Set<String> withPolicies = Set.of();
+  private long policyRevision;
+  private long sequence;
+  private long confirmedByAll;
+  private long appliedVersion;
+  private int inFlight;
+  private long dueNanos = Long.MAX_VALUE;
+
+  /** {@code isIdle} says whether a sparse mesh has no tunnel to a peer. */
+  public OwnerConfirmations(Cluster cluster, Predicate<NodeId> isIdle) {
+    this.cluster = cluster;
+    this.isIdle = isIdle;
+    context = cluster.context();
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(
+        HostInput.PlanApplied.class,
+        p -> appliedVersion = p.failures().isEmpty() ? p.version() : -1);
+    bus.on(
+        Signal.RegistryUpdated.class,
+        signal -> {
+          if (!withPolicies.isEmpty()
+              && signal.update().changes().stream()
+                  .anyMatch(RegistryChange.HostIs.class::isInstance)) {
+            context.planIsStale();
+          }
+        });
+  }
+
+  @Override
+  public void start() {
+    context.bus.deliver(new RpcController.Serve(TOPIC, this::respond));
+  }
+
+  /**
+   * Takes the networks of the next plan, and returns its unconfirmed endpoints by ID.
+   *
+   * @param hostsChanged whether members or tunnels have changed
+   */
+  public PersistentMap<String, EndpointRecord> plan(
+      List<NetworkEndpoints> next, boolean hostsChanged) {
+    networks = next;
+    boolean clusterChanged =
+        hostsChanged || policyRevision != cluster.replica().view().policyRevision();
+    if (clusterChanged) {
+      policyRevision = cluster.replica().view().policyRevision();
+      withPolicies =
+          cluster.replica().view().policies().stream()
+              .map(Policy::network)
+              .collect(Collectors.toCollection(TreeSet::new));
+      peers = withPolicies.isEmpty() ? Map.of() : currentPeers();
+    }
+    long before = sequence;
+    trackEndpoints();
+    if (clusterChanged || sequence != before) {
+      updateUnconfirmed();
+      if (!unconfirmed.isEmpty()) {
+        dueNanos = Math.min(dueNanos, context.inMillis(1));
+      }
+    }
+    return unconfirmed;
+  }
+
+  /** The hosts that may exchange frames with this one. A restarted agent must confirm again. */
+  private Map<NodeId, Peer> currentPeers() {
+    Set<NodeId> ids = new TreeSet<>();
+    cluster.replica().view().hosts().stream()
+        .filter(host -> host.state() == HostState.ACTIVE)
+        .forEach(host -> ids.add(host.id()));
+    cluster.directory().others().stream()
+        .filter(Member::present)
+        .forEach(member -> ids.add(member.id()));
+    ids.removeIf(id -> id.equals(context.self) || (isPresent(id) && isIdle.test(id)));
+    Map<NodeId, Peer> current = new TreeMap<>();
+    for (NodeId id : ids) {
+      long generation = cluster.directory().member(id).map(Member::generation).orElse(-1L);
+      Peer known = peers.get(id);
+      current.put(
+          id, known != null && known.generation == generation ? known : new Peer(id, generation));
+    }
+    return current;
+  }
+
+  private boolean isPresent(NodeId id) {
+    return cluster.directory().member(id).filter(Member::present).isPresent();
+  }
+
+  private void trackEndpoints() {
+    Map<String, PersistentMap<String, EndpointRecord>> before = tracked;
+    tracked = new TreeMap<>();
+    for (NetworkEndpoints network : networks) {
+      if (network.known().filter(known -> withPolicies.contains(known.name())).isPresent()) {
+        tracked.put(network.id(), network.local());
+        network
+            .local()
+            .diff(
+                Objects.requireNonNullElse(before.remove(network.id()), PersistentMap.empty()),
+                (id, _, now) -> changed(id, now));
+      }
+    }
+    before.values().forEach(gone -> gone.keySet().forEach(id -> changed(id, null)));
+  }
+
+  private void changed(String id, @Nullable EndpointRecord endpoint) {
+    Long old = sequences.remove(id);
+    if (old != null) {
+      bySequence.remove(old);
+    }
+    if (endpoint != null) {
+      sequences.put(id, ++sequence);
+      bySequence.put(sequence, endpoint);
+    }
+    unconfirmed = unconfirmed.with(id, endpoint);
+  }
+
+  /** Returns whether any endpoint became confirmed or unconfirmed. */
+  private boolean updateUnconfirmed() {
+    long before = confirmedByAll;
+    confirmedByAll =
+        peers.values().stream().mapToLong(peer -> peer.confirmedSequence).min().orElse(sequence);
+    var crossed =
+        bySequence.subMap(
+            Math.min(before, confirmedByAll), false, Math.max(before, confirmedByAll), true);
+    crossed.forEach(
+        (at, e) -> unconfirmed = unconfirmed.with(e.id(), at > confirmedByAll ? e : null));
+    return !crossed.isEmpty();
+  }
+
+  @Override
+  public void runDue() {
+    if (dueNanos > context.now()) {
+      return;
+    }
+    dueNanos = Long.MAX_VALUE;
+    if (updateUnconfirmed()) {
+      context.endpointsChanged();
+    }
+    for (Peer peer : peers.values()) {
+      if (inFlight < MAX_IN_FLIGHT
+          && bySequence.higherKey(peer.confirmedSequence) != null
+          && canConfirm(peer.id)) {
+        if (peer.dueNanos <= context.now()) {
+          request(peer);
+        }
+        dueNanos = Math.min(dueNanos, peer.dueNanos);
+      }
+    }
+  }
+
+  private boolean canConfirm(NodeId id) {
+    return isPresent(id) && cluster.links().featureLevel(id).stream().allMatch(Capability.OWNER_CONFIRMATIONS::availableAt);
+  }
+
+  private void request(Peer peer) {
+    var batch =
+        bySequence.tailMap(peer.confirmedSequence, false).entrySet().stream()
+            .limit(MAX_BATCH)
+            .toList();
+    long last = batch.getLast().getKey();
+    String lines =
+        batch.stream().map(entry -> line(entry.getValue())).collect(Collectors.joining("\n"));
+    peer.dueNanos = Long.MAX_VALUE;
+    inFlight++;
+    context.bus.deliver(
+        new RpcController.Call(
+            peer.id,
+            TOPIC,
+            lines.getBytes(StandardCharsets.UTF_8),
+            Reply.of(
+                response -> completed(peer, last, Arrays.equals(response, CONFIRMED)),
+                _ -> completed(peer, last, false))));
+  }
+
+  private void completed(Peer peer, long last, boolean confirmed) {
+    inFlight--;
+    if (confirmed) {
+      peer.confirmedSequence = last;
+      peer.retryMillis = MIN_RETRY_MILLIS;
+    }
+    peer.dueNanos = context.inMillis(peer.retryMillis);
+    peer.retryMillis = Math.min(2 * peer.retryMillis, MAX_RETRY_MILLIS);
+    dueNanos = Math.min(dueNanos, context.inMillis(1));
+  }
+
+  /** An endpoint's ID, and a digest of its labels, which can change under that ID. */
+  private static String line(EndpointRecord endpoint) {
+    return endpoint.id()
+        + " "
+        + new LabelSelector(endpoint.labels()).id();
+  }
+
+  private void respond(RpcController.Request request) {
+    boolean confirmed =
+        appliedVersion == context.planVersion()
+            && new String(request.payload(), StandardCharsets.UTF_8)
+                .lines()
+                .allMatch(line -> isPlanned(request.peer(), line));
+    context.bus.deliver(new RpcController.Respond(request, confirmed ? CONFIRMED : new byte[0]));
+  }
+
+  private boolean isPlanned(NodeId host, String line) {
+    EndpointRecord endpoint =
+        cluster.directory().endpoints().known().of(host).get(line.split(" ", 2)[0]);
+    if (endpoint == null || !line.equals(line(endpoint))) {
+      return false;
+    }
+    PlacedEndpoint owner = new PlacedEndpoint(host, endpoint);
+    return networks.stream()
+        .filter(network -> network.id().equals(endpoint.networkId()))
+        .allMatch(
+            network ->
+                endpoint.ips().stream().allMatch(ip -> owner.equals(network.holders().get(ip))));
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return dueNanos;
+  }
+}
