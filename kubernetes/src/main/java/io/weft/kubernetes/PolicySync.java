@@ -138,7 +138,10 @@ final class PolicySync {
       stored.stream()
           .map(Policy::id)
           .filter(id -> !kept.contains(id))
-          .forEach(id -> submit.apply(new PolicyCommands.RemovePolicy(id)));
+          .forEach(
+              id -> {
+                var _ = submit.apply(new PolicyCommands.RemovePolicy(id)); // may be gone already
+              });
       return isolated;
     }
 

@@ -108,7 +108,10 @@ public final class DnsFeed {
         tasks.put(
             service.name(),
             balancing.backends(service.name()).stream()
-                .filter(b -> b.state().passesChecks() && resolvable.byHost().containsKey(b.host()))
+                .filter(
+                    b ->
+                        b.state().passesChecks()
+                            && resolvable.of(b.host()).containsKey(b.endpoint().id()))
                 .map(Backend::endpoint)
                 .toList());
       }

@@ -35,7 +35,7 @@ final class DriverRig implements AutoCloseable {
             new ReturningContainers(control, client, claims, () -> true));
   }
 
-  static NetworkCommands.CreateNetwork create(String name, String subnet) {
+  static NetworkCommands.CreateNetwork createNetwork(String name, String subnet) {
     return new NetworkCommands.CreateNetwork(name, IpPrefix.parseSubnet(subnet), null, 0, 0, 0);
   }
 

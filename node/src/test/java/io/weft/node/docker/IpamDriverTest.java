@@ -1,6 +1,6 @@
 package io.weft.node.docker;
 
-import static io.weft.node.docker.DriverRig.create;
+import static io.weft.node.docker.DriverRig.createNetwork;
 import static io.weft.node.docker.DriverRig.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,7 +21,7 @@ class IpamDriverTest {
 
   IpamDriverTest(@TempDir Path directory) throws IOException {
     rig = new DriverRig(directory);
-    rig.control.commit(create("blue", "10.40.0.0/16"));
+    rig.control.commit(createNetwork("blue", "10.40.0.0/16"));
   }
 
   @ParameterizedTest

@@ -1,6 +1,6 @@
 package io.weft.node.docker;
 
-import static io.weft.node.docker.DriverRig.create;
+import static io.weft.node.docker.DriverRig.createNetwork;
 import static io.weft.node.docker.DriverRig.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,7 +27,7 @@ class NetworkControllerTest {
 
   @Test
   void aMirrorIsRemovedOnlyWithAQuorum() throws IOException {
-    rig.control.commit(create("blue", SUBNET));
+    rig.control.commit(createNetwork("blue", SUBNET));
     rig.networks.reconcile();
     rig.control.removeNetwork("blue");
     rig.control.quorum = false;
@@ -40,11 +40,11 @@ class NetworkControllerTest {
 
   @Test
   void aRecreatedNetworkGetsANewMirror() throws IOException {
-    rig.control.commit(create("blue", SUBNET));
+    rig.control.commit(createNetwork("blue", SUBNET));
     rig.networks.reconcile();
     Set<String> old = Set.copyOf(rig.engine.networks.keySet());
     rig.control.removeNetwork("blue");
-    rig.control.commit(create("blue", SUBNET));
+    rig.control.commit(createNetwork("blue", SUBNET));
     rig.networks.reconcile();
     assertThat(rig.engine.networks.keySet()).hasSize(1).doesNotContainAnyElementsOf(old);
   }
@@ -52,7 +52,7 @@ class NetworkControllerTest {
   @Test
   void aNameThatDockerUsesIsReportedOnce() throws IOException {
     rig.engine.add(json("Name: blue, Driver: bridge"));
-    rig.control.commit(create("blue", SUBNET));
+    rig.control.commit(createNetwork("blue", SUBNET));
     rig.networks.reconcile();
     rig.networks.reconcile();
     assertThat(rig.engine.names()).containsExactly("blue");
@@ -61,7 +61,7 @@ class NetworkControllerTest {
 
   @Test
   void aUsersNetworkReplacesTheMirrorButDoesNotOwnTheNetwork() throws IOException {
-    rig.control.commit(create("blue", SUBNET));
+    rig.control.commit(createNetwork("blue", SUBNET));
     rig.networks.reconcile();
     String id = adopt("weft");
     assertThat(rig.engine.networks).containsOnlyKeys(id);
@@ -96,7 +96,7 @@ class NetworkControllerTest {
 
   @Test
   void theLoserOfARaceForANameJoinsTheWinnersNetwork() throws IOException {
-    rig.control.rival = create("blue", SUBNET);
+    rig.control.rival = createNetwork("blue", SUBNET);
     String id = adopt("weft");
     assertThat(rig.bindings.all().get(id).creator()).isFalse();
     assertThat(rig.control.events).isEmpty();
@@ -105,7 +105,7 @@ class NetworkControllerTest {
   @Test
   void theLoserOfARaceForAnAutomaticSubnetTakesAnother() throws IOException {
     IpPrefix offer = rig.subnets.offer(false);
-    rig.control.rival = create("red", offer.toString());
+    rig.control.rival = createNetwork("red", offer.toString());
     String id = rig.inDocker("blue", "weft", "Subnet: " + offer);
     rig.networks.reconcile();
     assertThat(rig.networks.named("blue").orElseThrow().subnet()).isNotEqualTo(offer);

@@ -92,8 +92,7 @@ final class Controllers {
     var admin = new HostAdminController(cluster);
     var replication = new ReplicationController(cluster);
     var confirmations = new OwnerConfirmations(cluster, tunnels::isIdle);
-    var plans =
-        new PlanController(cluster, tunnels, takeover, endpoints, paths, confirmations);
+    var plans = new PlanController(cluster, tunnels, takeover, endpoints, paths, confirmations);
     var health = new HealthController(cluster, endpoints);
     return List.of(
         cluster.context().storage,
@@ -146,7 +145,7 @@ final class Controllers {
         new PublishController(cluster, endpoints),
         confirmations,
         plans,
-        new NameController(cluster, endpoints, tunnels),
+        new NameController(cluster, endpoints, tunnels, plans),
         health,
         new ServiceController(cluster, gossip, endpoints, plans, health));
   }

@@ -2,8 +2,8 @@ package io.weft.overlay.policy;
 
 import io.weft.overlay.planner.NetworkEndpoints;
 import io.weft.overlay.planner.Plan;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DesiredNetwork;

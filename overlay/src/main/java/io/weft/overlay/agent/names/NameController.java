@@ -7,18 +7,22 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.plan.PlanController;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.tunnels.TunnelController;
 import io.weft.overlay.dns.HostProbe;
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.planner.NetworkEndpoints;
+import io.weft.overlay.planner.PlacedEndpoint;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.collect.PersistentMap;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -62,6 +66,7 @@ public final class NameController implements Controller {
   private final Directory directory;
   private final EndpointController local;
   private final TunnelController tunnels;
+  private final PlanController plans;
   private final Map<NodeId, Peer> peers = new TreeMap<>();
   private long roundNanos = Long.MAX_VALUE;
   private PersistentMap<String, LocalEndpoint> published = PersistentMap.empty();
@@ -69,7 +74,9 @@ public final class NameController implements Controller {
   private long round;
   private long revision;
 
-  public NameController(Cluster cluster, EndpointController local, TunnelController tunnels) {
+  public NameController(
+      Cluster cluster, EndpointController local, TunnelController tunnels, PlanController plans) {
+    this.plans = plans;
     this.cluster = cluster;
     this.local = local;
     this.tunnels = tunnels;
@@ -182,6 +189,10 @@ public final class NameController implements Controller {
 
   /** Repeats what worked, and otherwise rotates: an endpoint may have exited or ignore pings. */
   private void probe(Peer peer, Map<String, List<LocalEndpoint>> sources) {
+    if (peer.lastSuccess instanceof HostProbe.Ping ping
+        && endpointsOf(peer).values().stream().noneMatch(e -> e.ips().contains(ping.target()))) {
+      peer.lastSuccess = null;
+    }
     HostProbe probe = peer.lastSuccess != null ? peer.lastSuccess : nextProbe(peer, sources);
     peer.lastSuccess = null;
     peer.probeRound = round;
@@ -192,7 +203,7 @@ public final class NameController implements Controller {
 
   private @Nullable HostProbe nextProbe(Peer peer, Map<String, List<LocalEndpoint>> sources) {
     List<EndpointRecord> visible =
-        directory.endpoints().known().of(peer.id).values().stream()
+        endpointsOf(peer).values().stream()
             .filter(e -> sources.containsKey(e.networkId()))
             .toList();
     int attempt = peer.attempts++;
@@ -223,10 +234,35 @@ public final class NameController implements Controller {
     ClusterEndpoints all = directory.endpoints().live().with(context.self, local.records());
     for (Peer peer : peers.values()) {
       if (responds(peer)) {
-        all = all.with(peer.id, directory.endpoints().known().of(peer.id));
+        all = all.with(peer.id, endpointsOf(peer));
       }
     }
     return all;
+  }
+
+  /** A silent peer cannot withdraw an endpoint whose address now has another owner (INV-DNS-1). */
+  private PersistentMap<String, EndpointRecord> endpointsOf(Peer peer) {
+    PersistentMap<String, EndpointRecord> endpoints = directory.endpoints().known().of(peer.id);
+    for (EndpointRecord endpoint : endpoints.values()) {
+      if (isDisplaced(peer.id, endpoint)) {
+        endpoints = endpoints.without(endpoint.id());
+      }
+    }
+    return endpoints;
+  }
+
+  private boolean isDisplaced(NodeId host, EndpointRecord endpoint) {
+    for (NetworkEndpoints network : plans.networks()) {
+      if (network.id().equals(endpoint.networkId())) {
+        for (InetAddress ip : endpoint.ips()) {
+          PlacedEndpoint holder = network.holders().get(ip);
+          if (holder != null && !holder.host().equals(host)) {
+            return true;
+          }
+        }
+      }
+    }
+    return false;
   }
 
   /** Increases when a silent member's data plane starts or stops responding. */

@@ -1,7 +1,5 @@
 package io.weft.overlay.agent.policy;
 
-import io.weft.overlay.registry.Capability;
-import io.weft.overlay.registry.LabelSelector;
 import io.weft.gossip.Member;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
@@ -13,7 +11,9 @@ import io.weft.overlay.agent.rpc.RpcController;
 import io.weft.overlay.planner.NetworkEndpoints;
 import io.weft.overlay.planner.PlacedEndpoint;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.HostState;
+import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.request.Reply;
@@ -222,7 +222,9 @@ public final class OwnerConfirmations implements Controller {
   }
 
   private boolean canConfirm(NodeId id) {
-    return isPresent(id) && cluster.links().featureLevel(id).stream().allMatch(Capability.OWNER_CONFIRMATIONS::availableAt);
+    return isPresent(id)
+        && cluster.links().featureLevel(id).stream()
+            .allMatch(Capability.OWNER_CONFIRMATIONS::availableAt);
   }
 
   private void request(Peer peer) {
@@ -258,9 +260,7 @@ public final class OwnerConfirmations implements Controller {
 
   /** An endpoint's ID, and a digest of its labels, which can change under that ID. */
   private static String line(EndpointRecord endpoint) {
-    return endpoint.id()
-        + " "
-        + new LabelSelector(endpoint.labels()).id();
+    return endpoint.id() + " " + new LabelSelector(endpoint.labels()).id();
   }
 
   private void respond(RpcController.Request request) {
