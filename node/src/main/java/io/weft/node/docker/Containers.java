@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Containers {
   /**
-   * What the engine says of a container.
+   * A container's metadata from the engine.
    *
-   * @param complete whether aliases and ports are included, which they are once it has started
+   * @param complete whether aliases and ports are included, as they are once it has started
    */
   record Description(Metadata metadata, boolean complete) {}
 
@@ -57,12 +57,12 @@ final class Containers {
         }
       }
     } catch (IOException | ApiException _) {
-      // The controller asks again.
+      // The controller retries.
     }
     return Optional.empty();
   }
 
-  /** All that the engine can say by now; null if it lists no container of this name. */
+  /** Returns the metadata available so far; null if no container has this name. */
   @Nullable Description describe(Owner owner, String name) throws IOException {
     Description cached = known.get(owner);
     if (cached != null && cached.complete() && cached.metadata().name().equals(name)) {

@@ -106,7 +106,7 @@ final class NetworkController {
     Map<String, String> found = new TreeMap<>();
     for (EngineNetwork docker : listed) {
       try {
-        // The replica may lag behind after a restart, so a removal needs a quorum's word.
+        // The replica may lag after a restart, so a removal needs a quorum read.
         if (docker.usesWeftIpam() && !bind(docker) && control.confirm() && !bind(docker)) {
           stale.add(docker);
         }

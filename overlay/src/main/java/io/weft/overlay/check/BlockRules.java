@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Whether blocks are with hosts that are there and need them, and whether there are any left. */
+/** Finds orphaned and leaked blocks, and exhausted subnets. */
 final class BlockRules {
-  /** How many holders a line names. */
+  /** The maximum number of holders listed in a finding. */
   static final int MAX_NAMED = 8;
 
   private final Hosts hosts;
@@ -29,7 +29,6 @@ final class BlockRules {
     this.findings = findings;
   }
 
-  /** All blocks of a subnet. */
   void blocks(Subnet subnet, long nowMillis) {
     SortedMap<NodeId, List<Lease>> byHolder = new TreeMap<>();
     for (Lease lease : subnet.leased()) {
@@ -75,7 +74,7 @@ final class BlockRules {
                     .formatted(hosts.name(holder), holder.shortForm(), quarantineMillis / 1000)));
   }
 
-  /** Of several blocks of one host: those in use are needed, and one more where they are full. */
+  /** A host needs its used blocks, plus one if those are full. */
   private void leaks(Subnet subnet, List<Lease> leases) {
     boolean room =
         leases.stream().anyMatch(l -> subnet.isUsed(l.block()) && subnet.hasRoom(l.block()));

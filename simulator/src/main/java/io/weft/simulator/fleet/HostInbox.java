@@ -7,7 +7,7 @@ import io.weft.security.identity.NodeId;
 import io.weft.simulator.network.FabricHost;
 import io.weft.vxlan.desired.TunnelPath;
 
-/** What comes to a host from the network: it is for the agent, or for the join command. */
+/** Delivers network input to a host's agent or join command. */
 final class HostInbox implements FabricHost {
   private final FleetHost host;
 

@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  * host's model kernel, as Linux would carry it.
  */
 final class PacketWalk {
-  /** What became of a frame. */
+  /** A frame's outcome. */
   sealed interface End {}
 
   /**
-   * It came to this endpoint.
+   * The frame reached this endpoint.
    *
-   * @param flooded no forwarding entry was there for it: it went to all hosts
-   * @param packet what carried it
+   * @param flooded whether it was sent to all hosts for lack of a forwarding entry
+   * @param packet the packet that carried it
    */
   record Delivered(String endpointId, boolean flooded, Packet packet) implements End {}
 
@@ -52,10 +52,9 @@ final class PacketWalk {
     }
   }
 
-  /** It got lost, and where. */
   record Lost(String where) implements End {}
 
-  /** It left the host in clear (INV-SEC-1). */
+  /** The frame left the host unencrypted (INV-SEC-1). */
   record InClear(String where) implements End {}
 
   private final UnderlayWalk underlay;
@@ -170,7 +169,7 @@ final class PacketWalk {
     return underlay.follow(from, new TunnelPath.Udp(home), sa.keys().spi(), udpBytes);
   }
 
-  /** What the receiving kernel makes of a packet, whoever has sent it, but for its sequence. */
+  /** Models the receiving kernel, except for the anti-replay check. */
   static End arrive(Packet packet) {
     HostKernel kernel = packet.to().kernel();
     SaSpec sa = packet.sa();

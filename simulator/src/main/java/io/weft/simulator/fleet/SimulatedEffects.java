@@ -42,11 +42,11 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out what one life of a host's core wants, in the model. It is also where a crash strikes
- * in the middle of a step: some of the step's effects have happened, the rest never do.
+ * Executes one process's effects in the model. Also injects mid-step crashes, which drop the step's
+ * remaining effects.
  */
 final class SimulatedEffects implements HostEffects {
-  /** A process that ends in the midst of a step. */
+  /** Aborts a step. */
   static final class Crashed extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -55,7 +55,7 @@ final class SimulatedEffects implements HostEffects {
     }
   }
 
-  /** Bytes that a message about a join counts for. */
+  /** The nominal size of a join message, in bytes. */
   static final int JOIN_WEIGHT = 2_000;
 
   private final Machine host;
@@ -63,7 +63,7 @@ final class SimulatedEffects implements HostEffects {
   private final EraEngine engine;
   private final DataPlaneModel dataPlane;
 
-  /** The registry's copy that is to be written next. */
+  /** The pending replica write. */
   private HostOptions.@Nullable SavedRegistry unwritten;
 
   private boolean failureReported;
@@ -79,7 +79,7 @@ final class SimulatedEffects implements HostEffects {
     return host.environment().fabric();
   }
 
-  /** Does it now, or when the disk is done with what was to be saved before. */
+  /** Runs an effect once the step's earlier disk writes have completed. */
   private void then(Runnable effect) {
     host.strike();
     long wait = host.disk().waitedNanos();
@@ -127,8 +127,8 @@ final class SimulatedEffects implements HostEffects {
   }
 
   /**
-   * Certificates and requests for them hold signatures, whose length differs by a byte or two from
-   * one JVM to the next: what carries them counts as of one length.
+   * A message's simulated size. Signature lengths vary between JVMs, so messages with certificates
+   * or certificate requests get a fixed size.
    */
   static int weight(Channel channel, byte[] bytes) {
     return switch (channel) {
@@ -176,7 +176,7 @@ final class SimulatedEffects implements HostEffects {
     then(() -> begin(task));
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // its end comes back as an input
+  @SuppressWarnings("FutureReturnValueIgnored") // completion arrives as an input
   private void begin(EngineTask task) {
     CompletableFuture<Void> done =
         switch (task) {
@@ -227,7 +227,7 @@ final class SimulatedEffects implements HostEffects {
     then(() -> submit(requestId, command));
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // its end comes back as an input
+  @SuppressWarnings("FutureReturnValueIgnored") // completion arrives as an input
   private void submit(long requestId, byte[] command) {
     engine
         .submit(command)
@@ -290,9 +290,7 @@ final class SimulatedEffects implements HostEffects {
     host.environment().monitor().endpointsChanged();
   }
 
-  /**
-   * As in the agent, a thread of its own writes the copy a moment later: a crash may forestall it.
-   */
+  /** Asynchronous, as in the agent, so a crash may lose the write. */
   @Override
   public void saveRegistry(long index, byte[] state) {
     host.strike();

@@ -12,21 +12,21 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network between hosts 1 to N with addresses of their own: every directed path has its own
- * behaviour and its own faults. Datagrams are lost, doubled, held back and refused when they are
- * too large. A link is like TCP under the agent's transport: in order, nothing lost; while there is
- * no path its messages wait, and both ends give it up after 15 s without a sign of life.
+ * The simulated network between hosts 1 to N. Each directed path has its own profile and faults.
+ * Datagrams may be lost, duplicated or reordered, and are dropped above the MTU. Links model the
+ * agent's TCP transport: ordered and reliable, stalled while there is no path, and closed after 15
+ * s of silence.
  */
 public final class Fabric {
-  /** As the agent's transport: a link without a sign of life is dead after this time. */
+  /** The transport's keepalive timeout. */
   public static final long DEAD_LINK_NANOS = 15_000_000_000L;
 
   private final TunnelFaults tunnelFaults = new TunnelFaults();
 
-  /** As the agent's transport: how long a dial may take. */
+  /** The transport's dial timeout. */
   static final long DIAL_NANOS = 5_000_000_000L;
 
-  /** TCP sends again after this, then after twice this (RFC 6298 as Linux has it). */
+  /** TCP's initial retransmission timeout, which doubles (RFC 6298, with Linux's minimum). */
   private static final long RESEND_NANOS = 200_000_000L;
 
   /** IPv4 and UDP headers. */
@@ -50,9 +50,9 @@ public final class Fabric {
   private long nextAcceptedId = 1;
 
   /**
-   * A network.
+   * Creates a network.
    *
-   * @param paths from host to host, both from 1; index 0 is not used
+   * @param paths indexed by sender and receiver, from 1
    */
   public Fabric(World world, PathProfile[][] paths, Addressing addressing, FabricTap tap) {
     this.world = world;
@@ -81,7 +81,6 @@ public final class Fabric {
     }
   }
 
-  /** Puts a host into its place. */
   public void attach(int number, FabricHost host) {
     hosts[number] = host;
   }
@@ -102,39 +101,39 @@ public final class Fabric {
     }
   }
 
-  /** Blocks a directed path, or takes one such block off. */
+  /** Adds or removes one block on a directed path. */
   public void block(int from, int to, PathFaults.Scope scope, boolean on) {
     faults.block(from, to, scope, on);
   }
 
-  /** After blocks were put on or taken off: links find out. */
+  /** Applies changed blocks to the open links. */
   public void pathsChanged() {
     for (FabricLink link : List.copyOf(links)) {
       pathChanged(link);
     }
   }
 
-  /** A further share of datagrams from and to a host is lost, or one such is taken off. */
+  /** Adds or removes datagram loss for a host, in both directions. */
   public void loss(int host, double rate, boolean on) {
     faults.loss(host, rate, on);
   }
 
-  /** A further share of datagrams from and to a host comes twice, or one such is taken off. */
+  /** Adds or removes datagram duplication for a host, in both directions. */
   public void duplicate(int host, double rate, boolean on) {
     faults.duplicate(host, rate, on);
   }
 
-  /** A further share of datagrams from and to a host is held back, or one such is taken off. */
+  /** Adds or removes datagram reordering for a host, in both directions. */
   public void reorder(int host, double rate, boolean on) {
     faults.reorder(host, rate, on);
   }
 
-  /** All from and to a host takes longer by this; a negative number takes it off. */
+  /** Adds latency to a host's traffic; a negative value removes it. */
   public void delay(int host, long nanos) {
     faults.delay(host, nanos);
   }
 
-  /** Whether a datagram gets from one host to the other, apart from chance. */
+  /** Whether UDP is unblocked, ignoring random loss. */
   public boolean udpPasses(int from, int to) {
     return faults.udpPasses(from, to);
   }
@@ -164,15 +163,15 @@ public final class Fabric {
     return tunnelFaults;
   }
 
-  /** A host's process begins anew: what it knows of links is nothing. */
+  /** Records a process start, which invalidates the host's old links. */
   public void started(int number) {
     lives[number]++;
   }
 
   /**
-   * A host's process ends.
+   * Records a process exit.
    *
-   * @param silently the machine went with it, so the peers are told nothing
+   * @param silently the machine went down too, so peers see no close
    */
   public void stopped(int number, boolean silently) {
     lives[number]++;
@@ -189,7 +188,7 @@ public final class Fabric {
     linksByHost.get(number).clear();
   }
 
-  /** A process stands still, or goes on. */
+  /** Pauses or resumes a process. */
   public void freeze(int number, boolean on) {
     frozen[number] = on;
     for (FabricLink link : List.copyOf(linksByHost.get(number).values())) {
@@ -207,7 +206,7 @@ public final class Fabric {
     tap.sent(from, to, null, bytes.length);
     PathProfile path = profiles[from][to];
     RandomGenerator random = randoms[from];
-    // All numbers are drawn whatever becomes of the datagram, so that a fault shifts no other one.
+    // Always draw all values, so that a fault does not shift the random stream.
     double lost = random.nextDouble();
     double doubled = random.nextDouble();
     double heldBack = random.nextDouble();
@@ -257,17 +256,17 @@ public final class Fabric {
         });
   }
 
-  /** Opens a link; the answer comes as {@code dialed} or {@code dialFailed}. */
+  /** Opens a link; reports {@code dialed} or {@code dialFailed}. */
   public void dial(int from, long linkId, PeerAddress address, @Nullable NodeId expected) {
-    knock(from, linkId, address, expected, false);
+    connect(from, linkId, address, expected, false);
   }
 
   /** Opens a link without a certificate. */
   public void dialAsJoiner(int from, long linkId, PeerAddress address) {
-    knock(from, linkId, address, null, true);
+    connect(from, linkId, address, null, true);
   }
 
-  private void knock(
+  private void connect(
       int from, long linkId, PeerAddress address, @Nullable NodeId expected, boolean anonymous) {
     long life = lives[from];
     int to = addressing.hostAt(from, address.ip());
@@ -291,12 +290,12 @@ public final class Fabric {
                 world.after(
                     latency(to, from, HEADER_BYTES),
                     () -> refuse(from, life, linkId, "connection refused"));
-            case OPEN -> shakeHands(from, life, sender, linkId, to, expected, anonymous);
+            case OPEN -> handshake(from, life, sender, linkId, to, expected, anonymous);
           }
         });
   }
 
-  private void shakeHands(
+  private void handshake(
       int from,
       long life,
       PeerAddress sender,
@@ -355,10 +354,9 @@ public final class Fabric {
   }
 
   /**
-   * Sends on a link; nothing happens when the link is gone.
+   * Sends on a link, unless it is closed.
    *
-   * @param weight how many bytes count: those of the message, unless their number is left to a
-   *     chance that no seed decides
+   * @param weight the simulated size; differs from the length only where that is nondeterministic
    */
   public void send(int from, long linkId, Channel channel, byte[] bytes, int weight) {
     FabricLink link = linksByHost.get(from).get(linkId);
@@ -374,7 +372,7 @@ public final class Fabric {
     }
   }
 
-  /** Closes a link of this host; the other end hears of it when there is a path. */
+  /** Closes a link; the peer notices once there is a path. */
   public void close(int from, long linkId) {
     FabricLink link = linksByHost.get(from).remove(linkId);
     if (link != null) {
@@ -402,12 +400,12 @@ public final class Fabric {
     }
     link.lastArrivalNanos[end] = Math.max(world.nowNanos() + delay, link.lastArrivalNanos[end] + 1);
     if (link.lastArrivalNanos[end] - world.nowNanos() > DEAD_LINK_NANOS) {
-      doubt(link, 1 - end, world.nowNanos());
+      armKeepalive(link, 1 - end, world.nowNanos());
     }
     return link.lastArrivalNanos[end];
   }
 
-  /** One arrival fell due: the oldest message on the way gets through, if there is a path. */
+  /** Delivers the oldest message in flight, unless the link is cut. */
   private void arrive(FabricLink link, int end) {
     if (link.cut) {
       link.stalled[end]++;
@@ -450,8 +448,7 @@ public final class Fabric {
       cut(link);
     } else if (link.cut && !gone) {
       link.cut = false;
-      // TCP waits ever longer between its attempts: it finds the path up to as long after as it
-      // was gone.
+      // With TCP's backoff, recovery takes up to as long as the outage.
       long away = world.nowNanos() - link.cutNanos;
       for (int end = 0; end < 2; end++) {
         int sender = end;
@@ -471,8 +468,8 @@ public final class Fabric {
     }
     link.cut = true;
     link.cutNanos = world.nowNanos();
-    doubt(link, FabricLink.DIALLER, world.nowNanos());
-    doubt(link, FabricLink.ACCEPTOR, world.nowNanos());
+    armKeepalive(link, FabricLink.DIALLER, world.nowNanos());
+    armKeepalive(link, FabricLink.ACCEPTOR, world.nowNanos());
   }
 
   private void foundAgain(FabricLink link, int end) {
@@ -481,8 +478,8 @@ public final class Fabric {
     }
   }
 
-  /** An end may hear nothing after this; if that lasts too long the link is given up. */
-  private void doubt(FabricLink link, int end, long sinceNanos) {
+  /** Closes the link if this end receives nothing within the keepalive timeout. */
+  private void armKeepalive(FabricLink link, int end, long sinceNanos) {
     world.at(
         sinceNanos + DEAD_LINK_NANOS,
         () -> {
@@ -492,7 +489,7 @@ public final class Fabric {
             closeEnd(link, FabricLink.DIALLER, "peer keepalive timed out");
             closeEnd(link, FabricLink.ACCEPTOR, "peer keepalive timed out");
           } else if (waits && link.open[end]) {
-            doubt(link, end, link.heardNanos[end]);
+            armKeepalive(link, end, link.heardNanos[end]);
           }
         });
   }

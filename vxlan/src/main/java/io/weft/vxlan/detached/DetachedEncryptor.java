@@ -24,7 +24,7 @@ public final class DetachedEncryptor implements Encryptor {
   private static final long TIMEOUT_SECONDS = 30;
 
   private final EncryptorProcess process;
-  private final ControlFolder directory;
+  private final ControlDirectory directory;
   private final ControlLink link;
   private final NetworkNamespace inside;
   private final String description;
@@ -36,7 +36,8 @@ public final class DetachedEncryptor implements Encryptor {
 
   private volatile Report last;
 
-  private DetachedEncryptor(EncryptorProcess process, ControlFolder directory) throws IOException {
+  private DetachedEncryptor(EncryptorProcess process, ControlDirectory directory)
+      throws IOException {
     this.process = process;
     this.directory = directory;
     link = directory.connect();
@@ -59,7 +60,7 @@ public final class DetachedEncryptor implements Encryptor {
    */
   public static Optional<Encryptor> adopt(Path place, EncryptorSettings settings)
       throws IOException {
-    ControlFolder directory = new ControlFolder(place);
+    ControlDirectory directory = new ControlDirectory(place);
     List<EncryptorProcess> all = EncryptorProcess.all();
     // With two, a handover is in progress and the socket's owner is unknown.
     if (all.size() != 1 || !all.getFirst().handsOverTo(settings)) {
@@ -103,7 +104,7 @@ public final class DetachedEncryptor implements Encryptor {
    * @throws IOException with the process's error message
    */
   public static Encryptor start(Path place, EncryptorSettings settings) throws IOException {
-    ControlFolder directory = new ControlFolder(place);
+    ControlDirectory directory = new ControlDirectory(place);
     EncryptorProcess process =
         EncryptorProcess.start(
             new ProcessBuilder(EncryptorProcess.commandFor(directory, settings)));

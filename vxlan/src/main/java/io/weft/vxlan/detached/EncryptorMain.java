@@ -23,35 +23,35 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encryptor's process (docs/internals/data-plane.md). It serves one agent after the other, and
- * ends when it is left alone without a tunnel, when its socket is removed, or when no agent has
- * brought a plan for as long as keys are meant to live.
+ * The encryptor process (docs/internals/data-plane.md). It serves one agent at a time. It exits
+ * when an agent leaves it without tunnels, when its socket is removed, or after a key lifetime
+ * without a plan.
  */
 public final class EncryptorMain {
-  /** The line by which it says that it listens. */
+  /** Printed once the control socket is listening. */
   static final String READY = "ready";
 
-  private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long CONNECTED_NANOS = TimeUnit.SECONDS.toNanos(15);
-  private static final long LONGEST_ALONE_NANOS = TimeUnit.HOURS.toNanos(1);
+  private static final long MAX_UNPLANNED_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private final UserEncryptor encryptor;
-  private final ControlFolder folder;
+  private final ControlDirectory directory;
   private boolean handedOver;
   private volatile boolean connected;
 
-  /** Only a plan counts: an agent whose start fails again and again revokes nothing. */
+  /** Only plans count as contact, since a crash-looping agent applies no revocations. */
   private volatile long plannedNanos = System.nanoTime();
 
-  private EncryptorMain(UserEncryptor encryptor, ControlFolder folder) {
+  private EncryptorMain(UserEncryptor encryptor, ControlDirectory directory) {
     this.encryptor = encryptor;
-    this.folder = folder;
+    this.directory = directory;
   }
 
-  /** What {@link #main} is to be called with. */
-  static List<String> arguments(ControlFolder folder, EncryptorSettings settings) {
+  /** Builds the arguments of {@link #main}. */
+  static List<String> arguments(ControlDirectory directory, EncryptorSettings settings) {
     return List.of(
-        folder.path().toString(),
+        directory.path().toString(),
         settings.local().getHostAddress(),
         Integer.toString(settings.espPort()),
         Integer.toString(settings.vxlanPort()),
@@ -60,11 +60,11 @@ public final class EncryptorMain {
         Integer.toString(settings.tuning().queues()));
   }
 
-  /** Not for people. Its last line says why it could not begin. */
+  /** Internal entry point. On failure, the last line of output is the reason. */
   public static void main(String[] args) {
-    Processes.leaveSession(); // what a terminal sends to the agent is not meant for this one
+    Processes.leaveSession(); // ignore terminal signals meant for the agent
     NativeHeap.keepLittle();
-    ControlFolder folder = new ControlFolder(Path.of(args[0]));
+    ControlDirectory directory = new ControlDirectory(Path.of(args[0]));
     Tuning tuning = new Tuning(args[4], Offloads.valueOf(args[5]), Integer.parseInt(args[6]));
     EncryptorSettings settings =
         new EncryptorSettings(
@@ -72,26 +72,26 @@ public final class EncryptorMain {
             Integer.parseInt(args[2]),
             Integer.parseInt(args[3]),
             tuning);
-    try (UserEncryptor encryptor = open(folder, settings);
-        ServerSocketChannel agents = folder.listen()) {
+    try (UserEncryptor encryptor = open(directory, settings);
+        ServerSocketChannel agents = directory.listen()) {
       System.out.println(READY);
-      boolean heard = !System.out.checkError(); // the agent may not have lived so long
+      boolean heard = !System.out.checkError(); // the agent may have exited
       if (heard || !encryptor.published().isEmpty()) {
         Thread.ofPlatform().name("weft-warm-up").daemon().start(encryptor::warmUp);
-        new EncryptorMain(encryptor, folder).run(agents);
+        new EncryptorMain(encryptor, directory).run(agents);
       }
     } catch (IOException | RuntimeException e) {
       System.out.println(e.getMessage());
     }
   }
 
-  private static UserEncryptor open(ControlFolder folder, EncryptorSettings settings)
+  private static UserEncryptor open(ControlDirectory directory, EncryptorSettings settings)
       throws IOException {
     AeadProvider crypto = CryptoLadder.choose(settings.tuning().crypto()).orElseThrow();
     String former = System.getenv(Succession.VARIABLE);
     return former == null
         ? UserEncryptor.open(settings, crypto)
-        : Succession.takeOver(Path.of(former), folder, settings, crypto);
+        : Succession.takeOver(Path.of(former), directory, settings, crypto);
   }
 
   private void run(ServerSocketChannel agents) throws IOException {
@@ -104,13 +104,13 @@ public final class EncryptorMain {
       try (ControlLink agent = new ControlLink(accepted)) {
         serve(agent);
       } catch (IOException ended) {
-        // In order or not: frames go on.
+        // Forwarding continues however the agent disconnects.
       }
       connected = false;
       LockSupport.unpark(watcher);
     } while (!handedOver && !encryptor.published().isEmpty());
     if (!handedOver) {
-      folder.remove();
+      directory.remove();
     }
   }
 
@@ -135,7 +135,7 @@ public final class EncryptorMain {
     }
   }
 
-  /** Why they are refused; null when they are not. */
+  /** Returns an error message, or null on success. */
   private @Nullable String publish(DesiredState desired, FormerKeys former) {
     try {
       encryptor.publish(
@@ -147,10 +147,10 @@ public final class EncryptorMain {
   }
 
   private void watch(Thread serving) {
-    while (Files.exists(folder.socket())
-        && System.nanoTime() - plannedNanos < LONGEST_ALONE_NANOS) {
-      LockSupport.parkNanos(connected ? CONNECTED_NANOS : LOOK_NANOS);
+    while (Files.exists(directory.socket())
+        && System.nanoTime() - plannedNanos < MAX_UNPLANNED_NANOS) {
+      LockSupport.parkNanos(connected ? CONNECTED_NANOS : POLL_NANOS);
     }
-    serving.interrupt(); // closes whatever it waits on
+    serving.interrupt(); // closes the channel that it is blocked on
   }
 }

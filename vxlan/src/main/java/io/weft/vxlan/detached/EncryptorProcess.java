@@ -82,7 +82,7 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
   }
 
   /** The command line for an encryptor of this build. */
-  static List<String> commandFor(ControlFolder directory, EncryptorSettings settings)
+  static List<String> commandFor(ControlDirectory directory, EncryptorSettings settings)
       throws IOException {
     CRC32 build = new CRC32();
     for (Path code : code()) {

@@ -22,7 +22,7 @@ final class Succession {
 
   /** Forwarding pauses from the handover request until this returns. */
   static UserEncryptor takeOver(
-      Path former, ControlFolder directory, EncryptorSettings settings, AeadProvider crypto)
+      Path former, ControlDirectory directory, EncryptorSettings settings, AeadProvider crypto)
       throws IOException {
     dryRun(settings, crypto);
     try (ControlLink link = directory.connect()) {

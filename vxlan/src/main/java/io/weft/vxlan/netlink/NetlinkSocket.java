@@ -21,25 +21,20 @@ import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 
 /**
- * A netlink socket in the network namespace of the thread that opened it. It asks and waits for the
- * answer; several requests may go in one datagram. Not safe for use by several threads at once.
+ * A synchronous netlink socket in the opening thread's network namespace. Not thread-safe.
  *
- * <p>Answers are matched by sequence number: what belongs to an earlier request that failed midway
- * is passed over. A kernel that does not answer within {@link #ANSWER_TIMEOUT_SECONDS} is an error,
- * not a wait without end.
+ * <p>Responses are matched by sequence number, which skips leftovers of a failed request. Requests
+ * time out after {@link #ANSWER_TIMEOUT_SECONDS}.
  */
 public final class NetlinkSocket implements AutoCloseable {
 
-  /** Most requests in one datagram: their acknowledgements must fit the receive buffer. */
+  /** A batch's acknowledgements must fit the receive buffer. */
   public static final int MAX_BATCH_MESSAGES = 64;
 
-  /** Most octets in one datagram. */
   public static final int MAX_BATCH_BYTES = 32 * 1024;
 
-  /** How often a dump that the kernel calls interrupted is begun again. */
   public static final int MAX_DUMP_ATTEMPTS = 8;
 
-  /** How long the kernel may take to answer. */
   public static final int ANSWER_TIMEOUT_SECONDS = 10;
 
   /** The kernel's dumps come in datagrams of at most 32 KiB; a single object may need more. */
@@ -88,7 +83,7 @@ public final class NetlinkSocket implements AutoCloseable {
     return new NetlinkSocket(bound(protocol, 0, ANSWER_TIMEOUT_SECONDS));
   }
 
-  /** A socket that hears these multicast groups, a bit each. */
+  /** Opens a descriptor subscribed to a bitmask of multicast groups. */
   public static int bound(int protocol, int groups, int timeoutSeconds) {
     int fd = Sockets.socket(Sockets.AF_NETLINK, Sockets.SOCK_RAW | Sockets.SOCK_CLOEXEC, protocol);
     try (Arena local = Arena.ofConfined()) {
@@ -110,10 +105,10 @@ public final class NetlinkSocket implements AutoCloseable {
   }
 
   /**
-   * Sends requests in order, in as few datagrams as the bounds allow, and waits for all
-   * acknowledgements. A refused request does not keep the later ones from being tried.
+   * Sends requests in order and in batches, and waits for all acknowledgements. An error does not
+   * stop later requests.
    *
-   * @return for each request why it was refused, or empty
+   * @return each request's error, if any
    */
   public List<Optional<NetlinkException>> execute(List<MessageWriter> requests) {
     List<Optional<NetlinkException>> results = new ArrayList<>(requests.size());
@@ -143,7 +138,7 @@ public final class NetlinkSocket implements AutoCloseable {
     List<Optional<NetlinkException>> results = new ArrayList<>(count);
     while (results.size() < count) {
       for (NetlinkMessage message : receive()) {
-        // In order, one for each: that is how the kernel works through a datagram.
+        // The kernel acknowledges each request in order.
         if (message.type() == Netlink.TYPE_ERROR && message.sequence() == first + results.size()) {
           results.add(refusal(message));
         }
@@ -165,9 +160,9 @@ public final class NetlinkSocket implements AutoCloseable {
   }
 
   /**
-   * Asks for one object. The request must carry {@link Netlink#ACK}.
+   * Fetches one object. The request must carry {@link Netlink#ACK}.
    *
-   * @throws NetlinkException when it is refused, ENODEV or ENOENT when there is none
+   * @throws NetlinkException on an error; ENODEV or ENOENT if the object does not exist
    */
   public NetlinkMessage get(MessageWriter request) {
     sequence++;
@@ -195,20 +190,20 @@ public final class NetlinkSocket implements AutoCloseable {
   }
 
   /**
-   * Asks for all objects of a kind. The request must carry {@link Netlink#DUMP}. When the kernel
-   * says that the objects changed meanwhile, the dump is begun again.
+   * Dumps all objects of a kind, restarting if they change concurrently. The request must carry
+   * {@link Netlink#DUMP}.
    *
-   * @throws NetlinkException when it is refused, or interrupted {@link #MAX_DUMP_ATTEMPTS} times
+   * @throws NetlinkException on an error, or after {@link #MAX_DUMP_ATTEMPTS} interruptions
    */
   public List<NetlinkMessage> dump(MessageWriter request) {
     return dump(request, Long.MAX_VALUE);
   }
 
   /**
-   * As {@link #dump(MessageWriter)}, for objects of which a stranger can make any number.
+   * A bounded {@link #dump(MessageWriter)}, for objects whose number an untrusted party controls.
    *
-   * @throws NetlinkException EMSGSIZE when they are more than {@code maxBytes}; the rest is left
-   *     unread, so close the socket then
+   * @throws NetlinkException EMSGSIZE above {@code maxBytes}; the rest is unread, so close the
+   *     socket
    */
   public List<NetlinkMessage> dump(MessageWriter request, long maxBytes) {
     for (int attempt = 1; attempt <= MAX_DUMP_ATTEMPTS; attempt++) {
@@ -302,7 +297,7 @@ public final class NetlinkSocket implements AutoCloseable {
     }
   }
 
-  /** One datagram from the kernel; others' are passed over. */
+  /** Receives one datagram, skipping senders other than the kernel. */
   private List<NetlinkMessage> receive() {
     MemorySegment receiveBuffer = buffers().receive;
     MemorySegment peer = buffers.peer;
@@ -331,7 +326,7 @@ public final class NetlinkSocket implements AutoCloseable {
     }
   }
 
-  /** Reads an NLMSG_ERROR or NLMSG_DONE; empty when it says success. */
+  /** Decodes an NLMSG_ERROR or NLMSG_DONE; empty on success. */
   static Optional<NetlinkException> refusal(NetlinkMessage message) {
     if (message.payload().limit() < 4) {
       return Optional.empty();
@@ -355,7 +350,6 @@ public final class NetlinkSocket implements AutoCloseable {
     return message.attributes(fixed).string(ERROR_MESSAGE, "");
   }
 
-  /** Closes the socket. */
   @Override
   public void close() {
     if (!closed) {

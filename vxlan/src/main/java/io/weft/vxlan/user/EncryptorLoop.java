@@ -26,7 +26,7 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * The run-to-completion packet loop of one queue, between a TAP and a socket. It shares only the
  * published {@link TunnelTable} and its counters, and neither allocates nor locks except for {@link
- * Strays}.
+ * QueueInbox}.
  *
  * <p>Batching makes it fast. Outbound, the TAP delivers GSO frames of up to 64 KiB, {@link
  * Segmenter} splits them without copying the payload, and {@link SendBatch} encrypts the segments
@@ -55,8 +55,8 @@ final class EncryptorLoop {
 
   private final int tap;
   private final int socket;
-  private final Strays inbox;
-  private final List<Strays> others;
+  private final QueueInbox inbox;
+  private final List<QueueInbox> others;
   private final NativeBuffer straySource;
   private final NativeBuffer strayPacket;
   private final boolean ipv6;
@@ -90,8 +90,8 @@ final class EncryptorLoop {
       int tap,
       Offloads offloads,
       int socket,
-      Strays inbox,
-      List<Strays> others,
+      QueueInbox inbox,
+      List<QueueInbox> others,
       UserForwarding forwarding,
       InetAddress local,
       int vxlanPort) {
@@ -315,7 +315,7 @@ final class EncryptorLoop {
   }
 
   private void fromOtherQueues() {
-    for (Strays.Packet stray : inbox.take()) {
+    for (QueueInbox.Packet stray : inbox.take()) {
       straySource.put(0, stray.source());
       strayPacket.put(0, stray.packet()); // ciphers take native memory
       datagram(
@@ -358,7 +358,7 @@ final class EncryptorLoop {
       return;
     }
     int spi = in.u32(at);
-    Strays owner = Strays.ofOwner(others, spi);
+    QueueInbox owner = QueueInbox.ofOwner(others, spi);
     if (owner == null) {
       drops.add(spi == 0 ? DropCause.NON_ESP_MARKER : DropCause.UNKNOWN_SPI);
     } else if (!owner.offer(source, in, at, length)) {

@@ -24,7 +24,7 @@ final class EncryptorQueue implements AutoCloseable {
       int number,
       TapDevice tap,
       EspSocket socket,
-      List<Strays> inboxes,
+      List<QueueInbox> inboxes,
       UserForwarding forwarding,
       EncryptorSettings settings) {
     this.number = number;
@@ -32,8 +32,8 @@ final class EncryptorQueue implements AutoCloseable {
     this.tap = tap;
     this.socket = socket;
     offloads = wanted == Offloads.ALL && !tap.takesSuperFrames() ? Offloads.UDP : wanted;
-    List<Strays> others = new ArrayList<>(inboxes);
-    Strays own = others.remove(number);
+    List<QueueInbox> others = new ArrayList<>(inboxes);
+    QueueInbox own = others.remove(number);
     loop =
         new EncryptorLoop(
             tap.fd(),

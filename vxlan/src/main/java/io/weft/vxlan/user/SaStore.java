@@ -29,16 +29,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns desired tunnels into tables for the encryptor's threads, and sees to INV-SEC-2 over all of
- * them: an SA that stays keeps its object, and a key that was taken away and comes back goes on
- * with its counter and its window. Of a key that is gone only a hash is kept here; the rest waits
- * for the garbage collector.
+ * Builds the encryptor threads' tables from the desired tunnels, and enforces INV-SEC-2: an
+ * unchanged SA keeps its object, and a removed key that returns resumes its counter and replay
+ * window. Only a hash of a removed key is retained; the key itself is left to the garbage
+ * collector.
  *
- * <p>An SA is in the table of one queue only, and a replay window stays with the queue that had it
- * first: so no two threads ever touch one.
+ * <p>Each SA and replay window belongs to one queue, so threads never share them.
  */
 final class SaStore {
-  /** How many keys' histories are remembered; far more than are ever alive between two hosts. */
+  /** Far more than the keys that are ever live between two hosts. */
   static final int MAX_REMEMBERED_KEYS = 16_384;
 
   private record Owned<T>(SecurityAssociation from, T sa) {}
@@ -49,8 +48,8 @@ final class SaStore {
 
   private final AeadProvider crypto;
   private final Steering steering;
-  private final Map<ByteBuffer, AtomicLong> counters = remembering();
-  private final Map<ByteBuffer, Window> windows = remembering();
+  private final Map<ByteBuffer, AtomicLong> counters = lruMap();
+  private final Map<ByteBuffer, Window> windows = lruMap();
   private final SortedMap<InetAddress, Peer> peers = new TreeMap<>(AddressOrder.BY_OCTETS);
   private Map<Integer, Owned<InboundSa>> inbound = Map.of();
   private Map<InetAddress, Owned<OutboundSa>> outbound = Map.of();
@@ -60,7 +59,7 @@ final class SaStore {
     this.crypto = crypto;
   }
 
-  private static <T> Map<ByteBuffer, T> remembering() {
+  private static <T> Map<ByteBuffer, T> lruMap() {
     return new LinkedHashMap<>(64, 0.75f, true) {
       private static final long serialVersionUID = 1L;
 
@@ -71,14 +70,13 @@ final class SaStore {
     };
   }
 
-  /** Of the peers of the last tables. */
   synchronized Map<InetAddress, Encryptor.PeerStats> stats() {
     Map<InetAddress, Encryptor.PeerStats> all = new HashMap<>();
     peers.forEach((address, peer) -> all.put(address, peer.counters().read(peer.where().away())));
     return all;
   }
 
-  /** Of a tunnel of the last tables, once no thread works with those any more. */
+  /** Exports a tunnel's counters. The threads must have stopped. */
   synchronized Handover handOver(DesiredTunnel tunnel) {
     SecurityAssociation out = tunnel.outbound();
     return new Handover(
@@ -89,7 +87,7 @@ final class SaStore {
             .toList());
   }
 
-  /** Before the first tables are built. */
+  /** Imports a tunnel's counters. Must precede the first {@link #build}. */
   synchronized void takeOver(Handover left) {
     DesiredTunnel tunnel = left.tunnel();
     if (tunnel.outbound() != null) {
@@ -108,10 +106,10 @@ final class SaStore {
   }
 
   /**
-   * The tables for these tunnels, by queue.
+   * Builds one table per queue.
    *
-   * @throws IllegalArgumentException when a key serves both directions, or two queues, or an SPI
-   *     two SAs: each would break what the encryption promises, so nothing is changed
+   * @throws IllegalArgumentException if a key serves both directions or two queues, or two SAs
+   *     share an SPI; the current tables stay in effect
    */
   synchronized List<TunnelTable> build(List<DesiredTunnel> tunnels) {
     check(tunnels);
@@ -166,9 +164,7 @@ final class SaStore {
     return TunnelTable.of(paths, entrances);
   }
 
-  /**
-   * What is known of a peer outlasts its keys; where it has roamed to, not a change of its home.
-   */
+  /** Peer state survives rekeying; its roamed location is reset when the port or path changes. */
   private Peer peerOf(DesiredTunnel tunnel) {
     Peer peer = peers.get(tunnel.peer());
     TunnelPath path = tunnel.path() instanceof TunnelPath.Hop hop ? hop : TunnelPath.HOME;
@@ -225,7 +221,7 @@ final class SaStore {
   }
 
   private Owned<OutboundSa> outboundFor(InetAddress peer, SecurityAssociation from) {
-    // Asked for each time, so that a key in use is never the one that is forgotten.
+    // Looked up each time, so that the LRU never evicts a key in use.
     AtomicLong counter = counters.computeIfAbsent(fingerprint(from), key -> new AtomicLong());
     Owned<OutboundSa> known = outbound.get(peer);
     if (known != null && known.from().equals(from)) {
@@ -235,7 +231,7 @@ final class SaStore {
         from, new OutboundSa(from.spi(), from.salt4(), crypto.create(from.key32()), counter));
   }
 
-  /** Of the key and salt together: these, with the counter, make the nonce. */
+  /** Hashes the key and salt, which define the nonce space. */
   private static ByteBuffer fingerprint(SecurityAssociation sa) {
     try {
       MessageDigest hash = MessageDigest.getInstance("SHA-256");

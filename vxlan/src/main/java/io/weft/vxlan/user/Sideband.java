@@ -27,7 +27,6 @@ import java.util.function.Consumer;
  * when either end restarts.
  */
 public final class Sideband implements AutoCloseable {
-  /** Which end this is. */
   public enum End {
     AGENT,
     ENCRYPTOR

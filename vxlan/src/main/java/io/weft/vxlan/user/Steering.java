@@ -36,7 +36,9 @@ record Steering(int queues) {
   private static final int JUMP_IF_K = 0x15;
   private static final int IP_HEADER = -0x100000;
 
-  /** Keeps the filter within the default of net.core.optmem_max. The rest become {@link Strays}. */
+  /**
+   * Keeps the filter within the default of net.core.optmem_max. The rest become {@link QueueInbox}.
+   */
   private static final int MAX_SPIS = 200;
 
   private record Instruction(int code, int k) {}

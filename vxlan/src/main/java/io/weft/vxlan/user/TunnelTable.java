@@ -8,7 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The SAs of one queue at one moment, immutable: published as a whole to its thread.
+ * An immutable snapshot of one queue's SAs, published atomically to its thread.
  *
  * @param outbound by the peer's underlay address
  * @param inbound by SPI
@@ -16,16 +16,16 @@ import org.jspecify.annotations.Nullable;
 record TunnelTable(AddressTable<Path> outbound, SpiTable inbound) {
 
   /**
-   * The way to a peer; without an SA nothing is sent. With a link, packets go to that node over
-   * TLS.
+   * A peer's outbound state. Without an SA nothing is sent. With a link, packets go to that node
+   * over TLS.
    */
   record Path(
       PeerCounters counters, PeerLocation where, @Nullable OutboundSa sa, @Nullable String link) {}
 
   /**
-   * What we accept from a peer; high and low are the address of its record.
+   * A peer's inbound SA; high and low are the halves of its advertised address.
    *
-   * @param successor the peer's newest SA, unless that is this one
+   * @param successor the peer's newest SA, or null if this is it
    */
   record Entrance(
       PeerCounters counters,
@@ -34,7 +34,7 @@ record TunnelTable(AddressTable<Path> outbound, SpiTable inbound) {
       long low,
       InboundSa sa,
       @Nullable InboundSa successor) {
-    /** Whether the peer has gone on to newer keys, so that all under this one is of the past. */
+    /** Whether the peer has switched to a newer key, so packets under this one are stale. */
     boolean isDraining() {
       return successor != null && successor.packets() > 0;
     }

@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each peer belongs to one queue ({@link Steering}), selected by routes outbound and a socket
  * filter inbound. Threads thus share no counters or replay windows, and a peer's packets leave in
- * sequence (INV-SEC-2). Only {@link Strays} passes packets between them.
+ * sequence (INV-SEC-2). Only {@link QueueInbox} passes packets between them.
  *
  * <p>{@code publish} is not thread-safe; the read methods are.
  */
 public final class UserEncryptor implements Encryptor {
   private final NetworkNamespace inside;
   private final List<EncryptorQueue> queues;
-  private final List<Strays> inboxes;
+  private final List<QueueInbox> inboxes;
   private final PeerRoutes routes;
   private final SaStore store;
   private final AeadProvider crypto;
@@ -44,7 +44,7 @@ public final class UserEncryptor implements Encryptor {
   private UserEncryptor(
       NetworkNamespace inside,
       List<EncryptorQueue> queues,
-      List<Strays> inboxes,
+      List<QueueInbox> inboxes,
       UserForwarding forwarding,
       Steering steering,
       AeadProvider crypto,
@@ -93,10 +93,10 @@ public final class UserEncryptor implements Encryptor {
     Steering steering = new Steering(tuning.queuesOn(processors));
     Offloads offloads = tuning.offloads();
     List<EncryptorQueue> queues = new ArrayList<>();
-    List<Strays> inboxes = new ArrayList<>();
+    List<QueueInbox> inboxes = new ArrayList<>();
     try {
       while (inboxes.size() < steering.queues()) {
-        inboxes.add(new Strays());
+        inboxes.add(new QueueInbox());
       }
       UserForwarding forwarding = new UserForwarding(inboxes, offloads);
       for (int number = 0; number < steering.queues(); number++) {
@@ -118,7 +118,7 @@ public final class UserEncryptor implements Encryptor {
       return new UserEncryptor(inside, queues, inboxes, forwarding, steering, crypto, settings);
     } catch (RuntimeException | Error e) {
       queues.forEach(EncryptorQueue::close);
-      inboxes.forEach(Strays::close);
+      inboxes.forEach(QueueInbox::close);
       inside.close();
       throw e;
     }
@@ -171,7 +171,7 @@ public final class UserEncryptor implements Encryptor {
     for (int number = 0; number < queues.size(); number++) {
       queues.get(number).loop().publish(tables.get(number));
     }
-    forwarding.relay(new RelayTable(desired, spi -> Strays.ofOwner(inboxes, spi) != null));
+    forwarding.relay(new RelayTable(desired, spi -> QueueInbox.ofOwner(inboxes, spi) != null));
     forwarding.held().keysChanged();
     routes.follow(tunnels);
     Map<Integer, Integer> exceptions = steering.exceptions(tunnels);
@@ -245,7 +245,7 @@ public final class UserEncryptor implements Encryptor {
     closed = true;
     forwarding.close();
     queues.forEach(EncryptorQueue::close);
-    inboxes.forEach(Strays::close);
+    inboxes.forEach(QueueInbox::close);
     inside.close();
   }
 }

@@ -21,17 +21,18 @@ final class UserForwarding implements AutoCloseable {
   private final MemorySegment noSource = new NativeBuffer(SocketAddresses.INET6_BYTES).segment();
 
   private final Map<DropCause, LongAdder> drops = new ConcurrentHashMap<>();
-  private final List<Strays> queues;
+  private final List<QueueInbox> queues;
   private final boolean segmentation;
   private final HeldFrames held;
   private volatile RelayTable table = RelayTable.EMPTY;
   private volatile @Nullable Sideband sideband;
 
-  UserForwarding(List<Strays> queues, Offloads offloads) {
+  UserForwarding(List<QueueInbox> queues, Offloads offloads) {
     this.queues = queues;
     segmentation = offloads != Offloads.NONE;
     held =
-        new HeldFrames(this::toAgent, drops(DropCause.NO_KEY), () -> queues.forEach(Strays::wake));
+        new HeldFrames(
+            this::toAgent, drops(DropCause.NO_KEY), () -> queues.forEach(QueueInbox::wake));
   }
 
   /** A forwarder for one thread. */
@@ -71,7 +72,7 @@ final class UserForwarding implements AutoCloseable {
   }
 
   private void deliver(NativeBuffer in, int at, int length) {
-    Strays owner = Strays.ofOwner(queues, in.u32(at));
+    QueueInbox owner = QueueInbox.ofOwner(queues, in.u32(at));
     if (owner == null) {
       drops(DropCause.UNKNOWN_SPI).increment();
     } else if (!owner.offer(noSource, in, at, length)) {

@@ -53,7 +53,7 @@ final class HostilePackets implements AutoCloseable {
   private final int peer = udp();
   private final int socket = udp();
   private final OutboundSa theirs = new OutboundSa(SPI, new byte[4], crypto());
-  private final Strays strays = new Strays();
+  private final QueueInbox strays = new QueueInbox();
   private final EncryptorLoop loop;
 
   /** A TAP and a socket of which the test has the other ends. */

@@ -12,7 +12,7 @@ import io.weft.overlay.registry.NewEra;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps this host's {@link HostRecord} in gossip as it is now. */
+/** Publishes this host's current {@link HostRecord}. */
 public final class HostRecordPublisher implements Controller {
   private final Cluster cluster;
   private final Supplier<UdpWish> udp;

@@ -25,23 +25,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Takes a rotation of the gossip key from step to step; the registry's leader does. The next key
- * seals only when every host that is present says it holds it, and the former one goes only when
- * every such host says it seals with the next: so no datagram among them is lost (INV-SEC-3). Those
- * who are not there are waited for a while; then they are left to {@link KeyringController}, which
- * brings them in when they come.
+ * Drives gossip key rotation on the registry leader. The new key is used once every live host holds
+ * it, and the old key is removed once every live host uses the new one, so no datagram is lost
+ * (INV-SEC-3). Absent hosts get a grace period; {@link KeyringController} updates them on their
+ * return.
  */
 public final class KeyRotationController implements Controller {
-  /** How often the leader looks. */
-  static final long LOOK_MILLIS = 500;
+  static final long CHECK_MILLIS = 500;
 
-  /**
-   * A host that is failed, or that this leader has not seen, is waited for so long; so is a key
-   * that nobody who is present holds, as its maker is gone.
-   */
+  /** The grace period for a failed or unknown host, and for a key that no live host holds. */
   static final long ABSENT_MILLIS = 20_000;
 
-  /** Between the last host's word that it seals with the next key and the end of the former. */
+  /** The delay between the last host's switch to the new key and the old key's removal. */
   static final long SETTLE_MILLIS = 2_000;
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -49,7 +44,7 @@ public final class KeyRotationController implements Controller {
   /**
    * A host that a rotation waits for.
    *
-   * @param present alive or suspected; one that is not is waited for a while only
+   * @param present alive or suspect; other hosts get only a grace period
    */
   public record Behind(NodeId id, boolean present) {}
 
@@ -60,10 +55,10 @@ public final class KeyRotationController implements Controller {
   private final Proposer proposer;
   private final KeyringController controller;
   private final TreeMap<NodeId, Long> absentSince = new TreeMap<>();
-  private long lookNanos;
+  private long checkNanos;
   private long readySince = NEVER;
   private long lostSince = NEVER;
-  private boolean asked;
+  private boolean proposing;
 
   public KeyRotationController(Cluster cluster, KeyringController controller) {
     this.context = cluster.context();
@@ -76,10 +71,10 @@ public final class KeyRotationController implements Controller {
 
   @Override
   public void start() {
-    lookNanos = context.now();
+    checkNanos = context.now();
   }
 
-  /** The hosts that the step under way waits for, as this host sees them; none without one. */
+  /** The hosts that block the current phase, in the local view. */
   public List<Behind> behind() {
     GossipEpochs epochs = replica.view().gossipEpochs();
     if (epochs.phase() == GossipEpochs.Phase.STEADY) {
@@ -102,7 +97,7 @@ public final class KeyRotationController implements Controller {
     List<Behind> behind = new ArrayList<>();
     expected.forEach(
         (id, present) -> {
-          if (!isLevel(epochs, keysOf(id))) {
+          if (!completedPhase(epochs, keysOf(id))) {
             behind.add(new Behind(id, present));
           }
         });
@@ -117,8 +112,7 @@ public final class KeyRotationController implements Controller {
     return host == null ? HostRecord.HeldKeys.UNKNOWN : host.keys();
   }
 
-  /** Whether a host has done its part of the step under way. */
-  private static boolean isLevel(GossipEpochs epochs, HostRecord.HeldKeys keys) {
+  private static boolean completedPhase(GossipEpochs epochs, HostRecord.HeldKeys keys) {
     return switch (epochs.phase()) {
       case STEADY -> true;
       case INSTALLING -> keys.accepted().contains(epochs.other().orElseThrow());
@@ -128,10 +122,10 @@ public final class KeyRotationController implements Controller {
 
   @Override
   public void runDue() {
-    if (lookNanos > context.now()) {
+    if (checkNanos > context.now()) {
       return;
     }
-    lookNanos = context.inMillis(LOOK_MILLIS);
+    checkNanos = context.inMillis(CHECK_MILLIS);
     GossipEpochs epochs = replica.view().gossipEpochs();
     if (!voters.leads() || epochs.phase() == GossipEpochs.Phase.STEADY) {
       absentSince.clear();
@@ -139,27 +133,27 @@ public final class KeyRotationController implements Controller {
       lostSince = NEVER;
       return;
     }
-    if (asked) {
+    if (proposing) {
       return;
     }
     List<Behind> behind = behind();
     int other = epochs.other().orElseThrow();
-    readySince = mayGoOn(behind) ? Math.min(readySince, context.now()) : NEVER;
+    readySince = mayAdvance(behind) ? Math.min(readySince, context.now()) : NEVER;
     switch (epochs.phase()) {
       case STEADY -> {}
       case INSTALLING -> {
         lostSince = held(other) ? NEVER : Math.min(lostSince, context.now());
         if (lostSince != NEVER) {
           if (past(lostSince, ABSENT_MILLIS)) {
-            ask(new KeyCommands.RemoveGossipKey(other));
+            propose(new KeyCommands.RemoveGossipKey(other));
           }
         } else if (readySince != NEVER) {
-          ask(new KeyCommands.UseGossipKey(other));
+          propose(new KeyCommands.UseGossipKey(other));
         }
       }
       case RETIRING -> {
         if (readySince != NEVER && past(readySince, SETTLE_MILLIS)) {
-          ask(new KeyCommands.RemoveGossipKey(other));
+          propose(new KeyCommands.RemoveGossipKey(other));
         }
       }
     }
@@ -167,11 +161,11 @@ public final class KeyRotationController implements Controller {
 
   @Override
   public boolean isDirty() {
-    return lookNanos <= context.now();
+    return checkNanos <= context.now();
   }
 
-  /** Whether nobody is behind who is there, or has not been away for long. */
-  private boolean mayGoOn(List<Behind> behind) {
+  /** Whether every lagging host has been absent for the grace period. */
+  private boolean mayAdvance(List<Behind> behind) {
     TreeSet<NodeId> absent = new TreeSet<>();
     boolean waits = false;
     for (Behind host : behind) {
@@ -186,7 +180,7 @@ public final class KeyRotationController implements Controller {
     return !waits;
   }
 
-  /** Whether anybody who is present holds the key. */
+  /** Whether any live host holds the key. */
   private boolean held(int epoch) {
     return controller.held().accepted().contains(epoch)
         || directory.others().stream()
@@ -197,8 +191,8 @@ public final class KeyRotationController implements Controller {
     return context.now() - since >= millis * HostContext.NANOS_PER_MILLI;
   }
 
-  private void ask(RegistryCommand command) {
-    asked = true;
+  private void propose(RegistryCommand command) {
+    proposing = true;
     readySince = NEVER;
     lostSince = NEVER;
     proposer.submit(
@@ -206,12 +200,12 @@ public final class KeyRotationController implements Controller {
         new Reply<CommandResult.Answer>() {
           @Override
           public void done(CommandResult.Answer answer) {
-            asked = false;
+            proposing = false;
           }
 
           @Override
           public void refused(Refusal refusal) {
-            asked = false; // looked at again: whoever leads then sees how things stand
+            proposing = false; // the leader's next check retries
           }
         });
   }
@@ -220,6 +214,6 @@ public final class KeyRotationController implements Controller {
   public long nextDeadlineNanos() {
     return replica.view().gossipEpochs().phase() == GossipEpochs.Phase.STEADY
         ? Long.MAX_VALUE
-        : lookNanos;
+        : checkNanos;
   }
 }

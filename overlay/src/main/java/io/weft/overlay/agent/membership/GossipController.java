@@ -31,9 +31,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Feeds the gossip core, seals and opens its datagrams. What the core tells leads to further inputs
- * for it (a member that left is no longer linked); both wait their turn, so that the core is never
- * stepped from within its own step.
+ * Drives the gossip core and authenticates its datagrams. Inputs and events are queued so that the
+ * core is never re-entered.
  */
 public final class GossipController implements Controller {
   private final HostContext context;
@@ -46,7 +45,7 @@ public final class GossipController implements Controller {
   private final Directory directory;
   private final RegistryReplica replica;
   private final Deque<GossipInput> inputs = new ArrayDeque<>();
-  private final Deque<GossipEvent> news = new ArrayDeque<>();
+  private final Deque<GossipEvent> events = new ArrayDeque<>();
   private final TreeMap<String, Long> rejected = new TreeMap<>();
   private boolean stepping;
 
@@ -79,7 +78,7 @@ public final class GossipController implements Controller {
 
         @Override
         public void emit(GossipEvent event) {
-          news.addLast(event);
+          events.addLast(event);
         }
       };
 
@@ -115,9 +114,9 @@ public final class GossipController implements Controller {
       return;
     }
     stepping = true;
-    while (!inputs.isEmpty() || !news.isEmpty()) {
-      if (!news.isEmpty()) {
-        context.bus.publish(new Signal.FromGossip(news.removeFirst()));
+    while (!inputs.isEmpty() || !events.isEmpty()) {
+      if (!events.isEmpty()) {
+        context.bus.publish(new Signal.FromGossip(events.removeFirst()));
       } else {
         core.step(context.now(), inputs.removeFirst(), effects);
       }

@@ -43,7 +43,7 @@ final class DemotionDetector {
   }
 
   /** Must be called several times a second. */
-  void look() {
+  void check() {
     if (!voters.missesLinkedLeader() || hasElapsed(checkedNanos, STALL_MILLIS)) {
       sinceNanos = context.now();
       triedAtIndex = NOT_TRIED;

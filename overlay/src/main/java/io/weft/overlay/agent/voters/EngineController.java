@@ -33,24 +33,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings this host's own engine in line with what the registry says of who votes, which the leader
- * decides (see {@link VoterController}). The leader founds the cluster too, and shares the CA's key
- * among those who vote.
+ * Reconciles the local Raft engine with the voter set that {@link VoterController} commits. On the
+ * leader, also creates the genesis entry and distributes the CA key.
  */
 public final class EngineController implements Controller {
-  /** How often the leader looks at its voters, and every host at itself. */
-  static final long LOOK_MILLIS = 500;
+  static final long CHECK_MILLIS = 500;
 
-  /** A task of the engine that failed is tried again after this time. */
   static final long RETRY_MILLIS = 2_000;
 
   /** The pause before an engine that its disk stopped is restarted. */
   private static final long REOPEN_MILLIS = 5_000;
 
-  /** No leader was heard of for so long: perhaps this voter is one no more. */
+  /** After this long without a leader, this voter may have been removed. */
   static final long LOST_MILLIS = 20_000;
 
-  /** A voter that nobody lets go asks ever more rarely, down to once in 32 s and what it takes. */
+  /** Caps the backoff of leave requests at 32 s. */
   static final int MAX_DOUBLINGS = 4;
 
   private final HostContext context;
@@ -63,25 +60,25 @@ public final class EngineController implements Controller {
   private final DemotionDetector demotion;
   private final PendingVoters pending;
   private @Nullable EngineTask running;
-  private boolean asked;
-  private boolean genesisAsked;
+  private boolean proposing;
+  private boolean genesisProposed;
   private boolean restartNext;
 
   /**
-   * Whether this host was to vote when it last ran, and has no log now. The others may count on
-   * what was in it, so it is no newcomer until they have taken it out (INV-RAFT-1).
+   * Whether this host was a voter and has lost its log. The others may depend on that log, so they
+   * must remove the host before it rejoins (INV-RAFT-1).
    */
   private boolean logLost;
 
-  /** It has run before, and has neither a log nor a copy that says whether it had one. */
+  /** This host ran before, but has neither a log nor a replica that shows whether it voted. */
   private boolean mayHaveVoted;
 
-  /** The era that the engine was last told of. */
+  /** The engine's current era. */
   private long era;
 
-  private long lookNanos;
+  private long checkNanos;
   private long notBeforeNanos;
-  private long ledNanos;
+  private long leaderSeenNanos;
   private int failedLeaves;
 
   /** A host that neither votes nor is to vote needs no timer for its checks. */
@@ -127,8 +124,8 @@ public final class EngineController implements Controller {
   }
 
   /**
-   * Only hosts that may vote speak to the engine: another could disturb the log. One that was voted
-   * out while it was away may still say that it wants out, and so hears that it is.
+   * Only voters and prospective voters may send Raft messages. Any other host may only ask to
+   * leave, which is how a removed voter learns of its removal.
    */
   private void raftMessage(NodeId peer, byte[] bytes) {
     RegistryView view = replica.view();
@@ -145,15 +142,15 @@ public final class EngineController implements Controller {
 
   @Override
   public void start() {
-    lookNanos = context.now();
+    checkNanos = context.now();
     notBeforeNanos = context.now();
-    ledNanos = context.now();
+    leaderSeenNanos = context.now();
     demotion.start();
     era = replica.view().era();
     if (context.options.engineHasState()) {
       restartNext = true;
       run(new EngineTask.Restart());
-    } else if (mustFound()) {
+    } else if (mustBootstrap()) {
       run(new EngineTask.Bootstrap());
     } else {
       logLost = replica.view().wantedVoters().contains(context.self);
@@ -168,7 +165,7 @@ public final class EngineController implements Controller {
     }
   }
 
-  private boolean mustFound() {
+  private boolean mustBootstrap() {
     return context.options.founding() != null && !replica.view().created();
   }
 
@@ -180,7 +177,7 @@ public final class EngineController implements Controller {
   void taskEnded(EngineTask task, @Nullable String error) {
     if (voters.logFailure() != null && running instanceof EngineTask.Restart) {
       voters.logFailure(null);
-      if (error != null && mustFound()) {
+      if (error != null && mustBootstrap()) {
         run(new EngineTask.Bootstrap());
         return;
       }
@@ -190,11 +187,11 @@ public final class EngineController implements Controller {
     restartNext =
         switch (task) {
           case EngineTask.Bootstrap t -> ok;
-          // What was begun on disk is gone on with; if that fails, join anew, and so by turns.
+          // Alternate between resuming from disk and joining again.
           case EngineTask.Restart t -> ok;
           case EngineTask.JoinVoters t -> true;
           case EngineTask.LeaveVoters t -> !ok;
-          // Where it was in that era already, it runs on.
+          // An engine already in that era keeps running.
           case EngineTask.EnterEra t -> ok ? voters.engineServes() : restartNext;
           case EngineTask.RemoveVoter t -> restartNext;
         };
@@ -202,9 +199,9 @@ public final class EngineController implements Controller {
       era = entered.era();
     }
     if (ok) {
-      logLost = false; // it has left, or the era is over
+      logLost = false; // it has left, or the era has ended
       mayHaveVoted = false;
-      ledNanos = context.now(); // it has had no time to hear of a leader yet
+      leaderSeenNanos = context.now(); // allow time to find a leader
     }
     failedLeaves = !ok && task instanceof EngineTask.LeaveVoters ? failedLeaves + 1 : 0;
     if (error != null) {
@@ -213,17 +210,17 @@ public final class EngineController implements Controller {
     }
   }
 
-  /** Whether this host is about to become a voter beside that one: it must hear the log from it. */
+  /** Whether this host is joining through the peer, and so must accept its log. */
   boolean joins(NodeId peer) {
     return running instanceof EngineTask.JoinVoters join && join.voters().contains(peer);
   }
 
   @Override
   public void runDue() {
-    if (lookNanos > context.now()) {
+    if (checkNanos > context.now()) {
       return;
     }
-    lookNanos = context.inMillis(LOOK_MILLIS);
+    checkNanos = context.inMillis(CHECK_MILLIS);
     bystander =
         voters.status().role() == EngineStatus.Role.STOPPED
             && replica.view().created()
@@ -243,11 +240,11 @@ public final class EngineController implements Controller {
       return;
     }
     if (voters.engineFollows()) {
-      ledNanos = context.now();
+      leaderSeenNanos = context.now();
     }
-    demotion.look();
+    demotion.check();
     if (voters.leads()) {
-      found();
+      proposeGenesis();
       controller.choose();
     }
     if (voters.leads() || leaderHasNoKey()) {
@@ -260,15 +257,15 @@ public final class EngineController implements Controller {
 
   @Override
   public boolean isDirty() {
-    return lookNanos <= context.now();
+    return checkNanos <= context.now();
   }
 
-  private void found() {
+  private void proposeGenesis() {
     HostOptions.Founding founding = context.options.founding();
-    if (founding == null || replica.view().created() || genesisAsked) {
+    if (founding == null || replica.view().created() || genesisProposed) {
       return;
     }
-    genesisAsked = true;
+    genesisProposed = true;
     var identity = context.options.identity();
     proposer.submit(
         new ClusterCommands.CreateGenesis(
@@ -279,10 +276,10 @@ public final class EngineController implements Controller {
             founding.wrappedCaKey(),
             founding.quarantineMillis(),
             context.options.maxFeatureLevel()),
-        new Ignored<>(() -> genesisAsked = false));
+        new Ignored<>(() -> genesisProposed = false));
   }
 
-  /** Every host's part: be what the registry says. */
+  /** Joins or leaves the voters as the registry specifies. */
   private void followRegistry() {
     if (logLost || (mayHaveVoted && replica.view().wantedVoters().contains(context.self))) {
       List<NodeId> others = List.copyOf(voters.voterHosts().keySet());
@@ -306,16 +303,16 @@ public final class EngineController implements Controller {
     }
     List<NodeId> actual = voters.status().voterIds();
     boolean stays = wanted.isEmpty() || wanted.contains(context.self);
-    // Without a leader for long it may have been taken out while it was away, and know old voters.
-    boolean lost = ledNanos + LOST_MILLIS * HostContext.NANOS_PER_MILLI <= context.now();
+    // It may have been removed while down, and hold a stale configuration.
+    boolean lost = leaderSeenNanos + LOST_MILLIS * HostContext.NANOS_PER_MILLI <= context.now();
     boolean out = voters.status().role() == EngineStatus.Role.JOINING || demotion.isProven();
     if (shouldVote && lost && out) {
-      // It was taken out, and wanted again before it had ended: it ends now, and joins anew.
+      // Removed, then selected again before it stopped: leave and rejoin.
       run(new EngineTask.LeaveVoters(List.copyOf(voters.voterHosts().keySet())));
       return;
     }
-    if (votes && !stays && (voters.isLeaving() || lost || othersThatGoAreOut(view, actual))) {
-      // Only when somebody who stays has the log; the last voter never leaves.
+    if (votes && !stays && (voters.isLeaving() || lost || departingVotersRemoved(view, actual))) {
+      // A remaining voter must have the log; the last voter never leaves.
       if (lost || actual.stream().anyMatch(wanted::contains)) {
         run(new EngineTask.LeaveVoters(List.copyOf(voters.voterHosts().keySet())));
       }
@@ -332,11 +329,10 @@ public final class EngineController implements Controller {
   }
 
   /**
-   * Who votes no more but stays a host lets those go first who leave the cluster or are gone. Else
-   * the last two voters could be one that stays and one that leaves, and when that one is gone the
-   * other has no majority for ever (INV-MEM-5).
+   * A demoted voter waits until departing and failed voters are removed. Otherwise one of the last
+   * two voters could depart, and the other would lose quorum permanently (INV-MEM-5).
    */
-  private boolean othersThatGoAreOut(RegistryView view, List<NodeId> actual) {
+  private boolean departingVotersRemoved(RegistryView view, List<NodeId> actual) {
     return actual.stream()
         .filter(v -> !view.wantedVoters().contains(v) && !v.equals(context.self))
         .allMatch(v -> active(view, v) && present(v));
@@ -350,7 +346,9 @@ public final class EngineController implements Controller {
     return directory.others().stream().anyMatch(m -> m.id().equals(id) && m.present());
   }
 
-  /** Whoever holds the CA's key passes it on then: nobody can join through this leader else. */
+  /**
+   * If so, any key holder distributes the CA key; otherwise joins through this leader would fail.
+   */
   private boolean leaderHasNoKey() {
     return voters.engineFollows()
         && voters
@@ -364,7 +362,7 @@ public final class EngineController implements Controller {
   private void shareCaKey() {
     RegistryView view = replica.view();
     ClusterCa ca = localCa.ca();
-    if (ca == null || asked) {
+    if (ca == null || proposing) {
       return;
     }
     List<NodeId> custodians = new ArrayList<>(view.wantedVoters());
@@ -372,10 +370,10 @@ public final class EngineController implements Controller {
     for (NodeId host : custodians) {
       Blob key = view.wrappedCaKey(host).isPresent() ? null : localCa.sealed(ca, host);
       if (key != null) {
-        asked = true;
+        proposing = true;
         proposer.submit(
             new CaCommands.StoreWrappedCaKey(host, key, view.caRotation().number()),
-            new Ignored<>(() -> asked = false));
+            new Ignored<>(() -> proposing = false));
         return;
       }
     }
@@ -383,6 +381,6 @@ public final class EngineController implements Controller {
 
   @Override
   public long nextDeadlineNanos() {
-    return bystander ? Long.MAX_VALUE : lookNanos;
+    return bystander ? Long.MAX_VALUE : checkNanos;
   }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * A queue's inbox for packets that other queues received. The kernel steers by source address
  * ({@link Steering}), so a roamed peer's packets can reach a queue without its keys.
  */
-final class Strays implements AutoCloseable {
+final class QueueInbox implements AutoCloseable {
   /** The size of a socket buffer. Bounded, since anyone who has seen an SPI can fill it. */
   private static final int CAPACITY_BYTES = 4 << 20;
 
@@ -38,7 +38,7 @@ final class Strays implements AutoCloseable {
   private volatile TunnelTable table = TunnelTable.empty();
 
   /** Returns the inbox of the queue that holds this SPI, or null. */
-  static @Nullable Strays ofOwner(List<Strays> all, int spi) {
+  static @Nullable QueueInbox ofOwner(List<QueueInbox> all, int spi) {
     for (int i = 0; i < all.size(); i++) { // no iterator, so a flood allocates nothing
       if (all.get(i).table.inbound().get(spi) != null) {
         return all.get(i);

@@ -17,7 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 /**
  * The directory of an encryptor's control socket. It is owner-only, since the socket carries keys.
  */
-record ControlFolder(Path path) {
+record ControlDirectory(Path path) {
   private static final String OWNER_ONLY = "rwx------";
   private static final long TIMEOUT_MILLIS = 10_000;
 
