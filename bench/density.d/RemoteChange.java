@@ -41,7 +41,7 @@ final class RemoteChange implements AutoCloseable {
   private final Random random = new Random(1);
   private final NetworkNamespace namespace = NetworkNamespace.current();
   private final CachedKernel kernel = CachedKernel.open();
-  private final PolicyEnforcer enforcer = new PolicyEnforcer(kernel, KernelSupport.probe());
+  private final PolicyEnforcer enforcer = new PolicyEnforcer(kernel, KernelSupport::probe);
   private final IncrementalReconciler reconciler =
       new IncrementalReconciler(new Reconciler(7943, true), kernel, VxlanFactory.IN_PLACE);
   private final Planner planner;
@@ -124,7 +124,7 @@ final class RemoteChange implements AutoCloseable {
     String netns = "/proc/self/fd/" + namespace.fd();
     DesiredState desired = policies.addTo(planner.plan(endpoints), registry, _ -> netns);
     zone = zone.rebuild(registry.networks(), endpoints);
-    var filtered = enforcer.apply(desired.policy(), true);
+    var filtered = enforcer.apply(desired, Scope.CHANGES);
     var report = reconciler.reconcile(desired);
     if (!filtered.complete() || !report.converged() || report.plan().changes().isEmpty()) {
       throw new IllegalStateException("not applied: " + filtered.failures() + report.failures());
@@ -151,7 +151,7 @@ final class RemoteChange implements AutoCloseable {
   @Override
   public void close() {
     // An empty policy ends the process that holds the tables.
-    namespace.run(() -> enforcer.apply(DesiredState.empty(vtep(0)).policy(), true));
+    namespace.run(() -> enforcer.apply(DesiredState.empty(vtep(0)), Scope.DRIFT));
     enforcer.close();
     kernel.close();
   }

@@ -16,7 +16,6 @@ import io.weft.node.events.AuditTrail;
 import io.weft.node.events.EventLog;
 import io.weft.node.metrics.RaftMetrics;
 import io.weft.node.resource.registry.RegistryWatch;
-import io.weft.node.services.BalancerWorker;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
@@ -118,7 +117,6 @@ final class AgentHost {
             engine,
             new RaftMetrics(new SimpleMeterRegistry()),
             worker,
-            new BalancerWorker(false, inbox::put),
             files,
             new RegistryWriter(files::saveRegistry, AgentHost::failed),
             new EventLog(),

@@ -16,7 +16,6 @@ import io.weft.node.events.FailureEvents;
 import io.weft.node.metrics.RaftMetrics;
 import io.weft.node.resource.registry.RegistryWatch;
 import io.weft.node.services.BackendProbe;
-import io.weft.node.services.BalancerWorker;
 import io.weft.overlay.agent.control.EngineTask;
 import io.weft.overlay.agent.control.HostEffects;
 import io.weft.overlay.agent.control.HostEvent;
@@ -55,7 +54,6 @@ final class AgentEffects implements HostEffects {
   private final EraEngine engine;
   private final RaftMetrics raft;
   private final DataPlaneWorker dataPlane;
-  private final BalancerWorker balancer;
   private final HostFiles files;
   private final RegistryWriter registry;
   private final EventLog events;
@@ -73,7 +71,6 @@ final class AgentEffects implements HostEffects {
       EraEngine engine,
       RaftMetrics raft,
       DataPlaneWorker dataPlane,
-      BalancerWorker balancer,
       HostFiles files,
       RegistryWriter registry,
       EventLog events,
@@ -86,7 +83,6 @@ final class AgentEffects implements HostEffects {
     this.engine = engine;
     this.raft = raft;
     this.dataPlane = dataPlane;
-    this.balancer = balancer;
     this.files = files;
     this.registry = registry;
     this.events = events;
@@ -193,7 +189,6 @@ final class AgentEffects implements HostEffects {
   @Override
   public void plan(long version, DesiredState desired) {
     dataPlane.plan(version, desired);
-    desired.services().ifPresent(balancer::plan);
   }
 
   @Override

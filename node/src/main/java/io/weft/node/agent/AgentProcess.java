@@ -47,7 +47,6 @@ import io.weft.node.resource.registry.RecoveryResource;
 import io.weft.node.resource.registry.RegistryWatch;
 import io.weft.node.runtime.PodHook;
 import io.weft.node.runtime.RuntimeAdapter;
-import io.weft.node.services.BalancerWorker;
 import io.weft.node.underlay.AddressTask;
 import io.weft.node.underlay.HostMonitor;
 import io.weft.node.underlay.SeedResolver;
@@ -77,7 +76,6 @@ import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.netns.NamespaceClaim;
 import io.weft.vxlan.policy.KernelSupport;
 import io.weft.vxlan.policy.PolicyEnforcer;
-import io.weft.vxlan.service.KernelBalancer;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -238,10 +236,8 @@ final class AgentProcess implements AutoCloseable {
     PathMonitor paths =
         new PathMonitor(
             plane.probeLink(), new PathMessages(local, settings.vxlan().port()), tunnels);
-    PolicyEnforcer enforcer = opened(new PolicyEnforcer(kernel, KernelSupport.load()));
+    PolicyEnforcer enforcer = opened(new PolicyEnforcer(kernel, KernelSupport::load));
     HostManagers host = opened(new HostManagers(settings, kernel, plane, enforcer, inbox::put));
-    BalancerWorker balancer =
-        opened(new BalancerWorker(KernelBalancer.isInUse(kernel), inbox::put));
     DataPlaneWorker worker =
         new DataPlaneWorker(
             plane,
@@ -250,7 +246,6 @@ final class AgentProcess implements AutoCloseable {
             input -> {
               inbox.put(input);
               paths.heed(input);
-              balancer.observe(input);
             },
             this::dataPlaneFailed);
     AgentEffects effects =
@@ -259,7 +254,6 @@ final class AgentProcess implements AutoCloseable {
             engine,
             raft,
             worker,
-            balancer,
             files,
             opened(new RegistryWriter(start.replicaSaving(audit), this::failed)),
             events,
@@ -278,7 +272,6 @@ final class AgentProcess implements AutoCloseable {
     health.add(new HostProblems(settings.dataDir(), plane.kind()));
     health.add(worker::problems);
     health.add(host::problems);
-    health.add(balancer::problems);
     health.add(dns::problems);
     runtimes.forEach(runtime -> health.add(runtime::problems));
     AgentMetrics meters = new AgentMetrics(metrics, loop, health, dns.stats());
@@ -313,7 +306,6 @@ final class AgentProcess implements AutoCloseable {
     kernelCleaner =
         () -> {
           monitor.close();
-          balancer.clear();
           clear(worker, wiring, host, plane, underlay.advertised(), files);
         };
     LinkCarrier carrier = new LinkCarrier(transport, plane, inbox);

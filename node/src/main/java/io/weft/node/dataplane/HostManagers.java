@@ -1,5 +1,6 @@
 package io.weft.node.dataplane;
 
+import io.weft.node.services.TrafficSampler;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.config.WeftConfig;
@@ -16,7 +17,9 @@ import io.weft.vxlan.gateway.HostAccess;
 import io.weft.vxlan.gateway.HostIsolation;
 import io.weft.vxlan.gateway.LinuxForwardingState;
 import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.policy.BrNetfilterModule;
 import io.weft.vxlan.policy.PolicyEnforcer;
+import io.weft.vxlan.service.ServiceManager;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -24,6 +27,7 @@ import java.util.function.Consumer;
 /** Assembles the managers of a host's kernel state. Closing it leaves that state in place. */
 public final class HostManagers implements AutoCloseable {
   private final LinuxForwardingState forwarding;
+  private final TrafficSampler sampler;
   private final PortWirer ports;
   private final Managers managers;
 
@@ -37,6 +41,7 @@ public final class HostManagers implements AutoCloseable {
     forwarding = new LinuxForwardingState(Path.of(settings.socket() + ".forwarding"));
     HostAccess access = new HostAccess(kernel, settings.vxlan().port(), forwarding);
     ports = new VethWirer(new PortWiring(kernel), policy, access);
+    sampler = new TrafficSampler(inputs);
     managers =
         new Managers(
             List.of(
@@ -49,6 +54,8 @@ public final class HostManagers implements AutoCloseable {
                 access,
                 new BridgeSysctls(kernel, access),
                 new GatewayBridges(kernel, access),
+                new ServiceManager(kernel, BrNetfilterModule.onDemand()),
+                sampler,
                 new EndpointRoutes(kernel)));
   }
 
@@ -78,6 +85,8 @@ public final class HostManagers implements AutoCloseable {
               "endpoint-routes",
               "cannot update the routes of " + cause,
               "attach it again if this persists");
+      case ServiceManager.NAME, TrafficSampler.NAME ->
+          Problem.fail("services-incomplete", "services cannot be updated: " + cause, retrying);
       default -> Problem.fail("dataplane-incomplete", cause, retrying);
     };
   }
@@ -92,6 +101,7 @@ public final class HostManagers implements AutoCloseable {
 
   @Override
   public void close() {
+    sampler.close();
     forwarding.close();
   }
 }

@@ -34,7 +34,7 @@ final class PolicyManager implements Manager {
 
   @Override
   public ApplyReport apply(DesiredState desired, Scope scope) {
-    ApplyReport report = enforcer.apply(desired.policy(), desired.settled().byDefault());
+    ApplyReport report = enforcer.apply(desired, scope);
     report(report.failures().stream().map(ApplyFailure::text).distinct().toList());
     return ApplyReport.repaired(report.found()).and(report.failures());
   }

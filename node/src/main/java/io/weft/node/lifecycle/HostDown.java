@@ -11,7 +11,6 @@ import io.weft.node.datadir.DirectoryLock;
 import io.weft.node.datadir.HostFiles;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.vxlan.attach.PortWiring;
-import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.driver.ApplyReport;
@@ -28,7 +27,7 @@ import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.netns.NamespaceClaim;
 import io.weft.vxlan.policy.KernelSupport;
 import io.weft.vxlan.policy.PolicyEnforcer;
-import io.weft.vxlan.service.KernelBalancer;
+import io.weft.vxlan.service.ServiceManager;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -118,18 +117,18 @@ public final class HostDown {
       List<String> endpoints = new PortWiring(kernel).attached();
       endpoints.forEach(id -> kernel.change(new KernelChange.SetUp(DeviceNames.port(id), false)));
       removeTunnels(config);
-      KernelBalancer.removeAll(kernel);
+      DesiredState nothing = DesiredState.empty(InetAddress.getLoopbackAddress());
+      new ServiceManager(kernel, () -> false).apply(nothing, Scope.DRIFT);
       WeftConfig settings = config.settings();
       try (var state = new LinuxForwardingState(Path.of(settings.socket() + ".forwarding"))) {
         // The gateways went with their bridges.
-        new HostAccess(kernel, settings.vxlan().port(), state)
-            .apply(DesiredState.empty(InetAddress.getLoopbackAddress()), Scope.DRIFT);
+        new HostAccess(kernel, settings.vxlan().port(), state).apply(nothing, Scope.DRIFT);
       }
       PolicyEnforcer.stopHelper();
       // Attached endpoints may have a gateway, where their egress policy must still hold.
       if (endpoints.isEmpty()) {
-        try (PolicyEnforcer policy = new PolicyEnforcer(kernel, KernelSupport.probe())) {
-          policy.apply(DesiredPolicy.NONE, true);
+        try (PolicyEnforcer policy = new PolicyEnforcer(kernel, KernelSupport::probe)) {
+          policy.apply(nothing, Scope.DRIFT);
         }
         HostIsolation.remove();
       }

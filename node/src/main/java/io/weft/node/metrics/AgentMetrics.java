@@ -24,7 +24,7 @@ import io.weft.overlay.health.Quorum;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.service.Backend;
 import io.weft.overlay.service.Rotation;
-import io.weft.vxlan.service.KernelBalancer;
+import io.weft.vxlan.service.TrafficReader;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -94,7 +94,7 @@ public final class AgentMetrics {
     Sample sample = calls.look(AgentMetrics::sampleCore);
     monitor.addresses().forEach(subnet -> addAddresses(sample, subnet));
     addHealth(sample, monitor.check());
-    connections.update(sample.balances ? KernelBalancer.connectionTotals() : Map.of());
+    connections.update(sample.balances ? TrafficReader.connectionTotals() : Map.of());
     for (Family family : sample.rows.keySet()) {
       gauges.computeIfAbsent(
           family, f -> MultiGauge.builder(f.name()).description(f.help()).register(registry));

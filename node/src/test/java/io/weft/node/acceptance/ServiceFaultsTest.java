@@ -147,17 +147,20 @@ final class ServiceFaultsTest {
     }
   }
 
-  /** Waits until this many of services and policy give the network a conntrack zone of its own. */
-  private void untilOwnZone(int features) throws Exception {
+  /**
+   * Waits until this many of the owned policy table and the others give the network a conntrack
+   * zone of its own.
+   */
+  private void untilOwnZone(int kinds) throws Exception {
     until(
-        features + " features set a zone",
+        kinds + " kinds of table set a zone",
         () ->
             Stream.of(lab.sh(1, "nft list ruleset").split("(?m)^table "))
                     .filter(table -> table.matches("(?s).*ct zone set [1-9].*"))
-                    .map(table -> table.startsWith("inet weft-services"))
+                    .map(table -> table.contains("weft-policy-owned"))
                     .distinct()
                     .count()
-                == features);
+                == kinds);
   }
 
   private static void assertSameBackends(Map<Socket, String> held) throws IOException {

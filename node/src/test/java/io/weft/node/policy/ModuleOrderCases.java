@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.weft.node.acceptance.ServiceRig;
 import io.weft.node.acceptance.TestBackend;
 import io.weft.node.policy.PolicyRig.Pod;
-import io.weft.vxlan.desired.ConntrackZones;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.PortRange;
@@ -22,8 +21,6 @@ import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.policy.BrNetfilterModule;
-import io.weft.vxlan.policy.KernelSupport;
-import io.weft.vxlan.service.KernelBalancer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -127,10 +124,17 @@ class ModuleOrderCases {
   }
 
   @Test
-  void withoutEitherModuleTheWeaknessIsReported() {
+  void withoutEitherModulePolicyIsWeakerUntilOneIsLoaded() throws IOException {
     hide("br_netfilter");
     hide("nf_conntrack_bridge");
-    assertThat(KernelSupport.load().weakness().orElseThrow().detail()).contains("bypass");
+    try (Host host = new Host()) {
+      host.rig.enforce("{}");
+      assertThat(host.node.enforcer.weakness().orElseThrow().detail()).contains("bypass");
+      sh("modprobe --ignore-install br_netfilter");
+      host.restrict();
+      assertThat(ask(host.web.netns(), "10.32.0.1", TestBackend.PORT)).isEqualTo("db 10.32.0.2");
+      host.assertDenied("10.32.0.1", TestBackend.PORT);
+    }
   }
 
   /** Less than either the systemd unit or the image has. */
@@ -200,7 +204,6 @@ class ModuleOrderCases {
     final Pod web = rig.attach(node, Map.of("app", "web"));
     final Pod other = rig.attach(node, Map.of());
     final TestBackend server = new TestBackend("db", db.netns());
-    final KernelBalancer balancer = node.namespace.call(KernelBalancer::new);
 
     void restrict() {
       rig.enforce(
@@ -221,15 +224,14 @@ class ModuleOrderCases {
       ServiceNetwork network =
           new ServiceNetwork(
               rig.network.vni(),
-              ConntrackZones.of(List.of(rig.network.vni())).get(rig.network.vni()),
               List.of(IpPrefix.parse("10.32.0.0/16"), IpPrefix.parse("fd00::/64")),
               false,
-              !rig.registry.policies().isEmpty(),
               clients,
               neighbours,
               VIRTUAL.stream().map(this::frontend).toList(),
               Optional.empty());
-      node.namespace.call(() -> balancer.apply(List.of(network)));
+      node.services = List.of(network);
+      rig.sync();
     }
 
     private Frontend frontend(String ip) {
@@ -261,7 +263,6 @@ class ModuleOrderCases {
     @Override
     public void close() throws IOException {
       server.close();
-      balancer.close();
       rig.close();
     }
   }

@@ -9,10 +9,15 @@ import io.weft.overlay.registry.RegistryLimits;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.driver.Scope;
+import io.weft.vxlan.filter.PortFilters;
 import io.weft.vxlan.netlink.Netlink;
 import io.weft.vxlan.netlink.NetlinkNews;
 import io.weft.vxlan.netlink.NetlinkWatch;
+import io.weft.vxlan.nftables.Table;
 import io.weft.vxlan.policy.DropCounters;
+import io.weft.vxlan.policy.KernelSupport;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -24,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +48,17 @@ class PolicyEnforcerTest {
 
   private static final int TIMEOUT_MILLIS = 10_000;
 
-  @AutoClose private final PolicyRig rig = new PolicyRig(UnaryOperator.identity());
+  private boolean conntrack = true;
+
+  @AutoClose
+  private final PolicyRig rig =
+      new PolicyRig(
+          real ->
+              conntrack
+                  ? real
+                  : new KernelSupport(
+                      true, KernelSupport.Conntrack.NONE, real.ownedTables(), real.flowLog()));
+
   private final PolicyRig.Node host = rig.one;
   private final Pod db = rig.attach(host, Map.of("app", "db"));
   private final Pod web = rig.attach(rig.two, Map.of("app", "web"), "10.32.9.0/24");
@@ -190,8 +204,7 @@ class PolicyEnforcerTest {
     assertThat(host.sh("nft list table inet weft-policy")).contains("!= @gateways drop");
   }
 
-  @Test
-  void dockersGatewayBridgeIsNoWayIn() {
+  private void joinDockersBridge() {
     host.sh("ip link add docker_gwbridge up type bridge");
     for (Pod pod : List.of(db, other)) {
       int n = rig.pods.indexOf(pod) + 1;
@@ -201,6 +214,71 @@ class PolicyEnforcerTest {
       pod.sh("ip address add 172.18.0.%d/16 dev eth1; ip link set eth1 up".formatted(n));
     }
     other.sh("ping -c1 -w10 172.18.0.1");
+  }
+
+  @Test
+  void aContainerKeepsToItsAddressesOnDockersBridge() {
+    joinDockersBridge();
+    host.sh(
+        "ip address add 172.18.0.254/16 dev docker_gwbridge; ip address add fd18::fe/64 dev docker_gwbridge nodad");
+    other.sh("ip address add fd18::3/64 dev eth1 nodad");
+    rig.enforce(DB);
+    other.sh("ip address add 172.18.0.1/16 dev eth1; ip address add fd18::1/64 dev eth1 nodad");
+    host.restart();
+    rig.sync();
+    other.sh("ping -c1 -w10 -I 172.18.0.3 172.18.0.254; ping -c1 -w10 -I fd18::3 fd18::fe");
+    for (String forged :
+        List.of(
+            "! ping -c1 -W0.05 -I 172.18.0.1 172.18.0.254",
+            "! ping -c1 -W0.05 -I fd18::1 fd18::fe",
+            "ip link set eth1 address 02:00:00:00:09:09; ! ping -c1 -W0.05 172.18.0.254")) {
+      long before = spoofed();
+      other.sh(forged);
+      assertThat(spoofed()).as(forged).isGreaterThan(before);
+    }
+  }
+
+  private long spoofed() {
+    return host.namespace.call(() -> DropCounters.read(host.enforcer.kernel())).spoofed();
+  }
+
+  @Test
+  void aResyncRepairsThePlainCopyWithoutANotification() {
+    rig.enforce(DB, UNUSED);
+    host.kernel.resync();
+    rig.sync();
+    host.sh("nft flush set bridge weft-policy isolated-ingress");
+    host.kernel.nftables().takeDrift(Table.bridge("weft-policy"));
+    host.kernel.resync();
+    assertThat(host.apply(host.plan(rig.pods), true).damage()).hasSize(1);
+    assertThat(host.sh("nft list set bridge weft-policy isolated-ingress"))
+        .contains(db.record().id());
+  }
+
+  @Test
+  void policyMovesToTheHostOnceItCanTrackConnections() throws IOException {
+    conntrack = false;
+    host.restart();
+    rig.enforce(DB);
+    assertThat(host.enforcer.hostSide()).isFalse();
+    assertDelivery(db, other, 53, true);
+    conntrack = true;
+    host.scope = Scope.RESYNC;
+    rig.sync();
+    assertThat(host.enforcer.hostSide()).isTrue();
+    assertThat(db.sh("nft list tables")).isEmpty();
+    assertDelivery(other, db, 53, true);
+    assertEnforced();
+    Pod late = rig.attach(host, Map.of("app", "db"));
+    new PortFilters(host.kernel)
+        .shut(new LocalPort(late.record().id(), late.record().mac()), late.netns().toString());
+    rig.sync();
+    assertDelivery(web, late, 53, true);
+  }
+
+  @Test
+  void dockersGatewayBridgeIsNoWayIn() {
+    joinDockersBridge();
     rig.enforce(DB);
     other.sh("! ping -c1 -W0.2 172.18.0.1");
   }

@@ -28,7 +28,10 @@ import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.ServiceNetwork;
+import io.weft.vxlan.desired.Settled;
 import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.driver.Scope;
 import io.weft.vxlan.ffi.MissingCapabilityException;
 import io.weft.vxlan.ip.AddressOrder;
 import io.weft.vxlan.ip.IpPrefix;
@@ -39,8 +42,10 @@ import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.Neighbour;
 import io.weft.vxlan.kernel.PortSettings;
 import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.vxlan.policy.BrNetfilterModule;
 import io.weft.vxlan.policy.KernelSupport;
 import io.weft.vxlan.policy.PolicyEnforcer;
+import io.weft.vxlan.service.ServiceManager;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -53,6 +58,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The real reader, registry, planner and enforcer on two hosts. A veth pair stands in for the
@@ -79,6 +85,9 @@ final class PolicyRig implements AutoCloseable {
     final NetworkNamespace namespace = newNamespace();
     Kernel kernel = LinuxKernel.open(namespace);
     private final PolicyPlanner planner = new PolicyPlanner();
+    Scope scope = Scope.DRIFT;
+    @Nullable List<ServiceNetwork> services;
+    private ServiceManager balancer;
     PolicyEnforcer enforcer = start();
 
     /** Whether the other host has yet to confirm this host's endpoints. */
@@ -88,7 +97,9 @@ final class PolicyRig implements AutoCloseable {
     boolean down;
 
     private PolicyEnforcer start() {
-      return namespace.call(() -> new PolicyEnforcer(kernel, support.apply(KernelSupport.load())));
+      balancer = new ServiceManager(kernel, BrNetfilterModule.onDemand());
+      return namespace.call(
+          () -> new PolicyEnforcer(kernel, () -> support.apply(KernelSupport.load())));
     }
 
     /** A bridge notices a port's carrier up to a second late. */
@@ -131,7 +142,13 @@ final class PolicyRig implements AutoCloseable {
     }
 
     ApplyReport apply(DesiredPolicy desired, boolean settled) {
-      ApplyReport report = namespace.call(() -> enforcer.apply(desired, settled));
+      DesiredState state =
+          DesiredState.empty(InetAddress.getLoopbackAddress())
+              .filtered(desired)
+              .settled(settled ? Settled.ALL : Settled.only(List.of()))
+              .withServices(Optional.ofNullable(services));
+      ApplyReport report =
+          namespace.call(() -> enforcer.apply(state, scope).and(balancer.apply(state, scope)));
       assertThat(report.failures()).isEmpty();
       return report;
     }
@@ -290,6 +307,7 @@ final class PolicyRig implements AutoCloseable {
   @Override
   public void close() {
     for (Node node : List.of(one, two)) {
+      node.services = null;
       node.apply(DesiredPolicy.NONE, true);
       node.enforcer.close();
       node.kernel.close();

@@ -8,7 +8,6 @@ import io.weft.node.acceptance.TestBackend;
 import io.weft.node.policy.PolicyRig.Pod;
 import io.weft.vxlan.attach.EndpointRoutes;
 import io.weft.vxlan.collect.PersistentMap;
-import io.weft.vxlan.desired.ConntrackZones;
 import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredPolicy;
@@ -35,7 +34,6 @@ import io.weft.vxlan.ip.IpPort;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.netns.NetworkNamespace;
-import io.weft.vxlan.service.KernelBalancer;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -86,7 +84,6 @@ class PublishedPortsTest {
   void stop() throws IOException {
     server.close();
     for (Host host : hosts) {
-      host.balancer.close();
       host.forwarding.close();
     }
   }
@@ -193,7 +190,6 @@ class PublishedPortsTest {
     final LinuxForwardingState forwarding;
     final Managers gateways;
     final EndpointRoutes routes;
-    final KernelBalancer balancer;
 
     Host(PolicyRig.Node node, int number, Path state) {
       this.node = node;
@@ -225,7 +221,6 @@ class PublishedPortsTest {
                   new BridgeSysctls(node.kernel, access),
                   new GatewayBridges(node.kernel, access)));
       routes = new EndpointRoutes(node.kernel);
-      balancer = node.namespace.call(KernelBalancer::new);
     }
 
     Path netns() {
@@ -249,7 +244,7 @@ class PublishedPortsTest {
               .withServices(Optional.of(List.of(services(frontends, preserve))));
       assertThat(gateways.apply(desired, Scope.DRIFT).failures()).isEmpty();
       node.hairpin();
-      balancer.apply(List.of(services(frontends, preserve)));
+      node.services = desired.services().orElseThrow();
       DesiredPolicy policy = policy(preserve);
       node.apply(policy, true);
       assertThat(routes.apply(desired.filtered(policy), Scope.CHANGES).failures()).isEmpty();
@@ -265,10 +260,8 @@ class PublishedPortsTest {
               Map.of(remote.addresses().getFirst().address(), remote.mac()));
       return new ServiceNetwork(
           vni,
-          ConntrackZones.of(List.of(vni)).get(vni),
           gateway.subnets(),
           true,
-          !rig.registry.policies().isEmpty(),
           node.equals(backend.node())
               ? Map.of(backend.ip(false), DeviceNames.port(backend.record().id()))
               : Map.of(),

@@ -9,7 +9,6 @@ import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.service.Selections.Selection;
-import io.weft.vxlan.desired.ConntrackZones;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.PortRange;
@@ -24,7 +23,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -65,14 +63,11 @@ public final class ServicePlanner {
     Map<String, Planned> before = planned;
     planned = new TreeMap<>();
     List<ServiceNetwork> result = new ArrayList<>();
-    Map<Integer, Integer> zones =
-        ConntrackZones.of(networks.stream().map(NetworkEndpoints::vni).toList());
     for (NetworkEndpoints network : networks) {
       List<Selection> own =
           all.stream().filter(s -> s.network().id().equals(network.id())).toList();
       if (!own.isEmpty()) {
-        int zone = Objects.requireNonNull(zones.get(network.vni()));
-        result.add(planNetwork(network, zone, own, registry, before));
+        result.add(planNetwork(network, own, registry, before));
       }
     }
     return result;
@@ -80,7 +75,6 @@ public final class ServicePlanner {
 
   private ServiceNetwork planNetwork(
       NetworkEndpoints network,
-      int zone,
       List<Selection> selections,
       RegistryView registry,
       Map<String, Planned> before) {
@@ -130,10 +124,8 @@ public final class ServicePlanner {
         Stream.concat(Stream.of(known.subnet()), Stream.ofNullable(known.subnet6())).toList();
     return new ServiceNetwork(
         network.vni(),
-        zone,
         subnets,
         gateway,
-        !policies.isEmpty(),
         clients,
         neighbours,
         frontends,

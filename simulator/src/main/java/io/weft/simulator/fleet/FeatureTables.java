@@ -4,18 +4,22 @@ import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredRouting;
 import io.weft.vxlan.desired.DesiredState;
-import io.weft.vxlan.desired.Frontend;
-import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.ip.IpPort;
+import io.weft.vxlan.testing.ModelKernel;
 import java.net.InetAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A kernel's policy, service and route tables. They outlive the agent, but not a power loss. */
 final class FeatureTables {
-  private final FilterModel filter = new FilterModel();
+  private final ModelKernel kernel;
+  private final FilterModel filter;
   private List<DesiredNetwork> networks = List.of();
-  private List<ServiceNetwork> services = List.of();
+
+  FeatureTables(ModelKernel kernel) {
+    this.kernel = kernel;
+    filter = new FilterModel(kernel);
+  }
 
   void agentStarted() {
     filter.agentStarted();
@@ -23,7 +27,6 @@ final class FeatureTables {
 
   void route(DesiredState desired) {
     networks = desired.networks();
-    services = desired.services().orElse(services);
   }
 
   FilterModel filter() {
@@ -44,15 +47,6 @@ final class FeatureTables {
 
   /** Where a local client's connections to a virtual address are translated to. */
   List<IpPort> slots(int vni, InetAddress client, IpPort virtual) {
-    for (ServiceNetwork network : services) {
-      if (network.vni() == vni && network.clients().containsKey(client)) {
-        for (Frontend frontend : network.frontends()) {
-          if (frontend.address().equals(virtual)) {
-            return frontend.slots();
-          }
-        }
-      }
-    }
-    return List.of();
+    return ServiceLookup.slots(kernel, vni, client, virtual);
   }
 }

@@ -1,23 +1,27 @@
 package io.weft.simulator.fleet;
 
-import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.vxlan.desired.DesiredPolicy;
+import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.FilterPolicy;
 import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.MacAddress;
-import io.weft.vxlan.nftables.SetContents;
 import io.weft.vxlan.nftables.SetElement;
-import io.weft.vxlan.policy.PolicySets;
+import io.weft.vxlan.nftables.Table;
+import io.weft.vxlan.policy.HostFilter;
+import io.weft.vxlan.policy.KernelSupport;
 import io.weft.vxlan.policy.SetNames;
+import io.weft.vxlan.testing.ModelKernel;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/** A kernel's policy tables. The agent's own code fills the sets; the rules are interpreted. */
+/** A kernel's policy tables. The agent's own code writes them; the rules are interpreted. */
 final class FilterModel {
   /** A rule with its peer sets looked up. */
   record Rule(FilterPolicy.Rule rule, List<String> peerSets) {}
@@ -26,41 +30,37 @@ final class FilterModel {
       List.of(
           new Rule(new FilterPolicy.Rule(List.of(), IpBlock.ANY, List.of(), List.of()), List.of()));
 
-  private SetContents installed = new SetContents();
-  private PolicySets sets = new PolicySets(List.of());
+  private static final Table TABLE = Table.bridge("weft-policy");
+  private static final KernelSupport SUPPORT =
+      new KernelSupport(true, KernelSupport.Conntrack.BR_NETFILTER, false, false);
+
+  private final ModelKernel kernel;
+  private @Nullable HostFilter filter;
   private DesiredPolicy applied = DesiredPolicy.NONE;
   private long highestRevision;
-  private long version;
 
-  void agentStarted() {
-    sets =
-        new PolicySets(
-            installed.names("").stream().flatMap(set -> installed.of(set).stream()).toList());
+  FilterModel(ModelKernel kernel) {
+    this.kernel = kernel;
   }
 
-  /** Returns the new ports that cannot be filtered. */
-  List<PlanFailure> apply(DesiredPolicy desired, boolean settled) {
-    if (sets.refuses(desired)) {
-      return desired.networks().stream()
-          .flatMap(
-              network ->
-                  network.ports().keySet().stream()
-                      .filter(id -> !has(SetNames.ports(network.vni()), id)))
-          .map(id -> new PlanFailure(DeviceNames.port(id), "the replica is older than the rules"))
-          .toList();
+  void agentStarted() {
+    filter = null;
+  }
+
+  ApplyReport apply(DesiredState desired) {
+    if (filter == null) {
+      filter = new HostFilter(kernel, SUPPORT);
     }
-    installed = sets.update(desired, settled);
-    if (!installed.takeChanges().isEmpty()) {
-      version++;
+    if (!filter.refuses(desired.policy())) {
+      applied = desired.policy();
+      highestRevision = Math.max(highestRevision, applied.revision());
     }
-    applied = desired;
-    highestRevision = Math.max(highestRevision, desired.revision());
-    return List.of();
+    return filter.apply(desired);
   }
 
   /** Rises with each change. */
   long version() {
-    return version;
+    return kernel.nftables().generation();
   }
 
   /** The latest policy revision that has been in force since the machine booted. */
@@ -146,6 +146,6 @@ final class FilterModel {
   }
 
   private boolean has(String set, byte[] key) {
-    return installed.of(set).contains(SetElement.of(set, key));
+    return kernel.nftables().contains(TABLE, SetElement.of(set, key));
   }
 }

@@ -31,6 +31,7 @@ import io.weft.vxlan.kernel.VxlanFactory;
 import io.weft.vxlan.reconcile.IncrementalReconciler;
 import io.weft.vxlan.reconcile.ReconcileReport;
 import io.weft.vxlan.reconcile.Reconciler;
+import io.weft.vxlan.service.ServiceManager;
 import io.weft.vxlan.testing.ModelKernel;
 import io.weft.vxlan.xfrm.Policy;
 import io.weft.vxlan.xfrm.SaSpec;
@@ -82,7 +83,7 @@ final class HostKernel {
   private long version;
   private boolean audited = true;
   private boolean filtered;
-  private FeatureTables features = new FeatureTables();
+  private FeatureTables features = new FeatureTables(kernel);
   private Map<InetAddress, Set<Integer>> lostKeys = Map.of();
   private @Nullable KernelState dumped;
   private @Nullable ForwardingIndex forwarding;
@@ -143,6 +144,7 @@ final class HostKernel {
                 access,
                 new BridgeSysctls(kernel, access),
                 new GatewayBridges(kernel, access),
+                new ServiceManager(kernel, () -> true),
                 new EndpointRoutes(kernel)));
     XfrmReconciler made = new XfrmReconciler(xfrm, address, VXLAN_PORT, ESP_PORT);
     associations = made;
@@ -159,7 +161,7 @@ final class HostKernel {
     uplinks = new ModelForwardingState();
     managers = new Managers(List.of(new Driver()));
     paths = new PathTable();
-    features = new FeatureTables();
+    features = new FeatureTables(kernel);
     ports.clear();
     associations = null;
     version++;
@@ -169,7 +171,11 @@ final class HostKernel {
   List<PlanFailure> apply(DesiredState desired) {
     List<PlanFailure> failures = new ArrayList<>();
     if (filtered) {
-      failures.addAll(features.filter().apply(desired.policy(), desired.settled().byDefault()));
+      features
+          .filter()
+          .apply(desired)
+          .failures()
+          .forEach(f -> failures.add(new PlanFailure(f.device(), f.text())));
     }
     features.route(desired);
     managers

@@ -10,17 +10,14 @@ import java.util.Optional;
 /**
  * The load-balanced services of a network that is present on this host.
  *
- * @param ownZone from {@link ConntrackZones}; unused while there is a gateway
  * @param gateway whether the host has addresses on the network's bridge
  * @param clients the bridge port behind each address of a local endpoint
  * @param neighbours the MACs of those endpoints and of all backends, in rotation or not
  */
 public record ServiceNetwork(
     int vni,
-    int ownZone,
     List<IpPrefix> subnets,
     boolean gateway,
-    boolean hasPolicy,
     Map<InetAddress, String> clients,
     Map<InetAddress, MacAddress> neighbours,
     List<Frontend> frontends,

@@ -1,6 +1,7 @@
 package io.weft.vxlan.kernel;
 
 import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.conntrack.Conntrack;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
@@ -82,6 +83,11 @@ public final class CachedKernel implements Kernel {
   public void resync() {
     dumpCause = "resync";
     kernel.resync();
+  }
+
+  @Override
+  public Conntrack conntrack() {
+    return kernel.conntrack();
   }
 
   @Override

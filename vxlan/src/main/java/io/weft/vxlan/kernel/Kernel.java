@@ -1,5 +1,6 @@
 package io.weft.vxlan.kernel;
 
+import io.weft.vxlan.conntrack.Conntrack;
 import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.nftables.Nftables;
 import java.net.InetAddress;
@@ -32,6 +33,8 @@ public interface Kernel extends AutoCloseable {
   default void resync() {}
 
   Nftables nftables();
+
+  Conntrack conntrack();
 
   /** All devices. */
   List<LinkState> links();

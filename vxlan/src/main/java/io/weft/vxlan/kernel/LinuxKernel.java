@@ -1,5 +1,7 @@
 package io.weft.vxlan.kernel;
 
+import io.weft.vxlan.conntrack.Conntrack;
+import io.weft.vxlan.conntrack.LinuxConntrack;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.ffi.Errno;
 import io.weft.vxlan.ffi.LibcException;
@@ -37,9 +39,11 @@ public final class LinuxKernel implements Kernel {
 
   private final NetlinkSocket socket;
   private final LinuxNftables nftables;
+  private final LinuxConntrack conntrack;
 
   private LinuxKernel(NetlinkSocket socket) {
     this.socket = socket;
+    conntrack = new LinuxConntrack(socket::runInNamespace);
     nftables = new LinuxNftables(socket::runInNamespace);
   }
 
@@ -256,6 +260,11 @@ public final class LinuxKernel implements Kernel {
   }
 
   @Override
+  public Conntrack conntrack() {
+    return conntrack;
+  }
+
+  @Override
   public Nftables nftables() {
     return nftables;
   }
@@ -268,6 +277,7 @@ public final class LinuxKernel implements Kernel {
   @Override
   public void close() {
     nftables.close();
+    conntrack.close();
     socket.close();
   }
 

@@ -330,7 +330,7 @@ public final class RuleWriter {
     return compare(CMP_NEQ, hostOrder(0));
   }
 
-  /** It goes to whoever began its connection. */
+  /** It goes to the initiator of its connection. */
   public RuleWriter reply() {
     return numbers("ct", REG, CT_DIRECTION).compare(CMP_EQ, octet(CT_REPLY));
   }
@@ -350,7 +350,7 @@ public final class RuleWriter {
     return numbers("fib", REG, FIB_RESULT_OIF, FIB_SADDR_IIF).compare(CMP_EQ, hostOrder(0));
   }
 
-  /** Holds by chance, for {@code share} of {@code scale} packets. */
+  /** Matches at random, for {@code share} of {@code scale} packets. */
   public RuleWriter byChance(int share, int scale) {
     // "Less than" compares octet by octet, which is right for the network's order only.
     return numbers("numgen", REG, scale, NG_RANDOM, 0)
@@ -419,6 +419,12 @@ public final class RuleWriter {
     end();
   }
 
+  /** Adds a comment of under 128 ASCII characters, which nft(8) shows. */
+  public RuleWriter comment(String text) {
+    comment = text;
+    return this;
+  }
+
   /** Continues with a statement of load balancing. */
   public NatWriter nat() {
     return new NatWriter(this, sink, rule, expressions);
@@ -450,26 +456,24 @@ public final class RuleWriter {
     verdict(() -> rule.attributeBe32(1, ACCEPT));
   }
 
-  /** The same with a comment, as of {@link #drop(String)}. */
+  /** The same with a {@link #comment}. */
   public void accept(String comment) {
-    this.comment = comment;
-    accept();
+    comment(comment).accept();
   }
 
-  /** Asks another chain, and goes on here if that has no verdict. */
+  /** Jumps to another chain, and continues here if that has no verdict. */
   public void jump(String chain) {
     verdict(() -> rule.attributeBe32(1, JUMP).attributeString(2, chain));
   }
 
-  /** Throws it away. */
+  /** Drops it. */
   public void drop() {
     verdict(() -> rule.attributeBe32(1, DROP));
   }
 
-  /** The same, with a comment of under 128 ASCII characters in the form that nft(8) shows. */
+  /** The same with a {@link #comment}. */
   public void drop(String comment) {
-    this.comment = comment;
-    drop();
+    comment(comment).drop();
   }
 
   private RuleWriter association(int direction, int key) {
@@ -485,7 +489,7 @@ public final class RuleWriter {
     return ipv6 ? 24 : 16;
   }
 
-  /** Writes into a header, and mends the checksums; one of UDP that is 0, for none, stays so. */
+  /** Writes into a header, and updates the checksums; one of UDP that is 0, for none, stays so. */
   private RuleWriter set(int header, int offset, byte[] value, boolean inIpv4Header) {
     expressions.immediate(value);
     return expression(

@@ -52,13 +52,7 @@ public final class TableReconciler {
 
   /** Deletes the table if it exists. */
   public void remove() {
-    try {
-      apply(absent);
-    } catch (LibcException e) {
-      if (e.errno() != Errno.EPROTONOSUPPORT) {
-        throw e;
-      }
-    }
+    apply(absent);
   }
 
   /**
@@ -85,6 +79,18 @@ public final class TableReconciler {
    * @return whether it repaired someone else's change
    */
   public boolean apply(Ruleset desired, SetContents contents, Map<SetElement, Boolean> changes) {
+    try {
+      return reconcile(desired, contents, changes);
+    } catch (LibcException e) {
+      if (e.errno() == Errno.EPROTONOSUPPORT && desired.chains.isEmpty()) {
+        return false; // a kernel without netfilter has no tables
+      }
+      throw e;
+    }
+  }
+
+  private boolean reconcile(
+      Ruleset desired, SetContents contents, Map<SetElement, Boolean> changes) {
     Ruleset before = applied;
     applied = null;
     Nftables.Drift drift = owned ? Nftables.Drift.NONE : nftables.takeDrift(table);

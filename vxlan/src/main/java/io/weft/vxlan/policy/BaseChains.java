@@ -20,6 +20,7 @@ import io.weft.vxlan.nftables.Table;
 import io.weft.vxlan.nftables.TableChange;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 
 /** Assembles a table: which hook runs which rules. Both families number their hooks alike. */
 final class BaseChains {
@@ -56,8 +57,11 @@ final class BaseChains {
     BaseChains chains = new BaseChains(table, layout, owned);
     if (table.isBridge() && (owned ? layout.restricted() : layout.needsTables())) {
       chains.bridge();
-    } else if (!table.isBridge() && layout.stateful()) {
-      chains.inet();
+    } else if (!table.isBridge()) {
+      chains.setZones();
+      if (layout.stateful()) {
+        chains.inet();
+      }
     }
     return chains.rules;
   }
@@ -80,6 +84,9 @@ final class BaseChains {
       rules.rule(ingress).outByName(DeviceNames.PORT).drop(); // not planned yet, or being detached
     }
     new SourceRules(rules, layout).write();
+    if (layout.stateful()) {
+      DockerSources.check(rules, prerouting);
+    }
     rules.rule(prerouting).inByName(DeviceNames.PORT).jump(SourceRules.CHAIN);
     layout.networks().stream()
         .filter(Layout.Network::routed)
@@ -171,16 +178,24 @@ final class BaseChains {
     }
   }
 
+  /** For the networks that br_netfilter tracks. */
+  private void setZones() {
+    Map<Integer, Integer> zones = layout.zones();
+    for (Layout.Network network : layout.networks()) {
+      Integer zone = zones.get(network.vni());
+      if (zone != null && (marksReplies || network.balanced()) && (!owned || layout.stateful())) {
+        String bridge = DeviceNames.bridge(network.vni());
+        from(hook("prerouting", PREROUTING, EARLY), bridge).setConntrackZone(zone).accept();
+      }
+    }
+  }
+
   private void inet() {
     String early = hook("prerouting", PREROUTING, EARLY);
     if (marksReplies) {
-      layout
-          .zones()
-          .forEach(
-              (vni, zone) -> {
-                from(early, DeviceNames.bridge(vni)).setConntrackZone(zone).accept();
-                markReplies(DeviceNames.bridge(vni));
-              });
+      layout.networks().stream()
+          .filter(Layout.Network::restricted)
+          .forEach(network -> markReplies(DeviceNames.bridge(network.vni())));
     }
     if (layout.filtersEgress()) {
       from(early, DockerGateways.BRIDGE).has(Field.MARK, Marks.KNOWN_GATEWAY, 0).drop();

@@ -1,5 +1,6 @@
 package io.weft.vxlan.policy;
 
+import io.weft.vxlan.driver.BridgeFirewall;
 import io.weft.vxlan.nftables.LinuxNftables;
 import io.weft.vxlan.nftables.Table;
 import java.io.IOException;
@@ -7,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +57,18 @@ public final class BrNetfilterModule {
     } catch (IOException e) {
       LOG.warn("event=br-netfilter-on-all-bridges cause=\"{}\"", e.getMessage());
     }
+  }
+
+  /** Says whether it is loaded, after trying once: each attempt makes the kernel run modprobe. */
+  public static BooleanSupplier onDemand() {
+    AtomicBoolean attempted = new AtomicBoolean();
+    return () -> {
+      if (!isLoaded() && !attempted.getAndSet(true)) {
+        load();
+        BridgeFirewall.acceptBridged();
+      }
+      return isLoaded();
+    };
   }
 
   private static Path sysctl(String family) {

@@ -31,8 +31,4 @@ final class BridgeNetfilter {
       }
     }
   }
-
-  boolean hasServices(int vni) {
-    return host.link(DeviceNames.SERVICES + vni).isPresent();
-  }
 }

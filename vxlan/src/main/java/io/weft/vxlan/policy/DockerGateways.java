@@ -35,13 +35,15 @@ final class DockerGateways implements AutoCloseable {
   private static final int RTM_GETLINK = 18;
   private static final int IFINFO_BYTES = 16;
   private static final int IFLA_IFNAME = 3;
+  private static final int IFLA_LINK = 5;
   private static final int IFLA_MASTER = 10;
   private static final int IFLA_LINK_NETNSID = 37;
 
   /** {@code namespace} is where its peer was first seen; the container may move the peer on. */
-  private record Link(String name, int master, int namespace) {}
+  private record Link(String name, int master, int peer, int namespace) {}
 
   private final Kernel host;
+  private final DockerSources sources;
   private final Map<Integer, Link> links = new TreeMap<>();
   private @Nullable NetlinkNews notifications;
   private boolean stale = true;
@@ -49,7 +51,8 @@ final class DockerGateways implements AutoCloseable {
   private DesiredPolicy planned = DesiredPolicy.NONE;
   private List<SetElement> elements = List.of();
 
-  DockerGateways(Kernel host) {
+  DockerGateways(Kernel host, DockerSources sources) {
+    this.sources = sources;
     this.host = host;
   }
 
@@ -106,7 +109,11 @@ final class DockerGateways implements AutoCloseable {
     if (message.type() != RTM_DELLINK && namespace >= 0) {
       links.put(
           index(message),
-          new Link(link.string(IFLA_IFNAME, ""), link.u32(IFLA_MASTER, 0), namespace));
+          new Link(
+              link.string(IFLA_IFNAME, ""),
+              link.u32(IFLA_MASTER, 0),
+              link.u32(IFLA_LINK, 0),
+              namespace));
     }
   }
 
@@ -117,10 +124,12 @@ final class DockerGateways implements AutoCloseable {
   private List<SetElement> classify(DesiredPolicy desired, int bridge) {
     Map<String, String> owners = new HashMap<>();
     Map<Integer, String> gateways = new TreeMap<>();
+    Map<String, Integer> peers = new HashMap<>();
     Map<String, Integer> unplanned = new HashMap<>();
     for (Link link : links.values()) {
       if (link.master() == bridge) {
         gateways.put(link.namespace(), link.name());
+        peers.put(link.name(), link.peer());
       } else if (DeviceNames.isPort(link.name())) {
         unplanned.put(link.name(), link.namespace());
       }
@@ -136,6 +145,7 @@ final class DockerGateways implements AutoCloseable {
           if (!network.selecting(port, PolicyDirection.INGRESS).isEmpty()) {
             found.add(SetElement.of(SetNames.ISOLATED_GATEWAYS, SetElement.device(gateway)));
           }
+          sources.pin(gateway, peers.getOrDefault(gateway, 0), port.netns());
           owners.put(gateway, port.port().deviceName());
         }
       }
@@ -144,6 +154,7 @@ final class DockerGateways implements AutoCloseable {
     gateways
         .values()
         .forEach(device -> found.add(SetElement.of(SetNames.GATEWAYS, SetElement.device(device))));
+    found.addAll(sources.retain(peers.keySet()));
     ports = owners;
     return found;
   }

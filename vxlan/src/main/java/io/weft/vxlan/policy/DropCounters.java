@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Packets dropped since the agent wrote its tables. */
+/** Packets dropped since the tables were created. */
 public final class DropCounters {
   static final String SPOOFED = "spoofed";
 

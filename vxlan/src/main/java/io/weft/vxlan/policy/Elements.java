@@ -63,11 +63,9 @@ final class Elements {
     inherited.values().removeIf(List::isEmpty);
   }
 
-  /** The addresses that local endpoints under policy have given up since the last call. */
-  Set<InetAddress> takeReleased() {
-    Set<InetAddress> taken = Set.copyOf(released);
-    released.clear();
-    return taken;
+  /** The addresses that local endpoints under policy have given up. The caller clears it. */
+  Set<InetAddress> released() {
+    return released;
   }
 
   SetContents contents() {

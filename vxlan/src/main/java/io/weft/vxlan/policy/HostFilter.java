@@ -1,49 +1,58 @@
 package io.weft.vxlan.policy;
 
-import io.weft.vxlan.conntrack.ZoneMove;
 import io.weft.vxlan.desired.DesiredPolicy;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.FilterNetwork;
-import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.netlink.NetlinkException;
-import java.net.InetAddress;
-import java.util.ArrayList;
+import io.weft.vxlan.nftables.SetContents;
+import io.weft.vxlan.nftables.SetElement;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Reconciles the host's tables with the desired policy, at a cost that follows the change. */
-final class HostFilter implements AutoCloseable {
-
+public final class HostFilter implements AutoCloseable {
   private final Kernel host;
+  private final Supplier<KernelSupport> support;
   private final PolicyTables tables;
   private final BridgeNetfilter bridges;
   private final DockerGateways gateways;
   private final PolicySets sets;
   private final PreviousRun previous;
   private final Elements elements;
-  private final Migration migration = new Migration();
-  private KernelSupport kernel;
-  private Layout applied;
-  private boolean started;
+  private final Zones zones;
+  private final @Nullable Migration migration;
 
-  HostFilter(Kernel host, KernelSupport kernel) {
+  /** For a kernel whose features never change, and endpoints without filters of their own. */
+  public HostFilter(Kernel host, KernelSupport support) {
+    this(host, () -> support, null);
+  }
+
+  HostFilter(Kernel host, Supplier<KernelSupport> support, @Nullable Migration migration) {
     this.host = host;
-    this.kernel = kernel;
-    applied = new Layout(kernel, List.of(), List.of(), false);
-    sets = new PolicySets(PreviousRun.read(host.nftables()));
+    this.support = support;
+    this.migration = migration;
+    Set<SetElement> found = PreviousRun.read(host.nftables());
+    sets = new PolicySets(found);
     previous = sets.previous;
     elements = sets.elements;
-    tables = new PolicyTables(host.nftables(), kernel);
+    tables = new PolicyTables(host.nftables(), support.get());
     bridges = new BridgeNetfilter(host);
-    gateways = new DockerGateways(host);
+    gateways = new DockerGateways(host, new DockerSources(host, found));
+    zones = new Zones(host, support.get());
+  }
+
+  /** Whether the kernel has newer policies than these, and is left alone. */
+  public boolean refuses(DesiredPolicy desired) {
+    return sets.refuses(desired);
   }
 
   String portOf(String device) {
@@ -54,7 +63,8 @@ final class HostFilter implements AutoCloseable {
     return previous.leftTables();
   }
 
-  ApplyReport apply(DesiredPolicy desired, boolean settled) {
+  public ApplyReport apply(DesiredState state) {
+    DesiredPolicy desired = state.policy();
     if (sets.refuses(desired)) {
       return failed(
           desired,
@@ -62,7 +72,7 @@ final class HostFilter implements AutoCloseable {
           "this host's registry replica is older than its rules; wait until it reaches a voter");
     }
     try {
-      boolean damaged = reconcile(desired, settled);
+      boolean damaged = reconcile(state);
       List<String> repaired =
           damaged
               ? List.of("the table " + PolicyTables.PLAIN + " was modified or deleted")
@@ -74,69 +84,42 @@ final class HostFilter implements AutoCloseable {
     }
   }
 
-  private boolean reconcile(DesiredPolicy desired, boolean settled) {
-    kernel =
-        kernel.refresh(
-            () -> desired.networks().stream().anyMatch(n -> bridges.hasServices(n.vni())));
-    sets.update(desired, settled);
+  private boolean reconcile(DesiredState state) {
+    DesiredPolicy desired = state.policy();
+    boolean settled = state.settled().byDefault();
+    SetContents contents = sets.update(desired, settled);
+    KernelSupport kernel = support.get();
     Layout layout =
         new Layout(
             kernel,
-            desired.networks().stream()
-                .map(
-                    n ->
-                        new Layout.Network(
-                            n.vni(),
-                            !n.policies().isEmpty() || !previous.isolation(n).isEmpty(),
-                            n.policies(),
-                            n.gateway()))
-                .toList(),
-            elements.contents().names(SetNames.PREFIXES),
+            desired.networks().stream().map(network -> layoutOf(network, state)).toList(),
+            contents.names(SetNames.PREFIXES),
             desired.anyEgress());
-    if (!started && kernel.hostSide()) {
-      migration.start(desired, previous, layout.zones());
+    if (migration != null && kernel.hostSide()) {
+      migration.find(desired, previous, layout);
+      elements.replace("migration", migration.exemptions(desired, settled));
     }
-    started = true;
-    elements.replace("migration", migration.exemptions(desired, settled));
     elements.replace("docker", gateways.elements(desired, layout));
     if (kernel.conntrack() == KernelSupport.Conntrack.BR_NETFILTER) {
       bridges.apply(layout);
     }
-    List<ZoneMove> moves = zoneMoves(layout);
-    moves.forEach(ZoneMove::prepare);
-    boolean repaired = tables.apply(layout, elements.contents());
-    moves.forEach(ZoneMove::finish);
-    Set<InetAddress> released = elements.takeReleased();
-    if (kernel.hostSide() && !released.isEmpty()) {
-      ConntrackEntries.delete(
-          released, Stream.of(applied, layout).flatMap(l -> l.zones().values().stream()).toList());
+    boolean repaired =
+        zones.switchTo(layout, elements.released(), () -> tables.apply(layout, contents));
+    if (migration != null) {
+      migration.finish(desired, settled);
     }
-    applied = layout;
-    migration.finish(desired, settled);
     return repaired;
   }
 
-  /**
-   * A network changes its zone when it gains or loses a gateway, or when another VNI displaces it.
-   */
-  private List<ZoneMove> zoneMoves(Layout layout) {
-    Map<Integer, Integer> before = applied.zones();
-    List<ZoneMove> moves = new ArrayList<>();
-    layout
-        .zones()
-        .forEach(
-            (vni, to) -> {
-              int from = before.getOrDefault(vni, to);
-              if (from != to && layout.stateful()) {
-                // Only zone 0 is shared.
-                List<IpPrefix> subnets =
-                    from != 0 && to != 0
-                        ? IpBlock.ANY.stream().map(IpBlock::cidr).toList()
-                        : (to == 0 ? layout : applied).gatewayOf(vni);
-                moves.add(new ZoneMove(host, subnets, from, to));
-              }
-            });
-    return moves;
+  private Layout.Network layoutOf(FilterNetwork network, DesiredState state) {
+    int vni = network.vni();
+    return new Layout.Network(
+        vni,
+        !network.policies().isEmpty() || !previous.isolation(network).isEmpty(),
+        // The zone comes before the first service, and goes after the last.
+        state.servicesOf(vni).isPresent() || host.link(DeviceNames.SERVICES + vni).isPresent(),
+        network.policies(),
+        network.gateway());
   }
 
   private static ApplyReport failed(

@@ -76,8 +76,12 @@ public record KernelSupport(
     return conntrack == Conntrack.NF_CONNTRACK_BRIDGE
             && BrNetfilterModule.isLoaded()
             && (BrNetfilterModule.isGlobal() || hasServices.getAsBoolean())
-        ? new KernelSupport(bridgeTables, Conntrack.BR_NETFILTER, ownedTables, flowLog)
+        ? tracking(Conntrack.BR_NETFILTER)
         : this;
+  }
+
+  KernelSupport tracking(Conntrack next) {
+    return new KernelSupport(bridgeTables, next, ownedTables, flowLog);
   }
 
   /** Whether policy is enforced on the host, and not inside each endpoint's namespace. */
@@ -96,8 +100,7 @@ public record KernelSupport(
               "use a kernel with CONFIG_NF_TABLES_BRIDGE"));
     }
     if (!hostSide()) {
-      return Optional.of(
-          new Weakness(inside, "load nf_conntrack_bridge or br_netfilter, then restart the agent"));
+      return Optional.of(new Weakness(inside, "load nf_conntrack_bridge or br_netfilter"));
     }
     if (!ownedTables) {
       return Optional.of(

@@ -21,9 +21,15 @@ record Layout(
    * A network on this host.
    *
    * @param restricted whether it has a policy, or had one before its policies became unknown
+   * @param balanced whether it has services
    * @param gateway the addresses of its bridge
    */
-  record Network(int vni, boolean restricted, List<FilterPolicy> policies, List<IpPrefix> gateway) {
+  record Network(
+      int vni,
+      boolean restricted,
+      boolean balanced,
+      List<FilterPolicy> policies,
+      List<IpPrefix> gateway) {
     boolean routed() {
       return !gateway.isEmpty();
     }
@@ -50,12 +56,12 @@ record Layout(
                 .anyMatch(p -> p.direction() == PolicyDirection.EGRESS));
   }
 
-  /** The conntrack zones of the restricted networks, by VNI. */
+  /** The conntrack zones of the networks with a policy or a service, by VNI. */
   SortedMap<Integer, Integer> zones() {
     SortedMap<Integer, Integer> zones =
         ConntrackZones.of(networks.stream().map(Network::vni).toList());
     for (Network network : networks) {
-      if (!network.restricted()) {
+      if (!network.restricted() && !network.balanced()) {
         zones.remove(network.vni());
       } else if (network.routed()) {
         // NAT needs the host's zone; GatewayRules checks sources instead.

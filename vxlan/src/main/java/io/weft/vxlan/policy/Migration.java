@@ -1,5 +1,7 @@
 package io.weft.vxlan.policy;
 
+import io.weft.vxlan.conntrack.Conntrack;
+import io.weft.vxlan.conntrack.LinuxConntrack;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.filter.PortFilters;
@@ -7,9 +9,11 @@ import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.nftables.SetElement;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,28 +28,57 @@ final class Migration {
   private record Filter(int vni, FilterNetwork.Port port, long revision, boolean trusted) {}
 
   private final List<Filter> filters = new ArrayList<>();
+  private final boolean keepsLooking;
+  private @Nullable Set<List<String>> inspected;
+
+  /**
+   * Docker's driver goes on closing new endpoints from inside if the kernel needed that at startup.
+   */
+  Migration(KernelSupport atStartup) {
+    keepsLooking = !atStartup.hostSide();
+  }
 
   /** Finds the filters, and copies their connections to the host. */
-  void start(DesiredPolicy desired, PreviousRun previous, Map<Integer, Integer> zones) {
+  void find(DesiredPolicy desired, PreviousRun previous, Layout layout) {
+    Set<List<String>> before = inspected;
+    if (before != null && !keepsLooking) {
+      return;
+    }
+    Set<List<String>> now = new HashSet<>();
     for (FilterNetwork network : desired.networks()) {
       for (FilterNetwork.Port port : network.ports().values()) {
-        inside(
-            port,
-            namespace -> {
-              long revision = namespace.call(() -> PortFilters.revisionHere(port.port()));
-              if (revision < 0) {
-                return;
-              }
-              // An endpoint can write such a table itself, to escape the host's rules after a
-              // restart.
-              boolean trusted = !previous.isolatedOnHost(port);
-              filters.add(new Filter(network.vni(), port, revision, trusted));
-              Integer zone = zones.get(network.vni());
-              if (trusted && zone != null) {
-                ConntrackEntries.outbound(
-                    namespace, ip -> port.identity().equals(network.addresses().get(ip)), zone);
-              }
-            });
+        List<String> place = List.of(port.port().endpointId(), port.netns());
+        now.add(place);
+        if (before == null || !before.contains(place)) {
+          // An endpoint can write such a table itself, to escape the host's rules after a restart.
+          boolean trusted = before == null && !previous.isolatedOnHost(port);
+          inside(port, namespace -> inspect(namespace, network, port, trusted, layout));
+        }
+      }
+    }
+    inspected = now;
+  }
+
+  private void inspect(
+      NetworkNamespace namespace,
+      FilterNetwork network,
+      FilterNetwork.Port port,
+      boolean trusted,
+      Layout layout) {
+    long revision = namespace.call(() -> PortFilters.revisionHere(port.port()));
+    if (revision < 0) {
+      return;
+    }
+    filters.add(new Filter(network.vni(), port, revision, trusted));
+    Integer zone = layout.zones().get(network.vni());
+    if (trusted && zone != null) {
+      try (LinuxConntrack from = new LinuxConntrack(namespace::run);
+          LinuxConntrack to = new LinuxConntrack(Runnable::run)) {
+        to.copyWithoutNat(
+            from.dump(Conntrack.Filter.ALL)
+                .filter(e -> port.identity().equals(network.addresses().get(e.source().ip())))
+                .filter(e -> e.source().ip().equals(e.translatedSource().ip())),
+            zone);
       }
     }
   }

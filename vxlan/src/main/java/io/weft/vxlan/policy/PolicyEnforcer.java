@@ -1,59 +1,64 @@
 package io.weft.vxlan.policy;
 
 import io.weft.vxlan.desired.DesiredPolicy;
+import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.PortFilter;
 import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.driver.Scope;
 import io.weft.vxlan.filter.FilterResolver;
 import io.weft.vxlan.filter.PortFilters;
 import io.weft.vxlan.kernel.Kernel;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Enforces policy in the strongest way that the kernel supports. The rules stay when it is closed;
- * apply {@link DesiredPolicy#NONE} to remove them. Use it from one thread at a time, in the host's
+ * apply {@link DesiredState#empty} to remove them. Use it from one thread at a time, in the host's
  * network namespace.
  */
 public final class PolicyEnforcer implements AutoCloseable {
-  private final KernelSupport kernel;
+  private final Kernel host;
+  private final Supplier<KernelSupport> probe;
   private final @Nullable HostFilter onHost;
   private final PortFilters inEndpoints;
   private DesiredPolicy resolved = DesiredPolicy.NONE;
   private List<PortFilter> filters = List.of();
+  private boolean brNetfilterLoaded = BrNetfilterModule.isLoaded();
+  private volatile KernelSupport kernel;
   private volatile int unenforced;
 
   /** Whether the host's tables are in use. There is no way back. */
   private volatile boolean active;
 
-  public PolicyEnforcer(Kernel host, KernelSupport kernel) {
-    this.kernel = kernel;
-    onHost = kernel.bridgeTables() ? new HostFilter(host, kernel) : null;
+  public PolicyEnforcer(Kernel host, Supplier<KernelSupport> probe) {
+    this.host = host;
+    this.probe = probe;
+    kernel = probe.get();
+    onHost =
+        kernel.bridgeTables() ? new HostFilter(host, this::kernel, new Migration(kernel)) : null;
     inEndpoints = new PortFilters(host);
     active = onHost != null && onHost.inherited();
   }
 
-  /**
-   * Applies what has changed, and repairs what others have.
-   *
-   * @param settled whether every host has reported its endpoints since the agent started
-   */
-  public ApplyReport apply(DesiredPolicy desired, boolean settled) {
+  /** Applies what has changed, and repairs drift. */
+  public ApplyReport apply(DesiredState state, Scope scope) {
+    DesiredPolicy desired = state.policy();
     boolean wasHostSide = hostSide();
+    followModules(state, scope);
     active |= !desired.rollbackPossible();
     ApplyReport report =
-        onHost != null && active
-            ? onHost.apply(desired, settled)
-            : new ApplyReport(List.of(), List.of());
+        onHost != null && active ? onHost.apply(state) : new ApplyReport(List.of(), List.of());
     if (!hostSide()) {
       if (!desired.equals(resolved)) {
         filters = FilterResolver.resolve(desired);
       }
       resolved = desired;
-      report = report.and(inEndpoints.apply(filters, settled));
+      report = report.and(inEndpoints.apply(filters, state.settled().byDefault()));
     } else if (!wasHostSide) {
       // Migration handles the planned endpoints; this is for those being attached.
       inEndpoints.forgetIf(
@@ -61,6 +66,22 @@ public final class PolicyEnforcer implements AutoCloseable {
     }
     unenforced = (int) report.failures().stream().map(ApplyFailure::device).distinct().count();
     return report;
+  }
+
+  /** Probes rarely, since a kernel that lacks a module runs modprobe each time. */
+  private void followModules(DesiredState state, Scope scope) {
+    if (kernel.bridgeTables() && !kernel.hostSide()) {
+      boolean loaded = BrNetfilterModule.isLoaded();
+      if (loaded != brNetfilterLoaded || scope == Scope.RESYNC) {
+        brNetfilterLoaded = loaded;
+        kernel = kernel.tracking(probe.get().conntrack());
+      }
+    }
+    kernel =
+        kernel.refresh(
+            () ->
+                state.policy().networks().stream()
+                    .anyMatch(n -> host.link(DeviceNames.SERVICES + n.vni()).isPresent()));
   }
 
   /**
@@ -109,7 +130,7 @@ public final class PolicyEnforcer implements AutoCloseable {
                 "upgrade every host"));
   }
 
-  /** What the kernel supported at the start. */
+  /** What the kernel supports. */
   public KernelSupport kernel() {
     return kernel;
   }

@@ -7,28 +7,25 @@ import io.weft.vxlan.nftables.SetElement;
 import java.util.Collection;
 import java.util.List;
 
-/**
- * One agent's policy sets, including what it inherits. It does no I/O, so the simulator runs it
- * too.
- */
-public final class PolicySets {
+/** One agent's policy sets, including what it inherits. */
+final class PolicySets {
   final PreviousRun previous;
   final Elements elements = new Elements();
   private boolean started;
 
   /** Begins with the elements found in the kernel. */
-  public PolicySets(Collection<SetElement> found) {
+  PolicySets(Collection<SetElement> found) {
     previous = new PreviousRun(found);
     elements.inherit(previous.takePeers());
   }
 
   /** Whether the kernel has newer policies than the plan, and must be left alone. */
-  public boolean refuses(DesiredPolicy desired) {
+  boolean refuses(DesiredPolicy desired) {
     return !started && previous.isAheadOf(desired);
   }
 
   /** {@code settled} says whether every host has reported its endpoints since the agent started. */
-  public SetContents update(DesiredPolicy desired, boolean settled) {
+  SetContents update(DesiredPolicy desired, boolean settled) {
     started = true;
     elements.update(desired.networks());
     if (settled) {

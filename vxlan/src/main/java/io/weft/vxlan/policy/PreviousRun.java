@@ -28,7 +28,9 @@ final class PreviousRun {
   /** The elements that matter, from the kernel. */
   static Set<SetElement> read(Nftables nftables) {
     Predicate<String> sets =
-        set -> SetNames.isClusterWide(set) || set.matches("revision|migrating|(ports|isolated)-.*");
+        set ->
+            SetNames.isClusterWide(set)
+                || set.matches("revision|migrating|(ports|isolated|docker)-.*");
     Set<SetElement> owned = nftables.elements(Table.bridge(PolicyTables.OWNED), sets);
     return owned.isEmpty() ? nftables.elements(Table.bridge(PolicyTables.PLAIN), sets) : owned;
   }

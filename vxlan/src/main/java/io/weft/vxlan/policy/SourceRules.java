@@ -19,7 +19,7 @@ final class SourceRules {
   private static final NamedSet FLOATING = NamedSet.of(SetNames.FLOATING, IIFNAME);
   private static final IpPrefix LINK_LOCAL = IpPrefix.parse("fe80::/10");
   private static final IpPrefix UNSPECIFIED_V4 = IpPrefix.parse("0.0.0.0/32");
-  private static final IpPrefix UNSPECIFIED_V6 = IpPrefix.parse("::/128");
+  static final IpPrefix UNSPECIFIED_V6 = IpPrefix.parse("::/128");
 
   private final Ruleset rules;
   private final Layout layout;
@@ -66,7 +66,7 @@ final class SourceRules {
     }
     // Duplicate address detection has no source yet.
     arp(chain).within(Field.ARP_SENDER, UNSPECIFIED_V4, List.of()).accept();
-    rules.rule(chain).from(UNSPECIFIED_V6).jump(unspecified());
+    rules.rule(chain).from(UNSPECIFIED_V6).jump(unspecified(rules));
     rules.rule(chain).family(false).jump(check(network, chain + "-ip", false, Field.source(false)));
     rules.rule(chain).family(true).jump(check(network, chain + "-ip6", true, Field.source(true)));
     arp(chain).jump(check(network, chain + "-arp", false, Field.ARP_SENDER));
@@ -76,7 +76,7 @@ final class SourceRules {
     return chain;
   }
 
-  private String unspecified() {
+  static String unspecified(Ruleset rules) {
     String chain = CHAIN + "-unspecified";
     if (rules.chain(chain)) {
       icmpv6(rules.rule(chain), Protocols.NEIGHBOUR_SOLICITATION).accept();

@@ -1,22 +1,18 @@
 package io.weft.vxlan.service;
 
-import static io.weft.vxlan.conntrack.ConntrackEntry.MARK;
-import static io.weft.vxlan.conntrack.ConntrackEntry.NESTED;
-import static io.weft.vxlan.conntrack.ConntrackEntry.ORIGINAL;
-import static io.weft.vxlan.conntrack.ConntrackEntry.STATUS;
-import static io.weft.vxlan.conntrack.ConntrackEntry.dumpRequest;
-
+import io.weft.vxlan.conntrack.Conntrack;
 import io.weft.vxlan.conntrack.ConntrackEntry;
+import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.ffi.Sockets;
+import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPort;
-import io.weft.vxlan.netlink.MessageWriter;
-import io.weft.vxlan.netlink.Netlink;
-import io.weft.vxlan.netlink.NetlinkSocket;
+import io.weft.vxlan.kernel.Kernel;
 import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,18 +20,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Counts and deletes services' conntrack entries. Numbers are from {@code nfnetlink_conntrack.h}.
- */
-final class Connections implements AutoCloseable {
-  static final int ASSURED = 4;
-  private static final int DNAT = 32;
-  private static final int SEEN_REPLY = 2;
-
-  private static final int MARK_MASK = 21;
-  private static final int FILTER = 25;
-  private static final int STATUS_MASK = 26;
-  private static final int FILTER_PROTOCOL = 8;
+/** Deletes the conntrack entries that a change of services has made stale. */
+final class Connections {
   private static final int UDP = PortRange.Protocol.UDP.number();
 
   /** Who may use a published port; see {@link Frontend#sources}. */
@@ -52,64 +38,88 @@ final class Connections implements AutoCloseable {
     }
   }
 
-  private final NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_NETFILTER);
+  private final Kernel host;
+  private List<ServiceNetwork> applied = List.of();
+  private Map<IpPort, Set<IpPort>> udpBackends = Map.of();
 
-  /** The connections marked {@link ServiceRuleset#OPEN}, by backend. */
-  Map<IpPort, Integer> countOpen() {
-    return dump(marked(ServiceRuleset.OPEN))
-        .collect(Collectors.toMap(ConntrackEntry::translatedDestination, _ -> 1, Integer::sum));
+  Connections(Kernel host) {
+    this.host = host;
   }
 
-  /** Deletes the UDP flows to these frontends that lead elsewhere than to their backends. */
-  void deleteStaleUdp(Map<IpPort, Set<IpPort>> backends) {
-    for (int family : List.of(Sockets.AF_INET, Sockets.AF_INET6)) {
-      MessageWriter request = dumpRequest(family);
-      int tuple = request.begin(ORIGINAL | NESTED);
-      int protocol = request.begin(2 | NESTED);
-      int filter = request.attributeU8(1, UDP).end(protocol).end(tuple).begin(FILTER | NESTED);
-      request.attributeU32(1, FILTER_PROTOCOL).end(filter);
+  /** UDP flows that began while the tables were damaged were not translated. */
+  void tablesRepaired() {
+    udpBackends = Map.of();
+  }
+
+  void update(List<ServiceNetwork> networks) {
+    clearUdp(networks);
+    clearUnanswered(networks);
+    clearDenied(networks);
+    applied = networks;
+  }
+
+  /** A busy UDP flow never expires, so it would stay with a former backend, or with none. */
+  private void clearUdp(List<ServiceNetwork> networks) {
+    Map<IpPort, Set<IpPort>> now = new HashMap<>();
+    for (Frontend frontend :
+        frontends(networks).filter(f -> f.protocol() == PortRange.Protocol.UDP).toList()) {
+      Set<IpPort> backends = Set.copyOf(frontend.slots());
+      now.put(frontend.address(), backends);
+      for (HostPort port : frontend.published()) {
+        Stream.concat(
+                port.boundTo().stream(), host.addresses().stream().map(own -> own.prefix().ip()))
+            .filter(own -> own.isIpv6() == frontend.isIpv6() && port.covers(own))
+            .forEach(own -> now.put(new IpPort(own.toInetAddress(), port.port()), backends));
+      }
+    }
+    if (!now.equals(udpBackends)) {
+      Map<IpPort, Set<IpPort>> withRemoved = new HashMap<>(now);
+      udpBackends.keySet().forEach(frontend -> withRemoved.putIfAbsent(frontend, Set.of()));
       delete(
-          request,
+          new Conntrack.Filter(UDP, 0, 0, 0),
           entry -> {
-            Set<IpPort> current = backends.get(entry.destination());
-            return entry.protocol() == UDP
-                && current != null
-                && !current.contains(entry.translatedDestination());
+            Set<IpPort> current = withRemoved.get(entry.destination());
+            return current != null && !current.contains(entry.translatedDestination());
           });
+      udpBackends = now;
     }
   }
 
-  /** Deletes unanswered connections to these backends, so that the next SYN is balanced again. */
-  void deleteUnanswered(Set<InetAddress> backends) {
-    delete(
-        dumpRequest(0).attributeBe32(STATUS, DNAT).attributeBe32(STATUS_MASK, DNAT | SEEN_REPLY),
-        entry ->
-            (entry.status() & (DNAT | SEEN_REPLY)) == DNAT
-                && backends.contains(entry.translatedDestination().ip()));
+  private void clearUnanswered(List<ServiceNetwork> networks) {
+    Set<InetAddress> gone = new HashSet<>();
+    frontends(applied).forEach(f -> f.slots().forEach(slot -> gone.add(slot.ip())));
+    frontends(networks).forEach(f -> f.slots().forEach(slot -> gone.remove(slot.ip())));
+    if (!gone.isEmpty()) {
+      // The next SYN is then balanced again.
+      int dnat = ConntrackEntry.DNAT;
+      delete(
+          new Conntrack.Filter(0, 0, dnat | ConntrackEntry.SEEN_REPLY, dnat),
+          entry -> gone.contains(entry.translatedDestination().ip()));
+    }
   }
 
-  /** Deletes the connections to these published ports from clients that are not allowed. */
-  void deleteDenied(Set<Admission> ports) {
-    delete(
-        marked(ServiceRuleset.PUBLISHED),
-        entry -> ports.stream().anyMatch(port -> port.denies(entry)));
+  /** A NAT chain checks only a connection's first packet. */
+  private void clearDenied(List<ServiceNetwork> networks) {
+    Set<Admission> now = admissions(networks);
+    if (!admissions(applied).containsAll(now)) {
+      delete(
+          new Conntrack.Filter(0, ServiceRuleset.PUBLISHED, 0, 0),
+          entry -> now.stream().anyMatch(port -> port.denies(entry)));
+    }
   }
 
-  private static MessageWriter marked(int bit) {
-    return dumpRequest(0).attributeBe32(MARK, bit).attributeBe32(MARK_MASK, bit);
+  private static Set<Admission> admissions(List<ServiceNetwork> networks) {
+    return frontends(networks)
+        .filter(f -> !f.published().isEmpty() && !f.sources().isEmpty())
+        .map(f -> new Admission(f.isIpv6(), f.protocol().number(), f.published(), f.sources()))
+        .collect(Collectors.toSet());
   }
 
-  /** Older kernels filter only by mark, so the predicate must repeat any other filter. */
-  private void delete(MessageWriter request, Predicate<ConntrackEntry> stale) {
-    var _ = socket.execute(dump(request).filter(stale).map(ConntrackEntry::deletion).toList());
+  static Stream<Frontend> frontends(List<ServiceNetwork> networks) {
+    return networks.stream().flatMap(network -> network.frontends().stream());
   }
 
-  private Stream<ConntrackEntry> dump(MessageWriter request) {
-    return ConntrackEntry.dump(socket, request);
-  }
-
-  @Override
-  public void close() {
-    socket.close();
+  private void delete(Conntrack.Filter filter, Predicate<ConntrackEntry> stale) {
+    host.conntrack().delete(host.conntrack().dump(filter).filter(stale).toList());
   }
 }

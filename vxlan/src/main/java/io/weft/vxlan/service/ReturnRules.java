@@ -11,6 +11,7 @@ import static io.weft.vxlan.service.ServiceRuleset.OPEN;
 import static io.weft.vxlan.service.ServiceRuleset.PRESERVED;
 import static io.weft.vxlan.service.ServiceRuleset.PUBLISHED;
 
+import io.weft.vxlan.conntrack.ConntrackEntry;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.desired.ReturnPaths;
@@ -72,7 +73,7 @@ final class ReturnRules {
       rules
           .rule(chain)
           .protocol(PortRange.Protocol.TCP.number())
-          .has(CONNECTION_STATUS, Connections.ASSURED, Connections.ASSURED)
+          .has(CONNECTION_STATUS, ConntrackEntry.ASSURED, ConntrackEntry.ASSURED)
           .accept();
       rules.rule(chain).in(targets(vni)).nat().markConnectionFrom(marks(vni));
     }

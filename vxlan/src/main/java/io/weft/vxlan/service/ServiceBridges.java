@@ -4,7 +4,6 @@ import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.ServiceNetwork;
-import io.weft.vxlan.driver.BridgeFirewall;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.BridgeSettings;
@@ -18,7 +17,6 @@ import io.weft.vxlan.kernel.RouteReconciler;
 import io.weft.vxlan.kernel.RoutingRule;
 import io.weft.vxlan.kernel.Sysctl;
 import io.weft.vxlan.kernel.VethSpec;
-import io.weft.vxlan.policy.BrNetfilterModule;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,23 +34,9 @@ final class ServiceBridges {
   private static final PortSettings RESPONDER = new PortSettings(true, true, false, true);
 
   private final Kernel host;
-  private boolean loadAttempted;
 
   ServiceBridges(Kernel host) {
     this.host = host;
-  }
-
-  /** Tries to load br_netfilter only once, since each attempt makes the kernel run modprobe. */
-  void requireNetfilter() {
-    if (!loadAttempted && !BrNetfilterModule.isLoaded()) {
-      loadAttempted = true;
-      BrNetfilterModule.load();
-      BridgeFirewall.acceptBridged();
-    }
-    if (!BrNetfilterModule.isLoaded()) {
-      throw new IllegalStateException(
-          "cannot load br_netfilter; install that kernel module and run 'modprobe br_netfilter'");
-    }
   }
 
   /** Makes backends reachable, before any rule leads to them. */

@@ -9,6 +9,7 @@ import static io.weft.vxlan.nftables.Field.PROTOCOL;
 import static io.weft.vxlan.nftables.Field.SOURCE_PORT;
 import static io.weft.vxlan.nftables.Field.TCP_FLAGS;
 
+import io.weft.vxlan.conntrack.ConntrackEntry;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.HostPort;
@@ -20,6 +21,7 @@ import io.weft.vxlan.ip.IpPort;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.nftables.Field;
 import io.weft.vxlan.nftables.NamedSet;
+import io.weft.vxlan.nftables.NatWriter;
 import io.weft.vxlan.nftables.RuleWriter;
 import io.weft.vxlan.nftables.Ruleset;
 import io.weft.vxlan.nftables.SetElement;
@@ -29,9 +31,9 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -64,7 +66,7 @@ final class ServiceRuleset {
   /** Connection mark of one that keeps its client's address; see {@link ReturnRules}. */
   static final int PRESERVED = 0x0040_0000;
 
-  /** After policy, whose choice of a zone comes first, and before defragmentation. */
+  /** After policy and before defragmentation. */
   private static final int EARLY = -440;
 
   // Ahead of iptables and kube-proxy.
@@ -99,10 +101,9 @@ final class ServiceRuleset {
   }
 
   /** The base chains, to which the frontends' parts are added. */
-  static Ruleset inet(List<ServiceNetwork> networks, boolean observe) {
+  static Ruleset inet(List<ServiceNetwork> networks, Map<Integer, Integer> zones, boolean observe) {
     Ruleset rules = new Ruleset(INET);
-    rules.chain("early", TableChange.PREROUTING, EARLY);
-    networks.forEach(network -> setZone(rules, network));
+    repeatZones(rules, networks, zones);
     destinationNat(rules, "prerouting", TableChange.PREROUTING, IIFNAME);
     destinationNat(rules, "output", TableChange.OUTPUT, OIFNAME);
     rules.natChain("postrouting", TableChange.POSTROUTING, SNAT_PRIORITY);
@@ -125,18 +126,18 @@ final class ServiceRuleset {
     return rules;
   }
 
-  /** A bridge with a gateway shares the host's zone, because its connections are also routed. */
-  static int zone(ServiceNetwork network) {
-    return network.gateway() ? 0 : network.ownZone();
-  }
-
-  private static void setZone(Ruleset rules, ServiceNetwork network) {
-    if (!network.gateway()) {
-      rules
-          .rule("early")
-          .inByName(new String(SetElement.device(network.bridge()), StandardCharsets.US_ASCII))
-          .setConntrackZone(zone(network))
-          .accept();
+  /**
+   * The policy tables set the zones first. Those of 0.2.0, which a rollback restores, omit networks
+   * without a policy.
+   */
+  private static void repeatZones(
+      Ruleset rules, List<ServiceNetwork> networks, Map<Integer, Integer> zones) {
+    rules.chain("early", TableChange.PREROUTING, EARLY);
+    for (ServiceNetwork network : networks) {
+      Integer zone = zones.get(network.vni());
+      if (zone != null && !network.gateway()) {
+        rules.rule("early").inByName(network.bridge() + '\0').setConntrackZone(zone).accept();
+      }
     }
   }
 
@@ -174,7 +175,7 @@ final class ServiceRuleset {
       reply
           .get()
           .has(TCP_FLAGS, RST, RST)
-          .has(CONNECTION_STATUS, Connections.ASSURED, 0)
+          .has(CONNECTION_STATUS, ConntrackEntry.ASSURED, 0)
           .limit(REFUSALS_PER_SECOND, REFUSALS_PER_SECOND)
           .update(
               NamedSet.dynamic(
@@ -307,10 +308,11 @@ final class ServiceRuleset {
           .nat()
           .toNextSlot(ipv6, slots, first + count, catchUp.slots().size());
     }
+    NatWriter choice = rule.get().comment("slots " + first + " to " + (first + count - 1)).nat();
     if (frontend.algorithm() == Frontend.Algorithm.SOURCE_HASH) {
-      rule.get().nat().toHashedSlot(ipv6, slots, first, count);
+      choice.toHashedSlot(ipv6, slots, first, count);
     } else {
-      rule.get().nat().toNextSlot(ipv6, slots, first, count);
+      choice.toNextSlot(ipv6, slots, first, count);
     }
   }
 

@@ -37,14 +37,14 @@ final class ServiceTables {
     return TableReconciler.applyAll(rulesets, contents);
   }
 
-  void render(List<ServiceNetwork> networks, boolean observe) {
+  void render(List<ServiceNetwork> networks, Map<Integer, Integer> zones, boolean observe) {
     updateParts(networks);
     clients.forEach(contents::remove);
     clients = networks.stream().flatMap(n -> ServiceRuleset.clients(n).stream()).toList();
     clients.forEach(contents::add);
     boolean unused = networks.isEmpty();
     Ruleset rules =
-        unused ? new Ruleset(ServiceRuleset.INET) : ServiceRuleset.inet(networks, observe);
+        unused ? new Ruleset(ServiceRuleset.INET) : ServiceRuleset.inet(networks, zones, observe);
     parts.values().forEach(part -> rules.include(part.rules()));
     rulesets =
         List.of(

@@ -1,6 +1,7 @@
 package io.weft.vxlan.testing;
 
 import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.conntrack.Conntrack;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.BridgeFdbEntry;
@@ -52,6 +53,7 @@ public final class ModelKernel implements Kernel {
   private final Map<String, Integer> paths = new TreeMap<>();
   private final Map<Integer, ModelKernel> namespaces = new TreeMap<>();
   private final ModelNftables nftables = new ModelNftables();
+  private final Conntrack conntrack = new ModelConntrack();
   private int lastIndex = 1;
 
   /** The far end of a veth pair. */
@@ -157,6 +159,11 @@ public final class ModelKernel implements Kernel {
       }
     }
     return List.copyOf(failures);
+  }
+
+  @Override
+  public Conntrack conntrack() {
+    return conntrack;
   }
 
   @Override

@@ -53,6 +53,15 @@ public final class ModelNftables implements Nftables {
     tables.keySet().forEach(table -> drift.putIfAbsent(table, Drift.UNKNOWN));
   }
 
+  public boolean contains(Table table, SetElement key) {
+    return lookup(table, key).isPresent();
+  }
+
+  /** The comments of a chain's rules. */
+  public List<String> labels(Table table, String chain) {
+    return existing(existing(tables.get(table)).chains.get(chain)).labels();
+  }
+
   /** What the kernel finds for an element's key. */
   public Optional<SetElement> lookup(Table table, SetElement key) {
     return Optional.ofNullable(tables.get(table))

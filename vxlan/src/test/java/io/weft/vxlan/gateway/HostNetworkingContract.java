@@ -276,15 +276,7 @@ abstract class HostNetworkingContract {
         Optional.of(
             List.of(
                 new ServiceNetwork(
-                    7,
-                    1,
-                    GATEWAY.subnets(),
-                    false,
-                    false,
-                    Map.of(),
-                    Map.of(),
-                    List.of(),
-                    Optional.empty())));
+                    7, GATEWAY.subnets(), false, Map.of(), Map.of(), List.of(), Optional.empty())));
     host.change(
         new KernelChange.CreateVeth(
             new VethSpec("wfs7", "", 1400, "wfs7p", null, VethSpec.SAME_NAMESPACE)));

@@ -46,14 +46,26 @@ class LayoutTest {
   }
 
   @Test
+  void collidingVnisGetSeparateZonesThatLaterServicesDoNotChange() {
+    var displaced = new Layout.Network(COLLIDING, false, true, List.of(), List.of());
+    Map<Integer, Integer> alone = zones(network(5, false), displaced);
+    assertThat(alone).containsOnlyKeys(COLLIDING).doesNotContainValue(32_773);
+    assertThat(zones(new Layout.Network(5, false, true, List.of(), List.of()), displaced))
+        .containsAllEntriesOf(alone)
+        .containsEntry(5, 32_773);
+  }
+
+  @Test
   void aRoutedNetworkUsesTheHostsZone() {
     assertThat(
-            zones(new Layout.Network(5, true, List.of(), List.of(IpPrefix.parse("10.0.0.1/24")))))
+            zones(
+                new Layout.Network(
+                    5, true, false, List.of(), List.of(IpPrefix.parse("10.0.0.1/24")))))
         .isEqualTo(Map.of(5, 0));
   }
 
   private static Layout.Network network(int vni, boolean restricted) {
-    return new Layout.Network(vni, restricted, List.of(), List.of());
+    return new Layout.Network(vni, restricted, false, List.of(), List.of());
   }
 
   private static Map<Integer, Integer> zones(Layout.Network... networks) {

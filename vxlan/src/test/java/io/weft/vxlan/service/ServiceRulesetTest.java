@@ -24,12 +24,6 @@ class ServiceRulesetTest {
   private static final IpPort B = at("10.0.0.2", 50_000);
 
   @Test
-  void usesThePlannedZoneUnlessThereIsAGateway() {
-    assertThat(ServiceRuleset.zone(network(false))).isEqualTo(40_000);
-    assertThat(ServiceRuleset.zone(network(true))).isZero();
-  }
-
-  @Test
   void aVirtualAddressIsReachableOnlyFromItsOwnNetwork() {
     byte[] address = {10, 0, 9, 9};
     assertThat(in("addresses.v4", frontend(0, List.of(A), List.of())))
@@ -83,7 +77,7 @@ class ServiceRulesetTest {
 
   @Test
   void aClientHairpinsInEachOfItsFamilies() {
-    assertThat(ServiceRuleset.clients(network(false)))
+    assertThat(ServiceRuleset.clients(network()))
         .map(SetElement::set)
         .containsOnly("hairpins.v4", "hairpins.v6", "same-port");
   }
@@ -115,10 +109,9 @@ class ServiceRulesetTest {
     return ServiceRuleset.frontend(id, 7, frontend).elements();
   }
 
-  private static ServiceNetwork network(boolean gateway) {
+  private static ServiceNetwork network() {
     var clients = Map.of(A.ip(), "port", InetAddress.ofLiteral("fd00::1"), "port");
-    return new ServiceNetwork(
-        7, 40_000, List.of(), gateway, false, clients, Map.of(), List.of(), Optional.empty());
+    return new ServiceNetwork(7, List.of(), false, clients, Map.of(), List.of(), Optional.empty());
   }
 
   private static List<SetElement> in(String set, List<SetElement> elements) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param mode where the rules are: host or endpoint
  * @param weakness what the kernel cannot guarantee, if anything
  * @param unenforced endpoints whose rules could not be updated
- * @param denied packets by policy, since the agent started
+ * @param denied packets by policy, since the rules were installed
  * @param spoofed frames that failed a source check
  */
 public record PolicyStatusView(

@@ -1,0 +1,44 @@
+package io.weft.vxlan.testing;
+
+import io.weft.vxlan.conntrack.Conntrack;
+import io.weft.vxlan.conntrack.ConntrackEntry;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Conntrack in memory. No packet creates an entry; {@link #copy} does. */
+final class ModelConntrack implements Conntrack {
+  private record Key(int zone, ConntrackEntry.Flow flow) {}
+
+  private final Map<Key, ConntrackEntry> table = new LinkedHashMap<>();
+
+  @Override
+  public Stream<ConntrackEntry> dump(Filter filter) {
+    return List.copyOf(table.values()).stream().filter(filter::matches);
+  }
+
+  @Override
+  public void delete(List<ConntrackEntry> entries) {
+    entries.forEach(entry -> table.remove(new Key(entry.zone(), entry.flow())));
+  }
+
+  @Override
+  public void copy(List<ConntrackEntry> entries, int zone) {
+    for (ConntrackEntry e : entries) {
+      table.put(
+          new Key(zone, e.flow()),
+          new ConntrackEntry(
+              zone,
+              e.protocol(),
+              e.source(),
+              e.destination(),
+              e.translatedSource(),
+              e.translatedDestination(),
+              e.status(),
+              e.mark(),
+              e.tcpState(),
+              e.encoded()));
+    }
+  }
+}
