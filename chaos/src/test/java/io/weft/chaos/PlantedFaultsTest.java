@@ -82,7 +82,7 @@ final class PlantedFaultsTest {
             "fencing",
             Mutant.of(
                 "a host does not heed that its blocks were fenced",
-                new DoesNothing(OVERLAY + "agent.hosts.RejoinController", "heedLeases")),
+                new DoesNothing(OVERLAY + "agent.hosts.RejoinController", "reconcileLeases")),
             "names",
             "evict:one",
             once,

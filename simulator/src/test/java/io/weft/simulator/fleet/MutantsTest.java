@@ -83,7 +83,7 @@ class MutantsTest {
         Arguments.of(
             Mutant.of(
                 "a gossip key that a host lacks is not asked for",
-                new DoesNothing(overlay + "agent.keys.KeyringController", "ask")),
+                new DoesNothing(overlay + "agent.keys.KeyringController", "request")),
             "INV-SEC-3",
             EVERYDAY),
         Arguments.of(

@@ -74,7 +74,7 @@ class RegistryMutantsTest {
         Arguments.of(
             Mutant.of(
                 "a host that was removed does not look at its blocks' fences",
-                new DoesNothing("io.weft.overlay.agent.hosts.RejoinController", "heedLeases")),
+                new DoesNothing("io.weft.overlay.agent.hosts.RejoinController", "reconcileLeases")),
             "removed-host-returns",
             "INV-IPAM",
             20),
