@@ -6,6 +6,40 @@ package io.weft.vxlan.desired;
  * zones.
  */
 public final class KernelIds {
+  // Packet mark bits. They avoid the defaults of kube-proxy, CNI portmap, Calico and Tailscale.
+  // Cilium's mask covers all others, so a frame loses MARK_REPLY as it enters a bridge.
+  public static final int MARK_PUBLISHED = 0x10; // podman's DNAT, not a service's
+  public static final int MARK_KNOWN_GATEWAY = 0x20; // from a known port of docker_gwbridge
+  public static final int MARK_ADMITTED = 0x40; // policy admits it to a gateway
+  public static final int MARK_REPLY = 0x1000; // carries conntrack state to bridge rules
+
+  // Connection mark bits of services.
+  public static final int CONNMARK_OPEN = 0x0010_0000; // counts for least connections
+  public static final int CONNMARK_PUBLISHED = 0x0020_0000;
+  public static final int CONNMARK_PRESERVED = 0x0040_0000; // keeps the client's address
+
+  // Chain priorities on the host, in order. Defragmentation is at -400, and would mix the networks'
+  // fragments without their zones. Conntrack is at -200, and most firewalls are at 0.
+  public static final int CHAIN_ADMIT = -460;
+  public static final int CHAIN_ISOLATION = -450;
+  public static final int CHAIN_POLICY_EARLY = -450;
+  public static final int CHAIN_SERVICE_EARLY = -440;
+  public static final int CHAIN_ROAMING = -310;
+  public static final int CHAIN_PATH_REWRITE = -305; // so that conntrack sees the wire's flow
+  public static final int CHAIN_GUARD_INPUT = -300;
+  public static final int CHAIN_ACCESS_SOURCES = -300;
+  public static final int CHAIN_POLICY = -190;
+  public static final int CHAIN_SERVICE_DNAT = -110; // before iptables and kube-proxy
+  public static final int CHAIN_PORT_DNAT = -100;
+  public static final int CHAIN_ACCESS = -10;
+  public static final int CHAIN_SERVICE_SNAT = 90;
+  public static final int CHAIN_PORT_SNAT = 99;
+  public static final int CHAIN_ACCESS_SNAT = 100;
+  public static final int CHAIN_HOLD = 400; // a denied frame opens no tunnel
+  public static final int CHAIN_GUARD = 500; // after rules that reroute or translate
+  public static final int CHAIN_PATH_DIVERT = 510;
+  public static final int CHAIN_SERVICE_RETURN = 900; // before policy marks replies
+
   // Routing rule priorities on the host.
   public static final int HOST_RULE_REVERSE_PATHS = 7938;
   public static final int HOST_RULE_SERVICES = 7940;

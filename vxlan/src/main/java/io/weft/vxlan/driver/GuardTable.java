@@ -1,5 +1,6 @@
 package io.weft.vxlan.driver;
 
+import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.kernel.VxlanSettings;
 import io.weft.vxlan.netlink.NetlinkException;
@@ -50,12 +51,6 @@ final class GuardTable {
   private static final String OUTPUT = "output";
   private static final int UDP = 17;
   private static final int LOOPBACK_INDEX = 1;
-
-  /** After the usual places of rules that give a packet another route or port. */
-  private static final int PRIORITY = 500;
-
-  /** Before the input chains of host firewalls. */
-  private static final int DISGUISE_PRIORITY = -300;
 
   /** A kernel that lacks a module runs modprobe at each try. */
   private static final long TRY_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -109,10 +104,10 @@ final class GuardTable {
 
   private void fill(Ruleset change) {
     COUNTERS.forEach(change::counter);
-    change.chain(INPUT, TableChange.INPUT, PRIORITY);
-    change.chain(OUTPUT, TableChange.OUTPUT, PRIORITY);
-    change.chain(EARLY, TableChange.PREROUTING, PRIORITY);
-    change.chain(FORWARD, TableChange.FORWARD, PRIORITY);
+    change.chain(INPUT, TableChange.INPUT, KernelIds.CHAIN_GUARD);
+    change.chain(OUTPUT, TableChange.OUTPUT, KernelIds.CHAIN_GUARD);
+    change.chain(EARLY, TableChange.PREROUTING, KernelIds.CHAIN_GUARD);
+    change.chain(FORWARD, TableChange.FORWARD, KernelIds.CHAIN_GUARD);
     // Anybody on the way can add options, which would hide the port from the rules about errors.
     for (boolean ipv6 : List.of(false, true)) {
       change.rule(EARLY).openedBy(Xfrm.REQUEST_ID).withOptions(ipv6).count(CLEAR_QUOTED).drop();
@@ -141,7 +136,7 @@ final class GuardTable {
    * therefore passes the host's firewall under the ESP port, which the operator has opened.
    */
   private void disguise(Ruleset change) {
-    change.chain(DISGUISE, TableChange.INPUT, DISGUISE_PRIORITY);
+    change.chain(DISGUISE, TableChange.INPUT, KernelIds.CHAIN_GUARD_INPUT);
     frame(change, DISGUISE).openedBy(Xfrm.REQUEST_ID).setUdpPort(espPort).accept();
     change
         .rule(INPUT)

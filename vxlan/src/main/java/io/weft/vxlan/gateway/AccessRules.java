@@ -3,6 +3,7 @@ package io.weft.vxlan.gateway;
 import static io.weft.vxlan.desired.DeviceNames.EXPOSED;
 import static io.weft.vxlan.desired.DeviceNames.GATEWAY;
 
+import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.nftables.RuleWriter;
 import io.weft.vxlan.nftables.Ruleset;
@@ -37,9 +38,6 @@ record AccessRules(
   static final String SOURCES = "sources";
   static final String NAT = "postrouting";
   private static final String DROPPED = "dropped";
-  private static final int RAW_PRIORITY = -300;
-  private static final int FILTER_PRIORITY = -10;
-  private static final int SRCNAT_PRIORITY = 100;
   static final int LOOPBACK = 1;
   static final int UDP = 17;
   private static final int ICMPV6 = 58;
@@ -47,8 +45,8 @@ record AccessRules(
 
   void fill(Ruleset table) {
     table.counter(DROPPED);
-    table.chain(INPUT, TableChange.INPUT, FILTER_PRIORITY);
-    table.chain(FORWARD, TableChange.FORWARD, FILTER_PRIORITY);
+    table.chain(INPUT, TableChange.INPUT, KernelIds.CHAIN_ACCESS);
+    table.chain(FORWARD, TableChange.FORWARD, KernelIds.CHAIN_ACCESS);
     isolateExposed(table);
     if (gateway || !bridges.isEmpty()) {
       checkSources(table);
@@ -72,7 +70,7 @@ record AccessRules(
 
   /** Runs before conntrack, so that a forged packet cannot touch another endpoint's connection. */
   private static void checkSources(Ruleset table) {
-    table.chain(SOURCES, TableChange.PREROUTING, RAW_PRIORITY);
+    table.chain(SOURCES, TableChange.PREROUTING, KernelIds.CHAIN_ACCESS_SOURCES);
     for (IpPrefix range : List.of(GatewayLink.RANGE_V4, GatewayLink.RANGE_V6)) {
       drop(table.rule(SOURCES).inByName(GATEWAY).from(range).failsReversePath());
     }
@@ -80,7 +78,7 @@ record AccessRules(
 
   /** Policy does not see the gateway link, so it carries nothing between host and endpoint. */
   private static void isolateHost(Ruleset table) {
-    table.chain(OUTPUT, TableChange.OUTPUT, FILTER_PRIORITY);
+    table.chain(OUTPUT, TableChange.OUTPUT, KernelIds.CHAIN_ACCESS);
     for (int type : NEIGHBOUR_DISCOVERY) {
       table.rule(INPUT).protocol(ICMPV6).icmpType(type).accept();
       table.rule(OUTPUT).protocol(ICMPV6).icmpType(type).accept();
@@ -122,7 +120,7 @@ record AccessRules(
   }
 
   private static void masquerade(Ruleset table) {
-    table.natChain(NAT, TableChange.POSTROUTING, SRCNAT_PRIORITY);
+    table.natChain(NAT, TableChange.POSTROUTING, KernelIds.CHAIN_ACCESS_SNAT);
     table.rule(NAT).from(GatewayLink.RANGE_V4).masquerade();
     table.rule(NAT).from(GatewayLink.RANGE_V6).masquerade();
   }

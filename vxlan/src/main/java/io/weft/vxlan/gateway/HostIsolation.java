@@ -3,6 +3,7 @@ package io.weft.vxlan.gateway;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.Manager;
 import io.weft.vxlan.driver.Scope;
@@ -35,9 +36,6 @@ public final class HostIsolation implements Manager {
   /** The counter of frames over the flood limit. */
   public static final String FLOOD_DROPS = "flood_limited";
 
-  /** The mark bit with which the policy tables admit a frame to a gateway. */
-  public static final int ADMITTED = 0x40;
-
   private static final String HOST_DROPS = "to_host";
   private static final String PREROUTING = "prerouting";
   private static final String INPUT = "input";
@@ -48,9 +46,6 @@ public final class HostIsolation implements Manager {
   private static final int ETH_P_ARP = 0x0806;
   private static final int ICMPV6 = 58;
   private static final int NEIGHBOUR_SOLICITATION = 135;
-
-  /** Before connection tracking, NAT and br_netfilter. */
-  private static final int PRIORITY = -450;
 
   private static final int BURST_SECONDS = 2;
   private static final int IDLE_MILLIS = 10_000;
@@ -119,8 +114,11 @@ public final class HostIsolation implements Manager {
         bridge.apply(
             learningDevices,
             table -> {
-              table.chain(INPUT, TableChange.INPUT, PRIORITY);
-              table.rule(INPUT).has(Field.MARK, ADMITTED, ADMITTED).accept();
+              table.chain(INPUT, TableChange.INPUT, KernelIds.CHAIN_ISOLATION);
+              table
+                  .rule(INPUT)
+                  .has(Field.MARK, KernelIds.MARK_ADMITTED, KernelIds.MARK_ADMITTED)
+                  .accept();
               dropFromPorts(table, INPUT, TableChange.INPUT);
               if (floodLimit > 0) {
                 limitFlooding(table, learningDevices);
@@ -131,7 +129,7 @@ public final class HostIsolation implements Manager {
 
   private static void dropFromPorts(Ruleset table, String chain, int hook) {
     table.counter(HOST_DROPS);
-    table.chain(chain, hook, PRIORITY);
+    table.chain(chain, hook, KernelIds.CHAIN_ISOLATION);
     PORTS.forEach(prefix -> table.rule(chain).inByName(prefix).count(HOST_DROPS).drop());
   }
 
@@ -148,7 +146,7 @@ public final class HostIsolation implements Manager {
       table.rule(chain).limitEach(senders, floodLimit, BURST_SECONDS * floodLimit).accept();
       table.rule(chain).count(FLOOD_DROPS).drop();
     }
-    table.chain(PREROUTING, TableChange.PREROUTING, PRIORITY);
+    table.chain(PREROUTING, TableChange.PREROUTING, KernelIds.CHAIN_ISOLATION);
     table
         .rule(PREROUTING)
         .has(Field.DESTINATION_MAC_FIRST_BYTE, 1, 1)
@@ -156,7 +154,7 @@ public final class HostIsolation implements Manager {
         .jump(FLOOD);
     for (String device : learningDevices) {
       // nf_tables cannot read the forwarding database, so it learns the same addresses.
-      table.chain(FORWARD, TableChange.FORWARD, PRIORITY);
+      table.chain(FORWARD, TableChange.FORWARD, KernelIds.CHAIN_ISOLATION);
       String exactly = device + '\0';
       table
           .rule(PREROUTING)

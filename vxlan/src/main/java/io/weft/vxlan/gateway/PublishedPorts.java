@@ -1,6 +1,7 @@
 package io.weft.vxlan.gateway;
 
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.ip.IpPrefix;
@@ -29,13 +30,6 @@ public final class PublishedPorts {
 
   private static final String PORTS = "ports";
   private static final String FORWARDED = "forwarded";
-  private static final int DSTNAT_PRIORITY = -100;
-
-  /** The packet mark bit that tells this DNAT from a service's. */
-  private static final int PUBLISHED = 0x10;
-
-  /** Before the table weft-access. */
-  private static final int SRCNAT_PRIORITY = 99;
 
   private PublishedPorts() {}
 
@@ -50,9 +44,9 @@ public final class PublishedPorts {
         table -> {
           table.counter(FORWARDED);
           table.chain(PORTS);
-          table.natChain("prerouting", TableChange.PREROUTING, DSTNAT_PRIORITY);
-          table.natChain("output", TableChange.OUTPUT, DSTNAT_PRIORITY);
-          table.natChain("postrouting", TableChange.POSTROUTING, SRCNAT_PRIORITY);
+          table.natChain("prerouting", TableChange.PREROUTING, KernelIds.CHAIN_PORT_DNAT);
+          table.natChain("output", TableChange.OUTPUT, KernelIds.CHAIN_PORT_DNAT);
+          table.natChain("postrouting", TableChange.POSTROUTING, KernelIds.CHAIN_PORT_SNAT);
           // A neighbour could otherwise reach a port that is published on localhost.
           table.rule("prerouting").to(GatewayRules.LOOPBACK_RANGE).accept();
           table.rule("prerouting").toHost().jump(PORTS);
@@ -65,7 +59,7 @@ public final class PublishedPorts {
                 .rule("postrouting")
                 .from(IpPrefix.around(own.ip(), own.length()))
                 .to(own.address())
-                .has(Field.MARK, PUBLISHED, PUBLISHED)
+                .has(Field.MARK, KernelIds.MARK_PUBLISHED, KernelIds.MARK_PUBLISHED)
                 .masquerade();
           }
         });
@@ -81,7 +75,7 @@ public final class PublishedPorts {
         .protocol(mapping.protocol().number())
         .toPorts(mapping.hostPort(), mapping.hostPort())
         .count(FORWARDED)
-        .setMark(PUBLISHED, PUBLISHED)
+        .setMark(KernelIds.MARK_PUBLISHED, KernelIds.MARK_PUBLISHED)
         .nat()
         .to(own.address(), mapping.port());
   }

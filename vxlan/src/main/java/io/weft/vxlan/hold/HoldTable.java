@@ -2,6 +2,7 @@ package io.weft.vxlan.hold;
 
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DesiredNetwork;
+import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.nftables.Field;
 import io.weft.vxlan.nftables.NamedSet;
@@ -31,9 +32,6 @@ final class HoldTable {
   private static final String OUTPUT = "output";
   private static final String UNKEYED = "unkeyed";
 
-  /** After policy and NAT, so that a denied frame opens no tunnel. */
-  private static final int PRIORITY = 400;
-
   /** Beyond this rate floods bypass the agent, since one dead peer would divert them all. */
   private static final int FLOODS_PER_SECOND = 100;
 
@@ -57,7 +55,7 @@ final class HoldTable {
 
   private static Ruleset rules() {
     Ruleset rules = new Ruleset(TABLE);
-    rules.chain(OUTPUT, TableChange.POSTROUTING, PRIORITY);
+    rules.chain(OUTPUT, TableChange.POSTROUTING, KernelIds.CHAIN_HOLD);
     rules.rule(OUTPUT).in(ENDPOINTS).jump(UNKEYED);
     multicast(rules, OUTPUT).in(FLOODS).jump(UNKEYED);
     // The VXLAN device answers these itself.

@@ -1,5 +1,6 @@
 package io.weft.vxlan.path;
 
+import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.TunnelPath;
 import io.weft.vxlan.desired.TunnelPath.Hop;
 import io.weft.vxlan.ffi.LibcException;
@@ -65,7 +66,7 @@ final class PathTable {
     }
 
     int priority() {
-      return sidePort == 0 ? ROAMING_PRIORITY : REWRITE_PRIORITY;
+      return sidePort == 0 ? KernelIds.CHAIN_ROAMING : KernelIds.CHAIN_PATH_REWRITE;
     }
   }
 
@@ -75,14 +76,6 @@ final class PathTable {
   private static final String HOPS = "hops";
   private static final String DIVERTED = "diverted";
   private static final int UDP = 17;
-
-  /** Before conntrack, so that a firewall sees the wire's flow. */
-  private static final int REWRITE_PRIORITY = -305;
-
-  private static final int ROAMING_PRIORITY = -310;
-
-  /** After host firewalls and the guard table. */
-  private static final int DIVERT_PRIORITY = 510;
 
   private static final Pattern COMMENT =
       Pattern.compile("(\\S+) (via|is at) (\\S+)(?: port (\\d+))?");
@@ -180,7 +173,7 @@ final class PathTable {
     }
     if (desired.sidePort() != 0) {
       rules.counter(DIVERTED);
-      rules.chain(DIVERT, TableChange.INPUT, DIVERT_PRIORITY);
+      rules.chain(DIVERT, TableChange.INPUT, KernelIds.CHAIN_PATH_DIVERT);
       List<Integer> spis = Stream.concat(Stream.of(0), desired.relayed().stream()).toList();
       toEspPort(rules.rule(DIVERT).to(esp.getAddress()), spis)
           .count(DIVERTED)

@@ -8,8 +8,8 @@ import static io.weft.vxlan.nftables.TableChange.POSTROUTING;
 import static io.weft.vxlan.nftables.TableChange.PREROUTING;
 
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.PolicyDirection;
-import io.weft.vxlan.gateway.HostIsolation;
 import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.nftables.Field;
 import io.weft.vxlan.nftables.NamedSet;
@@ -24,11 +24,6 @@ import java.util.Map;
 
 /** Assembles a table: which hook runs which rules. Both families number their hooks alike. */
 final class BaseChains {
-  /** Before defragmentation (-400), which would otherwise mix the fragments of all networks. */
-  private static final int EARLY = -450;
-
-  private static final int BEFORE_ISOLATION = -460;
-  private static final int FILTER = -190;
 
   /** 01:80:c2:..., which skip the prerouting hook. */
   private static final int LINK_LOCAL_MACS = 0x0180;
@@ -68,12 +63,12 @@ final class BaseChains {
 
   private void bridge() {
     rules.declare(NamedSet.of(SetNames.REVISION, Field.source(true)));
-    String prerouting = hook("prerouting", PREROUTING, EARLY);
-    String input = hook("input", INPUT, FILTER);
+    String prerouting = hook("prerouting", PREROUTING, KernelIds.CHAIN_POLICY_EARLY);
+    String input = hook("input", INPUT, KernelIds.CHAIN_POLICY);
     if (layout.stateful()) {
       trackBridged(prerouting);
-      egress.enforceIn(hook("forward-egress", FORWARD, FILTER));
-      String ingress = hook("forward-ingress", FORWARD, FILTER + 2);
+      egress.enforceIn(hook("forward-egress", FORWARD, KernelIds.CHAIN_POLICY));
+      String ingress = hook("forward-ingress", FORWARD, KernelIds.CHAIN_POLICY + 2);
       // Docker's own rule against traffic between containers goes with a flush.
       rules.rule(ingress).in(NamedSet.of(SetNames.ISOLATED_GATEWAYS, OIFNAME)).drop();
       new DirectionRules(rules, layout, PolicyDirection.INGRESS).enforceIn(ingress);
@@ -96,7 +91,11 @@ final class BaseChains {
       rules.rule(input).inByName(ports).drop();
     }
     if (layout.filtersEgress()) {
-      rules.rule(prerouting).in(GATEWAYS).setMark(Marks.KNOWN_GATEWAY, Marks.KNOWN_GATEWAY).end();
+      rules
+          .rule(prerouting)
+          .in(GATEWAYS)
+          .setMark(KernelIds.MARK_KNOWN_GATEWAY, KernelIds.MARK_KNOWN_GATEWAY)
+          .end();
       egress.enforceIn(input);
     }
     logFlows(DeviceNames.PORT, DeviceNames.VXLAN);
@@ -108,28 +107,28 @@ final class BaseChains {
     String deliver = "gateway-deliver";
     if (rules.chain(admit)) {
       rules.rule(admit).is(Field.DESTINATION_MAC_FIRST_WORD, LINK_LOCAL_MACS).drop();
-      rules.rule(admit).setMark(HostIsolation.ADMITTED, HostIsolation.ADMITTED).accept();
-      rules.rule(deliver).setMark(HostIsolation.ADMITTED, 0).end();
+      rules.rule(admit).setMark(KernelIds.MARK_ADMITTED, KernelIds.MARK_ADMITTED).accept();
+      rules.rule(deliver).setMark(KernelIds.MARK_ADMITTED, 0).end();
       if (layout.stateful()) {
         egress.enforceIn(deliver);
-        String output = hook("output", TableChange.OUTPUT, FILTER);
+        String output = hook("output", TableChange.OUTPUT, KernelIds.CHAIN_POLICY);
         // The plain copy runs last, and keeps the mark out of the tunnel.
         rules
             .rule(output)
-            .has(Field.MARK, Marks.REPLY, Marks.REPLY)
-            .setMark(Marks.REPLY, owned ? Marks.REPLY : 0)
+            .has(Field.MARK, KernelIds.MARK_REPLY, KernelIds.MARK_REPLY)
+            .setMark(KernelIds.MARK_REPLY, owned ? KernelIds.MARK_REPLY : 0)
             .accept();
         new DirectionRules(rules, layout, PolicyDirection.INGRESS).enforceIn(output);
       }
       rules.rule(deliver).accept();
       // Hairpin mode would echo an endpoint's multicast.
       rules
-          .rule(hook("hairpin", FORWARD, EARLY))
+          .rule(hook("hairpin", FORWARD, KernelIds.CHAIN_POLICY_EARLY))
           .has(Field.DESTINATION_MAC_FIRST_BYTE, 1, 1)
           .in(NamedSet.of(SetNames.OWN_MAC, OIFNAME, Field.SOURCE_MAC))
           .drop();
     }
-    jumpFrom(network, hook("admit", INPUT, BEFORE_ISOLATION), admit);
+    jumpFrom(network, hook("admit", INPUT, KernelIds.CHAIN_ADMIT), admit);
     jumpFrom(network, input, deliver);
   }
 
@@ -150,19 +149,19 @@ final class BaseChains {
         .to(subnet)
         .within(Field.source(subnet.isIpv6()), subnet, List.of(IpPrefix.host(gateway.address())))
         .jump(marking);
-    rules.rule(output).to(subnet).setMark(Marks.REPLY, Marks.REPLY).accept();
+    rules.rule(output).to(subnet).setMark(KernelIds.MARK_REPLY, KernelIds.MARK_REPLY).accept();
   }
 
   private void trackBridged(String prerouting) {
     if (marksReplies) {
       // An exposed host's frames keep their mark, and a tunnel passes one on in both directions.
       for (String ports : List.of(DeviceNames.PORT, DeviceNames.VXLAN)) {
-        rules.rule(prerouting).inByName(ports).setMark(Marks.REPLY, 0).end();
+        rules.rule(prerouting).inByName(ports).setMark(KernelIds.MARK_REPLY, 0).end();
       }
       rules
-          .rule(hook("postrouting", POSTROUTING, FILTER))
+          .rule(hook("postrouting", POSTROUTING, KernelIds.CHAIN_POLICY))
           .outByName(DeviceNames.VXLAN)
-          .setMark(Marks.REPLY, 0)
+          .setMark(KernelIds.MARK_REPLY, 0)
           .end();
       return;
     }
@@ -185,20 +184,22 @@ final class BaseChains {
       Integer zone = zones.get(network.vni());
       if (zone != null && (marksReplies || network.balanced()) && (!owned || layout.stateful())) {
         String bridge = DeviceNames.bridge(network.vni());
-        from(hook("prerouting", PREROUTING, EARLY), bridge).setConntrackZone(zone).accept();
+        from(hook("prerouting", PREROUTING, KernelIds.CHAIN_POLICY_EARLY), bridge)
+            .setConntrackZone(zone)
+            .accept();
       }
     }
   }
 
   private void inet() {
-    String early = hook("prerouting", PREROUTING, EARLY);
+    String early = hook("prerouting", PREROUTING, KernelIds.CHAIN_POLICY_EARLY);
     if (marksReplies) {
       layout.networks().stream()
           .filter(Layout.Network::restricted)
           .forEach(network -> markReplies(DeviceNames.bridge(network.vni())));
     }
     if (layout.filtersEgress()) {
-      from(early, DockerGateways.BRIDGE).has(Field.MARK, Marks.KNOWN_GATEWAY, 0).drop();
+      from(early, DockerGateways.BRIDGE).has(Field.MARK, KernelIds.MARK_KNOWN_GATEWAY, 0).drop();
       markReplies(DockerGateways.BRIDGE);
     }
     layout.networks().forEach(network -> network.gateway().forEach(this::markRouted));
@@ -206,12 +207,12 @@ final class BaseChains {
     rules.rule(inbound).reply().leave();
     rules.rule(inbound).related().leave();
     rules.rule(inbound).drop();
-    String forward = hook("forward", FORWARD, FILTER);
+    String forward = hook("forward", FORWARD, KernelIds.CHAIN_POLICY);
     rules.rule(forward).outByName(DeviceNames.GATEWAY).jump(inbound);
     rules.rule(forward).inByName(DeviceNames.GATEWAY).notIn(GATEWAYS).drop();
     egress.enforceIn(forward);
     // As in the table weft-access, which a flush removes: the link must not reach an exposed host.
-    String input = hook("input", INPUT, FILTER);
+    String input = hook("input", INPUT, KernelIds.CHAIN_POLICY);
     Protocols.icmpv6(rules.rule(input), Protocols.NEIGHBOUR_SOLICITATION).accept();
     Protocols.icmpv6(rules.rule(input), Protocols.NEIGHBOUR_ADVERTISEMENT).accept();
     rules.rule(input).inByName(DeviceNames.GATEWAY).drop();
@@ -226,9 +227,9 @@ final class BaseChains {
   private String replyMarking() {
     String chain = "mark-replies";
     if (rules.chain(chain)) {
-      rules.rule(chain).reply().setMark(Marks.REPLY, Marks.REPLY).accept();
-      rules.rule(chain).related().setMark(Marks.REPLY, Marks.REPLY).accept();
-      rules.rule(chain).setMark(Marks.REPLY, 0).accept();
+      rules.rule(chain).reply().setMark(KernelIds.MARK_REPLY, KernelIds.MARK_REPLY).accept();
+      rules.rule(chain).related().setMark(KernelIds.MARK_REPLY, KernelIds.MARK_REPLY).accept();
+      rules.rule(chain).setMark(KernelIds.MARK_REPLY, 0).accept();
     }
     return chain;
   }

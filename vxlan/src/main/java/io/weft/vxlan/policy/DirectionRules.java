@@ -9,6 +9,7 @@ import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.FilterPolicy;
 import io.weft.vxlan.desired.IpBlock;
+import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.NamedPort;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
@@ -160,7 +161,7 @@ final class DirectionRules {
   private void acceptReplies(String chain) {
     // Replies only, not all that is established: revoking a rule also cuts its connections.
     if (bridged && layout.kernel().conntrack() == KernelSupport.Conntrack.BR_NETFILTER) {
-      rules.rule(chain).has(Field.MARK, Marks.REPLY, Marks.REPLY).accept();
+      rules.rule(chain).has(Field.MARK, KernelIds.MARK_REPLY, KernelIds.MARK_REPLY).accept();
     } else {
       rules.rule(chain).reply().accept();
       rules.rule(chain).related().accept();

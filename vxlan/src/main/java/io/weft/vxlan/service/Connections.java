@@ -5,6 +5,7 @@ import io.weft.vxlan.conntrack.ConntrackEntry;
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.IpBlock;
+import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.ip.IpAddress;
@@ -103,7 +104,7 @@ final class Connections {
     Set<Admission> now = admissions(networks);
     if (!admissions(applied).containsAll(now)) {
       delete(
-          new Conntrack.Filter(0, ServiceRuleset.PUBLISHED, 0, 0),
+          new Conntrack.Filter(0, KernelIds.CONNMARK_PUBLISHED, 0, 0),
           entry -> now.stream().anyMatch(port -> port.denies(entry)));
     }
   }

@@ -7,12 +7,10 @@ import static io.weft.vxlan.nftables.Field.DESTINATION_PORT;
 import static io.weft.vxlan.nftables.Field.MARK;
 import static io.weft.vxlan.nftables.Field.PROTOCOL;
 import static io.weft.vxlan.nftables.Field.SOURCE_MAC;
-import static io.weft.vxlan.service.ServiceRuleset.OPEN;
-import static io.weft.vxlan.service.ServiceRuleset.PRESERVED;
-import static io.weft.vxlan.service.ServiceRuleset.PUBLISHED;
 
 import io.weft.vxlan.conntrack.ConntrackEntry;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.desired.ReturnPaths;
 import io.weft.vxlan.desired.ServiceNetwork;
@@ -22,7 +20,6 @@ import io.weft.vxlan.nftables.RuleWriter;
 import io.weft.vxlan.nftables.Ruleset;
 import io.weft.vxlan.nftables.SetElement;
 import io.weft.vxlan.nftables.TableChange;
-import io.weft.vxlan.policy.Marks;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,9 +33,6 @@ final class ReturnRules {
   /** The mark bits that hold the end of a remote gateway's IPv4 address. */
   private static final int GATEWAY_BITS = 0xFF8F_0FFF;
 
-  /** After br_netfilter and the host's mangle rules, and before policy marks replies. */
-  private static final int PRIORITY = 900;
-
   private static final String BASE = "returns";
 
   private ReturnRules() {}
@@ -48,7 +42,11 @@ final class ReturnRules {
     String chain = "preserve-client";
     rules.rule(chain).fromHost().leave();
     rules.rule(chain).inByName(DeviceNames.BRIDGE).leave();
-    rules.rule(chain).nat().markConnection(PRESERVED, PRESERVED).end();
+    rules
+        .rule(chain)
+        .nat()
+        .markConnection(KernelIds.CONNMARK_PRESERVED, KernelIds.CONNMARK_PRESERVED)
+        .end();
     rules.rule(entry).jump(chain);
   }
 
@@ -57,13 +55,13 @@ final class ReturnRules {
     if (vnis.isEmpty()) {
       return;
     }
-    rules.chain(BASE, TableChange.PREROUTING, PRIORITY);
+    rules.chain(BASE, TableChange.PREROUTING, KernelIds.CHAIN_SERVICE_RETURN);
     for (int vni : vnis) {
       String chain = BASE + "-" + vni;
       rules.rule(BASE).inByName(DeviceNames.bridge(vni) + '\0').jump(chain);
       rules
           .rule(chain)
-          .has(CONNECTION_MARK, PRESERVED, PRESERVED)
+          .has(CONNECTION_MARK, KernelIds.CONNMARK_PRESERVED, KernelIds.CONNMARK_PRESERVED)
           .reply()
           .in(backends(vni))
           .nat()
@@ -82,7 +80,10 @@ final class ReturnRules {
       rules
           .rule(sourceNat)
           .family(ipv6)
-          .has(CONNECTION_MARK, PUBLISHED | PRESERVED, PRESERVED)
+          .has(
+              CONNECTION_MARK,
+              KernelIds.CONNMARK_PUBLISHED | KernelIds.CONNMARK_PRESERVED,
+              KernelIds.CONNMARK_PRESERVED)
           .nat()
           .keepSource(ipv6);
     }
@@ -91,10 +92,17 @@ final class ReturnRules {
   static void bridge(Ruleset rules, List<ServiceNetwork> networks) {
     for (int vni : withBackends(networks)) {
       String chain = BASE + "-" + vni;
-      rules.chain(BASE, TableChange.PREROUTING, PRIORITY);
-      rules.rule(BASE).has(MARK, PRESERVED, PRESERVED).in(backends(vni)).jump(chain);
-      rules.rule(chain).nat().toMacOfMark(~(Marks.REPLY | OPEN), gateways(vni));
-      rules.rule(chain).setMark(~Marks.REPLY, 0).accept();
+      rules.chain(BASE, TableChange.PREROUTING, KernelIds.CHAIN_SERVICE_RETURN);
+      rules
+          .rule(BASE)
+          .has(MARK, KernelIds.CONNMARK_PRESERVED, KernelIds.CONNMARK_PRESERVED)
+          .in(backends(vni))
+          .jump(chain);
+      rules
+          .rule(chain)
+          .nat()
+          .toMacOfMark(~(KernelIds.MARK_REPLY | KernelIds.CONNMARK_OPEN), gateways(vni));
+      rules.rule(chain).setMark(~KernelIds.MARK_REPLY, 0).accept();
     }
   }
 
@@ -119,13 +127,17 @@ final class ReturnRules {
                         ServiceRuleset.port(port.first())));
               }
             });
-    all.add(gateway(vni, PUBLISHED | PRESERVED, paths.localGateway()));
+    all.add(
+        gateway(
+            vni,
+            KernelIds.CONNMARK_PUBLISHED | KernelIds.CONNMARK_PRESERVED,
+            paths.localGateway()));
     paths
         .remoteGateways()
         .forEach(
             (ip, mac) -> {
               int mark =
-                  PRESERVED
+                  KernelIds.CONNMARK_PRESERVED
                       | Integer.expand(ByteBuffer.wrap(ip.getAddress()).getInt(), GATEWAY_BITS);
               all.add(
                   SetElement.of(marks(vni).name(), mac.octets())

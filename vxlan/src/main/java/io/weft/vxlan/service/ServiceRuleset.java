@@ -14,6 +14,7 @@ import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.IpBlock;
+import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.ip.IpAddress;
@@ -57,22 +58,6 @@ final class ServiceRuleset {
   static final String REFUSED = "refused";
   static final String ACCEPTED = "accepted";
 
-  /** Connection mark of an open connection that counts for least connections. */
-  static final int OPEN = 0x0010_0000;
-
-  /** Connection mark of a connection to a published port. */
-  static final int PUBLISHED = 0x0020_0000;
-
-  /** Connection mark of one that keeps its client's address; see {@link ReturnRules}. */
-  static final int PRESERVED = 0x0040_0000;
-
-  /** After policy and before defragmentation. */
-  private static final int EARLY = -440;
-
-  // Ahead of iptables and kube-proxy.
-  private static final int DNAT_PRIORITY = -110;
-  private static final int SNAT_PRIORITY = 90;
-
   private static final int TCP = PortRange.Protocol.TCP.number();
   private static final int UDP = PortRange.Protocol.UDP.number();
   private static final int FIN = 1;
@@ -94,7 +79,7 @@ final class ServiceRuleset {
   /** Hairpin mode would also return an endpoint's broadcasts to it. */
   static Ruleset bridge(List<ServiceNetwork> networks) {
     Ruleset rules = new Ruleset(BRIDGE);
-    rules.chain("forward", TableChange.FORWARD, EARLY);
+    rules.chain("forward", TableChange.FORWARD, KernelIds.CHAIN_SERVICE_EARLY);
     rules.rule("forward").has(Field.DESTINATION_MAC_FIRST_BYTE, 1, 1).in(SAME_PORT).drop();
     ReturnRules.bridge(rules, networks);
     return rules;
@@ -106,8 +91,14 @@ final class ServiceRuleset {
     repeatZones(rules, networks, zones);
     destinationNat(rules, "prerouting", TableChange.PREROUTING, IIFNAME);
     destinationNat(rules, "output", TableChange.OUTPUT, OIFNAME);
-    rules.natChain("postrouting", TableChange.POSTROUTING, SNAT_PRIORITY);
-    rules.rule("postrouting").has(CONNECTION_MARK, PUBLISHED | PRESERVED, PUBLISHED).masquerade();
+    rules.natChain("postrouting", TableChange.POSTROUTING, KernelIds.CHAIN_SERVICE_SNAT);
+    rules
+        .rule("postrouting")
+        .has(
+            CONNECTION_MARK,
+            KernelIds.CONNMARK_PUBLISHED | KernelIds.CONNMARK_PRESERVED,
+            KernelIds.CONNMARK_PUBLISHED)
+        .masquerade();
     for (boolean ipv6 : FAMILIES) {
       rules.rule("postrouting").family(ipv6).in(hairpins(ipv6)).nat().fromOriginalDestination(ipv6);
       rules.rule(LOCAL).family(ipv6).nat().dispatch(published(ipv6));
@@ -132,7 +123,7 @@ final class ServiceRuleset {
    */
   private static void repeatZones(
       Ruleset rules, List<ServiceNetwork> networks, Map<Integer, Integer> zones) {
-    rules.chain("early", TableChange.PREROUTING, EARLY);
+    rules.chain("early", TableChange.PREROUTING, KernelIds.CHAIN_SERVICE_EARLY);
     for (ServiceNetwork network : networks) {
       Integer zone = zones.get(network.vni());
       if (zone != null && !network.gateway()) {
@@ -142,7 +133,7 @@ final class ServiceRuleset {
   }
 
   private static void destinationNat(Ruleset rules, String chain, int hook, Field device) {
-    rules.natChain(chain, hook, DNAT_PRIORITY);
+    rules.natChain(chain, hook, KernelIds.CHAIN_SERVICE_DNAT);
     FAMILIES.forEach(
         ipv6 -> rules.rule(chain).family(ipv6).in(addresses(ipv6, device)).jump(VIRTUAL));
     // Nothing from ::1 can leave the host. Refused, a client of localhost tries 127.0.0.1.
@@ -159,11 +150,17 @@ final class ServiceRuleset {
     String chain = "observe";
     for (int hook : List.of(TableChange.INPUT, TableChange.POSTROUTING)) {
       String base = chain + "-" + hook;
-      rules.chain(base, hook, SNAT_PRIORITY);
+      rules.chain(base, hook, KernelIds.CHAIN_SERVICE_SNAT);
       rules.rule(base).protocol(TCP).has(TCP_FLAGS, FIN | SYN | RST, 0).accept();
       rules.rule(base).protocol(TCP).afterDnat().jump(chain);
     }
-    rules.rule(chain).protocol(TCP).has(TCP_FLAGS, SYN, 0).nat().markConnection(OPEN, 0).end();
+    rules
+        .rule(chain)
+        .protocol(TCP)
+        .has(TCP_FLAGS, SYN, 0)
+        .nat()
+        .markConnection(KernelIds.CONNMARK_OPEN, 0)
+        .end();
     for (boolean ipv6 : FAMILIES) {
       Field backend = Field.source(ipv6);
       Supplier<RuleWriter> reply = () -> rules.rule(chain).family(ipv6).protocol(TCP).reply();
@@ -249,7 +246,11 @@ final class ServiceRuleset {
       if (frontend.preserveClient()) {
         ReturnRules.markOutsideClients(part.rules, entry);
       }
-      part.rules.rule(entry).nat().markConnection(PUBLISHED, PUBLISHED).jump(chain);
+      part.rules
+          .rule(entry)
+          .nat()
+          .markConnection(KernelIds.CONNMARK_PUBLISHED, KernelIds.CONNMARK_PUBLISHED)
+          .jump(chain);
     }
     byte[] protocol = {(byte) frontend.protocol().number()};
     for (HostPort host : frontend.published()) {
@@ -300,7 +301,7 @@ final class ServiceRuleset {
     Supplier<RuleWriter> rule =
         () -> part.rules.rule(chain).family(ipv6).protocol(frontend.protocol().number());
     if (frontend.algorithm() == Frontend.Algorithm.LEAST_CONNECTIONS) {
-      rule.get().nat().markConnection(OPEN, OPEN).end();
+      rule.get().nat().markConnection(KernelIds.CONNMARK_OPEN, KernelIds.CONNMARK_OPEN).end();
     }
     if (!catchUp.slots().isEmpty()) {
       rule.get()

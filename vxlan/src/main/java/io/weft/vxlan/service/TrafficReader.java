@@ -3,6 +3,7 @@ package io.weft.vxlan.service;
 import io.weft.vxlan.conntrack.Conntrack;
 import io.weft.vxlan.conntrack.ConntrackEntry;
 import io.weft.vxlan.desired.Frontend;
+import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.desired.ServiceTraffic;
 import io.weft.vxlan.ip.IpPort;
@@ -69,7 +70,7 @@ public final class TrafficReader {
 
   private static Map<IpPort, Integer> countOpen(Kernel host) {
     return host.conntrack()
-        .dump(new Conntrack.Filter(0, ServiceRuleset.OPEN, 0, 0))
+        .dump(new Conntrack.Filter(0, KernelIds.CONNMARK_OPEN, 0, 0))
         .collect(Collectors.toMap(ConntrackEntry::translatedDestination, _ -> 1, Integer::sum));
   }
 }

@@ -151,12 +151,12 @@ abstract class HostNetworkingContract {
     attach(2);
     inside.change(new KernelChange.SetUp("eth2", false));
     apply(Scope.CHANGES);
-    assertThat(managers.needsRetry()).isTrue();
+    assertThat(managers.needsPolling()).isTrue();
     assertThat(inside.routes()).extracting(Route::device).containsOnly("eth1");
     inside.change(new KernelChange.SetUp("eth2", true));
     apply(Scope.DRIFT);
     assertThat(inside.routes()).extracting(Route::device).containsOnly("eth1", "eth2");
-    assertThat(managers.needsRetry()).isFalse();
+    assertThat(managers.needsPolling()).isFalse();
   }
 
   @Test
