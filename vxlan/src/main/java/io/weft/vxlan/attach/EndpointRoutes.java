@@ -9,6 +9,7 @@ import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.Manager;
+import io.weft.vxlan.driver.Managers;
 import io.weft.vxlan.driver.Scope;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.ffi.MissingCapabilityException;
@@ -40,11 +41,6 @@ public final class EndpointRoutes implements Manager {
 
   /** Bounds how long an audit can delay an attach. */
   private static final int AUDITS_PER_PASS = 32;
-
-  /**
-   * An endpoint can cause failures itself, so after this many only a change or an audit retries.
-   */
-  private static final int PROMPT_ATTEMPTS = 10;
 
   private record Target(
       Map<IpPrefix, InetAddress> nextHops, List<IpPrefix> gateway, boolean exported) {
@@ -146,7 +142,7 @@ public final class EndpointRoutes implements Manager {
     for (int i = 0; i < audits && !unaudited.isEmpty(); i++) {
       dirty.add(unaudited.removeFirst());
     }
-    dirty.removeIf(this::reconcile);
+    dirty.removeIf(id -> reconcile(id) || (scope != Scope.CHANGES && retriesExhausted(id)));
     return ApplyReport.UNCHANGED.and(List.copyOf(failures.values()));
   }
 
@@ -224,6 +220,11 @@ public final class EndpointRoutes implements Manager {
     }
   }
 
+  /** An endpoint can cause failures itself, so in the end only a change or an audit retries. */
+  private boolean retriesExhausted(long id) {
+    return ++namespace(id).failedAttempts >= Managers.PROMPT_RETRIES;
+  }
+
   /** Returns false if it must be repeated. */
   private boolean reconcile(long id) {
     failures.remove(id);
@@ -238,7 +239,7 @@ public final class EndpointRoutes implements Manager {
       if (!namespace.members.isEmpty()) {
         String endpoint = namespace.members.getFirst().id;
         failures.put(id, new ApplyFailure(null, "endpoint " + endpoint + ": " + e.getMessage()));
-        return ++namespace.failedAttempts >= PROMPT_ATTEMPTS;
+        return false;
       }
     }
     namespace.mayHaveRoutes = needed;

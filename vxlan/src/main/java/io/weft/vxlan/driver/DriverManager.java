@@ -30,6 +30,11 @@ public final class DriverManager implements Manager {
 
   /** Neither iptables-legacy nor the first packet under a new key causes a notification. */
   @Override
+  public boolean guardsOthers() {
+    return false;
+  }
+
+  @Override
   public boolean needsPolling() {
     return plane.needsPolling()
         || (last != null && !last.settled().byDefault())

@@ -13,9 +13,14 @@ public interface Manager {
   /** Applies what has changed and repairs drift. It is idempotent (INV-NET-3). */
   ApplyReport apply(DesiredState desired, Scope scope);
 
-  /** Whether a failure fails the plan, and an exception ends the pass. */
+  /** Whether a failure fails the plan. */
   default boolean critical() {
     return true;
+  }
+
+  /** Whether later managers would fail open without it, so that an exception ends the pass. */
+  default boolean guardsOthers() {
+    return critical();
   }
 
   /** The part of the state that later managers may apply, given this one's result. */

@@ -13,7 +13,11 @@ import org.slf4j.LoggerFactory;
 public final class Managers {
   private static final Logger LOG = LoggerFactory.getLogger(Managers.class);
 
+  /** After this many, a manager that is not critical is retried only with other passes. */
+  public static final int PROMPT_RETRIES = 10;
+
   private final List<Manager> managers;
+  private final Map<String, Integer> failedChecks = new TreeMap<>();
 
   /** The least scope of the next pass, for each manager whose last one failed or was skipped. */
   private final Map<String, Scope> owed = new TreeMap<>();
@@ -30,10 +34,21 @@ public final class Managers {
     managers.forEach(manager -> owe(manager, scope));
     ApplyReport total = ApplyReport.UNCHANGED;
     DesiredState admitted = desired;
+    RuntimeException deferred = null;
     for (Manager manager : managers) {
-      ApplyReport report = run(manager, admitted);
-      admitted = manager.admit(admitted, report);
-      total = total.and(manager.critical() ? report : degrade(manager, report));
+      try {
+        ApplyReport report = run(manager, admitted);
+        admitted = manager.admit(admitted, report);
+        total = total.and(manager.critical() ? report : degrade(manager, report, scope));
+      } catch (RuntimeException e) {
+        if (manager.guardsOthers()) {
+          throw deferred == null ? e : deferred;
+        }
+        deferred = e;
+      }
+    }
+    if (deferred != null) {
+      throw deferred;
     }
     return total;
   }
@@ -60,7 +75,12 @@ public final class Managers {
     }
   }
 
-  private ApplyReport degrade(Manager manager, ApplyReport report) {
+  private ApplyReport degrade(Manager manager, ApplyReport report, Scope scope) {
+    if (report.complete()) {
+      failedChecks.remove(manager.name());
+    } else if (scope != Scope.CHANGES) {
+      failedChecks.merge(manager.name(), 1, Integer::sum);
+    }
     String cause = report.complete() ? null : report.failures().getFirst().text();
     if (cause != null && !cause.equals(degraded.get(manager.name()))) {
       LOG.warn("event={}-incomplete cause=\"{}\"", manager.name(), cause);
@@ -69,9 +89,10 @@ public final class Managers {
     return new ApplyReport(report.found(), report.damage(), List.of());
   }
 
-  /** Whether the last pass left work undone. */
+  /** Whether the last pass left work that is worth retrying promptly. */
   public boolean needsRetry() {
-    return !owed.isEmpty();
+    return owed.keySet().stream()
+        .anyMatch(name -> failedChecks.getOrDefault(name, 0) < PROMPT_RETRIES);
   }
 
   /** Why each failing manager that is not critical failed, by name. Thread-safe. */

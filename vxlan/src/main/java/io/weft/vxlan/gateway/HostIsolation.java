@@ -6,6 +6,7 @@ import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.Manager;
+import io.weft.vxlan.driver.Managers;
 import io.weft.vxlan.driver.Scope;
 import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.kernel.Kernel;
@@ -59,6 +60,7 @@ public final class HostIsolation implements Manager {
   private final TableReconciler inet;
   private final int floodLimit;
   private boolean installed;
+  private int failures;
   private @Nullable RuntimeException unsupported;
 
   /** Allows each endpoint this many flooded frames per second; 0 for any number. */
@@ -95,7 +97,7 @@ public final class HostIsolation implements Manager {
           ? ApplyReport.repaired(List.of("the table " + TABLE + " was modified or deleted"))
           : ApplyReport.UNCHANGED;
     } catch (LibcException | NetlinkException e) {
-      unsupported = e;
+      unsupported = ++failures >= Managers.PROMPT_RETRIES ? e : null;
       throw e;
     }
   }

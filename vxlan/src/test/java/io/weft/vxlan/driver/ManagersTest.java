@@ -31,6 +31,11 @@ class ManagersTest {
       }
 
       @Override
+      public boolean guardsOthers() {
+        return name.equals("policy");
+      }
+
+      @Override
       public ApplyReport apply(DesiredState desired, Scope scope) {
         calls.add(name + " " + scope);
         if (name.equals(failing)) {
@@ -57,6 +62,25 @@ class ManagersTest {
         .containsExactly("optional DRIFT", "policy CHANGES", "driver CHANGES");
     assertThat(managers.degraded()).isEmpty();
     assertThat(managers.needsRetry()).isFalse();
+  }
+
+  @Test
+  void aLastingOptionalFailureStaysReportedWithoutPolling() {
+    for (int i = 0; i < Managers.PROMPT_RETRIES; i++) {
+      assertThat(managers.needsRetry()).isTrue();
+      pass("optional", Scope.DRIFT);
+    }
+    assertThat(managers.needsRetry()).isFalse();
+    assertThat(managers.degraded()).containsOnlyKeys("optional");
+    assertThat(pass("", Scope.CHANGES)).contains("optional DRIFT");
+  }
+
+  @Test
+  void aDriverExceptionDoesNotSkipLaterManagers() {
+    failing = "driver";
+    Managers two = new Managers(List.of(manager("driver"), manager("optional")));
+    assertThatThrownBy(() -> two.apply(PLAN, Scope.DRIFT)).hasMessage("refused");
+    assertThat(calls).containsExactly("driver DRIFT", "optional DRIFT");
   }
 
   @Test

@@ -160,6 +160,20 @@ abstract class HostNetworkingContract {
   }
 
   @Test
+  void anInterfaceThatStaysDownIsLeftToTheResync() {
+    attach(1);
+    attach(2);
+    inside.change(new KernelChange.SetUp("eth2", false));
+    for (int i = 0; i < Managers.PROMPT_RETRIES; i++) {
+      apply(Scope.DRIFT);
+    }
+    assertThat(managers.needsPolling()).isFalse();
+    inside.change(new KernelChange.SetUp("eth2", true));
+    apply(Scope.RESYNC);
+    assertThat(inside.routes()).extracting(Route::device).containsOnly("eth1", "eth2");
+  }
+
+  @Test
   void aRefusedRouteIsReportedAndRetried() {
     attach(1);
     IpPrefix lan = IpPrefix.parse("2001:db8::/64");
