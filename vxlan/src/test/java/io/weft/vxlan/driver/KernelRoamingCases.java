@@ -72,7 +72,8 @@ class KernelRoamingCases {
         apply(hosts.one, state(hosts, hosts.one, mtu, UDP, List.of(1, 2), 2));
         follow(hosts, state(hosts, hosts.two, mtu, UDP, List.of(1, 2), 2));
         pings.drain();
-        KernelHosts.rekey(hosts, mtu, UDP, 2);
+        apply(hosts.one, state(hosts, hosts.one, mtu, UDP, List.of(2), 2));
+        follow(hosts, keys(hosts, mtu, 2));
         hosts.two.plane().close();
         pings.awaitAnswers();
         sources = Map.of();
