@@ -77,6 +77,17 @@ class PolicyEnforcerTest {
   }
 
   @Test
+  void aPolicyGetsItsRulesWithItsFirstEndpoint() throws IOException {
+    String policy = DB.replace("app: db", "app: late");
+    rig.enforce(policy);
+    assertThat(host.sh("nft list chains bridge")).doesNotContain("chain policy-");
+    Pod late = rig.attach(host, Map.of("app", "late"));
+    rig.enforce(policy);
+    assertDelivery(web, late, ++nextPort, true);
+    assertDelivery(other, late, ++nextPort, false);
+  }
+
+  @Test
   void aNewOwnerInheritsNothingOnAHostThatMissedTheChange() throws IOException { // INV-POL-1
     rig.enforce(DB, DB.replace("ingress", "egress").replace("from", "to"));
     host.down = true;

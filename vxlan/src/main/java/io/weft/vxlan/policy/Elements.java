@@ -97,7 +97,7 @@ final class Elements {
   private void update(FilterNetwork before, FilterNetwork now) {
     now.addresses()
         .diff(before.addresses(), (ip, old, owner) -> updateAddress(before, ip, old, owner));
-    if (!now.policies().equals(before.policies())) {
+    if (ActivePolicies.changedForPorts(before, now)) {
       before.ports().values().forEach(port -> ofPort(before, port, contents::remove));
       now.ports().values().forEach(port -> ofPort(now, port, contents::add));
       return;

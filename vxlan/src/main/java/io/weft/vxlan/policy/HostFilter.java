@@ -118,7 +118,7 @@ public final class HostFilter implements AutoCloseable {
         !network.policies().isEmpty() || !previous.isolation(network).isEmpty(),
         // The zone comes before the first service, and goes after the last.
         state.servicesOf(vni).isPresent() || host.link(DeviceNames.SERVICES + vni).isPresent(),
-        network.policies(),
+        ActivePolicies.of(network, elements.contents()),
         network.gateway());
   }
 
