@@ -76,6 +76,7 @@ public final class DataPlaneWorker implements AutoCloseable {
   private ObjLongConsumer<Scope> timings = (_, _) -> {};
   private @Nullable Plan current;
   private Set<InetAddress> keysPending = Set.of();
+  private List<PlanFailure> reportedFailures = List.of();
   private volatile String lastFailure = "";
   private String lastRepairs = "";
   private long reportedNanos;
@@ -196,6 +197,13 @@ public final class DataPlaneWorker implements AutoCloseable {
   }
 
   private void detach(String endpointId) {
+    // An attach that this overtook would leave an interface with a freed address.
+    for (WireOrder order : List.copyOf(attaches)) {
+      if (order.endpointId().equals(endpointId)) {
+        attaches.remove(order);
+        attach(order, 0);
+      }
+    }
     String error = null;
     try {
       ports.detach(endpointId);
@@ -210,8 +218,8 @@ public final class DataPlaneWorker implements AutoCloseable {
     inCleanup.add(endpointId);
     cleanups.add(
         () -> {
-          inCleanup.remove(endpointId);
           task.run();
+          inCleanup.remove(endpointId);
         });
     wakeups.release();
   }
@@ -272,7 +280,7 @@ public final class DataPlaneWorker implements AutoCloseable {
 
   private void awaitWork() throws InterruptedException {
     if (queueDepth() == 0) {
-      long due = Math.min(schedule.nextCheckNanos(), traffic.nextNanos());
+      long due = Math.min(schedule.nextPassNanos(), traffic.nextNanos());
       var _ = wakeups.tryAcquire(due - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
     wakeups.drainPermits();
@@ -329,7 +337,8 @@ public final class DataPlaneWorker implements AutoCloseable {
         LOG.warn("event=dataplane-incomplete cause=\"{}\"", failure);
       }
     }
-    if (fresh || !keysPending.equals(pendingBefore)) {
+    if (fresh || !keysPending.equals(pendingBefore) || !failures.equals(reportedFailures)) {
+      reportedFailures = failures;
       inputs.accept(new HostInput.PlanApplied(plan.version(), failures, keysPending));
     }
   }

@@ -10,12 +10,18 @@ final class PassSchedule {
   /** The least time between drift checks, since Weft's own changes cause notifications too. */
   static final long DRIFT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The longest time, for sysctls and helper processes, which change without a notification. */
+  /** The longest time, for sysctls and kernel modules, which change without a notification. */
   static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   /** How long a check that is due yields to new plans. */
   static final long YIELD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+  /**
+   * The longest time without any pass, which restores the policy's holder and the bridges' sysctls.
+   */
+  static final long GUARD_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
+  private long guardNanos;
   private long checkedNanos;
   private long checkNanos;
   private long resyncNanos;
@@ -23,6 +29,7 @@ final class PassSchedule {
   private boolean retrying;
 
   PassSchedule(long now) {
+    guardNanos = now + GUARD_NANOS;
     checkedNanos = now;
     checkNanos = now + IDLE_NANOS;
     resyncNanos = now + DataPlane.RESYNC.toNanos();
@@ -38,7 +45,7 @@ final class PassSchedule {
 
   /** The pass to run now, or null. */
   synchronized @Nullable Scope take(long now, boolean newPlan) {
-    Scope scope = newPlan || entriesChanged ? Scope.CHANGES : null;
+    Scope scope = newPlan || entriesChanged || now >= guardNanos ? Scope.CHANGES : null;
     entriesChanged = false;
     if (now >= checkNanos + (newPlan ? YIELD_NANOS : 0)) {
       scope = Scope.DRIFT;
@@ -48,6 +55,9 @@ final class PassSchedule {
       }
       checkedNanos = now;
       checkNanos = Math.min(now + IDLE_NANOS, resyncNanos);
+    }
+    if (scope != null) {
+      guardNanos = now + GUARD_NANOS;
     }
     return scope;
   }
@@ -60,7 +70,7 @@ final class PassSchedule {
     }
   }
 
-  synchronized long nextCheckNanos() {
-    return checkNanos;
+  synchronized long nextPassNanos() {
+    return Math.min(checkNanos, guardNanos);
   }
 }

@@ -9,6 +9,7 @@ import io.weft.overlay.endpoint.WireOrder;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
+import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.DriverManager;
 import io.weft.vxlan.driver.Managers;
@@ -221,5 +222,29 @@ class DataPlaneWorkerTest {
             });
     assertThat(results)
         .containsExactly(new HostInput.Unwired("old", null), new HostInput.Wired(id, null));
+  }
+
+  @Test
+  void aDetachNeverOvertakesItsOwnAttach() throws Exception {
+    List<HostInput> results =
+        results(
+            41,
+            worker -> {
+              for (int i = 1; i <= 40; i++) {
+                worker.wire(order("e" + i));
+              }
+              worker.unwire("e40");
+            });
+    assertThat(results)
+        .containsSubsequence(new HostInput.Wired("e40", null), new HostInput.Unwired("e40", null));
+  }
+
+  @Test
+  void aSuccessfulRetryIsReported() throws Exception {
+    var once = new AtomicReference<>(List.of(new ApplyFailure("wfb7", "busy")));
+    assertThat(heard(2, () -> ApplyReport.UNCHANGED.and(once.getAndSet(List.of()))))
+        .containsExactly(
+            new HostInput.PlanApplied(1, List.of(new PlanFailure("wfb7", "busy"))),
+            new HostInput.PlanApplied(1, List.of()));
   }
 }

@@ -12,14 +12,17 @@ class PassScheduleTest {
   private final PassSchedule schedule = new PassSchedule(0);
 
   @Test
-  void anIdleHostRunsFourPassesAMinute() {
+  void anIdleHostRunsMostlyCheapPasses() {
     List<Scope> passes = new ArrayList<>();
-    while (schedule.nextCheckNanos() <= 60_000 * MILLI) {
-      long now = schedule.nextCheckNanos();
+    while (schedule.nextPassNanos() <= 60_000 * MILLI) {
+      long now = schedule.nextPassNanos();
       passes.add(schedule.take(now, false));
       schedule.finished(now, false, false);
     }
-    assertThat(passes).containsExactly(Scope.DRIFT, Scope.DRIFT, Scope.DRIFT, Scope.RESYNC);
+    assertThat(passes)
+        .hasSize(40)
+        .filteredOn(scope -> scope != Scope.CHANGES)
+        .containsExactly(Scope.DRIFT, Scope.DRIFT, Scope.DRIFT, Scope.RESYNC);
   }
 
   @Test
@@ -41,7 +44,7 @@ class PassScheduleTest {
     assertThat(schedule.take(5_000 * MILLI, false)).isEqualTo(Scope.DRIFT);
     schedule.notified(5_001 * MILLI, Scope.DRIFT);
     schedule.finished(5_002 * MILLI, false, false);
-    assertThat(schedule.nextCheckNanos()).isEqualTo(6_000 * MILLI);
+    assertThat(schedule.nextPassNanos()).isEqualTo(6_000 * MILLI);
   }
 
   @Test
