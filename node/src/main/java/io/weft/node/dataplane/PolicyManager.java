@@ -21,6 +21,7 @@ final class PolicyManager implements Manager {
   private final Consumer<HostInput> inputs;
   private final UnfilteredPorts unfiltered = new UnfilteredPorts();
   private @Nullable HostInput reported;
+  private boolean stale;
 
   PolicyManager(PolicyEnforcer enforcer, Consumer<HostInput> inputs) {
     this.enforcer = enforcer;
@@ -35,6 +36,7 @@ final class PolicyManager implements Manager {
   @Override
   public ApplyReport apply(DesiredState desired, Scope scope) {
     ApplyReport report = enforcer.apply(desired, scope);
+    stale = enforcer.isStale(desired);
     report(report.failures().stream().map(ApplyFailure::text).distinct().toList());
     return ApplyReport.repaired(report.found()).and(report.failures());
   }
@@ -66,6 +68,7 @@ final class PolicyManager implements Manager {
     HostInput state =
         new PolicyController.Enforcement(
             failures,
+            stale,
             enforcer
                 .weakness()
                 .map(weak -> Problem.warn("policy-weakened", weak.detail(), weak.remedy())));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.overlay.agent.names.NameController;
 import io.weft.overlay.agent.plan.PlanController;
+import io.weft.overlay.agent.policy.PolicyController;
 import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.EndpointOptions;
 import io.weft.overlay.endpoint.PlanFailure;
@@ -20,6 +21,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,6 +83,16 @@ class StalePeerTest {
     List<InetAddress> added = world.attached(1, "blue").record().ips();
     world.run(20_000);
     assertThat(unconfirmed()).isEqualTo(added);
+  }
+
+  @Test
+  void aPeerThatKeepsItsFormerRulesDoesNotConfirm() {
+    world.get(3).put(new PolicyController.Enforcement(List.of(), true, Optional.empty()));
+    List<InetAddress> added = world.attached(1, "blue").record().ips();
+    world.run(20_000);
+    assertThat(unconfirmed()).isEqualTo(added);
+    world.get(3).put(new PolicyController.Enforcement(List.of(), false, Optional.empty()));
+    world.until("host 3 confirms", () -> unconfirmed().isEmpty());
   }
 
   @Test

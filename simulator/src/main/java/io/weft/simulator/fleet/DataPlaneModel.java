@@ -1,10 +1,12 @@
 package io.weft.simulator.fleet;
 
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.policy.PolicyController;
 import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.vxlan.desired.DesiredState;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,7 @@ final class DataPlaneModel {
   private final RandomGenerator random;
   private @Nullable Plan next;
   private long busyUntilNanos;
+  private boolean rulesStale;
 
   DataPlaneModel(Machine host, long life, RandomGenerator random) {
     this.host = host;
@@ -51,6 +54,10 @@ final class DataPlaneModel {
     List<PlanFailure> failures = host.kernel().apply(plan.desired());
     host.world().trace().add(plan.version());
     host.environment().monitor().applied(host.number(), plan.desired());
+    if (rulesStale != host.kernel().features().filter().isStale()) {
+      rulesStale = !rulesStale;
+      host.put(life, new PolicyController.Enforcement(List.of(), rulesStale, Optional.empty()));
+    }
     host.put(life, new HostInput.PlanApplied(plan.version(), failures));
   }
 

@@ -38,6 +38,7 @@ final class FilterModel {
   private @Nullable HostFilter filter;
   private DesiredPolicy applied = DesiredPolicy.NONE;
   private long highestRevision;
+  private boolean stale;
 
   FilterModel(ModelKernel kernel) {
     this.kernel = kernel;
@@ -51,11 +52,17 @@ final class FilterModel {
     if (filter == null) {
       filter = new HostFilter(kernel, SUPPORT);
     }
-    if (!filter.refuses(desired.policy())) {
+    stale = filter.refuses(desired.policy());
+    if (!stale) {
       applied = desired.policy();
       highestRevision = Math.max(highestRevision, applied.revision());
     }
     return filter.apply(desired);
+  }
+
+  /** Whether the last plan was older than the rules, and left them alone. */
+  boolean isStale() {
+    return stale;
   }
 
   /** Rises with each change. */

@@ -55,6 +55,11 @@ public final class HostFilter implements AutoCloseable {
     return sets.refuses(desired);
   }
 
+  /** Whether older rules still decide after these were applied. */
+  boolean isStale(DesiredPolicy desired) {
+    return refuses(desired) || !elements.contents().of(SetNames.MIGRATING).isEmpty();
+  }
+
   String portOf(String device) {
     return gateways.portOf(device);
   }

@@ -68,6 +68,13 @@ public final class PolicyEnforcer implements AutoCloseable {
     return report;
   }
 
+  /** Whether a previous agent's rules may still decide, although this state was just applied. */
+  public boolean isStale(DesiredState state) {
+    return (onHost != null && hostSide())
+        ? onHost.isStale(state.policy())
+        : !state.settled().byDefault();
+  }
+
   /** Probes rarely, since a kernel that lacks a module runs modprobe each time. */
   private void followModules(DesiredState state, Scope scope) {
     if (kernel.bridgeTables() && !kernel.hostSide()) {

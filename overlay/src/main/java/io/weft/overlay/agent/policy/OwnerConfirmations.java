@@ -75,6 +75,7 @@ public final class OwnerConfirmations implements Controller {
   private long sequence;
   private long confirmedByAll;
   private long appliedVersion;
+  private boolean rulesStale;
   private int inFlight;
   private long dueNanos = Long.MAX_VALUE;
 
@@ -87,6 +88,7 @@ public final class OwnerConfirmations implements Controller {
 
   @Override
   public void subscribe(Bus bus) {
+    bus.on(PolicyController.Enforcement.class, state -> rulesStale = state.stale());
     bus.on(
         HostInput.PlanApplied.class,
         p -> appliedVersion = p.failures().isEmpty() ? p.version() : -1);
@@ -265,7 +267,8 @@ public final class OwnerConfirmations implements Controller {
 
   private void respond(RpcController.Request request) {
     boolean confirmed =
-        appliedVersion == context.planVersion()
+        !rulesStale
+            && appliedVersion == context.planVersion()
             && new String(request.payload(), StandardCharsets.UTF_8)
                 .lines()
                 .allMatch(line -> isPlanned(request.peer(), line));

@@ -17,14 +17,15 @@ public final class PolicyController implements Controller {
    * The current state of enforcement.
    *
    * @param failures why rules could not be updated; empty if all are in force
+   * @param stale whether a previous agent's rules were deliberately left in force
    * @param weakness what the kernel cannot guarantee
    */
-  public record Enforcement(List<String> failures, Optional<Problem> weakness)
+  public record Enforcement(List<String> failures, boolean stale, Optional<Problem> weakness)
       implements HostInput {}
 
   private final HostContext context;
   private final RegistryReplica replica;
-  private Enforcement state = new Enforcement(List.of(), Optional.empty());
+  private Enforcement state = new Enforcement(List.of(), false, Optional.empty());
 
   public PolicyController(Cluster cluster) {
     context = cluster.context();
