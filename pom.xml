@@ -40,10 +40,14 @@
   <modules>
     <module>security</module>
     <module>gossip</module>
+    <module>linux</module>
     <module>vxlan</module>
+    <module>hostnet</module>
     <module>overlay/raft-engine</module>
     <module>overlay</module>
     <module>node</module>
+    <module>runtimes</module>
+    <module>lab</module>
     <module>kubernetes</module>
     <module>simulator</module>
     <module>chaos</module>
@@ -87,6 +91,8 @@
     <testcontainers.version>2.0.5</testcontainers.version>
     <!-- Tests run much code a few times each: the optimising compiler would cost more than it gains. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm>
+    <!-- Test helpers that two modules share. A test jar would make the launcher's build compile tests. -->
+    <test.fixtures>src/fixtures/java</test.fixtures>
     <!-- The quick suite; see "Test tiers" in CONTRIBUTING.md. -->
     <excludedGroups>ci,slow</excludedGroups>
     <!-- Modules whose tests start real agents use one fork: the agents need the other CPUs. -->
@@ -340,6 +346,9 @@
           <version>3.1.0</version>
           <configuration>
             <java>
+              <includes>
+                <include>src/*/java/**/*.java</include>
+              </includes>
               <googleJavaFormat>
                 <version>${google-java-format.version}</version>
               </googleJavaFormat>
@@ -364,6 +373,7 @@
             <configuration>
               <sources>
                 <source>${maven.multiModuleProjectDirectory}/testing/java</source>
+                <source>${test.fixtures}</source>
               </sources>
               <resources>
                 <resource>

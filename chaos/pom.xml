@@ -22,6 +22,11 @@
   <dependencies>
     <dependency>
       <groupId>io.weft</groupId>
+      <artifactId>weft-lab</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.weft</groupId>
       <artifactId>weft-simulator</artifactId>
       <version>${project.version}</version>
     </dependency>

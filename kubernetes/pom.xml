@@ -20,6 +20,12 @@
   <dependencies>
     <dependency>
       <groupId>io.weft</groupId>
+      <artifactId>weft-runtimes</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.weft</groupId>
       <artifactId>weft-node</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -12,13 +12,18 @@
 
   <artifactId>weft-node</artifactId>
   <name>Weft node</name>
-  <description>The process on each host: wiring, API, command line, lab.</description>
+  <description>The process on each host: the agent, its API and the CLI.</description>
 
   <properties>
     <forkCount>1</forkCount>
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>io.weft</groupId>
+      <artifactId>weft-hostnet</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <dependency>
       <groupId>io.weft</groupId>
       <artifactId>weft-overlay</artifactId>
@@ -36,11 +41,6 @@
       <groupId>org.jline</groupId>
       <artifactId>jline-terminal-ffm</artifactId>
       <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.networknt</groupId>
-      <artifactId>json-schema-validator</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

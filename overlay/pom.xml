@@ -17,6 +17,12 @@
   <dependencies>
     <dependency>
       <groupId>io.weft</groupId>
+      <artifactId>weft-hostnet</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.weft</groupId>
       <artifactId>weft-security</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -17,6 +17,11 @@
   <dependencies>
     <dependency>
       <groupId>io.weft</groupId>
+      <artifactId>weft-hostnet</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.weft</groupId>
       <artifactId>weft-overlay</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -12,7 +12,7 @@
 
   <artifactId>weft-vxlan</artifactId>
   <name>Weft data plane</name>
-  <description>Netlink, VXLAN, ESP and the reconciler.</description>
+  <description>VXLAN, ESP and the reconciler.</description>
 
   <properties>
     <!-- The ciphers need the optimising compiler, and so does a hot path that allocates nothing. -->
@@ -20,6 +20,11 @@
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>io.weft</groupId>
+      <artifactId>weft-linux</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>

@@ -6,7 +6,7 @@ import io.weft.chaos.cluster.HostNetwork;
 import io.weft.chaos.traffic.Conversation;
 import io.weft.chaos.traffic.Conversation.Party;
 import io.weft.chaos.traffic.Pace;
-import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.linux.netns.NetworkNamespace;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -15,7 +15,7 @@ import io.weft.chaos.run.Hold;
 import io.weft.chaos.run.RoundResult;
 import io.weft.chaos.run.RunFolder;
 import io.weft.chaos.run.RunPlan;
-import io.weft.node.lab.Lab;
+import io.weft.lab.Lab;
 import io.weft.simulator.checker.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.weft.chaos;
 
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.api.ApiClient;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.concurrent.Callable;

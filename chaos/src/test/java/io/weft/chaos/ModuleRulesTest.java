@@ -3,6 +3,7 @@ package io.weft.chaos;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.theClass;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -12,20 +13,21 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.weft.lab.FrameTap;
+import io.weft.lab.Lab;
+import io.weft.lab.NatOptions;
+import io.weft.linux.ffi.NativeHeap;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.cli.OldGeneration;
 import io.weft.node.cli.WeftMain;
-import io.weft.node.lab.FrameTap;
-import io.weft.node.lab.Lab;
-import io.weft.node.lab.NatOptions;
+import io.weft.overlay.registry.state.RegistryData;
 import io.weft.raft.LogClock;
 import io.weft.raft.RaftRuntime;
 import io.weft.raft.store.Disk;
 import io.weft.raft.store.testing.MemoryDisk;
 import io.weft.security.PublicApi;
-import io.weft.vxlan.ffi.NativeHeap;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -44,7 +46,8 @@ class ModuleRulesTest {
 
   @Test
   void every_module_below_is_seen() {
-    for (String module : new String[] {"security", "gossip", "vxlan", "overlay", "simulator"}) {
+    for (String module :
+        "security gossip linux vxlan hostnet overlay node runtimes lab simulator".split(" ", -1)) {
       assertThat(classes.stream().anyMatch(in(module))).as("classes of module " + module).isTrue();
     }
   }
@@ -81,13 +84,32 @@ class ModuleRulesTest {
   }
 
   @Test
+  void packages_form_no_cycle() {
+    slices().matching("io.weft.(**)").should().beFreeOfCycles().check(classes);
+  }
+
+  @Test
+  void only_the_registry_touches_its_tables() {
+    noClasses()
+        .that(DescribedPredicate.not(in("overlay.registry")))
+        .should()
+        .dependOnClassesThat()
+        .belongToAnyOf(RegistryData.class)
+        .because("only committed commands may change replicated state")
+        .check(classes);
+  }
+
+  @Test
   void security_is_a_leaf() {
     onlySees("security", "it must know nothing of peers' liveness or the kernel", "security");
   }
 
   @Test
-  void vxlan_is_a_leaf() {
-    onlySees("vxlan", "the data plane must not know who is a member, nor of Raft", "vxlan");
+  void the_data_plane_is_layered() {
+    onlySees("linux", "it is a general library", "linux");
+    onlySees("hostnet", "it only applies desired state", "hostnet", "vxlan", "linux");
+    onlySees(
+        "vxlan", "the data plane must not know who is a member, nor of Raft", "vxlan", "linux");
   }
 
   @Test
@@ -97,7 +119,15 @@ class ModuleRulesTest {
 
   @Test
   void overlay_rests_on_what_lies_below_it() {
-    onlySees("overlay", "data goes one way", "overlay", "gossip", "security", "vxlan", "raft");
+    onlySees(
+        "overlay",
+        "data goes one way",
+        "overlay",
+        "gossip",
+        "security",
+        "vxlan",
+        "linux.ip",
+        "raft");
   }
 
   @Test
@@ -115,9 +145,7 @@ class ModuleRulesTest {
                 .and(
                     DescribedPredicate.not(
                         JavaClass.Predicates.resideInAnyPackage(
-                            "io.weft.vxlan.desired..",
-                            "io.weft.vxlan.ip",
-                            "io.weft.vxlan.collect"))))
+                            "io.weft.vxlan.desired..", "io.weft.vxlan.collect"))))
         .because("the planner is pure: it says what should be, never how it comes about")
         .check(classes);
   }
@@ -159,7 +187,9 @@ class ModuleRulesTest {
         "overlay",
         "gossip",
         "security",
+        "linux",
         "vxlan",
+        "hostnet",
         "raft",
         "node");
   }
@@ -183,14 +213,14 @@ class ModuleRulesTest {
         "node.cli",
         "node.table",
         "node.api",
-        "node.lab",
-        "vxlan.netns",
-        "vxlan.ffi",
-        "vxlan.netlink");
+        "lab",
+        "linux.netns",
+        "linux.ffi",
+        "linux.netlink");
     noClasses()
         .that(in("chaos").and(DescribedPredicate.not(in("chaos.underlay"))))
         .should()
-        .dependOnClassesThat(in("vxlan.ffi").or(in("vxlan.netlink")))
+        .dependOnClassesThat(in("linux.ffi").or(in("linux.netlink")))
         .because("only the shim between a host and its wire speaks to the kernel itself")
         .check(classes);
     noClasses()
@@ -198,7 +228,7 @@ class ModuleRulesTest {
             in("chaos")
                 .and(DescribedPredicate.not(in("chaos.containers").or(in("chaos.scenario")))))
         .should()
-        .dependOnClassesThat(in("node.lab"))
+        .dependOnClassesThat(in("lab"))
         .because("only the containers' wires have to be tapped here; a lab does it by a command")
         .check(classes);
     noClasses()
@@ -208,14 +238,14 @@ class ModuleRulesTest {
                     DescribedPredicate.not(
                         in("chaos.containers").or(in("chaos.traffic")).or(in("chaos.underlay")))))
         .should()
-        .dependOnClassesThat(in("vxlan"))
+        .dependOnClassesThat(in("linux"))
         .because("only taps, probes and endpoints' sockets are made in other namespaces")
         .check(classes);
     noClasses()
         .that(in("chaos"))
         .should()
         .dependOnClassesThat(
-            in("node.lab")
+            in("lab")
                 .and(
                     DescribedPredicate.not(
                         JavaClass.Predicates.belongToAnyOf(

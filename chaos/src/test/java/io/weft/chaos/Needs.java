@@ -3,7 +3,7 @@ package io.weft.chaos;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import io.weft.node.lab.Lab;
+import io.weft.lab.Lab;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.weft.chaos;
 
-import io.weft.vxlan.ffi.NativeBuffer;
+import io.weft.linux.ffi.NativeBuffer;
 
 /** What a planted fault has in place of encryption: all is copied, and all counts as authentic. */
 public final class PlainAead {

@@ -190,7 +190,7 @@ final class PlantedFaultsTest {
             "reuse",
             Mutant.of(
                 "an address keeps the permissions and the name of its former owner",
-                new DoesNothing("io.weft.vxlan.nftables.SetContents", "remove"),
+                new DoesNothing("io.weft.linux.nftables.SetContents", "remove"),
                 new DoesNothing(OVERLAY + "dns.Zone", "lambda$update$0")),
             "features",
             "none",
@@ -200,7 +200,8 @@ final class PlantedFaultsTest {
             "updates",
             Mutant.of(
                 "a replaced policy, a failed health check and a new next hop are ignored",
-                new Mutant.Answers(OVERLAY + "registry.RegistryState", "policyRevision()", 1),
+                new Mutant.Answers(
+                    OVERLAY + "registry.machine.RegistryState", "policyRevision()", 1),
                 new Mutant.StoreIsLost(OVERLAY + "agent.services.CheckRun", "finished", "failures"),
                 new Mutant.Answers("io.weft.vxlan.attach.EndpointRoutes$Target", "equals", 1)),
             "features",
@@ -215,7 +216,7 @@ final class PlantedFaultsTest {
             "twice",
             Mutant.of(
                 "a command that is sent twice takes effect twice",
-                new DoesNothing(OVERLAY + "registry.RegistryData", "remember")),
+                new DoesNothing(OVERLAY + "registry.state.RegistryData", "remember")),
             "names",
             "kill:leader",
             busy,
@@ -236,7 +237,7 @@ final class PlantedFaultsTest {
 
   private static Stream<Mutant.Edit> copies(String aead) {
     String type = "io.weft.vxlan.esp." + aead;
-    return Stream.of("seal(", "open(Lio/weft/vxlan/ffi/NativeBuffer;")
+    return Stream.of("seal(", "open(Lio/weft/linux/ffi/NativeBuffer;")
         .map(method -> new RunsInstead(type, method, PlainAead.class));
   }
 

@@ -7,7 +7,7 @@ import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.HostNetwork;
 import io.weft.chaos.underlay.Mischief;
 import io.weft.chaos.underlay.Shim;
-import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.linux.netns.NetworkNamespace;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

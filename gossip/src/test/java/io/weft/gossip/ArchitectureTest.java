@@ -92,6 +92,7 @@ class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(
+              "io.weft.linux..",
               "io.weft.vxlan..",
               "io.weft.overlay..",
               "io.weft.node..",

@@ -1,5 +1,6 @@
 package io.weft.kubernetes;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -9,7 +10,6 @@ import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.registry.Network;
-import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;

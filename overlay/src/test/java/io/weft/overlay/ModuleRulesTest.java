@@ -17,7 +17,7 @@ class ModuleRulesTest {
 
   /** What decides: everything but the engine's adapter and the ports. */
   private static final String[] CORES = {
-    "io.weft.overlay.registry",
+    "io.weft.overlay.registry..",
     "io.weft.overlay.ipam..",
     "io.weft.overlay.planner..",
     "io.weft.overlay.records..",
@@ -42,14 +42,15 @@ class ModuleRulesTest {
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(
+              "io.weft.hostnet..",
               "io.weft.vxlan",
               "io.weft.vxlan.attach..",
               "io.weft.vxlan.driver..",
               "io.weft.vxlan.esp..",
-              "io.weft.vxlan.ffi..",
+              "io.weft.linux.ffi..",
               "io.weft.vxlan.kernel..",
-              "io.weft.vxlan.netlink..",
-              "io.weft.vxlan.netns..",
+              "io.weft.linux.netlink..",
+              "io.weft.linux.netns..",
               "io.weft.vxlan.reconcile..",
               "io.weft.vxlan.roaming..",
               "io.weft.vxlan.user..",
@@ -99,6 +100,8 @@ class ModuleRulesTest {
       noClasses()
           .that()
           .resideInAnyPackage(CORES)
+          .and()
+          .resideOutsideOfPackages(ADAPTER, "..registry.proto")
           .should()
           .dependOnClassesThat()
           .haveFullyQualifiedName("java.util.HashMap")
@@ -112,6 +115,8 @@ class ModuleRulesTest {
       noClasses()
           .that()
           .resideInAnyPackage(CORES)
+          .and()
+          .resideOutsideOfPackages(ADAPTER, "..registry.proto")
           .should()
           .callMethod(System.class, "currentTimeMillis")
           .orShould()

@@ -24,6 +24,7 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAnyPackage(
               "io.weft.gossip..",
+              "io.weft.linux..",
               "io.weft.vxlan..",
               "io.weft.overlay..",
               "io.weft.node..",

@@ -39,7 +39,7 @@ class SimulatorRulesTest {
               new SliceAssignment() {
                 @Override
                 public SliceIdentifier getIdentifierOf(JavaClass type) {
-                  return type.getPackageName().endsWith(".fleet")
+                  return type.getPackageName().contains(".fleet")
                       ? SliceIdentifier.of(type.getName().replaceFirst("[$].*", ""))
                       : SliceIdentifier.ignore();
                 }

@@ -2,7 +2,7 @@ package io.weft.chaos.cli;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.cli.DurationConverter;
+import io.weft.node.cli.common.DurationConverter;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

@@ -1,6 +1,6 @@
 package io.weft.chaos.cli;
 
-import io.weft.node.cli.CommandGroup;
+import io.weft.node.cli.common.CommandGroup;
 import picocli.CommandLine.Command;
 
 /** {@code weft chaos}. */

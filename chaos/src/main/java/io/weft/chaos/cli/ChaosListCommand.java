@@ -2,7 +2,7 @@ package io.weft.chaos.cli;
 
 import io.weft.chaos.nemesis.Nemeses;
 import io.weft.chaos.workload.Workloads;
-import io.weft.node.cli.OutputOption;
+import io.weft.node.cli.common.OutputOption;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;

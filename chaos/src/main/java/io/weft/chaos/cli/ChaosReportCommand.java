@@ -6,7 +6,7 @@ import io.weft.chaos.run.RunSummary;
 import io.weft.chaos.scenario.Comparison;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.cli.OutputOption;
+import io.weft.node.cli.common.OutputOption;
 import io.weft.simulator.checker.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;

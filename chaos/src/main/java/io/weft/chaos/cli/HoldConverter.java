@@ -1,7 +1,7 @@
 package io.weft.chaos.cli;
 
 import io.weft.chaos.run.Hold;
-import io.weft.node.cli.DurationConverter;
+import io.weft.node.cli.common.DurationConverter;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

@@ -1,8 +1,8 @@
 package io.weft.chaos.containers;
 
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.node.lab.FrameTap;
-import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.lab.FrameTap;
+import io.weft.linux.netns.NetworkNamespace;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.weft.chaos.scenario;
 
 import io.weft.chaos.cluster.LabCluster;
-import io.weft.node.lab.Lab;
+import io.weft.lab.Lab;
 import io.weft.simulator.scenario.FaultHosts;
 import io.weft.simulator.scenario.FaultKind;
 import io.weft.simulator.scenario.FaultSpec;

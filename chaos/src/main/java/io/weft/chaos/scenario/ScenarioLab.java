@@ -3,7 +3,7 @@ package io.weft.chaos.scenario;
 import io.weft.chaos.cluster.LabCluster;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.cluster.Outfit;
-import io.weft.node.lab.NatOptions;
+import io.weft.lab.NatOptions;
 import io.weft.simulator.network.NatProfile;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.Scenario;

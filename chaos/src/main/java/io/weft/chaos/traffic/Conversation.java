@@ -1,9 +1,9 @@
 package io.weft.chaos.traffic;
 
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.simulator.checker.traffic.Talk;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package io.weft.chaos.traffic;
 
-import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.linux.netns.NetworkNamespace;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;

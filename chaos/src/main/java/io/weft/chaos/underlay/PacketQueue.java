@@ -1,11 +1,11 @@
 package io.weft.chaos.underlay;
 
-import io.weft.vxlan.ffi.Descriptors;
-import io.weft.vxlan.ffi.Sockets;
-import io.weft.vxlan.netlink.Attributes;
-import io.weft.vxlan.netlink.MessageWriter;
-import io.weft.vxlan.netlink.Netlink;
-import io.weft.vxlan.netlink.NetlinkMessage;
+import io.weft.linux.ffi.Descriptors;
+import io.weft.linux.ffi.Sockets;
+import io.weft.linux.netlink.Attributes;
+import io.weft.linux.netlink.MessageWriter;
+import io.weft.linux.netlink.Netlink;
+import io.weft.linux.netlink.NetlinkMessage;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

@@ -1,7 +1,7 @@
 package io.weft.chaos.underlay;
 
-import io.weft.vxlan.ffi.Descriptors;
-import io.weft.vxlan.ffi.Sockets;
+import io.weft.linux.ffi.Descriptors;
+import io.weft.linux.ffi.Sockets;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

@@ -1,7 +1,7 @@
 package io.weft.chaos.underlay;
 
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.linux.netns.NetworkNamespace;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,7 +2,7 @@ package io.weft.simulator.cli;
 
 import static java.util.Objects.requireNonNull;
 
-import io.weft.node.cli.OutputOption;
+import io.weft.node.cli.common.OutputOption;
 import io.weft.node.table.Table;
 import io.weft.simulator.detector.AnomalyPlan;
 import io.weft.simulator.detector.AnomalyResult;

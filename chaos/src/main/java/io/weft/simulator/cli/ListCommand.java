@@ -1,6 +1,6 @@
 package io.weft.simulator.cli;
 
-import io.weft.node.cli.OutputOption;
+import io.weft.node.cli.common.OutputOption;
 import io.weft.node.table.Table;
 import io.weft.simulator.scenario.Scenarios;
 import java.util.List;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.cli.OutputOption;
+import io.weft.node.cli.common.OutputOption;
 import io.weft.node.table.Table;
 import io.weft.simulator.detector.CutPlan;
 import io.weft.simulator.detector.CutResult;

@@ -1,7 +1,7 @@
 package io.weft.simulator.cli;
 
-import io.weft.node.cli.OutputFormat;
-import io.weft.node.cli.OutputOption;
+import io.weft.node.cli.common.OutputFormat;
+import io.weft.node.cli.common.OutputOption;
 import io.weft.simulator.fleet.RunObserver;
 import io.weft.simulator.fleet.RunResult;
 import io.weft.simulator.history.HistoryCodec;

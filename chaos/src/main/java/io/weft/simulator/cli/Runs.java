@@ -1,10 +1,10 @@
 package io.weft.simulator.cli;
 
 import ch.qos.logback.classic.Level;
-import io.weft.simulator.fleet.FleetRun;
 import io.weft.simulator.fleet.RunObserver;
 import io.weft.simulator.fleet.RunResult;
 import io.weft.simulator.fleet.Violation;
+import io.weft.simulator.fleet.run.FleetRun;
 import io.weft.simulator.scenario.Scenario;
 import java.util.List;
 import java.util.TreeMap;

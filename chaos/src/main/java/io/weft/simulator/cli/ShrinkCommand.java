@@ -2,7 +2,7 @@ package io.weft.simulator.cli;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.cli.OutputOption;
+import io.weft.node.cli.common.OutputOption;
 import io.weft.simulator.fleet.RunObserver;
 import io.weft.simulator.fleet.RunResult;
 import io.weft.simulator.fleet.Violation;

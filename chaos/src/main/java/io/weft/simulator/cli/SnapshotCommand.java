@@ -1,6 +1,6 @@
 package io.weft.simulator.cli;
 
-import io.weft.node.cli.SocketOption;
+import io.weft.node.cli.common.SocketOption;
 import io.weft.simulator.snapshot.ClusterSnapshot;
 import io.weft.simulator.whatif.Summaries;
 import java.io.IOException;

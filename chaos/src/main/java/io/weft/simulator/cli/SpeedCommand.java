@@ -4,7 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 import io.weft.gossip.GossipConfig;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.cli.OutputOption;
+import io.weft.node.cli.common.OutputOption;
 import io.weft.node.table.Table;
 import io.weft.simulator.gossip.GossipCrowd;
 import io.weft.simulator.network.NetworkProfile;

@@ -2,8 +2,8 @@ package io.weft.simulator.cli;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.cli.OutputFormat;
-import io.weft.node.cli.OutputOption;
+import io.weft.node.cli.common.OutputFormat;
+import io.weft.node.cli.common.OutputOption;
 import io.weft.simulator.fleet.RunResult;
 import io.weft.simulator.fleet.Violation;
 import io.weft.simulator.scenario.Marks;

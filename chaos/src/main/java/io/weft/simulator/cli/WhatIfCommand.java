@@ -2,8 +2,8 @@ package io.weft.simulator.cli;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.cli.OutputOption;
-import io.weft.node.cli.SocketOption;
+import io.weft.node.cli.common.OutputOption;
+import io.weft.node.cli.common.SocketOption;
 import io.weft.node.table.Table;
 import io.weft.simulator.report.WhatIfReport;
 import io.weft.simulator.scenario.Scenario;

@@ -4,7 +4,7 @@ import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.VoterView;
-import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.simulator.scenario.Expect;
 import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.Scenarios;

@@ -12,7 +12,7 @@ import io.weft.node.api.view.VoterView;
 import io.weft.node.api.view.VotersView;
 import io.weft.node.resource.members.TopologyHostView;
 import io.weft.node.resource.members.TopologyView;
-import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.simulator.network.NatProfile;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.Protocol;

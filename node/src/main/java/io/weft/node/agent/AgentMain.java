@@ -1,5 +1,7 @@
 package io.weft.node.agent;
 
+import io.weft.linux.ffi.NativeHeap;
+import io.weft.linux.ffi.Processes;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.bootstrap.OnlineRecovery;
@@ -9,8 +11,6 @@ import io.weft.node.datadir.HostFiles;
 import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.config.EffectiveConfig;
 import io.weft.overlay.config.WeftConfig;
-import io.weft.vxlan.ffi.NativeHeap;
-import io.weft.vxlan.ffi.Processes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

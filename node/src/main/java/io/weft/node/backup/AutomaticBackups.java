@@ -5,7 +5,7 @@ import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.registry.Blob;
-import io.weft.overlay.registry.NewEra;
+import io.weft.overlay.registry.cluster.RecoveryEpoch;
 import io.weft.security.identity.NodeIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ public final class AutomaticBackups implements AutoCloseable {
     boolean isDueAfter(Position last) {
       return !caFingerprint.equals(last.caFingerprint)
           || (last.rotating && !rotating)
-          || NewEra.of(index) != NewEra.of(last.index)
+          || RecoveryEpoch.of(index) != RecoveryEpoch.of(last.index)
           || (index != last.index
               && Duration.between(last.time, time).abs().compareTo(INTERVAL) >= 0);
     }

@@ -3,7 +3,7 @@ package io.weft.node.backup;
 import io.weft.node.api.Json;
 import io.weft.node.api.view.RegistryCopyView;
 import io.weft.overlay.registry.MalformedRegistryException;
-import io.weft.overlay.registry.RegistryState;
+import io.weft.overlay.registry.machine.RegistryState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

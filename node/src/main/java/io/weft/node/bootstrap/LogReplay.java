@@ -2,11 +2,11 @@ package io.weft.node.bootstrap;
 
 import io.weft.overlay.agent.control.HostOptions.SavedRegistry;
 import io.weft.overlay.registry.Blob;
-import io.weft.overlay.registry.CaCommands;
 import io.weft.overlay.registry.MalformedRegistryException;
-import io.weft.overlay.registry.RegistryCodec;
-import io.weft.overlay.registry.RegistryState;
 import io.weft.overlay.registry.atomix.EraLogs;
+import io.weft.overlay.registry.keys.CaCommands;
+import io.weft.overlay.registry.machine.RegistryCodec;
+import io.weft.overlay.registry.machine.RegistryState;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -17,12 +17,12 @@ import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.MalformedRegistryException;
-import io.weft.overlay.registry.NewEra;
-import io.weft.overlay.registry.RegistryState;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.atomix.EraFounder;
 import io.weft.overlay.registry.atomix.EraFounder.Founded;
 import io.weft.overlay.registry.atomix.EraLogs;
+import io.weft.overlay.registry.cluster.RecoveryEpoch;
+import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.security.custody.CaCustody;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeId;
@@ -261,9 +261,11 @@ public final class RegistryRecovery {
       throws IOException {
     NodeIdentity trusting = newCa == null ? identity : identity.believing(newCa.certificate());
     caKey.ifPresent(key -> checkDecrypts(key, trusting));
-    long era = NewEra.after(Math.max(last, from.head().index()), random.nextInt(NewEra.CHOICES));
-    NewEra begin =
-        new NewEra(
+    long era =
+        RecoveryEpoch.after(
+            Math.max(last, from.head().index()), random.nextInt(RecoveryEpoch.CHOICES));
+    RecoveryEpoch begin =
+        new RecoveryEpoch(
             era,
             identity.id(),
             identity.name(),
@@ -272,7 +274,7 @@ public final class RegistryRecovery {
             own == null ? new TreeSet<>() : revoked(own.state(), from.state()),
             newCa == null
                 ? null
-                : new NewEra.NewCa(
+                : new RecoveryEpoch.NewCa(
                     Blob.of(Pem.der(identity.caCertificate())),
                     Blob.of(Pem.der(newCa.certificate()))));
     Founded founded;

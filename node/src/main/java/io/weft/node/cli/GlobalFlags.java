@@ -1,5 +1,6 @@
 package io.weft.node.cli;
 
+import io.weft.node.cli.common.OutputFormat;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -5,6 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.cli.common.AgentCall;
+import io.weft.node.cli.common.ItemFilter;
+import io.weft.node.cli.common.OutputOption;
+import io.weft.node.cli.common.ResourceType;
 import io.weft.node.table.Table;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +31,7 @@ final class InspectCommand extends AgentCall<JsonNode> {
   }
 
   @Override
-  JsonNode ask(ApiClient client) {
+  protected JsonNode ask(ApiClient client) {
     JsonNode response = client.get("/v1/" + type.plural, JsonNode.class);
     if (response.path("stale").asBoolean()) {
       note("no contact with a registry quorum; showing this host's last known state");
@@ -93,7 +97,7 @@ final class InspectCommand extends AgentCall<JsonNode> {
   }
 
   @Override
-  String text(JsonNode item) {
+  protected String text(JsonNode item) {
     return OutputOption.yaml(item)
         .lines()
         .map(line -> Table.printable(line) + "\n")

@@ -1,6 +1,7 @@
 package io.weft.node.cli;
 
 import io.weft.node.api.HttpExchange;
+import io.weft.node.cli.common.SocketOption;
 import io.weft.node.table.Listings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,16 @@
 package io.weft.node.cli;
 
+import io.weft.node.cli.common.CommandGroup;
+import io.weft.node.cli.common.ResourceType;
+import io.weft.node.cli.diagnostics.TunnelsCommand;
+import io.weft.node.cli.keys.KeysCommand;
+import io.weft.node.cli.members.EventsCommand;
+import io.weft.node.cli.members.MembersCommand;
+import io.weft.node.cli.members.PeersCommand;
+import io.weft.node.cli.networks.EndpointsCommand;
+import io.weft.node.cli.networks.LeasesCommand;
+import io.weft.node.cli.networks.NetworksCommand;
+import io.weft.node.cli.registry.VotersCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

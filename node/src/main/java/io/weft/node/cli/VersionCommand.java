@@ -1,6 +1,8 @@
 package io.weft.node.cli;
 
 import io.weft.node.WeftVersion;
+import io.weft.node.cli.common.ExitCodes;
+import io.weft.node.cli.common.OutputOption;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

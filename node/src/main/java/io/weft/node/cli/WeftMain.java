@@ -6,6 +6,49 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.Json;
 import io.weft.node.bootstrap.Bootstrap;
 import io.weft.node.bootstrap.HostBootstrap;
+import io.weft.node.cli.common.CommandGroup;
+import io.weft.node.cli.diagnostics.DoctorCommand;
+import io.weft.node.cli.diagnostics.ExplainCommand;
+import io.weft.node.cli.diagnostics.PingCommand;
+import io.weft.node.cli.diagnostics.ReportCommand;
+import io.weft.node.cli.diagnostics.StatusCommand;
+import io.weft.node.cli.diagnostics.TopCommand;
+import io.weft.node.cli.diagnostics.TunnelsCommand;
+import io.weft.node.cli.diagnostics.VerifyCommand;
+import io.weft.node.cli.host.AgentCommand;
+import io.weft.node.cli.host.ConfigCommand;
+import io.weft.node.cli.host.DownCommand;
+import io.weft.node.cli.host.InitCommand;
+import io.weft.node.cli.host.JoinCommand;
+import io.weft.node.cli.host.LeaveCommand;
+import io.weft.node.cli.host.NodeCommand;
+import io.weft.node.cli.host.RestartCommand;
+import io.weft.node.cli.host.TokenCommand;
+import io.weft.node.cli.host.UpCommand;
+import io.weft.node.cli.keys.CaCommand;
+import io.weft.node.cli.keys.KeysCommand;
+import io.weft.node.cli.members.EventCommand;
+import io.weft.node.cli.members.EventsCommand;
+import io.weft.node.cli.members.LabelsCommand;
+import io.weft.node.cli.members.MembersCommand;
+import io.weft.node.cli.members.PeersCommand;
+import io.weft.node.cli.members.QueryCommand;
+import io.weft.node.cli.members.RttCommand;
+import io.weft.node.cli.networks.AttachCommand;
+import io.weft.node.cli.networks.DetachCommand;
+import io.weft.node.cli.networks.EndpointsCommand;
+import io.weft.node.cli.networks.ExposeCommand;
+import io.weft.node.cli.networks.IpamCommand;
+import io.weft.node.cli.networks.LeasesCommand;
+import io.weft.node.cli.networks.NetworkCommand;
+import io.weft.node.cli.networks.NetworksCommand;
+import io.weft.node.cli.networks.RouteCommand;
+import io.weft.node.cli.networks.UnexposeCommand;
+import io.weft.node.cli.policies.FlowsCommand;
+import io.weft.node.cli.policies.PolicyCommand;
+import io.weft.node.cli.registry.RegistryCommand;
+import io.weft.node.cli.registry.VotersCommand;
+import io.weft.node.cli.services.ServiceCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -91,7 +134,7 @@ public final class WeftMain extends CommandGroup {
     return run(commands(), out, err, args);
   }
 
-  static int run(List<Object> all, PrintWriter out, PrintWriter err, String... args) {
+  public static int run(List<Object> all, PrintWriter out, PrintWriter err, String... args) {
     // Reading every command's annotations takes longer than most commands run.
     String first = GlobalFlags.firstCommand(args);
     List<Object> named = all.stream().filter(command -> runsAlone(command, first)).toList();
@@ -123,7 +166,7 @@ public final class WeftMain extends CommandGroup {
   }
 
   /** All commands, including those that other modules provide. */
-  static List<Object> commands(AgentLauncher launcher, Bootstrap bootstrap) {
+  public static List<Object> commands(AgentLauncher launcher, Bootstrap bootstrap) {
     List<Object> all = new ArrayList<>();
     Collections.addAll(
         all,
@@ -170,7 +213,7 @@ public final class WeftMain extends CommandGroup {
     return all;
   }
 
-  static CommandLine commandLine(List<Object> commands) {
+  public static CommandLine commandLine(List<Object> commands) {
     CommandLine root = new CommandLine(new WeftMain());
     commands.forEach(root::addSubcommand);
     root.getSubcommands().values().stream().distinct().forEach(ResourceVerbs::addTo);

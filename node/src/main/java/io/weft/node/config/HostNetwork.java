@@ -1,18 +1,18 @@
 package io.weft.node.config;
 
+import io.weft.hostnet.gateway.HostLinks;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.netlink.NetlinkException;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.gateway.HostLinks;
-import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.RouteTables;
-import io.weft.vxlan.netlink.NetlinkException;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.stream.IntStream;

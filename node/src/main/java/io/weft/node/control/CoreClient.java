@@ -7,7 +7,7 @@ import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import java.time.Instant;

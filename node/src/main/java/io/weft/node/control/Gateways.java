@@ -1,5 +1,6 @@
 package io.weft.node.control;
 
+import io.weft.hostnet.gateway.HostAccess;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.agent.control.HostInput;
@@ -11,7 +12,6 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.registry.Network;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.gateway.HostAccess;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;

@@ -1,6 +1,6 @@
 package io.weft.node.datadir;
 
-import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.security.files.SecretFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -3,6 +3,7 @@ package io.weft.node.dataplane;
 import static java.util.stream.Collectors.toSet;
 
 import io.weft.gossip.PeerAddress;
+import io.weft.linux.ffi.LibcException;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.control.TrafficInput;
@@ -18,7 +19,6 @@ import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.DataPlane;
 import io.weft.vxlan.driver.Managers;
 import io.weft.vxlan.driver.Scope;
-import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.relay.SidebandMessage;
 import java.net.InetAddress;

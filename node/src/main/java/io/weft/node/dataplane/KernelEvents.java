@@ -1,11 +1,11 @@
 package io.weft.node.dataplane;
 
+import io.weft.linux.ffi.Errno;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.netlink.Netlink;
+import io.weft.linux.netlink.NetlinkWatch;
 import io.weft.vxlan.driver.DriverKind;
 import io.weft.vxlan.driver.Scope;
-import io.weft.vxlan.ffi.Errno;
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.netlink.Netlink;
-import io.weft.vxlan.netlink.NetlinkWatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

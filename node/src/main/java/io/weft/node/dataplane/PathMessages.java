@@ -1,11 +1,11 @@
 package io.weft.node.dataplane;
 
 import io.weft.gossip.MemberState;
+import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.path.PathStatus;
 import io.weft.overlay.path.WatchedPeer;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.driver.EspOverhead;
-import io.weft.vxlan.ip.IpAddress;
 import java.net.InetAddress;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

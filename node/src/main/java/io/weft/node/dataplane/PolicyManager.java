@@ -1,5 +1,6 @@
 package io.weft.node.dataplane;
 
+import io.weft.hostnet.policy.PolicyEnforcer;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.policy.PolicyController;
@@ -10,7 +11,6 @@ import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.Manager;
 import io.weft.vxlan.driver.Scope;
-import io.weft.vxlan.policy.PolicyEnforcer;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.weft.node.dataplane;
 
-import io.weft.vxlan.ip.AddressOrder;
+import io.weft.linux.ip.AddressOrder;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;

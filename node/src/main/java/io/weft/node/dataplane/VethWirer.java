@@ -1,10 +1,10 @@
 package io.weft.node.dataplane;
 
+import io.weft.hostnet.gateway.HostAccess;
+import io.weft.hostnet.gateway.PublishedPorts;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.vxlan.attach.PortWiring;
-import io.weft.vxlan.gateway.HostAccess;
-import io.weft.vxlan.gateway.PublishedPorts;
-import io.weft.vxlan.ip.IpPrefix;
 import java.nio.file.Path;
 
 /** Makes endpoints' interfaces as veth pairs in this host's kernel. */

@@ -1,9 +1,9 @@
 package io.weft.node.dns;
 
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.dns.Attachment;
 import io.weft.overlay.dns.SharedName;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.weft.node.dns;
 
+import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.dns.Preferences;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.registry.Network;
 import io.weft.vxlan.collect.PersistentMap;
-import io.weft.vxlan.ip.MacAddress;
 import java.util.List;
 
 /**

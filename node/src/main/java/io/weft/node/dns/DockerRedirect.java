@@ -1,11 +1,11 @@
 package io.weft.node.dns;
 
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.nftables.LinuxNftables;
-import io.weft.vxlan.nftables.RuleWriter;
-import io.weft.vxlan.nftables.Ruleset;
-import io.weft.vxlan.nftables.Table;
-import io.weft.vxlan.nftables.TableChange;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.nftables.LinuxNftables;
+import io.weft.linux.nftables.RuleWriter;
+import io.weft.linux.nftables.Ruleset;
+import io.weft.linux.nftables.Table;
+import io.weft.linux.nftables.TableChange;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 

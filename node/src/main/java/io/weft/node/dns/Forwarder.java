@@ -12,7 +12,7 @@ import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.dns.DnsResponseCode;
-import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.linux.netns.NetworkNamespace;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.Future;

@@ -1,9 +1,9 @@
 package io.weft.node.dns;
 
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.names.NameController;
 import io.weft.overlay.dns.HostProbe;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.DatagramPacket;

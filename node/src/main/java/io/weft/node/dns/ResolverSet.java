@@ -1,10 +1,10 @@
 package io.weft.node.dns;
 
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.dns.DnsState.Client;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

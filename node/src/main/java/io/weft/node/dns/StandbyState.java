@@ -1,5 +1,6 @@
 package io.weft.node.dns;
 
+import io.weft.linux.ip.MacAddress;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.MemberView;
@@ -17,7 +18,6 @@ import io.weft.overlay.service.BackendState;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;

@@ -1,5 +1,8 @@
 package io.weft.node.doctor;
 
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ffi.MissingCapabilityException;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.config.Settings;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.vxlan.desired.DeviceNames;
@@ -7,13 +10,10 @@ import io.weft.vxlan.driver.DataPlaneConfig;
 import io.weft.vxlan.driver.DriverKind;
 import io.weft.vxlan.driver.DriverProbe;
 import io.weft.vxlan.driver.DriverUnavailableException;
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.ffi.MissingCapabilityException;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.VxlanSpec;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;

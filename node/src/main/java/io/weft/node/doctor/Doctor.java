@@ -1,6 +1,7 @@
 package io.weft.node.doctor;
 
 import io.weft.gossip.PeerAddress;
+import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.config.Underlay;
@@ -8,7 +9,6 @@ import io.weft.node.datadir.HostFiles;
 import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.vxlan.driver.DriverKind;
-import io.weft.vxlan.ip.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;

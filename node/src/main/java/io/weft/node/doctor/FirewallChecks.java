@@ -1,5 +1,8 @@
 package io.weft.node.doctor;
 
+import io.weft.hostnet.gateway.HostLinks;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.firewall.BridgeHooks;
 import io.weft.node.firewall.Drop;
@@ -8,9 +11,6 @@ import io.weft.node.firewall.Packet;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.driver.BridgeFirewall;
-import io.weft.vxlan.gateway.HostLinks;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;

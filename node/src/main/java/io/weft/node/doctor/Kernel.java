@@ -1,6 +1,6 @@
 package io.weft.node.doctor;
 
-import io.weft.vxlan.ffi.Clocks;
+import io.weft.linux.ffi.Clocks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

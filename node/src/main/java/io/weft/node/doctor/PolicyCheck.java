@@ -1,9 +1,9 @@
 package io.weft.node.doctor;
 
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.ffi.MissingCapabilityException;
-import io.weft.vxlan.netns.NetworkNamespace;
-import io.weft.vxlan.policy.KernelSupport;
+import io.weft.hostnet.policy.KernelSupport;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ffi.MissingCapabilityException;
+import io.weft.linux.netns.NetworkNamespace;
 
 /** Reports how strongly this kernel can enforce policy. */
 final class PolicyCheck {

@@ -1,11 +1,11 @@
 package io.weft.node.firewall;
 
+import io.weft.hostnet.policy.BrNetfilterModule;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.netlink.NetlinkException;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
-import io.weft.vxlan.netlink.NetlinkException;
-import io.weft.vxlan.policy.BrNetfilterModule;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

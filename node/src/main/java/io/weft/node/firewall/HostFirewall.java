@@ -1,10 +1,10 @@
 package io.weft.node.firewall;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.netlink.NetlinkException;
+import io.weft.linux.nftables.Table;
 import io.weft.vxlan.driver.FirewallProgram;
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.netlink.NetlinkException;
-import io.weft.vxlan.nftables.Table;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

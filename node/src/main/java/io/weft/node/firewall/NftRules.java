@@ -2,8 +2,8 @@ package io.weft.node.firewall;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.util.NetUtil;
+import io.weft.linux.ip.IpAddress;
 import io.weft.node.firewall.Rule.Action;
-import io.weft.vxlan.ip.IpAddress;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.weft.node.firewall;
 
-import io.weft.vxlan.ip.IpAddress;
+import io.weft.linux.ip.IpAddress;
 import java.util.List;
 
 /**

@@ -12,7 +12,7 @@ import io.weft.node.runtime.RuntimeAdapter;
 import io.weft.overlay.dns.Attachment;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.registry.MalformedRegistryException;
-import io.weft.overlay.registry.RegistryState;
+import io.weft.overlay.registry.machine.RegistryState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

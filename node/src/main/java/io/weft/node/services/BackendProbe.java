@@ -1,11 +1,11 @@
 package io.weft.node.services;
 
 import io.weft.gossip.PeerAddress;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.services.ServiceInput;
 import io.weft.overlay.registry.Probe;
 import io.weft.overlay.service.ProbeOrder;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;

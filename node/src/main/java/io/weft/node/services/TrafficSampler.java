@@ -1,5 +1,6 @@
 package io.weft.node.services;
 
+import io.weft.hostnet.service.TrafficReader;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.services.ServiceInput;
 import io.weft.vxlan.desired.DesiredState;
@@ -10,7 +11,6 @@ import io.weft.vxlan.driver.Manager;
 import io.weft.vxlan.driver.Scope;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
-import io.weft.vxlan.service.TrafficReader;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;

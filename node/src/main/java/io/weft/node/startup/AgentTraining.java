@@ -1,12 +1,12 @@
 package io.weft.node.startup;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.node.agent.AgentMain;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.Json;
 import io.weft.node.cli.WeftMain;
 import io.weft.node.config.Settings;
 import io.weft.overlay.config.EffectiveConfig;
-import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.weft.node.underlay;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.node.config.HostNetwork;
 import io.weft.node.control.CoreClient;
 import io.weft.node.control.Gateways;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.GatewayRole;
-import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 
 /** Hands an advertised subnet to another host while this host's link to it is down. */

@@ -1,10 +1,10 @@
 package io.weft.node.underlay;
 
+import io.weft.linux.ffi.LibcException;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Stage;
 import io.weft.vxlan.attach.EndpointInterface;
-import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.kernel.KernelException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.weft.node.underlay;
 
 import io.atomix.protocols.raft.storage.snapshot.Snapshot;
+import io.weft.hostnet.gateway.HostIsolation;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.netlink.NetlinkException;
 import io.weft.overlay.agent.control.Problem;
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.gateway.HostIsolation;
-import io.weft.vxlan.netlink.NetlinkException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 

@@ -1,10 +1,10 @@
 package io.weft.node.underlay;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.node.config.HostNetwork;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
-import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.node.api.view.RegistryCopyView;
 import io.weft.node.backup.AutomaticBackups.Position;
-import io.weft.overlay.registry.NewEra;
-import io.weft.overlay.registry.RegistryState;
+import io.weft.overlay.registry.cluster.RecoveryEpoch;
+import io.weft.overlay.registry.machine.RegistryState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +64,7 @@ class AutomaticBackupsTest {
             List.of(
                 new Position(6, "ca", false, later),
                 new Position(6, "next", true, START),
-                new Position(NewEra.after(5, 0), "ca", false, START)))
+                new Position(RecoveryEpoch.after(5, 0), "ca", false, START)))
         .allMatch(now -> now.isDueAfter(last));
   }
 }

@@ -14,14 +14,14 @@ import io.weft.overlay.consensus.ConsensusListener;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.consensus.EraEngine;
 import io.weft.overlay.registry.Blob;
-import io.weft.overlay.registry.CaCommands;
-import io.weft.overlay.registry.ClusterCommands;
 import io.weft.overlay.registry.GossipEpochs;
-import io.weft.overlay.registry.KeyCommands;
-import io.weft.overlay.registry.NewEra;
-import io.weft.overlay.registry.RegistryCodec;
 import io.weft.overlay.registry.RegistryLimits;
-import io.weft.overlay.registry.RegistryState;
+import io.weft.overlay.registry.cluster.ClusterCommands;
+import io.weft.overlay.registry.cluster.RecoveryEpoch;
+import io.weft.overlay.registry.keys.CaCommands;
+import io.weft.overlay.registry.keys.KeyCommands;
+import io.weft.overlay.registry.machine.RegistryCodec;
+import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeys;
@@ -126,7 +126,7 @@ class OfflineRecoveryTest {
 
   @Test
   void theLogThatCountsIsOfTheErasStateAndNotOfItsIndex() throws Exception {
-    founded("one", NewEra.after(0, 0) + 3);
+    founded("one", RecoveryEpoch.after(0, 0) + 3);
     assertThat(eraAtStart("one")).isZero();
   }
 

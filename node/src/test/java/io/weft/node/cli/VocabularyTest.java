@@ -19,7 +19,11 @@ class VocabularyTest {
       List.of(
           "security",
           "gossip",
+          "linux",
           "vxlan",
+          "hostnet",
+          "runtimes",
+          "lab",
           "overlay",
           "overlay/raft-engine",
           "node",

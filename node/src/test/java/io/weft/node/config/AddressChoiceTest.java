@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weft.gossip.PeerAddress;
+import io.weft.linux.ffi.MissingCapabilityException;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.testing.Netns;
-import io.weft.vxlan.ffi.MissingCapabilityException;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.net.InetAddress;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;

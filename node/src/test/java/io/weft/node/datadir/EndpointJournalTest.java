@@ -3,6 +3,8 @@ package io.weft.node.datadir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.endpoint.AddressClaim;
 import io.weft.overlay.endpoint.Claimant;
 import io.weft.overlay.endpoint.LocalEndpoint;
@@ -10,8 +12,6 @@ import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.vxlan.collect.PersistentMap;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.MacAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.weft.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ip.MacAddress;
 import io.weft.node.testing.FakeDataPlane;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.endpoint.PlanFailure;
@@ -13,7 +14,6 @@ import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.DriverManager;
 import io.weft.vxlan.driver.Managers;
-import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;

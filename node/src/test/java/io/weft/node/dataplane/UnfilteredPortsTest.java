@@ -2,11 +2,11 @@ package io.weft.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ip.MacAddress;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.driver.ApplyFailure;
-import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;

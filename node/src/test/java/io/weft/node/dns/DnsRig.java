@@ -1,5 +1,9 @@
 package io.weft.node.dns;
 
+import io.weft.linux.ffi.MissingCapabilityException;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.dns.DnsState.Client;
 import io.weft.node.testing.Dig;
 import io.weft.node.testing.Netns;
@@ -11,13 +15,9 @@ import io.weft.security.identity.NodeId;
 import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.ffi.MissingCapabilityException;
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

@@ -4,10 +4,10 @@ import static io.weft.node.dns.DnsRig.exchange;
 import static io.weft.node.dns.DnsRig.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ip.MacAddress;
+import io.weft.linux.nftables.TableChange;
 import io.weft.node.dns.DnsRig.Sandbox;
 import io.weft.vxlan.attach.PortWiring;
-import io.weft.vxlan.ip.MacAddress;
-import io.weft.vxlan.nftables.TableChange;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package io.weft.node.dns;
 
-import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.linux.netns.NetworkNamespace;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -2,11 +2,11 @@ package io.weft.node.underlay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ffi.MissingCapabilityException;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.testing.Netns;
 import io.weft.overlay.agent.control.Problem;
-import io.weft.vxlan.ffi.MissingCapabilityException;
 import io.weft.vxlan.kernel.NeighbourTable;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

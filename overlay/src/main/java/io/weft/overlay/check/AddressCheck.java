@@ -1,11 +1,11 @@
 package io.weft.overlay.check;
 
+import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.Network;
 import io.weft.security.identity.NodeId;
-import io.weft.vxlan.ip.IpAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.weft.overlay.check;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.security.identity.NodeId;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

@@ -1,13 +1,13 @@
 package io.weft.overlay.check;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.check.AddressFinding.Kind;
 import io.weft.overlay.check.Subnet.Claim;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;

@@ -1,6 +1,6 @@
 package io.weft.overlay.check;
 
-import io.weft.vxlan.ip.IpPrefix;
+import io.weft.linux.ip.IpPrefix;
 
 /**
  * The usage of a subnet. A block whose quarantine has expired counts as free.

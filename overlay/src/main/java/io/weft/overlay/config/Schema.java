@@ -9,7 +9,7 @@ import io.weft.overlay.config.ValueType.Text;
 import io.weft.overlay.config.ValueType.Texts;
 import io.weft.overlay.config.ValueType.Whole;
 import io.weft.overlay.records.RecordLimits;
-import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.state.FeatureLevel;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;

@@ -1,9 +1,9 @@
 package io.weft.overlay.config;
 
+import io.weft.linux.ip.InvalidAddressException;
+import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.input.Durations;
 import io.weft.overlay.input.Literals;
-import io.weft.vxlan.ip.InvalidAddressException;
-import io.weft.vxlan.ip.IpAddress;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.weft.overlay.dns;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServicePort;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.weft.overlay.endpoint;
 
-import io.weft.vxlan.ip.IpAddress;
+import io.weft.linux.ip.IpAddress;
 
 /**
  * The container that last had an address.

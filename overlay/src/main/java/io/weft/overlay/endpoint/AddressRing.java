@@ -1,10 +1,10 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.ipam.LocalAddresses;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.Network;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;

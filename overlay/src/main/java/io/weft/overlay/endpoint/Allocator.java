@@ -1,5 +1,7 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.endpoint.EndpointRequest.Allocate;
 import io.weft.overlay.endpoint.EndpointRequest.Families;
 import io.weft.overlay.ipam.LocalAddresses;
@@ -8,12 +10,10 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Lease;
-import io.weft.overlay.registry.LeaseCommands;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.leases.LeaseCommands;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Objects;
@@ -103,7 +103,7 @@ final class Allocator {
 
   /** A restored registry may list a range here that has since gone to another host. */
   private SortedSet<IpAddress> unavailable(Network network) {
-    if (!host.registry().isYoung()) {
+    if (!host.registry().isRecovering()) {
       return table.taken(network);
     }
     TreeSet<IpAddress> taken = new TreeSet<>(table.taken(network));

@@ -1,11 +1,11 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.records.RecordLimits;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.request.Refusal;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

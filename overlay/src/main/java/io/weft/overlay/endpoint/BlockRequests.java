@@ -1,8 +1,8 @@
 package io.weft.overlay.endpoint;
 
 import io.weft.overlay.registry.CommandResult;
-import io.weft.overlay.registry.LeaseCommands;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.leases.LeaseCommands;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.weft.overlay.endpoint;
 
-import io.weft.vxlan.ip.IpPrefix;
+import io.weft.linux.ip.IpPrefix;
 import java.util.List;
 
 /**

@@ -1,10 +1,10 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.request.Reply;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.MacAddress;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;

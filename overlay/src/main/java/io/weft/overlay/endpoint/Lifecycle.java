@@ -1,12 +1,12 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.endpoint.EndpointRequest.Create;
 import io.weft.overlay.endpoint.EndpointRequest.Join;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
-import io.weft.vxlan.ip.MacAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

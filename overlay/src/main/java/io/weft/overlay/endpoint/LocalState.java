@@ -1,6 +1,6 @@
 package io.weft.overlay.endpoint;
 
-import io.weft.overlay.registry.LeaseCommands.ReturnRange;
+import io.weft.overlay.registry.leases.LeaseCommands.ReturnRange;
 import io.weft.vxlan.collect.PersistentMap;
 import java.util.Collection;
 import java.util.List;

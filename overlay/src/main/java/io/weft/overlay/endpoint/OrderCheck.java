@@ -1,11 +1,11 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.linux.ip.InvalidAddressException;
+import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.RecordLimits;
 import io.weft.overlay.request.Refusal;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.ip.InvalidAddressException;
-import io.weft.vxlan.ip.IpAddress;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

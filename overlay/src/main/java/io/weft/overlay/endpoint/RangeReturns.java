@@ -1,16 +1,16 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.ipam.SpareRanges;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Lease;
-import io.weft.overlay.registry.LeaseCommands.ReleaseAddress;
-import io.weft.overlay.registry.LeaseCommands.ReturnRange;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.leases.LeaseCommands.ReleaseAddress;
+import io.weft.overlay.registry.leases.LeaseCommands.ReturnRange;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.records.EndpointRecord;
-import io.weft.overlay.registry.ClusterCommands;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.cluster.ClusterCommands;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
-import io.weft.vxlan.ip.IpAddress;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,7 +77,7 @@ public final class ReservedAddresses {
     RegistryView view = host.registry();
     // A lease from before a recovery may have moved to another host since the backup.
     return view.leaseAt(network.id(), ip)
-            .filter(l -> l.fence() >= view.era() || !view.isYoung())
+            .filter(l -> l.fence() >= view.era() || !view.isRecovering())
             .isPresent()
         && returns.usable(network).stream().anyMatch(range -> range.contains(ip));
   }

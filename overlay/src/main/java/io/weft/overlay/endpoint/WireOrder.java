@@ -1,7 +1,7 @@
 package io.weft.overlay.endpoint;
 
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.ip.MacAddress;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.List;
 

@@ -1,5 +1,6 @@
 package io.weft.overlay.health;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.records.ClusterEndpoints;
@@ -7,7 +8,6 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.Network;
-import io.weft.vxlan.ip.IpPrefix;
 import java.net.Inet6Address;
 import java.util.ArrayList;
 import java.util.List;

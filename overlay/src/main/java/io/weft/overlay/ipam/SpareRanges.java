@@ -1,7 +1,7 @@
 package io.weft.overlay.ipam;
 
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

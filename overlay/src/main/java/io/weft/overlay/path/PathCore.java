@@ -1,6 +1,6 @@
 package io.weft.overlay.path;
 
-import io.weft.vxlan.ip.AddressOrder;
+import io.weft.linux.ip.AddressOrder;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.TreeMap;

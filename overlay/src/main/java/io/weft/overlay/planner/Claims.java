@@ -1,13 +1,13 @@
 package io.weft.overlay.planner;
 
+import io.weft.linux.ip.AddressOrder;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.vxlan.collect.PersistentMap;
-import io.weft.vxlan.ip.AddressOrder;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;

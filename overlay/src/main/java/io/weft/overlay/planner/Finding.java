@@ -1,8 +1,8 @@
 package io.weft.overlay.planner;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.MacAddress;
 import io.weft.security.identity.NodeId;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 
 /** Something in the inputs that does not fit, for logs and {@code weft explain}. */

@@ -1,8 +1,8 @@
 package io.weft.overlay.planner;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.registry.Network;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import java.util.Optional;
 
 /** A network that is present on this host; {@code known} is empty if the registry lacks it. */

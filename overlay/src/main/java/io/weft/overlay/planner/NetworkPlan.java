@@ -1,5 +1,8 @@
 package io.weft.overlay.planner;
 
+import io.weft.linux.ip.AddressOrder;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.planner.HostPlan.HostRoute;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
@@ -10,9 +13,6 @@ import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredRouting;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.RemoteEndpoint;
-import io.weft.vxlan.ip.AddressOrder;
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

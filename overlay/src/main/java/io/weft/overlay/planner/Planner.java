@@ -1,5 +1,6 @@
 package io.weft.overlay.planner;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Lease;
@@ -10,7 +11,6 @@ import io.weft.security.identity.NodeId;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
-import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.weft.overlay.planner;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.records.GatewayRole.Advertisement;
@@ -8,8 +10,6 @@ import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DesiredRouting;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.weft.overlay.planner;
 
+import io.weft.linux.ip.AddressOrder;
 import io.weft.overlay.records.HostRecord;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
-import io.weft.vxlan.ip.AddressOrder;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,5 +1,7 @@
 package io.weft.overlay.policy;
 
+import io.weft.linux.ip.AddressOrder;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.planner.NetworkEndpoints;
 import io.weft.overlay.planner.PlacedEndpoint;
 import io.weft.overlay.records.EndpointRecord;
@@ -17,8 +19,6 @@ import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.ip.AddressOrder;
-import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

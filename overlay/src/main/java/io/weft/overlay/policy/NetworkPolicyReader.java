@@ -1,5 +1,6 @@
 package io.weft.overlay.policy;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.input.InputException;
 import io.weft.overlay.input.YamlNode;
 import io.weft.overlay.registry.LabelSelector;
@@ -7,7 +8,6 @@ import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyPeer;
 import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.PolicyDirection;
-import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

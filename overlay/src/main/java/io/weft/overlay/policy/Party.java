@@ -1,7 +1,7 @@
 package io.weft.overlay.policy;
 
+import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.records.EndpointRecord;
-import io.weft.vxlan.ip.IpAddress;
 import org.jspecify.annotations.Nullable;
 
 /**

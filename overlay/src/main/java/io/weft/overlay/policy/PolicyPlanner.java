@@ -1,5 +1,6 @@
 package io.weft.overlay.policy;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.planner.NetworkEndpoints;
 import io.weft.overlay.planner.Plan;
 import io.weft.overlay.records.EndpointRecord;
@@ -11,7 +12,6 @@ import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.PolicyDirection;
-import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

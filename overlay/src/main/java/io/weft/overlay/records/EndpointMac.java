@@ -1,7 +1,7 @@
 package io.weft.overlay.records;
 
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.MacAddress;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.MacAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,8 +1,8 @@
 package io.weft.overlay.records;
 
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.SortedMap;

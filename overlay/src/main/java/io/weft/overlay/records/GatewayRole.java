@@ -1,7 +1,7 @@
 package io.weft.overlay.records;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.records.proto.Gateway;
-import io.weft.vxlan.ip.IpPrefix;
 import java.util.Comparator;
 import java.util.List;
 

@@ -2,13 +2,13 @@ package io.weft.overlay.records;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.records.Parsed.Malformed;
 import io.weft.overlay.records.Parsed.Valid;
 import io.weft.overlay.records.proto.Endpoint;
 import io.weft.overlay.records.proto.Host;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.weft.overlay.records;
 
-import io.weft.vxlan.ip.AddressOrder;
+import io.weft.linux.ip.AddressOrder;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;

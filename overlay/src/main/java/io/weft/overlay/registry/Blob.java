@@ -20,7 +20,7 @@ public final class Blob implements Comparable<Blob> {
     return new Blob(bytes.clone());
   }
 
-  static Blob sha256(byte[] input) {
+  public static Blob sha256(byte[] input) {
     try {
       return new Blob(MessageDigest.getInstance("SHA-256").digest(input));
     } catch (NoSuchAlgorithmException e) {

@@ -35,7 +35,7 @@ public record CaRotation(
   }
 
   /** The state after this host completes the first phase, or both. */
-  CaRotation followedBy(NodeId host, boolean renewed) {
+  public CaRotation followedBy(NodeId host, boolean renewed) {
     return new CaRotation(
         number,
         former,

@@ -1,6 +1,6 @@
 package io.weft.overlay.registry;
 
-/** What each {@link FeatureLevel} allows. A released capability never changes its level. */
+/** What each {@code FeatureLevel} allows. A released capability never changes its level. */
 public enum Capability {
   BASIC(1, "this command"),
   ADDRESS_LEASES(2, "an address outside this host's blocks"),

@@ -67,17 +67,17 @@ public record GossipEpochs(long revision, SortedMap<Integer, Blob> accepted, int
     return known != null && (known.equals(Blob.EMPTY) || known.equals(Blob.of(fingerprint)));
   }
 
-  GossipEpochs installed(long index, int epoch, Blob fingerprint) {
+  public GossipEpochs installed(long index, int epoch, Blob fingerprint) {
     TreeMap<Integer, Blob> more = new TreeMap<>(accepted);
     more.put(epoch, fingerprint);
     return new GossipEpochs(index, more, used, epoch);
   }
 
-  GossipEpochs using(long index, int epoch) {
+  public GossipEpochs using(long index, int epoch) {
     return new GossipEpochs(index, accepted, epoch, newest);
   }
 
-  GossipEpochs without(long index, int epoch) {
+  public GossipEpochs without(long index, int epoch) {
     TreeMap<Integer, Blob> fewer = new TreeMap<>(accepted);
     fewer.remove(epoch);
     return new GossipEpochs(index, fewer, used, newest);

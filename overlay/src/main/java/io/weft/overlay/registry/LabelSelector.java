@@ -114,7 +114,7 @@ public record LabelSelector(SortedMap<String, String> labels, List<Expression> e
             .collect(Collectors.joining(","));
   }
 
-  NetworkPolicy.Labels encode() {
+  public NetworkPolicy.Labels encode() {
     NetworkPolicy.Labels.Builder proto = NetworkPolicy.Labels.newBuilder();
     labels.forEach((key, value) -> proto.addLabelsBuilder().setKey(key).setValue(value));
     expressions.forEach(

@@ -1,7 +1,7 @@
 package io.weft.overlay.registry;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.security.identity.NodeId;
-import io.weft.vxlan.ip.IpPrefix;
 
 /**
  * An address block that a host holds, or that is quarantined.

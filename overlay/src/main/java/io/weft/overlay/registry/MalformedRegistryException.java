@@ -17,7 +17,7 @@ public final class MalformedRegistryException extends Exception {
     this.unsupported = unsupported;
   }
 
-  static MalformedRegistryException unsupported(String cause) {
+  public static MalformedRegistryException unsupported(String cause) {
     return new MalformedRegistryException(cause + "; upgrade Weft on this host", true);
   }
 

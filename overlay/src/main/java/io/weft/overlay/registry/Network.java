@@ -1,7 +1,7 @@
 package io.weft.overlay.registry;
 
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import java.net.InetAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

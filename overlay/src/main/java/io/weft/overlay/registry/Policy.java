@@ -1,10 +1,10 @@
 package io.weft.overlay.registry;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.NamedPort;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.weft.overlay.registry;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.vxlan.desired.DesiredNetwork;
-import io.weft.vxlan.ip.IpPrefix;
 
 /** The bounds of the registry; every list in it has one. */
 public final class RegistryLimits {

@@ -1,8 +1,8 @@
 package io.weft.overlay.registry;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.security.identity.NodeId;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,7 +15,7 @@ public interface RegistryView {
   /** The cluster's name; empty before it is created. */
   String cluster();
 
-  /** The cluster's {@link FeatureLevel}. */
+  /** The cluster's {@code FeatureLevel}. */
   int featureLevel();
 
   default boolean supports(Capability capability) {
@@ -67,7 +67,7 @@ public interface RegistryView {
   List<Token> tokens();
 
   /** Whether allocation is suspended after a recent recovery. */
-  boolean isYoung();
+  boolean isRecovering();
 
   /** All hosts, by id. */
   List<Host> hosts();

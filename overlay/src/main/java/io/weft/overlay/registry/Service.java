@@ -1,7 +1,7 @@
 package io.weft.overlay.registry;
 
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -53,7 +53,7 @@ public record Service(
   }
 
   /** A network's virtual addresses. An IPv6 one takes its whole block, as those are never split. */
-  static List<IpPrefix> virtualAddresses(Collection<Service> services, Network network) {
+  public static List<IpPrefix> virtualAddresses(Collection<Service> services, Network network) {
     return services.stream()
         .filter(service -> service.isBalanced() && service.network().equals(network.name()))
         .flatMap(service -> service.addresses().stream())

@@ -1,8 +1,8 @@
 package io.weft.overlay.registry;
 
+import io.weft.linux.ip.IpAddress;
 import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.PortRange.Protocol;
-import io.weft.vxlan.ip.IpAddress;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,12 +105,12 @@ public record ServicePort(Protocol protocol, int port, int target, List<HostPort
     return published.stream().anyMatch(host -> other.occupies(protocol, host));
   }
 
-  boolean occupies(Protocol kind, HostPort host) {
+  public boolean occupies(Protocol kind, HostPort host) {
     return protocol == kind && published.stream().anyMatch(host::overlaps);
   }
 
   /** Whether feature level 2 can express it: at most one host port, on every address. */
-  boolean isPlain() {
+  public boolean isPlain() {
     return published.size() <= 1 && published.stream().allMatch(host -> host.address() == null);
   }
 

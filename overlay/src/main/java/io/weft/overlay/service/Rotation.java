@@ -1,5 +1,7 @@
 package io.weft.overlay.service;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPort;
 import io.weft.overlay.policy.PublishedAccess;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.Probe;
@@ -10,8 +12,6 @@ import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.Frontend.CatchUp;
 import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPort;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.weft.overlay.service;
 
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.planner.NetworkEndpoints;
 import io.weft.overlay.planner.PlacedEndpoint;
 import io.weft.overlay.policy.PublishedAccess;
@@ -14,8 +16,6 @@ import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.desired.ReturnPaths;
 import io.weft.vxlan.desired.ServiceNetwork;
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.ip.MacAddress;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;

@@ -2,6 +2,8 @@ package io.weft.overlay.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.endpoint.AddressClaim;
 import io.weft.overlay.endpoint.Claimant;
@@ -11,9 +13,7 @@ import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.endpoint.RangeReturns;
 import io.weft.overlay.registry.CommandResult;
-import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;

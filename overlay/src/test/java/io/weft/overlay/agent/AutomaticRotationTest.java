@@ -2,7 +2,7 @@ package io.weft.overlay.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.overlay.registry.HostCommands;
+import io.weft.overlay.registry.hosts.HostCommands;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.LocalEndpoint;
-import io.weft.overlay.registry.NetworkCommands;
+import io.weft.overlay.registry.networks.NetworkCommands;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -3,11 +3,11 @@ package io.weft.overlay.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.MemberState;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.registry.HostState;
-import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
-import io.weft.vxlan.ip.IpPrefix;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

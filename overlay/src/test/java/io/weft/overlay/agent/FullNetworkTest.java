@@ -2,11 +2,11 @@ package io.weft.overlay.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.RangeReturns;
 import io.weft.overlay.registry.Lease;
-import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
-import io.weft.vxlan.ip.IpPrefix;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -2,14 +2,14 @@ package io.weft.overlay.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.NetworkCommands;
+import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.vxlan.desired.DesiredRouting;
-import io.weft.vxlan.ip.IpPrefix;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package io.weft.overlay.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.overlay.consensus.EngineStatus;
-import io.weft.overlay.registry.NetworkCommands;
 import io.weft.overlay.registry.VoterPolicy;
+import io.weft.overlay.registry.networks.NetworkCommands;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

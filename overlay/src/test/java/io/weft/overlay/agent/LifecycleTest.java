@@ -2,6 +2,9 @@ package io.weft.overlay.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.hostnet.filter.FilterResolver;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.EndpointOptions;
@@ -19,16 +22,13 @@ import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.endpoint.Stage;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.LabelSelector;
-import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.Policy;
-import io.weft.overlay.registry.PolicyCommands;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
+import io.weft.overlay.registry.policies.PolicyCommands;
 import io.weft.overlay.request.Reply;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.PortFilter;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.filter.FilterResolver;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.gossip.MemberState;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.EndpointRecord;
-import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.request.Refusal;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,7 +40,7 @@ class PartitionTest {
     world.until(
         "host 2 is linked with it",
         () -> world.get(2).core().links().stream().anyMatch(l -> l.id().equals(revoked) && l.up()));
-    world.submit(1, new io.weft.overlay.registry.HostCommands.RevokeHost(revoked));
+    world.submit(1, new io.weft.overlay.registry.hosts.HostCommands.RevokeHost(revoked));
     world.until("its links are cut", () -> cutOff(1, revoked) && cutOff(2, revoked));
     world.run(60_000);
     assertThat(cutOff(1, revoked) && cutOff(2, revoked)).isTrue();
@@ -65,7 +65,7 @@ class PartitionTest {
             world.get(1).reachable().equals(List.of(ip(three)))
                 && world.get(3).reachable().equals(List.of(ip(one))));
     var revoked = world.get(3).id;
-    world.submit(1, new io.weft.overlay.registry.HostCommands.RevokeHost(revoked));
+    world.submit(1, new io.weft.overlay.registry.hosts.HostCommands.RevokeHost(revoked));
 
     assertThat(world.get(1).shutOut).containsExactly(revoked);
     world.until("its endpoints are gone at once", () -> world.get(1).reachable().isEmpty());
@@ -93,7 +93,8 @@ class PartitionTest {
     SimHost leader = java.util.Objects.requireNonNull(world.leader());
     SimHost other = world.live().stream().filter(h -> h != leader).findFirst().orElseThrow();
     Answer<io.weft.overlay.registry.CommandResult.Answer> answer =
-        world.begin(other.number, new io.weft.overlay.registry.HostCommands.RevokeHost(leader.id));
+        world.begin(
+            other.number, new io.weft.overlay.registry.hosts.HostCommands.RevokeHost(leader.id));
     world.until(
         "the others know",
         () ->

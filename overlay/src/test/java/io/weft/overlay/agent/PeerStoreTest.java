@@ -7,7 +7,7 @@ import io.weft.gossip.MemberState;
 import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.agent.membership.PeerStore;
-import io.weft.overlay.registry.RegistryState;
+import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.security.identity.NodeId;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.weft.overlay.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.overlay.endpoint.LocalEndpoint;
-import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

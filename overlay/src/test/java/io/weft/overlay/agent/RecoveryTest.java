@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.transport.Channel;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.endpoints.LeaseRecovery;
@@ -15,16 +16,15 @@ import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
-import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
-import io.weft.overlay.registry.NewEra;
-import io.weft.overlay.registry.RegistryCodec;
-import io.weft.overlay.registry.RegistryState;
 import io.weft.overlay.registry.atomix.EngineConfig;
 import io.weft.overlay.registry.atomix.EraFounder;
 import io.weft.overlay.registry.atomix.EraLogs;
+import io.weft.overlay.registry.cluster.RecoveryEpoch;
+import io.weft.overlay.registry.machine.RegistryCodec;
+import io.weft.overlay.registry.machine.RegistryState;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.security.custody.CaCustody;
 import io.weft.security.identity.ClusterCa;
-import io.weft.vxlan.ip.IpPrefix;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -65,25 +65,25 @@ class RecoveryTest {
 
   private void recover(SimHost host, Blob state, @Nullable ClusterCa newCa) throws Exception {
     long index = java.util.Objects.requireNonNull(host.savedRegistry).index();
-    long era = NewEra.after(index, 7);
+    long era = RecoveryEpoch.after(index, 7);
     EraLogs logs =
         new EraLogs(
             new EngineConfig(host.engineDirectory, host.id, 1_000, 250, 5_000, 30_000, 1 << 20),
             world.clock.engineRuntime());
     RegistryState read = RegistryState.restore(state.toByteArray());
     Blob key = read.wrappedCaKey(host.id).orElse(Blob.EMPTY);
-    NewEra.NewCa replacement = null;
+    RecoveryEpoch.NewCa replacement = null;
     if (newCa != null) {
       key = Blob.of(CaCustody.wrap(newCa, host.identity.certificate().getPublicKey()));
       replacement =
-          new NewEra.NewCa(
+          new RecoveryEpoch.NewCa(
               read.caCertificate().orElseThrow(), Blob.of(newCa.certificate().getEncoded()));
       host.identity = host.identity.believing(newCa.certificate());
     }
     try (EraFounder founder = new EraFounder(logs, era, world.clock.random())) {
       var founded =
           founder.found(
-              new NewEra(
+              new RecoveryEpoch(
                   era,
                   host.id,
                   host.identity.name(),
@@ -335,7 +335,7 @@ class RecoveryTest {
   }
 
   private boolean holds(int host, LocalEndpoint endpoint) {
-    var address = io.weft.vxlan.ip.IpAddress.of(endpoint.record().ips().getFirst());
+    var address = io.weft.linux.ip.IpAddress.of(endpoint.record().ips().getFirst());
     return world
         .get(3)
         .registry()
@@ -394,11 +394,11 @@ class RecoveryTest {
   @Test
   void aStateOfALaterEraCountsOnlyAsTheCaHasSignedItINVSEC4() {
     world.founded().joined(2, 1);
-    long index = NewEra.after(0, 5) + 1;
+    long index = RecoveryEpoch.after(0, 5) + 1;
     byte[] state = world.get(1).registry().snapshot();
     world.submit(1, CreateNetwork.named("forged"));
     byte[] forged = world.get(1).registry().snapshot();
-    byte[] proof = Keys.CA.vouch(NewEra.statement(index, state));
+    byte[] proof = Keys.CA.vouch(RecoveryEpoch.statement(index, state));
     tell(index, forged, proof);
     tell(index + 1, state, proof);
     tell(index, state, new byte[0]);
@@ -413,11 +413,11 @@ class RecoveryTest {
   @Test
   void aStateOfALaterEraThanItsIndexIsRefusedINVSEC4() throws Exception {
     world.founded().joined(2, 1);
-    long era = NewEra.after(0, 5);
+    long era = RecoveryEpoch.after(0, 5);
     RegistryState forged = new RegistryState();
     long index = era;
     for (var part :
-        new NewEra(
+        new RecoveryEpoch(
                 era,
                 world.get(1).id,
                 "1",

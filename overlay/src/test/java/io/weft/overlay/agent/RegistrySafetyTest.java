@@ -2,12 +2,12 @@ package io.weft.overlay.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.registry.CommandResult;
-import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
-import io.weft.overlay.registry.NetworkCommands.RemoveNetwork;
-import io.weft.vxlan.ip.IpPrefix;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
+import io.weft.overlay.registry.networks.NetworkCommands.RemoveNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

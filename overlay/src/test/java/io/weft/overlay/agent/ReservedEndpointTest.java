@@ -2,16 +2,16 @@ package io.weft.overlay.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.endpoints.LocalEndpoints;
 import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.ReservedAddresses;
 import io.weft.overlay.registry.Lease;
-import io.weft.overlay.registry.LeaseCommands.LeaseAddress;
-import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
+import io.weft.overlay.registry.leases.LeaseCommands.LeaseAddress;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.request.Refusal;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

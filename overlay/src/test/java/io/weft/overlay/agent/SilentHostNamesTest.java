@@ -6,7 +6,7 @@ import io.weft.overlay.agent.names.NameController;
 import io.weft.overlay.dns.HostProbe;
 import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.EndpointOptions;
-import io.weft.overlay.registry.NetworkCommands;
+import io.weft.overlay.registry.networks.NetworkCommands;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;

@@ -15,7 +15,7 @@ import io.weft.overlay.agent.proto.SignedBatch;
 import io.weft.overlay.agent.rpc.RpcController;
 import io.weft.overlay.config.TopologyConfig;
 import io.weft.overlay.registry.CommandResult;
-import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.vxlan.desired.DesiredTunnel;
 import java.nio.file.Path;
 import java.util.ArrayList;

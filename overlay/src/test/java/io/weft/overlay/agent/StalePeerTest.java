@@ -2,6 +2,7 @@ package io.weft.overlay.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.names.NameController;
 import io.weft.overlay.agent.plan.PlanController;
 import io.weft.overlay.agent.policy.PolicyController;
@@ -10,13 +11,12 @@ import io.weft.overlay.endpoint.EndpointOptions;
 import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.registry.LabelSelector;
-import io.weft.overlay.registry.NetworkCommands;
 import io.weft.overlay.registry.Policy;
-import io.weft.overlay.registry.PolicyCommands;
+import io.weft.overlay.registry.networks.NetworkCommands;
+import io.weft.overlay.registry.policies.PolicyCommands;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.PolicyDirection;
-import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;

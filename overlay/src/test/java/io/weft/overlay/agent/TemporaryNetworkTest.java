@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.overlay.agent.endpoints.TemporaryNetworkController;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.NetworkCommands;
-import io.weft.overlay.registry.TemporaryNetwork;
+import io.weft.overlay.registry.networks.NetworkCommands;
+import io.weft.overlay.registry.networks.TemporaryNetwork;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -5,11 +5,11 @@ import static io.weft.overlay.check.Cluster.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.MemberState;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.check.AddressFinding.Kind;
-import io.weft.overlay.registry.HostCommands;
-import io.weft.overlay.registry.NetworkCommands;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
+import io.weft.overlay.registry.hosts.HostCommands;
+import io.weft.overlay.registry.networks.NetworkCommands;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -8,13 +8,13 @@ import static io.weft.overlay.dns.QueryType.PTR;
 import static io.weft.overlay.dns.QueryType.SRV;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;

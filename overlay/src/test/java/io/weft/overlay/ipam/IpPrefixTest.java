@@ -3,12 +3,12 @@ package io.weft.overlay.ipam;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weft.linux.ip.InvalidAddressException;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
-import io.weft.vxlan.ip.InvalidAddressException;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.util.List;

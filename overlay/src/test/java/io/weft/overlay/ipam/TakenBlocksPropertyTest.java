@@ -2,11 +2,11 @@ package io.weft.overlay.ipam;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,10 +2,10 @@ package io.weft.overlay.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ip.MacAddress;
 import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
-import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;

@@ -1,14 +1,18 @@
 package io.weft.overlay.registry;
 
-import io.weft.overlay.registry.ClusterCommands.CreateGenesis;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.LeaseAnswer;
 import io.weft.overlay.registry.CommandResult.NetworkAnswer;
 import io.weft.overlay.registry.CommandResult.Refused;
-import io.weft.overlay.registry.HostCommands.RegisterHost;
-import io.weft.overlay.registry.LeaseCommands.LeaseBlock;
+import io.weft.overlay.registry.cluster.ClusterCommands.CreateGenesis;
+import io.weft.overlay.registry.codec.ResultCodec;
+import io.weft.overlay.registry.hosts.HostCommands.RegisterHost;
+import io.weft.overlay.registry.leases.LeaseCommands.LeaseBlock;
+import io.weft.overlay.registry.machine.RegistryCodec;
+import io.weft.overlay.registry.machine.RegistryState;
+import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.security.identity.NodeId;
-import io.weft.vxlan.ip.IpPrefix;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

@@ -5,14 +5,14 @@ import static io.weft.overlay.registry.Commands.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.overlay.registry.CommandResult.LeaseAnswer;
-import io.weft.overlay.registry.HostCommands.FenceHost;
-import io.weft.overlay.registry.HostCommands.RegisterHost;
-import io.weft.overlay.registry.HostCommands.ReleaseHost;
-import io.weft.overlay.registry.LeaseCommands.LeaseBlock;
-import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
-import io.weft.overlay.registry.NetworkCommands.RemoveNetwork;
-import io.weft.overlay.registry.VoterCommands.SetVoterPolicy;
-import io.weft.overlay.registry.VoterCommands.SetWantedVoters;
+import io.weft.overlay.registry.hosts.HostCommands.FenceHost;
+import io.weft.overlay.registry.hosts.HostCommands.RegisterHost;
+import io.weft.overlay.registry.hosts.HostCommands.ReleaseHost;
+import io.weft.overlay.registry.leases.LeaseCommands.LeaseBlock;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
+import io.weft.overlay.registry.networks.NetworkCommands.RemoveNetwork;
+import io.weft.overlay.registry.voters.VoterCommands.SetVoterPolicy;
+import io.weft.overlay.registry.voters.VoterCommands.SetWantedVoters;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
-import io.weft.overlay.registry.VoterCommands.SetVoterPolicy;
+import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.overlay.registry.proto.Snapshot;
+import io.weft.overlay.registry.voters.VoterCommands.SetVoterPolicy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -4,12 +4,14 @@ import static io.weft.overlay.registry.Commands.block;
 import static io.weft.overlay.registry.Commands.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.overlay.registry.ClusterCommands.RaiseFeatureLevel;
-import io.weft.overlay.registry.HostCommands.ReleaseHost;
-import io.weft.overlay.registry.LeaseCommands.LeaseBlockAt;
-import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.registry.cluster.ClusterCommands.RaiseFeatureLevel;
+import io.weft.overlay.registry.cluster.RecoveryEpoch;
+import io.weft.overlay.registry.hosts.HostCommands.ReleaseHost;
+import io.weft.overlay.registry.leases.LeaseCommands;
+import io.weft.overlay.registry.leases.LeaseCommands.LeaseBlockAt;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
@@ -94,8 +96,9 @@ class LeaseBlockAtTest {
   @Test
   void noNewBlockIsLeasedRightAfterARecovery() throws Exception {
     commands.done(at(1, "10.32.7.9"));
-    commands.index = NewEra.after(commands.index, 0);
-    new NewEra(commands.index, host(1), "host1", Blob.EMPTY, GossipEpochs.FOUNDED, new TreeSet<>())
+    commands.index = RecoveryEpoch.after(commands.index, 0);
+    new RecoveryEpoch(
+            commands.index, host(1), "host1", Blob.EMPTY, GossipEpochs.FOUNDED, new TreeSet<>())
         .begin(commands.state.snapshot())
         .forEach(commands::done);
     assertThat(commands.lease(at(1, "10.32.7.9"))).hasSize(1);

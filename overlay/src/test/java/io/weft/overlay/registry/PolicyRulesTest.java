@@ -2,17 +2,22 @@ package io.weft.overlay.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.overlay.registry.ClusterCommands.RaiseFeatureLevel;
-import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
-import io.weft.overlay.registry.PolicyCommands.ApplyPolicy;
-import io.weft.overlay.registry.PolicyCommands.RemovePolicy;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.registry.cluster.ClusterCommands.RaiseFeatureLevel;
+import io.weft.overlay.registry.codec.PolicyCodec;
+import io.weft.overlay.registry.codec.ProtoValues;
+import io.weft.overlay.registry.machine.RegistryState;
+import io.weft.overlay.registry.networks.NetworkCommands;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
+import io.weft.overlay.registry.policies.PolicyCommands.ApplyPolicy;
+import io.weft.overlay.registry.policies.PolicyCommands.RemovePolicy;
 import io.weft.overlay.registry.proto.Command;
 import io.weft.overlay.registry.proto.NetworkPolicy;
 import io.weft.overlay.registry.proto.Snapshot;
+import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import java.math.BigInteger;
 import java.util.Collections;
 import java.util.List;

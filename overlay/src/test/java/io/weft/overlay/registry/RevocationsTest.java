@@ -4,7 +4,12 @@ import static io.weft.overlay.registry.Commands.HASH;
 import static io.weft.overlay.registry.Commands.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.overlay.registry.ClusterCommands.RaiseFeatureLevel;
+import io.weft.overlay.registry.cluster.ClusterCommands.RaiseFeatureLevel;
+import io.weft.overlay.registry.cluster.RecoveryEpoch;
+import io.weft.overlay.registry.hosts.HostCommands;
+import io.weft.overlay.registry.keys.CaCommands;
+import io.weft.overlay.registry.machine.RegistryState;
+import io.weft.overlay.registry.state.Requester;
 import io.weft.security.identity.NodeId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -58,8 +63,8 @@ class RevocationsTest {
   }
 
   private void recover() throws Exception {
-    log.index = NewEra.after(log.index, 0);
-    new NewEra(log.index, host(1), "host1", HASH, GossipEpochs.FOUNDED, new TreeSet<>())
+    log.index = RecoveryEpoch.after(log.index, 0);
+    new RecoveryEpoch(log.index, host(1), "host1", HASH, GossipEpochs.FOUNDED, new TreeSet<>())
         .begin(log.state.snapshot())
         .forEach(log::done);
   }

@@ -3,6 +3,9 @@ package io.weft.overlay.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.weft.overlay.registry.codec.ServiceCodec;
+import io.weft.overlay.registry.services.ServiceCommands;
+import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.vxlan.desired.Frontend;
 import java.util.List;
 import java.util.Map;

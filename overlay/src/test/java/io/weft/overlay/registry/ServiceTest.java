@@ -4,14 +4,15 @@ import static io.weft.overlay.registry.Commands.block;
 import static io.weft.overlay.registry.Commands.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.registry.CommandResult.ServiceAnswer;
-import io.weft.overlay.registry.LeaseCommands.LeaseAddress;
-import io.weft.overlay.registry.LeaseCommands.ReleaseAddress;
-import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
-import io.weft.overlay.registry.NetworkCommands.RemoveNetwork;
-import io.weft.overlay.registry.ServiceCommands.CreateService;
-import io.weft.overlay.registry.ServiceCommands.RemoveService;
-import io.weft.vxlan.ip.IpAddress;
+import io.weft.overlay.registry.leases.LeaseCommands.LeaseAddress;
+import io.weft.overlay.registry.leases.LeaseCommands.ReleaseAddress;
+import io.weft.overlay.registry.machine.RegistryState;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
+import io.weft.overlay.registry.networks.NetworkCommands.RemoveNetwork;
+import io.weft.overlay.registry.services.ServiceCommands.CreateService;
+import io.weft.overlay.registry.services.ServiceCommands.RemoveService;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

@@ -2,13 +2,15 @@ package io.weft.overlay.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.ipam.BlockPool;
-import io.weft.overlay.registry.NetworkTable.Retired;
+import io.weft.overlay.registry.state.LeaseTable;
+import io.weft.overlay.registry.state.NetworkTable;
+import io.weft.overlay.registry.state.NetworkTable.Retired;
 import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.weft.simulator.junit;
 
 import io.weft.overlay.input.InputException;
 import io.weft.overlay.input.InputText;
-import io.weft.simulator.fleet.FleetRun;
 import io.weft.simulator.fleet.RunObserver;
 import io.weft.simulator.fleet.RunResult;
+import io.weft.simulator.fleet.run.FleetRun;
 import io.weft.simulator.scenario.ScenarioResult;
 import io.weft.simulator.scenario.Scenarios;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.weft.simulator.network;
 
 import io.weft.gossip.PeerAddress;
+import io.weft.linux.ip.IpAddress;
 import io.weft.simulator.world.World;
-import io.weft.vxlan.ip.IpAddress;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.weft.simulator.scenario;
 
-import io.weft.vxlan.ip.IpPrefix;
+import io.weft.linux.ip.IpPrefix;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

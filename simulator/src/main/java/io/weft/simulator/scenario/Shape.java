@@ -1,10 +1,10 @@
 package io.weft.simulator.scenario;
 
+import io.weft.linux.ip.InvalidAddressException;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.input.Durations;
 import io.weft.overlay.input.Literals;
-import io.weft.vxlan.ip.InvalidAddressException;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;

@@ -1,9 +1,9 @@
 package io.weft.simulator.scenario;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.input.YamlNode;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.VoterPolicy;
-import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

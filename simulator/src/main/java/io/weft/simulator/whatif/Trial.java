@@ -1,7 +1,7 @@
 package io.weft.simulator.whatif;
 
 import io.weft.overlay.agent.routing.Routing;
-import io.weft.simulator.fleet.Rehearsal;
+import io.weft.simulator.fleet.run.Rehearsal;
 import io.weft.simulator.scenario.ScenarioHost;
 import io.weft.simulator.whatif.TrafficProbes.Probe;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.weft.simulator.whatif;
 
-import io.weft.simulator.fleet.Rehearsal;
+import io.weft.simulator.fleet.run.Rehearsal;
 import io.weft.simulator.scenario.Scenario;
 import java.util.List;
 import java.util.function.Function;

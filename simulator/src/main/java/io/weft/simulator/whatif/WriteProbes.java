@@ -1,6 +1,6 @@
 package io.weft.simulator.whatif;
 
-import io.weft.simulator.fleet.Rehearsal;
+import io.weft.simulator.fleet.run.Rehearsal;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;

@@ -1,5 +1,10 @@
 package io.weft.vxlan.attach;
 
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ffi.MissingCapabilityException;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
+import io.weft.linux.netlink.NetlinkException;
 import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredRouting;
@@ -11,14 +16,9 @@ import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.Manager;
 import io.weft.vxlan.driver.Managers;
 import io.weft.vxlan.driver.Scope;
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.ffi.MissingCapabilityException;
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.kernel.LinkState;
-import io.weft.vxlan.netlink.NetlinkException;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

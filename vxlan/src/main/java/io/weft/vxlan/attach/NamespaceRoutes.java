@@ -1,9 +1,9 @@
 package io.weft.vxlan.attach;
 
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
 import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;

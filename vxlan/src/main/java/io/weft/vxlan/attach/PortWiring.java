@@ -1,18 +1,18 @@
 package io.weft.vxlan.attach;
 
+import io.weft.linux.ffi.Errno;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ffi.MissingCapabilityException;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.ffi.Errno;
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.ffi.MissingCapabilityException;
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.VethSpec;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;

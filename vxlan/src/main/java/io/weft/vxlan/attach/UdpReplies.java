@@ -1,18 +1,18 @@
 package io.weft.vxlan.attach;
 
-import static io.weft.vxlan.nftables.Field.DESTINATION_PORT;
-import static io.weft.vxlan.nftables.Field.SOURCE_PORT;
+import static io.weft.linux.nftables.Field.DESTINATION_PORT;
+import static io.weft.linux.nftables.Field.SOURCE_PORT;
 
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.nftables.Field;
+import io.weft.linux.nftables.NamedSet;
+import io.weft.linux.nftables.RuleWriter;
+import io.weft.linux.nftables.Ruleset;
+import io.weft.linux.nftables.Table;
+import io.weft.linux.nftables.TableChange;
+import io.weft.linux.nftables.TableReconciler;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.Kernel;
-import io.weft.vxlan.nftables.Field;
-import io.weft.vxlan.nftables.NamedSet;
-import io.weft.vxlan.nftables.RuleWriter;
-import io.weft.vxlan.nftables.Ruleset;
-import io.weft.vxlan.nftables.Table;
-import io.weft.vxlan.nftables.TableChange;
-import io.weft.vxlan.nftables.TableReconciler;
 import java.util.List;
 import java.util.function.Supplier;
 

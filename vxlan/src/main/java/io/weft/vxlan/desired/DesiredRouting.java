@@ -1,6 +1,6 @@
 package io.weft.vxlan.desired;
 
-import io.weft.vxlan.ip.IpPrefix;
+import io.weft.linux.ip.IpPrefix;
 import java.net.InetAddress;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

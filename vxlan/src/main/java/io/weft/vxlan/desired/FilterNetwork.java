@@ -1,9 +1,9 @@
 package io.weft.vxlan.desired;
 
+import io.weft.linux.ip.AddressOrder;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
 import io.weft.vxlan.collect.PersistentMap;
-import io.weft.vxlan.ip.AddressOrder;
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.SortedMap;

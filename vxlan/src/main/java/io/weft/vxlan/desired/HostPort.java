@@ -1,6 +1,6 @@
 package io.weft.vxlan.desired;
 
-import io.weft.vxlan.ip.IpAddress;
+import io.weft.linux.ip.IpAddress;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

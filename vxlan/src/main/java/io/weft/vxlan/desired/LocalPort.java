@@ -1,6 +1,6 @@
 package io.weft.vxlan.desired;
 
-import io.weft.vxlan.ip.MacAddress;
+import io.weft.linux.ip.MacAddress;
 
 /**
  * An endpoint of this host in a network.

@@ -1,6 +1,6 @@
 package io.weft.vxlan.desired;
 
-import io.weft.vxlan.ip.MacAddress;
+import io.weft.linux.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;

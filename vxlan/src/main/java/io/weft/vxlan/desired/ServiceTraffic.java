@@ -1,6 +1,6 @@
 package io.weft.vxlan.desired;
 
-import io.weft.vxlan.ip.IpPort;
+import io.weft.linux.ip.IpPort;
 import java.util.Map;
 import java.util.Set;
 

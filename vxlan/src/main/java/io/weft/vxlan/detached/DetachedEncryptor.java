@@ -1,8 +1,8 @@
 package io.weft.vxlan.detached;
 
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.DesiredState;
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.user.Encryptor;
 import io.weft.vxlan.user.EncryptorSettings;
 import java.io.IOException;

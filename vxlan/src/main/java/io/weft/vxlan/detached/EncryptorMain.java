@@ -1,10 +1,10 @@
 package io.weft.vxlan.detached;
 
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ffi.NativeHeap;
+import io.weft.linux.ffi.Processes;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.esp.AeadProvider;
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.ffi.NativeHeap;
-import io.weft.vxlan.ffi.Processes;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.user.CryptoLadder;
 import io.weft.vxlan.user.EncryptorSettings;

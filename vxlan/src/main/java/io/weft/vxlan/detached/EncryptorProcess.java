@@ -1,6 +1,6 @@
 package io.weft.vxlan.detached;
 
-import io.weft.vxlan.ffi.NativeBuffer;
+import io.weft.linux.ffi.NativeBuffer;
 import io.weft.vxlan.user.EncryptorSettings;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.weft.vxlan.detached;
 
+import io.weft.linux.ffi.NativeHeap;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.vxlan.esp.AeadProvider;
-import io.weft.vxlan.ffi.NativeHeap;
-import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.user.CryptoLadder;

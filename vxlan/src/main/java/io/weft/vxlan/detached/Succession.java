@@ -1,11 +1,11 @@
 package io.weft.vxlan.detached;
 
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.DesiredForwarding;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.esp.AeadProvider;
-import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.user.EncryptorSettings;
 import io.weft.vxlan.user.Handover;
 import io.weft.vxlan.user.UserEncryptor;

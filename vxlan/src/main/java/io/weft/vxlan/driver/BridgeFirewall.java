@@ -1,14 +1,14 @@
 package io.weft.vxlan.driver;
 
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.netlink.Netlink;
+import io.weft.linux.netlink.NetlinkException;
+import io.weft.linux.netlink.NetlinkMessage;
+import io.weft.linux.netlink.NetlinkNews;
+import io.weft.linux.netlink.NetlinkWatch;
+import io.weft.linux.netns.NetworkNamespace;
+import io.weft.linux.nftables.Table;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.netlink.Netlink;
-import io.weft.vxlan.netlink.NetlinkException;
-import io.weft.vxlan.netlink.NetlinkMessage;
-import io.weft.vxlan.netlink.NetlinkNews;
-import io.weft.vxlan.netlink.NetlinkWatch;
-import io.weft.vxlan.netns.NetworkNamespace;
-import io.weft.vxlan.nftables.Table;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.weft.vxlan.driver;
 
+import io.weft.linux.ip.AddressOrder;
 import io.weft.vxlan.desired.DesiredState;
-import io.weft.vxlan.ip.AddressOrder;
 import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.VxlanFactory;

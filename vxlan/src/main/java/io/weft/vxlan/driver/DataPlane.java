@@ -28,7 +28,7 @@ public interface DataPlane extends AutoCloseable {
    * the first {@link #apply}.
    *
    * @throws PortTakenException when a port belongs to somebody else
-   * @throws io.weft.vxlan.ffi.MissingCapabilityException when the process may not do it
+   * @throws io.weft.linux.ffi.MissingCapabilityException when the process may not do it
    * @throws DriverUnavailableException when this kernel cannot do what was asked for
    */
   static DataPlane open(DataPlaneConfig config) {

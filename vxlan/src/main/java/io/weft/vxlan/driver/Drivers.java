@@ -1,7 +1,7 @@
 package io.weft.vxlan.driver;
 
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.ffi.MissingCapabilityException;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ffi.MissingCapabilityException;
 import io.weft.vxlan.kernel.KernelException;
 
 /** Opens the driver that the probe chose. */

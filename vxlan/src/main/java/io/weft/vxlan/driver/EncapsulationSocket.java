@@ -1,11 +1,11 @@
 package io.weft.vxlan.driver;
 
-import io.weft.vxlan.ffi.Descriptors;
-import io.weft.vxlan.ffi.Errno;
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.ffi.SocketAddresses;
-import io.weft.vxlan.ffi.Sockets;
-import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.linux.ffi.Descriptors;
+import io.weft.linux.ffi.Errno;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ffi.SocketAddresses;
+import io.weft.linux.ffi.Sockets;
+import io.weft.linux.netns.NetworkNamespace;
 import java.lang.foreign.Arena;
 import java.net.InetAddress;
 import java.util.List;

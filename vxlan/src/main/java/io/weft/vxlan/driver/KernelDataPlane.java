@@ -1,18 +1,18 @@
 package io.weft.vxlan.driver;
 
+import io.weft.linux.ip.AddressOrder;
+import io.weft.linux.netlink.Netlink;
+import io.weft.linux.netlink.NetlinkWatch;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
-import io.weft.vxlan.ip.AddressOrder;
 import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.VxlanFactory;
-import io.weft.vxlan.netlink.Netlink;
-import io.weft.vxlan.netlink.NetlinkWatch;
-import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.relay.SidebandMessage;
 import io.weft.vxlan.xfrm.LinuxXfrm;
 import io.weft.vxlan.xfrm.SaState;

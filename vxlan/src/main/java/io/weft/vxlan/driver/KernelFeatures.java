@@ -1,11 +1,11 @@
 package io.weft.vxlan.driver;
 
-import io.weft.vxlan.ffi.LibcException;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.nftables.LinuxNftables;
+import io.weft.linux.nftables.Table;
+import io.weft.linux.nftables.TableChange;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
-import io.weft.vxlan.nftables.LinuxNftables;
-import io.weft.vxlan.nftables.Table;
-import io.weft.vxlan.nftables.TableChange;
 import io.weft.vxlan.xfrm.LinuxXfrm;
 import io.weft.vxlan.xfrm.Xfrm;
 import io.weft.vxlan.xfrm.XfrmProbe;

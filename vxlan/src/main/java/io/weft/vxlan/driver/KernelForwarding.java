@@ -1,15 +1,15 @@
 package io.weft.vxlan.driver;
 
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.netlink.NetlinkException;
+import io.weft.linux.netns.NetworkNamespace;
+import io.weft.linux.nftables.LinuxNftables;
+import io.weft.linux.nftables.Nftables;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.TunnelPath;
-import io.weft.vxlan.ffi.LibcException;
 import io.weft.vxlan.hold.KernelHold;
 import io.weft.vxlan.kernel.KernelException;
-import io.weft.vxlan.netlink.NetlinkException;
-import io.weft.vxlan.netns.NetworkNamespace;
-import io.weft.vxlan.nftables.LinuxNftables;
-import io.weft.vxlan.nftables.Nftables;
 import io.weft.vxlan.path.KernelPaths;
 import io.weft.vxlan.path.RawEspPort;
 import io.weft.vxlan.relay.SidebandMessage;

@@ -1,8 +1,8 @@
 package io.weft.vxlan.driver;
 
-import io.weft.vxlan.ffi.Descriptors;
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.ffi.Sockets;
+import io.weft.linux.ffi.Descriptors;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ffi.Sockets;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

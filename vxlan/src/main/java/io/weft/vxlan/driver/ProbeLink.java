@@ -5,12 +5,12 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import io.weft.linux.ffi.Descriptors;
+import io.weft.linux.ffi.NativeBuffer;
+import io.weft.linux.ffi.Sockets;
+import io.weft.linux.ip.MacAddress;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.DesiredNetwork;
-import io.weft.vxlan.ffi.Descriptors;
-import io.weft.vxlan.ffi.NativeBuffer;
-import io.weft.vxlan.ffi.Sockets;
-import io.weft.vxlan.ip.MacAddress;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

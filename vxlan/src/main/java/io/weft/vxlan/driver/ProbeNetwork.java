@@ -1,19 +1,19 @@
 package io.weft.vxlan.driver;
 
+import io.weft.linux.ip.AddressOrder;
+import io.weft.linux.ip.MacAddress;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.RemoteEndpoint;
-import io.weft.vxlan.ip.AddressOrder;
-import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.VxlanSpec;
-import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.reconcile.ReconcileReport;
 import io.weft.vxlan.reconcile.Reconciler;
 import java.net.InetAddress;

@@ -1,9 +1,9 @@
 package io.weft.vxlan.driver;
 
+import io.weft.linux.ip.MacAddress;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.desired.TunnelPath;
-import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;

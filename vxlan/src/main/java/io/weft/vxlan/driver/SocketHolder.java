@@ -1,7 +1,7 @@
 package io.weft.vxlan.driver;
 
-import io.weft.vxlan.ffi.Children;
-import io.weft.vxlan.ffi.Processes;
+import io.weft.linux.ffi.Children;
+import io.weft.linux.ffi.Processes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +31,7 @@ record SocketHolder(int pid, UdpSocket socket) {
   /**
    * Starts one for a bound socket of the calling thread's network namespace.
    *
-   * @throws io.weft.vxlan.ffi.LibcException when it cannot be started
+   * @throws io.weft.linux.ffi.LibcException when it cannot be started
    */
   static SocketHolder start(int fd) {
     String link = link(PROC.resolve("self/fd/" + fd));

@@ -1,21 +1,21 @@
 package io.weft.vxlan.driver;
 
+import io.weft.linux.ffi.Errno;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ip.AddressOrder;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.detached.DetachedEncryptor;
 import io.weft.vxlan.esp.AeadProvider;
-import io.weft.vxlan.ffi.Errno;
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.ip.AddressOrder;
 import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.VxlanSpec;
-import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.relay.SidebandMessage;
 import io.weft.vxlan.user.Encryptor;
 import io.weft.vxlan.user.Encryptor.PeerStats;

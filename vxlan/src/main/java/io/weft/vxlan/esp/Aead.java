@@ -1,6 +1,6 @@
 package io.weft.vxlan.esp;
 
-import io.weft.vxlan.ffi.NativeBuffer;
+import io.weft.linux.ffi.NativeBuffer;
 
 /**
  * AES-256-GCM with one key and a 16-byte tag. Not thread-safe. Input and output must be identical

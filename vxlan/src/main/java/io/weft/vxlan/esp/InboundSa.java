@@ -1,6 +1,6 @@
 package io.weft.vxlan.esp;
 
-import io.weft.vxlan.ffi.NativeBuffer;
+import io.weft.linux.ffi.NativeBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**

@@ -2,7 +2,7 @@ package io.weft.vxlan.esp;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
-import io.weft.vxlan.ffi.NativeBuffer;
+import io.weft.linux.ffi.NativeBuffer;
 import java.lang.foreign.MemorySegment;
 import java.security.GeneralSecurityException;
 import javax.crypto.AEADBadTagException;

@@ -8,7 +8,7 @@ import static io.weft.vxlan.esp.OpenSslCipher.UPDATE;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
-import io.weft.vxlan.ffi.NativeBuffer;
+import io.weft.linux.ffi.NativeBuffer;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandles;

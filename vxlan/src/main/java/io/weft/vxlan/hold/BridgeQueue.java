@@ -1,12 +1,12 @@
 package io.weft.vxlan.hold;
 
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.ip.MacAddress;
-import io.weft.vxlan.netlink.Attributes;
-import io.weft.vxlan.netlink.MessageWriter;
-import io.weft.vxlan.netlink.Netlink;
-import io.weft.vxlan.netlink.NetlinkMessage;
-import io.weft.vxlan.netlink.NetlinkNews;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ip.MacAddress;
+import io.weft.linux.netlink.Attributes;
+import io.weft.linux.netlink.MessageWriter;
+import io.weft.linux.netlink.Netlink;
+import io.weft.linux.netlink.NetlinkMessage;
+import io.weft.linux.netlink.NetlinkNews;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

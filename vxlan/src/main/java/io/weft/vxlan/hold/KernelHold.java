@@ -1,11 +1,11 @@
 package io.weft.vxlan.hold;
 
+import io.weft.linux.ffi.PollThread;
+import io.weft.linux.ffi.Sockets;
+import io.weft.linux.nftables.LinuxNftables;
+import io.weft.linux.nftables.Nftables;
 import io.weft.vxlan.desired.DesiredNetwork;
-import io.weft.vxlan.ffi.PollThread;
-import io.weft.vxlan.ffi.Sockets;
 import io.weft.vxlan.hold.BridgeQueue.Frame;
-import io.weft.vxlan.nftables.LinuxNftables;
-import io.weft.vxlan.nftables.Nftables;
 import io.weft.vxlan.relay.HoldQueue;
 import io.weft.vxlan.relay.SidebandMessage;
 import java.net.InetAddress;

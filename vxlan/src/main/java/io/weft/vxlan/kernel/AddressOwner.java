@@ -1,10 +1,10 @@
 package io.weft.vxlan.kernel;
 
-import io.weft.vxlan.netlink.MessageWriter;
-import io.weft.vxlan.netlink.Netlink;
-import io.weft.vxlan.netlink.NetlinkException;
-import io.weft.vxlan.netlink.NetlinkMessage;
-import io.weft.vxlan.netlink.NetlinkSocket;
+import io.weft.linux.netlink.MessageWriter;
+import io.weft.linux.netlink.Netlink;
+import io.weft.linux.netlink.NetlinkException;
+import io.weft.linux.netlink.NetlinkMessage;
+import io.weft.linux.netlink.NetlinkSocket;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +20,7 @@ public final class AddressOwner {
   /**
    * Looks in the calling thread's network namespace.
    *
-   * @throws io.weft.vxlan.netlink.NetlinkException if the kernel refuses
+   * @throws io.weft.linux.netlink.NetlinkException if the kernel refuses
    */
   public static Optional<LinkState> of(InetAddress address) {
     try (NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_ROUTE)) {

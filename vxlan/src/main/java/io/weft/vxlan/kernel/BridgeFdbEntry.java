@@ -1,6 +1,6 @@
 package io.weft.vxlan.kernel;
 
-import io.weft.vxlan.ip.MacAddress;
+import io.weft.linux.ip.MacAddress;
 
 /**
  * An entry of a bridge's forwarding database: {@code mac} is behind {@code port}. Those that Weft

@@ -1,16 +1,16 @@
 package io.weft.vxlan.kernel;
 
+import io.weft.linux.conntrack.Conntrack;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
+import io.weft.linux.netlink.Netlink;
+import io.weft.linux.netlink.NetlinkMessage;
+import io.weft.linux.netlink.NetlinkNews;
+import io.weft.linux.netlink.NetlinkSocket;
+import io.weft.linux.netlink.NetlinkWatch;
+import io.weft.linux.nftables.Nftables;
 import io.weft.vxlan.collect.PersistentMap;
-import io.weft.vxlan.conntrack.Conntrack;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.ip.MacAddress;
-import io.weft.vxlan.netlink.Netlink;
-import io.weft.vxlan.netlink.NetlinkMessage;
-import io.weft.vxlan.netlink.NetlinkNews;
-import io.weft.vxlan.netlink.NetlinkSocket;
-import io.weft.vxlan.netlink.NetlinkWatch;
-import io.weft.vxlan.nftables.Nftables;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;

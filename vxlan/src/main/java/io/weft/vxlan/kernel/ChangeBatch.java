@@ -1,9 +1,9 @@
 package io.weft.vxlan.kernel;
 
-import io.weft.vxlan.ffi.Errno;
-import io.weft.vxlan.netlink.MessageWriter;
-import io.weft.vxlan.netlink.NetlinkException;
-import io.weft.vxlan.netlink.NetlinkSocket;
+import io.weft.linux.ffi.Errno;
+import io.weft.linux.netlink.MessageWriter;
+import io.weft.linux.netlink.NetlinkException;
+import io.weft.linux.netlink.NetlinkSocket;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.weft.vxlan.kernel;
 
+import io.weft.linux.ip.MacAddress;
+import io.weft.linux.netlink.Attributes;
+import io.weft.linux.netlink.NetlinkMessage;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.ip.MacAddress;
-import io.weft.vxlan.netlink.Attributes;
-import io.weft.vxlan.netlink.NetlinkMessage;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.OptionalInt;

@@ -3,12 +3,12 @@ package io.weft.vxlan.kernel;
 import static io.weft.vxlan.kernel.Rtnetlink.*;
 import static io.weft.vxlan.kernel.Rtnetlink.IFA_BROADCAST;
 
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.ip.MacAddress;
-import io.weft.vxlan.netlink.Attributes;
-import io.weft.vxlan.netlink.MessageWriter;
-import io.weft.vxlan.netlink.Netlink;
-import io.weft.vxlan.netlink.NetlinkMessage;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
+import io.weft.linux.netlink.Attributes;
+import io.weft.linux.netlink.MessageWriter;
+import io.weft.linux.netlink.Netlink;
+import io.weft.linux.netlink.NetlinkMessage;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.weft.vxlan.kernel;
 
-import io.weft.vxlan.conntrack.Conntrack;
-import io.weft.vxlan.ip.MacAddress;
-import io.weft.vxlan.nftables.Nftables;
+import io.weft.linux.conntrack.Conntrack;
+import io.weft.linux.ip.MacAddress;
+import io.weft.linux.nftables.Nftables;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;

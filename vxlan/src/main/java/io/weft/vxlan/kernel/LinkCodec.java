@@ -6,12 +6,12 @@ import static io.weft.vxlan.kernel.Rtnetlink.IFLA_BRPORT_UNICAST_FLOOD;
 import static io.weft.vxlan.kernel.Rtnetlink.IFLA_GSO_MAX_SIZE;
 import static io.weft.vxlan.kernel.Rtnetlink.IFLA_VXLAN_PORT_RANGE;
 
+import io.weft.linux.ip.MacAddress;
+import io.weft.linux.netlink.Attributes;
+import io.weft.linux.netlink.MessageWriter;
+import io.weft.linux.netlink.Netlink;
+import io.weft.linux.netlink.NetlinkMessage;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.ip.MacAddress;
-import io.weft.vxlan.netlink.Attributes;
-import io.weft.vxlan.netlink.MessageWriter;
-import io.weft.vxlan.netlink.Netlink;
-import io.weft.vxlan.netlink.NetlinkMessage;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

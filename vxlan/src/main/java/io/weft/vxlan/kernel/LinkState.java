@@ -1,6 +1,6 @@
 package io.weft.vxlan.kernel;
 
-import io.weft.vxlan.ip.MacAddress;
+import io.weft.linux.ip.MacAddress;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package io.weft.vxlan.kernel;
 
-import io.weft.vxlan.ip.AddressOrder;
-import io.weft.vxlan.ip.MacAddress;
+import io.weft.linux.ip.AddressOrder;
+import io.weft.linux.ip.MacAddress;
 import java.net.InetAddress;
 
 /**

@@ -1,10 +1,10 @@
 package io.weft.vxlan.kernel;
 
-import io.weft.vxlan.netlink.Attributes;
-import io.weft.vxlan.netlink.MessageWriter;
-import io.weft.vxlan.netlink.Netlink;
-import io.weft.vxlan.netlink.NetlinkMessage;
-import io.weft.vxlan.netlink.NetlinkSocket;
+import io.weft.linux.netlink.Attributes;
+import io.weft.linux.netlink.MessageWriter;
+import io.weft.linux.netlink.Netlink;
+import io.weft.linux.netlink.NetlinkMessage;
+import io.weft.linux.netlink.NetlinkSocket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

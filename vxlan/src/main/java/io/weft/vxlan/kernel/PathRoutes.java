@@ -1,7 +1,7 @@
 package io.weft.vxlan.kernel;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.vxlan.desired.KernelIds;
-import io.weft.vxlan.ip.IpPrefix;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Set;

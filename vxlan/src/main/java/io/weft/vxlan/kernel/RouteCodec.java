@@ -7,11 +7,11 @@ import static io.weft.vxlan.kernel.Rtnetlink.RTA_OIF;
 import static io.weft.vxlan.kernel.Rtnetlink.RTMSG_BYTES;
 import static io.weft.vxlan.kernel.Rtnetlink.RTN_UNICAST;
 
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.netlink.Attributes;
-import io.weft.vxlan.netlink.MessageWriter;
-import io.weft.vxlan.netlink.Netlink;
-import io.weft.vxlan.netlink.NetlinkMessage;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.netlink.Attributes;
+import io.weft.linux.netlink.MessageWriter;
+import io.weft.linux.netlink.Netlink;
+import io.weft.linux.netlink.NetlinkMessage;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.function.IntFunction;

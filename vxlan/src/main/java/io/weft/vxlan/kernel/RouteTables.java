@@ -1,10 +1,10 @@
 package io.weft.vxlan.kernel;
 
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.netlink.Attributes;
-import io.weft.vxlan.netlink.Netlink;
-import io.weft.vxlan.netlink.NetlinkMessage;
-import io.weft.vxlan.netlink.NetlinkSocket;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.netlink.Attributes;
+import io.weft.linux.netlink.Netlink;
+import io.weft.linux.netlink.NetlinkMessage;
+import io.weft.linux.netlink.NetlinkSocket;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -43,7 +43,7 @@ public final class RouteTables {
   /**
    * All unicast routes except default routes.
    *
-   * @throws io.weft.vxlan.netlink.NetlinkException if there are too many
+   * @throws io.weft.linux.netlink.NetlinkException if there are too many
    */
   public static List<Entry> read() {
     List<Entry> entries = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.weft.vxlan.path;
 
+import io.weft.linux.nftables.Nftables;
 import io.weft.vxlan.desired.DesiredForwarding;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
@@ -7,7 +8,6 @@ import io.weft.vxlan.desired.RelayEntry;
 import io.weft.vxlan.desired.TunnelPath;
 import io.weft.vxlan.desired.TunnelPath.Hop;
 import io.weft.vxlan.kernel.PathRoutes;
-import io.weft.vxlan.nftables.Nftables;
 import io.weft.vxlan.relay.RelayTable;
 import io.weft.vxlan.relay.SidebandMessage;
 import io.weft.vxlan.roaming.SourceMonitor;

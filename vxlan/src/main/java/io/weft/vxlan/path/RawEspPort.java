@@ -1,10 +1,10 @@
 package io.weft.vxlan.path;
 
-import io.weft.vxlan.ffi.Descriptors;
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.ffi.SocketAddresses;
-import io.weft.vxlan.ffi.Sockets;
-import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.linux.ffi.Descriptors;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ffi.SocketAddresses;
+import io.weft.linux.ffi.Sockets;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.relay.SidebandMessage;
 import io.weft.vxlan.relay.UdpEndpoint;
 import java.lang.foreign.Arena;

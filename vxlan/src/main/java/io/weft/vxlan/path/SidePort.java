@@ -1,9 +1,9 @@
 package io.weft.vxlan.path;
 
-import io.weft.vxlan.ffi.Errno;
-import io.weft.vxlan.ffi.GsoSender;
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.ffi.SocketAddresses;
+import io.weft.linux.ffi.Errno;
+import io.weft.linux.ffi.GsoSender;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ffi.SocketAddresses;
 import io.weft.vxlan.relay.Forwarder;
 import io.weft.vxlan.relay.Injector;
 import io.weft.vxlan.relay.RelayTable;

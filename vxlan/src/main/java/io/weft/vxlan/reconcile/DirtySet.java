@@ -1,10 +1,10 @@
 package io.weft.vxlan.reconcile;
 
+import io.weft.linux.ip.AddressOrder;
+import io.weft.linux.ip.MacAddress;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
-import io.weft.vxlan.ip.AddressOrder;
-import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.DeviceEntries;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelSnapshot;

@@ -1,9 +1,9 @@
 package io.weft.vxlan.reconcile;
 
+import io.weft.linux.ip.MacAddress;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.Settled;
-import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.DeviceEntries;
 import io.weft.vxlan.kernel.FdbEntry;
 import io.weft.vxlan.kernel.KernelChange;

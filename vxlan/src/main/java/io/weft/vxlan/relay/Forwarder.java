@@ -1,10 +1,10 @@
 package io.weft.vxlan.relay;
 
+import io.weft.linux.ffi.GsoSender;
+import io.weft.linux.ffi.NativeBuffer;
+import io.weft.linux.ffi.SocketAddresses;
 import io.weft.vxlan.desired.TunnelPath;
 import io.weft.vxlan.esp.Esp;
-import io.weft.vxlan.ffi.GsoSender;
-import io.weft.vxlan.ffi.NativeBuffer;
-import io.weft.vxlan.ffi.SocketAddresses;
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;

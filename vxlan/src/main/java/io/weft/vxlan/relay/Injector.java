@@ -1,8 +1,8 @@
 package io.weft.vxlan.relay;
 
+import io.weft.linux.ffi.NativeBuffer;
+import io.weft.linux.ffi.SocketAddresses;
 import io.weft.vxlan.esp.Esp;
-import io.weft.vxlan.ffi.NativeBuffer;
-import io.weft.vxlan.ffi.SocketAddresses;
 import java.lang.foreign.Arena;
 import java.net.InetSocketAddress;
 

@@ -1,11 +1,11 @@
 package io.weft.vxlan.relay;
 
+import io.weft.linux.ffi.SocketAddresses;
 import io.weft.vxlan.desired.DesiredForwarding;
 import io.weft.vxlan.desired.RelayEntry;
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.desired.TunnelPath;
 import io.weft.vxlan.desired.TunnelPath.Hop;
-import io.weft.vxlan.ffi.SocketAddresses;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.net.InetSocketAddress;

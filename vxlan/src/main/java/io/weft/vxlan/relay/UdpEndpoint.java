@@ -1,12 +1,12 @@
 package io.weft.vxlan.relay;
 
-import io.weft.vxlan.ffi.Descriptors;
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.ffi.NativeBuffer;
-import io.weft.vxlan.ffi.PollThread;
-import io.weft.vxlan.ffi.SocketAddresses;
-import io.weft.vxlan.ffi.Sockets;
-import io.weft.vxlan.ffi.UdpOptions;
+import io.weft.linux.ffi.Descriptors;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ffi.NativeBuffer;
+import io.weft.linux.ffi.PollThread;
+import io.weft.linux.ffi.SocketAddresses;
+import io.weft.linux.ffi.Sockets;
+import io.weft.linux.ffi.UdpOptions;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.net.Inet6Address;

@@ -1,6 +1,6 @@
 package io.weft.vxlan.roaming;
 
-import io.weft.vxlan.ffi.SocketAddresses;
+import io.weft.linux.ffi.SocketAddresses;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package io.weft.vxlan.testing;
 
-import io.weft.vxlan.ip.MacAddress;
+import io.weft.linux.ip.MacAddress;
 import io.weft.vxlan.kernel.BridgeSettings;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.PortSettings;

@@ -1,7 +1,7 @@
 package io.weft.vxlan.testing;
 
-import io.weft.vxlan.conntrack.Conntrack;
-import io.weft.vxlan.conntrack.ConntrackEntry;
+import io.weft.linux.conntrack.Conntrack;
+import io.weft.linux.conntrack.ConntrackEntry;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.weft.vxlan.testing;
 
-import io.weft.vxlan.ip.IpPrefix;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.kernel.LinkState;

@@ -1,9 +1,9 @@
 package io.weft.vxlan.testing;
 
+import io.weft.linux.conntrack.Conntrack;
+import io.weft.linux.ip.MacAddress;
 import io.weft.vxlan.collect.PersistentMap;
-import io.weft.vxlan.conntrack.Conntrack;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.BridgeFdbEntry;
 import io.weft.vxlan.kernel.BridgeSettings;
 import io.weft.vxlan.kernel.ChangeFailure;

@@ -1,14 +1,14 @@
 package io.weft.vxlan.testing;
 
-import io.weft.vxlan.ffi.Errno;
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.nftables.NamedSet;
-import io.weft.vxlan.nftables.Nftables;
-import io.weft.vxlan.nftables.Ruleset;
-import io.weft.vxlan.nftables.SetElement;
-import io.weft.vxlan.nftables.Table;
-import io.weft.vxlan.nftables.TableEditor;
-import io.weft.vxlan.nftables.TableListing;
+import io.weft.linux.ffi.Errno;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.nftables.NamedSet;
+import io.weft.linux.nftables.Nftables;
+import io.weft.linux.nftables.Ruleset;
+import io.weft.linux.nftables.SetElement;
+import io.weft.linux.nftables.Table;
+import io.weft.linux.nftables.TableEditor;
+import io.weft.linux.nftables.TableListing;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

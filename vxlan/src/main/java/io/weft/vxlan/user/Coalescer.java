@@ -3,9 +3,9 @@ package io.weft.vxlan.user;
 import static io.weft.vxlan.user.Packets.UDP_BYTES;
 import static io.weft.vxlan.user.Packets.VXLAN_BYTES;
 
+import io.weft.linux.ffi.NativeBuffer;
 import io.weft.vxlan.esp.EspVerdict;
 import io.weft.vxlan.esp.InboundSa;
-import io.weft.vxlan.ffi.NativeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,9 +1,9 @@
 package io.weft.vxlan.user;
 
+import io.weft.linux.ffi.NativeBuffer;
 import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.esp.Esp;
 import io.weft.vxlan.esp.OutboundSa;
-import io.weft.vxlan.ffi.NativeBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

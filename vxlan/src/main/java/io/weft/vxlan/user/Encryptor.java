@@ -1,7 +1,7 @@
 package io.weft.vxlan.user;
 
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.DesiredState;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;

@@ -9,13 +9,13 @@ import static io.weft.vxlan.user.Packets.UDP;
 import static io.weft.vxlan.user.Packets.UDP_BYTES;
 import static io.weft.vxlan.user.Packets.VXLAN_BYTES;
 
+import io.weft.linux.ffi.Descriptors;
+import io.weft.linux.ffi.Errno;
+import io.weft.linux.ffi.GsoSender;
+import io.weft.linux.ffi.NativeBuffer;
+import io.weft.linux.ffi.SocketAddresses;
 import io.weft.vxlan.esp.Esp;
 import io.weft.vxlan.esp.OutboundSa;
-import io.weft.vxlan.ffi.Descriptors;
-import io.weft.vxlan.ffi.Errno;
-import io.weft.vxlan.ffi.GsoSender;
-import io.weft.vxlan.ffi.NativeBuffer;
-import io.weft.vxlan.ffi.SocketAddresses;
 import io.weft.vxlan.relay.Forwarder;
 import java.lang.foreign.MemorySegment;
 import java.net.Inet6Address;

@@ -1,6 +1,6 @@
 package io.weft.vxlan.user;
 
-import io.weft.vxlan.ffi.Processes;
+import io.weft.linux.ffi.Processes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

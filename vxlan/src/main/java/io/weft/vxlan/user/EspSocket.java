@@ -1,10 +1,10 @@
 package io.weft.vxlan.user;
 
-import io.weft.vxlan.ffi.Descriptors;
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.ffi.SocketAddresses;
-import io.weft.vxlan.ffi.Sockets;
-import io.weft.vxlan.ffi.UdpOptions;
+import io.weft.linux.ffi.Descriptors;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ffi.SocketAddresses;
+import io.weft.linux.ffi.Sockets;
+import io.weft.linux.ffi.UdpOptions;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

@@ -1,7 +1,7 @@
 package io.weft.vxlan.user;
 
+import io.weft.linux.ffi.NativeBuffer;
 import io.weft.vxlan.desired.DesiredNetwork;
-import io.weft.vxlan.ffi.NativeBuffer;
 import io.weft.vxlan.relay.HoldQueue;
 import io.weft.vxlan.relay.SidebandMessage;
 import java.net.InetAddress;

@@ -14,7 +14,7 @@ import static io.weft.vxlan.user.Packets.UDP_BYTES;
 import static io.weft.vxlan.user.Packets.UDP_CHECKSUM_AT;
 import static io.weft.vxlan.user.Packets.VXLAN_BYTES;
 
-import io.weft.vxlan.ffi.NativeBuffer;
+import io.weft.linux.ffi.NativeBuffer;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 

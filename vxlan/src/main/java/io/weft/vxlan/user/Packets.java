@@ -1,6 +1,6 @@
 package io.weft.vxlan.user;
 
-import io.weft.vxlan.ffi.NativeBuffer;
+import io.weft.linux.ffi.NativeBuffer;
 
 /** Header sizes and fields shared by the encryptor's classes. */
 final class Packets {

@@ -1,11 +1,11 @@
 package io.weft.vxlan.user;
 
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.DesiredTunnel;
-import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.Route;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.HashSet;

@@ -3,8 +3,8 @@ package io.weft.vxlan.user;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
-import io.weft.vxlan.ffi.Descriptors;
-import io.weft.vxlan.ffi.NativeBuffer;
+import io.weft.linux.ffi.Descriptors;
+import io.weft.linux.ffi.NativeBuffer;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.weft.vxlan.user;
 
-import io.weft.vxlan.ffi.NativeBuffer;
-import io.weft.vxlan.ffi.SocketAddresses;
-import io.weft.vxlan.ffi.Sockets;
+import io.weft.linux.ffi.NativeBuffer;
+import io.weft.linux.ffi.SocketAddresses;
+import io.weft.linux.ffi.Sockets;
 import java.lang.foreign.MemorySegment;
 
 /**

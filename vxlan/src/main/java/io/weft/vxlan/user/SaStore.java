@@ -1,5 +1,6 @@
 package io.weft.vxlan.user;
 
+import io.weft.linux.ip.AddressOrder;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.desired.TunnelPath;
@@ -7,7 +8,6 @@ import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.esp.InboundSa;
 import io.weft.vxlan.esp.OutboundSa;
 import io.weft.vxlan.esp.ReplayWindow;
-import io.weft.vxlan.ip.AddressOrder;
 import io.weft.vxlan.roaming.PeerLocation;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -9,8 +9,8 @@ import static io.weft.vxlan.user.Packets.UDP_BYTES;
 import static io.weft.vxlan.user.Packets.UDP_CHECKSUM_AT;
 import static io.weft.vxlan.user.Packets.VXLAN_BYTES;
 
+import io.weft.linux.ffi.NativeBuffer;
 import io.weft.vxlan.esp.OutboundSa;
-import io.weft.vxlan.ffi.NativeBuffer;
 
 /**
  * Splits a GSO frame into packets without copying the payload. Each segment's headers overwrite the

@@ -1,13 +1,13 @@
 package io.weft.vxlan.user;
 
-import static io.weft.vxlan.ffi.GsoSender.MAX_BYTES;
-import static io.weft.vxlan.ffi.GsoSender.MAX_SEGMENTS;
+import static io.weft.linux.ffi.GsoSender.MAX_BYTES;
+import static io.weft.linux.ffi.GsoSender.MAX_SEGMENTS;
 
+import io.weft.linux.ffi.Errno;
+import io.weft.linux.ffi.GsoSender;
+import io.weft.linux.ffi.NativeBuffer;
 import io.weft.vxlan.esp.Esp;
 import io.weft.vxlan.esp.OutboundSa;
-import io.weft.vxlan.ffi.Errno;
-import io.weft.vxlan.ffi.GsoSender;
-import io.weft.vxlan.ffi.NativeBuffer;
 import io.weft.vxlan.relay.SidebandMessage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,16 +1,16 @@
 package io.weft.vxlan.user;
 
+import io.weft.linux.ffi.GsoSender;
+import io.weft.linux.ffi.NativeBuffer;
+import io.weft.linux.ffi.SocketAddresses;
+import io.weft.linux.ffi.Sockets;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.DesiredForwarding;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.TunnelPath;
-import io.weft.vxlan.ffi.GsoSender;
-import io.weft.vxlan.ffi.NativeBuffer;
-import io.weft.vxlan.ffi.SocketAddresses;
-import io.weft.vxlan.ffi.Sockets;
-import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;
-import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.relay.SidebandMessage;
 import io.weft.vxlan.relay.UdpEndpoint;
 import java.lang.foreign.Arena;

@@ -1,16 +1,16 @@
 package io.weft.vxlan.user;
 
-import io.weft.vxlan.ffi.Descriptors;
-import io.weft.vxlan.ffi.Errno;
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.ffi.MissingCapabilityException;
-import io.weft.vxlan.ffi.Sockets;
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.ip.MacAddress;
+import io.weft.linux.ffi.Descriptors;
+import io.weft.linux.ffi.Errno;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ffi.MissingCapabilityException;
+import io.weft.linux.ffi.Sockets;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.Route;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

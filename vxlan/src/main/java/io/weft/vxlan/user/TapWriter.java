@@ -7,8 +7,8 @@ import static io.weft.vxlan.user.Packets.IPV4_BYTES;
 import static io.weft.vxlan.user.Packets.IPV6_BYTES;
 import static io.weft.vxlan.user.Packets.UDP;
 
-import io.weft.vxlan.ffi.Descriptors;
-import io.weft.vxlan.ffi.NativeBuffer;
+import io.weft.linux.ffi.Descriptors;
+import io.weft.linux.ffi.NativeBuffer;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 

@@ -1,10 +1,10 @@
 package io.weft.vxlan.user;
 
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.DesiredForwarding;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.esp.AeadProvider;
-import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.relay.RelayTable;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -65,8 +65,8 @@ public final class UserEncryptor implements Encryptor {
    * starts the threads. Nothing is forwarded before the first {@link #publish}.
    *
    * @param crypto the provider from {@link CryptoLadder}
-   * @throws io.weft.vxlan.ffi.MissingCapabilityException without the required privileges
-   * @throws io.weft.vxlan.ffi.LibcException if a socket cannot be bound
+   * @throws io.weft.linux.ffi.MissingCapabilityException without the required privileges
+   * @throws io.weft.linux.ffi.LibcException if a socket cannot be bound
    */
   public static UserEncryptor open(EncryptorSettings settings, AeadProvider crypto) {
     return open(settings, crypto, NetworkNamespace.createPrivate());
@@ -127,7 +127,7 @@ public final class UserEncryptor implements Encryptor {
   /**
    * Checks that the namespace and a TAP can be created, and removes them again.
    *
-   * @throws io.weft.vxlan.ffi.MissingCapabilityException without the required privileges
+   * @throws io.weft.linux.ffi.MissingCapabilityException without the required privileges
    */
   public static void requireDevices(InetAddress local) {
     try (NetworkNamespace trial = NetworkNamespace.createPrivate()) {

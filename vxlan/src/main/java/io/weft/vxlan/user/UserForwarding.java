@@ -1,9 +1,9 @@
 package io.weft.vxlan.user;
 
-import io.weft.vxlan.ffi.GsoSender;
-import io.weft.vxlan.ffi.NativeBuffer;
-import io.weft.vxlan.ffi.SocketAddresses;
-import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.linux.ffi.GsoSender;
+import io.weft.linux.ffi.NativeBuffer;
+import io.weft.linux.ffi.SocketAddresses;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.relay.Forwarder;
 import io.weft.vxlan.relay.Injector;
 import io.weft.vxlan.relay.RelayTable;

@@ -1,6 +1,6 @@
 package io.weft.vxlan.user;
 
-import io.weft.vxlan.ffi.NativeBuffer;
+import io.weft.linux.ffi.NativeBuffer;
 
 /**
  * The header before each frame on a TAP with IFF_VNET_HDR: {@code struct

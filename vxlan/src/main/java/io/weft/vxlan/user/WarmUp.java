@@ -1,12 +1,12 @@
 package io.weft.vxlan.user;
 
+import io.weft.linux.ffi.Descriptors;
+import io.weft.linux.ffi.NativeBuffer;
+import io.weft.linux.ffi.Sockets;
 import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.esp.Esp;
 import io.weft.vxlan.esp.InboundSa;
 import io.weft.vxlan.esp.OutboundSa;
-import io.weft.vxlan.ffi.Descriptors;
-import io.weft.vxlan.ffi.NativeBuffer;
-import io.weft.vxlan.ffi.Sockets;
 
 /**
  * Gets the native calls of the packet path compiled before the first packet. Interpreted, their

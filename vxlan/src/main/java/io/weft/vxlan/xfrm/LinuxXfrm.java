@@ -1,16 +1,16 @@
 package io.weft.vxlan.xfrm;
 
-import io.weft.vxlan.ffi.Errno;
-import io.weft.vxlan.ffi.LibcException;
+import io.weft.linux.ffi.Errno;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.netlink.MalformedMessageException;
+import io.weft.linux.netlink.MessageWriter;
+import io.weft.linux.netlink.Netlink;
+import io.weft.linux.netlink.NetlinkException;
+import io.weft.linux.netlink.NetlinkMessage;
+import io.weft.linux.netlink.NetlinkSocket;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.kernel.KernelException.Kind;
-import io.weft.vxlan.netlink.MalformedMessageException;
-import io.weft.vxlan.netlink.MessageWriter;
-import io.weft.vxlan.netlink.Netlink;
-import io.weft.vxlan.netlink.NetlinkException;
-import io.weft.vxlan.netlink.NetlinkMessage;
-import io.weft.vxlan.netlink.NetlinkSocket;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.weft.vxlan.xfrm;
 
-import io.weft.vxlan.netlink.Netlink;
-import io.weft.vxlan.netlink.NetlinkNews;
+import io.weft.linux.netlink.Netlink;
+import io.weft.linux.netlink.NetlinkNews;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package io.weft.vxlan.xfrm;
 
-import io.weft.vxlan.ip.IpPrefix;
+import io.weft.linux.ip.IpPrefix;
 
 /** One of Weft's XFRM policies, matching UDP to the VXLAN port. */
 public record Policy(

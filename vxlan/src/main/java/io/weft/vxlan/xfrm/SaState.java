@@ -1,6 +1,6 @@
 package io.weft.vxlan.xfrm;
 
-import io.weft.vxlan.ip.AddressOrder;
+import io.weft.linux.ip.AddressOrder;
 import java.net.InetAddress;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.weft.vxlan.xfrm;
 
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.netlink.Attributes;
+import io.weft.linux.netlink.MessageWriter;
+import io.weft.linux.netlink.Netlink;
+import io.weft.linux.netlink.NetlinkMessage;
 import io.weft.vxlan.desired.SecurityAssociation;
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.netlink.Attributes;
-import io.weft.vxlan.netlink.MessageWriter;
-import io.weft.vxlan.netlink.Netlink;
-import io.weft.vxlan.netlink.NetlinkMessage;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

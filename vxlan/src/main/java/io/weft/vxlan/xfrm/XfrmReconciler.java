@@ -1,11 +1,11 @@
 package io.weft.vxlan.xfrm;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.desired.TunnelPath;
-import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.KernelException;
 import java.net.InetAddress;
 import java.util.ArrayList;

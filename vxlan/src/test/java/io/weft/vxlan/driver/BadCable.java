@@ -1,8 +1,8 @@
 package io.weft.vxlan.driver;
 
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

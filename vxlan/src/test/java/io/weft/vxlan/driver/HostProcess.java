@@ -1,12 +1,12 @@
 package io.weft.vxlan.driver;
 
+import io.weft.linux.ip.MacAddress;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.RemoteEndpoint;
-import io.weft.vxlan.ip.MacAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;

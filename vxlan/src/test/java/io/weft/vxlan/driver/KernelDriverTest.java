@@ -1,8 +1,8 @@
 package io.weft.vxlan.driver;
 
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.testing.EspKernel;
 import io.weft.vxlan.kernel.Namespaces;
-import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.xfrm.LinuxXfrmCases;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -5,12 +5,12 @@ import static io.weft.vxlan.driver.KernelHosts.echoes;
 import static io.weft.vxlan.kernel.Namespaces.sh;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.testing.PingFlood;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.kernel.Namespaces;
-import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.user.Offloads;
 import io.weft.vxlan.user.Tuning;
 import java.net.InetAddress;

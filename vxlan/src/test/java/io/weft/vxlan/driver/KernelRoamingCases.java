@@ -7,11 +7,11 @@ import static io.weft.vxlan.driver.UserDriverTest.content;
 import static io.weft.vxlan.kernel.Namespaces.sh;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.nftables.TableCounters;
 import io.weft.testing.PingFlood;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.TunnelPath;
-import io.weft.vxlan.nftables.TableCounters;
 import io.weft.vxlan.relay.SidebandMessage;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

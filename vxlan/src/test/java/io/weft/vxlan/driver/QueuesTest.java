@@ -2,6 +2,7 @@ package io.weft.vxlan.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
@@ -9,7 +10,6 @@ import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.RemoteEndpoint;
 import io.weft.vxlan.driver.TwoHosts.Host;
 import io.weft.vxlan.kernel.Namespaces;
-import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.user.Offloads;
 import io.weft.vxlan.user.Tuning;
 import java.nio.ByteBuffer;

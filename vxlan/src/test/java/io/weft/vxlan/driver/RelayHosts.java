@@ -1,5 +1,6 @@
 package io.weft.vxlan.driver;
 
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
@@ -10,7 +11,6 @@ import io.weft.vxlan.desired.TunnelPath;
 import io.weft.vxlan.desired.TunnelPath.Hop;
 import io.weft.vxlan.driver.TwoHosts.Host;
 import io.weft.vxlan.kernel.Namespaces;
-import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.relay.SidebandMessage;
 import io.weft.vxlan.user.Offloads;
 import io.weft.vxlan.user.Tuning;

@@ -5,11 +5,11 @@ import static io.weft.vxlan.driver.UserDriverTest.content;
 import static io.weft.vxlan.kernel.Namespaces.sh;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.driver.TwoHosts.Host;
 import io.weft.vxlan.kernel.Namespaces;
-import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.user.Offloads;
 import io.weft.vxlan.user.Tuning;
 import java.net.InetAddress;

@@ -2,8 +2,8 @@ package io.weft.vxlan.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.kernel.Namespaces;
-import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.user.Offloads;
 import io.weft.vxlan.user.Tuning;
 import java.nio.ByteBuffer;

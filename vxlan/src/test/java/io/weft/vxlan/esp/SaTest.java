@@ -2,10 +2,10 @@ package io.weft.vxlan.esp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ffi.NativeBuffer;
 import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
-import io.weft.vxlan.ffi.NativeBuffer;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,9 @@
 package io.weft.vxlan.kernel;
 
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.ip.MacAddress;
-import io.weft.vxlan.netlink.MessageWriter;
-import io.weft.vxlan.netlink.NetlinkMessage;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
+import io.weft.linux.netlink.MessageWriter;
+import io.weft.linux.netlink.NetlinkMessage;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.weft.vxlan.kernel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.netns.NetworkNamespace;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,8 @@ package io.weft.vxlan.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ip.MacAddress;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
@@ -11,7 +13,6 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.RemoteEndpoint;
 import io.weft.vxlan.desired.Settled;
-import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.BridgeFdbEntry;
 import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.FdbEntry;
@@ -26,7 +27,6 @@ import io.weft.vxlan.kernel.PortSettings;
 import io.weft.vxlan.kernel.VethSpec;
 import io.weft.vxlan.kernel.VxlanFactory;
 import io.weft.vxlan.kernel.VxlanSpec;
-import io.weft.vxlan.netns.NetworkNamespace;
 import io.weft.vxlan.testing.ModelKernel;
 import java.net.InetAddress;
 import java.util.ArrayList;

@@ -1,19 +1,19 @@
 package io.weft.vxlan.reconcile;
 
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.RemoteEndpoint;
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.Namespaces;
 import io.weft.vxlan.kernel.VethSpec;
 import io.weft.vxlan.kernel.VxlanFactory;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

@@ -2,8 +2,8 @@ package io.weft.vxlan.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ip.MacAddress;
 import io.weft.vxlan.desired.DesiredState;
-import io.weft.vxlan.ip.MacAddress;
 import io.weft.vxlan.kernel.FdbEntry;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinkState;

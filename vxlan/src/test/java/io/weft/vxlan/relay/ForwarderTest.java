@@ -2,10 +2,10 @@ package io.weft.vxlan.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ffi.GsoSender;
 import io.weft.vxlan.desired.DesiredForwarding;
 import io.weft.vxlan.desired.RelayEntry;
 import io.weft.vxlan.desired.TunnelPath;
-import io.weft.vxlan.ffi.GsoSender;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

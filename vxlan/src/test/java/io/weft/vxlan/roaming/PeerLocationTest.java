@@ -4,7 +4,7 @@ import static io.weft.vxlan.roaming.PeerLocation.QUIET_NANOS;
 import static io.weft.vxlan.roaming.PeerLocation.STAY_NANOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.vxlan.ffi.SocketAddresses;
+import io.weft.linux.ffi.SocketAddresses;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.net.InetAddress;

@@ -1,12 +1,12 @@
 package io.weft.vxlan.user;
 
+import io.weft.linux.ffi.Descriptors;
+import io.weft.linux.ffi.NativeBuffer;
+import io.weft.linux.ffi.SocketAddresses;
+import io.weft.linux.ffi.Sockets;
 import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.esp.InboundSa;
 import io.weft.vxlan.esp.OutboundSa;
-import io.weft.vxlan.ffi.Descriptors;
-import io.weft.vxlan.ffi.NativeBuffer;
-import io.weft.vxlan.ffi.SocketAddresses;
-import io.weft.vxlan.ffi.Sockets;
 import io.weft.vxlan.roaming.PeerLocation;
 import java.io.IOException;
 import java.lang.foreign.Arena;

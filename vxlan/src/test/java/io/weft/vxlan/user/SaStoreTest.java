@@ -3,12 +3,12 @@ package io.weft.vxlan.user;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weft.linux.ffi.NativeBuffer;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.esp.OutboundSa;
-import io.weft.vxlan.ffi.NativeBuffer;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;

@@ -2,13 +2,13 @@ package io.weft.vxlan.user;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ffi.GsoSender;
+import io.weft.linux.ffi.NativeBuffer;
 import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
 import io.weft.vxlan.esp.Esp;
 import io.weft.vxlan.esp.EspVerdict;
-import io.weft.vxlan.ffi.GsoSender;
-import io.weft.vxlan.ffi.NativeBuffer;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.weft.vxlan.user;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.DesiredForwarding;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
@@ -10,7 +11,6 @@ import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.Namespaces;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

@@ -1,11 +1,11 @@
 package io.weft.vxlan.user;
 
+import io.weft.linux.ffi.Descriptors;
+import io.weft.linux.ffi.SocketAddresses;
+import io.weft.linux.ffi.Sockets;
 import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.esp.InboundSa;
 import io.weft.vxlan.esp.OutboundSa;
-import io.weft.vxlan.ffi.Descriptors;
-import io.weft.vxlan.ffi.SocketAddresses;
-import io.weft.vxlan.ffi.Sockets;
 import io.weft.vxlan.roaming.PeerLocation;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

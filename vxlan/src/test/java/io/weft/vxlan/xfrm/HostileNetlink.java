@@ -1,12 +1,11 @@
 package io.weft.vxlan.xfrm;
 
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.netlink.MalformedMessageException;
+import io.weft.linux.netlink.MessageWriter;
+import io.weft.linux.netlink.NetlinkMessage;
 import io.weft.vxlan.desired.SecurityAssociation;
-import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.Decoders;
-import io.weft.vxlan.netlink.Datagrams;
-import io.weft.vxlan.netlink.MalformedMessageException;
-import io.weft.vxlan.netlink.MessageWriter;
-import io.weft.vxlan.netlink.NetlinkMessage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -37,7 +36,7 @@ final class HostileNetlink {
   static int read(byte[] datagram) {
     List<NetlinkMessage> messages;
     try {
-      messages = Datagrams.split(datagram);
+      messages = NetlinkMessage.split(datagram);
     } catch (MalformedMessageException e) {
       return 1;
     }

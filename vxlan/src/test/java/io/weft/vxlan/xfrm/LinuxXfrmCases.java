@@ -1,7 +1,7 @@
 package io.weft.vxlan.xfrm;
 
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.kernel.Namespaces;
-import io.weft.vxlan.netns.NetworkNamespace;
 import org.junit.jupiter.api.AfterEach;
 
 /** The same of a real kernel; it needs ESP, and so is run by {@code KernelDriverTest}. */

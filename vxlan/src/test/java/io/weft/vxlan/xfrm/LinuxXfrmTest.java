@@ -2,13 +2,13 @@ package io.weft.vxlan.xfrm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.vxlan.ip.IpPrefix;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.Namespaces;
 import io.weft.vxlan.kernel.VethSpec;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

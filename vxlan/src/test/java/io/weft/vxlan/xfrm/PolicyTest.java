@@ -2,7 +2,7 @@ package io.weft.vxlan.xfrm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.vxlan.ip.IpPrefix;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.vxlan.kernel.KernelChange;
 import java.net.InetAddress;
 import org.junit.jupiter.api.Test;

@@ -2,10 +2,10 @@ package io.weft.vxlan.xfrm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.netlink.MessageWriter;
+import io.weft.linux.netlink.NetlinkMessage;
 import io.weft.vxlan.desired.SecurityAssociation;
-import io.weft.vxlan.ip.IpPrefix;
-import io.weft.vxlan.netlink.MessageWriter;
-import io.weft.vxlan.netlink.NetlinkMessage;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

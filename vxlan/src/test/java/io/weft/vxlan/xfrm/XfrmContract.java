@@ -3,8 +3,8 @@ package io.weft.vxlan.xfrm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.vxlan.desired.SecurityAssociation;
-import io.weft.vxlan.ip.IpPrefix;
 import io.weft.vxlan.kernel.KernelException;
 import java.net.InetAddress;
 import org.junit.jupiter.api.Test;

@@ -1,12 +1,12 @@
 package io.weft.node.resource.endpoints;
 
+import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.view.EndpointView;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.security.identity.NodeId;
-import io.weft.vxlan.ip.IpAddress;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
 package io.weft.node.resource.endpoints;
 
-import io.weft.vxlan.ffi.LibcException;
-import io.weft.vxlan.ffi.MissingCapabilityException;
-import io.weft.vxlan.ffi.Sockets;
-import io.weft.vxlan.netns.NetworkNamespace;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ffi.MissingCapabilityException;
+import io.weft.linux.ffi.Sockets;
+import io.weft.linux.netns.NetworkNamespace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

@@ -1,15 +1,15 @@
 package io.weft.node.resource.explain;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.ip.IpAddress;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelState;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.Neighbour;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
 package io.weft.node.resource.explain;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.control.CoreClient;
 import io.weft.node.dataplane.PathMonitor;
 import io.weft.overlay.agent.HostCore;
@@ -8,8 +10,6 @@ import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.weft.node.resource.explain;
 
 import io.weft.gossip.Member;
+import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.resource.explain.CheckRequest.Kind;
@@ -13,7 +14,6 @@ import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.Policy;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.ip.IpAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -1,12 +1,12 @@
 package io.weft.node.resource.explain;
 
+import io.weft.linux.ffi.Descriptors;
+import io.weft.linux.ffi.Errno;
+import io.weft.linux.ffi.SocketAddresses;
+import io.weft.linux.ffi.Sockets;
+import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.registry.Network;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.ffi.Descriptors;
-import io.weft.vxlan.ffi.Errno;
-import io.weft.vxlan.ffi.SocketAddresses;
-import io.weft.vxlan.ffi.Sockets;
-import io.weft.vxlan.ip.IpAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;

@@ -1,8 +1,8 @@
 package io.weft.node.resource.explain;
 
 import io.weft.gossip.Member;
+import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.records.EndpointRecord;
-import io.weft.vxlan.ip.IpAddress;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,8 @@
 package io.weft.node.resource.explain;
 
 import io.weft.gossip.Member;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Lease;
@@ -9,8 +11,6 @@ import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.weft.node.resource.explain;
 
 import io.weft.gossip.Member;
+import io.weft.linux.ip.IpAddress;
 import io.weft.node.control.CoreClient;
 import io.weft.node.dataplane.PathMonitor;
 import io.weft.node.dataplane.TunnelPinger;
@@ -12,7 +13,6 @@ import io.weft.overlay.path.SelectedPath;
 import io.weft.overlay.path.WatchedPeer;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.driver.EspOverhead;
-import io.weft.vxlan.ip.IpAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -11,7 +11,7 @@ import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Lease;
-import io.weft.overlay.registry.LeaseCommands;
+import io.weft.overlay.registry.leases.LeaseCommands;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

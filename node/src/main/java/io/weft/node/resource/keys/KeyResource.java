@@ -13,7 +13,7 @@ import io.weft.overlay.agent.hosts.RotationScheduler;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
-import io.weft.overlay.registry.KeyCommands;
+import io.weft.overlay.registry.keys.KeyCommands;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.keyring.GossipKeys;
 import java.time.Instant;

@@ -1,6 +1,7 @@
 package io.weft.node.resource.members;
 
 import io.weft.gossip.Member;
+import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.Route;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.HostCore;
@@ -10,7 +11,6 @@ import io.weft.overlay.config.EffectiveConfig;
 import io.weft.overlay.config.Origin;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.Host;
-import io.weft.vxlan.ip.IpAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

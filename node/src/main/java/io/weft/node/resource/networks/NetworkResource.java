@@ -1,5 +1,6 @@
 package io.weft.node.resource.networks;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.Param;
@@ -16,10 +17,9 @@ import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.underlay.MtuController;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.NetworkCommands;
 import io.weft.overlay.registry.NetworkKind;
-import io.weft.overlay.registry.TemporaryNetwork;
-import io.weft.vxlan.ip.IpPrefix;
+import io.weft.overlay.registry.networks.NetworkCommands;
+import io.weft.overlay.registry.networks.TemporaryNetwork;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

@@ -1,13 +1,13 @@
 package io.weft.node.resource.networks;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.config.HostNetwork;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.HostCore;
-import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.RegistryLimits;
-import io.weft.vxlan.ip.IpPrefix;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;

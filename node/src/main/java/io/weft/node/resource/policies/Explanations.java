@@ -1,5 +1,7 @@
 package io.weft.node.resource.policies;
 
+import io.weft.linux.ip.InvalidAddressException;
+import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.agent.HostCore;
@@ -12,8 +14,6 @@ import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyLabels;
 import io.weft.vxlan.desired.NamedPort;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.ip.InvalidAddressException;
-import io.weft.vxlan.ip.IpAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

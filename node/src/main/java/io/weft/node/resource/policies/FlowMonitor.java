@@ -1,14 +1,14 @@
 package io.weft.node.resource.policies;
 
+import io.weft.hostnet.flow.FlowLog;
+import io.weft.hostnet.flow.FlowSample;
+import io.weft.hostnet.policy.PolicyEnforcer;
+import io.weft.linux.ffi.PollThread;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.policy.ScanDetector;
-import io.weft.vxlan.ffi.PollThread;
-import io.weft.vxlan.flow.FlowLog;
-import io.weft.vxlan.flow.FlowSample;
-import io.weft.vxlan.policy.PolicyEnforcer;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;

@@ -1,5 +1,7 @@
 package io.weft.node.resource.policies;
 
+import io.weft.hostnet.flow.FlowSample;
+import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.plan.PlanController;
 import io.weft.overlay.planner.NetworkEndpoints;
@@ -13,8 +15,6 @@ import io.weft.overlay.registry.Policy;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.flow.FlowSample;
-import io.weft.vxlan.ip.IpAddress;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

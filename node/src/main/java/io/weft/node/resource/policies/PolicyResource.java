@@ -1,5 +1,8 @@
 package io.weft.node.resource.policies;
 
+import io.weft.hostnet.policy.DropCounters;
+import io.weft.hostnet.policy.KernelSupport;
+import io.weft.hostnet.policy.PolicyEnforcer;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.Param;
@@ -10,10 +13,7 @@ import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.RemovedPolicyView;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.registry.Policy;
-import io.weft.overlay.registry.PolicyCommands;
-import io.weft.vxlan.policy.DropCounters;
-import io.weft.vxlan.policy.KernelSupport;
-import io.weft.vxlan.policy.PolicyEnforcer;
+import io.weft.overlay.registry.policies.PolicyCommands;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;

@@ -1,5 +1,6 @@
 package io.weft.node.resource.policies;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.PolicyRuleView;
@@ -7,7 +8,6 @@ import io.weft.node.api.view.PolicyView;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Policy;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.ip.IpPrefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

@@ -1,5 +1,6 @@
 package io.weft.node.resource.policies;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.PolicySpecView;
@@ -14,7 +15,6 @@ import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyPeer;
 import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.PolicyDirection;
-import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,5 +1,6 @@
 package io.weft.node.resource.routes;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.Param;
@@ -13,7 +14,6 @@ import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.records.GatewayRole.Advertisement;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
-import io.weft.vxlan.ip.IpPrefix;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;

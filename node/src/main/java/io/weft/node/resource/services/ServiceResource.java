@@ -2,6 +2,7 @@ package io.weft.node.resource.services;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.Param;
@@ -19,9 +20,8 @@ import io.weft.overlay.registry.BackendSetting;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.Service;
-import io.weft.overlay.registry.ServiceCommands;
 import io.weft.overlay.registry.ServiceSpec;
-import io.weft.vxlan.ip.IpAddress;
+import io.weft.overlay.registry.services.ServiceCommands;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

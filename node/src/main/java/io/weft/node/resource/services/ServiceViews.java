@@ -2,6 +2,7 @@ package io.weft.node.resource.services;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.BackendView;
@@ -21,7 +22,6 @@ import io.weft.overlay.service.Rotation;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.ip.IpAddress;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;

@@ -15,7 +15,7 @@ import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.replication.UpgradeBlockers;
 import io.weft.overlay.agent.underlay.MtuController;
 import io.weft.overlay.consensus.EngineStatus;
-import io.weft.overlay.registry.FeatureLevel;
+import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.vxlan.driver.DataPlane;
 import java.util.List;
 import java.util.function.Supplier;

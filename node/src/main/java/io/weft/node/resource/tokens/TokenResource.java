@@ -14,7 +14,7 @@ import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Token;
-import io.weft.overlay.registry.TokenCommands;
+import io.weft.overlay.registry.hosts.TokenCommands;
 import io.weft.security.token.JoinToken;
 import java.security.SecureRandom;
 import java.time.Duration;

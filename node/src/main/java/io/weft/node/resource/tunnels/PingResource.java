@@ -1,6 +1,7 @@
 package io.weft.node.resource.tunnels;
 
 import io.weft.gossip.Member;
+import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.Param;
@@ -12,7 +13,6 @@ import io.weft.node.dataplane.TunnelPinger;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.path.WatchedPeer;
 import io.weft.security.identity.NodeId;
-import io.weft.vxlan.ip.IpAddress;
 import java.util.OptionalDouble;
 
 /** Serves on-demand tunnel probes. */

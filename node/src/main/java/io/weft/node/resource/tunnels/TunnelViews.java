@@ -2,6 +2,7 @@ package io.weft.node.resource.tunnels;
 
 import io.weft.gossip.Member;
 import io.weft.gossip.PeerAddress;
+import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.view.TunnelView;
 import io.weft.node.control.CoreClient;
 import io.weft.node.dataplane.PathMonitor;
@@ -15,7 +16,6 @@ import io.weft.security.identity.NodeId;
 import io.weft.security.tunnel.TunnelKeyStatus;
 import io.weft.vxlan.driver.TunnelState;
 import io.weft.vxlan.driver.TunnelStats;
-import io.weft.vxlan.ip.IpAddress;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

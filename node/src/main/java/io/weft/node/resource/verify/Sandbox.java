@@ -1,8 +1,8 @@
 package io.weft.node.resource.verify;
 
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;

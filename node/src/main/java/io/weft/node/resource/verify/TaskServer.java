@@ -1,5 +1,6 @@
 package io.weft.node.resource.verify;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.node.WeftVersion;
 import io.weft.node.api.Json;
 import io.weft.node.control.CoreClient;
@@ -10,9 +11,8 @@ import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.rpc.RpcController;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.TemporaryNetwork;
+import io.weft.overlay.registry.networks.TemporaryNetwork;
 import io.weft.security.identity.NodeId;
-import io.weft.vxlan.ip.IpPrefix;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

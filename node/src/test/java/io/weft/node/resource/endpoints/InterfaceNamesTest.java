@@ -2,9 +2,9 @@ package io.weft.node.resource.endpoints;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ffi.MissingCapabilityException;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.testing.Netns;
-import io.weft.vxlan.ffi.MissingCapabilityException;
-import io.weft.vxlan.netns.NetworkNamespace;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

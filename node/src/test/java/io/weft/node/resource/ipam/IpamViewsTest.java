@@ -2,6 +2,8 @@ package io.weft.node.resource.ipam;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.view.FreshnessView;
 import io.weft.node.api.view.IpamCheckView;
 import io.weft.node.api.view.IpamFindingView;
@@ -11,8 +13,6 @@ import io.weft.overlay.check.AddressFinding.Kind;
 import io.weft.overlay.check.AddressReport;
 import io.weft.overlay.check.SubnetUse;
 import io.weft.security.identity.NodeId;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,22 +1,22 @@
 package io.weft.overlay.agent.endpoints;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.ipam.LocalAddresses;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.Lease;
-import io.weft.overlay.registry.LeaseCommands;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
-import io.weft.overlay.registry.ServiceCommands;
+import io.weft.overlay.registry.leases.LeaseCommands;
+import io.weft.overlay.registry.services.ServiceCommands;
+import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -75,7 +75,7 @@ final class LeaseAttempt {
     RegistryView view = cluster.replica().view();
     if (refusal.kind() != Refusal.Kind.REFUSED
         || !view.supports(Capability.RANGE_RETURNS)
-        || view.isYoung()) {
+        || view.isRecovering()) {
       reply.refused(refusal);
       return;
     }

@@ -1,5 +1,7 @@
 package io.weft.overlay.agent.endpoints;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -12,17 +14,15 @@ import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
-import io.weft.overlay.registry.HostCommands;
-import io.weft.overlay.registry.LeaseCommands;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.hosts.HostCommands;
+import io.weft.overlay.registry.leases.LeaseCommands;
+import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -152,7 +152,7 @@ public final class LeaseRecovery implements Controller {
    */
   private boolean mayComeFree(String networkId, IpPrefix block) {
     RegistryView view = replica.view();
-    return view.isYoung()
+    return view.isRecovering()
         && view.networkById(networkId).filter(n -> n.reserves(block)).isPresent()
         && view.leaseAt(networkId, block.base()).filter(l -> l.fence() < view.era()).isPresent();
   }
@@ -189,7 +189,7 @@ public final class LeaseRecovery implements Controller {
   /** While the registry is young, no host assigns an address that gossip shows in use. */
   private boolean maySplit(Network network, IpPrefix range) {
     RegistryView view = replica.view();
-    return view.isYoung()
+    return view.isRecovering()
         && view.supports(Capability.RANGE_RETURNS)
         && !range.isIpv6()
         && !network.reserves(range);

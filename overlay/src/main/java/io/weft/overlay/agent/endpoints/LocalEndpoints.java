@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.endpoints;
 
+import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -18,12 +19,11 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.EndpointWriter;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
-import io.weft.vxlan.ip.IpAddress;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,7 @@
 package io.weft.overlay.agent.endpoints;
 
 import com.google.protobuf.ByteString;
+import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostInput;
@@ -15,10 +16,9 @@ import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryView;
-import io.weft.overlay.registry.ServiceCommands;
+import io.weft.overlay.registry.services.ServiceCommands;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
-import io.weft.vxlan.ip.IpAddress;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

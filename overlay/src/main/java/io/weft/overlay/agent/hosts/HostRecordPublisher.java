@@ -8,7 +8,7 @@ import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.records.RecordCodec;
 import io.weft.overlay.records.UdpWish;
-import io.weft.overlay.registry.NewEra;
+import io.weft.overlay.registry.cluster.RecoveryEpoch;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +50,8 @@ public final class HostRecordPublisher implements Controller {
   @Override
   public boolean isDirty() {
     return published == null
-        || NewEra.of(published.registryIndex()) != NewEra.of(cluster.replica().index())
+        || RecoveryEpoch.of(published.registryIndex())
+            != RecoveryEpoch.of(cluster.replica().index())
         || !published.udp().equals(udp.get())
         || published.innerMtu() != cluster.context().tunnelMtu
         || !published.registryRole().equals(cluster.voters().ownRole())

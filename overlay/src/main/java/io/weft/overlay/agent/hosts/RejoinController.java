@@ -1,6 +1,7 @@
 package io.weft.overlay.agent.hosts;
 
 import io.weft.gossip.core.GossipInput;
+import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -15,15 +16,14 @@ import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.CommandResult;
-import io.weft.overlay.registry.HostCommands;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.hosts.HostCommands;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
-import io.weft.vxlan.ip.IpAddress;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,12 +10,12 @@ import io.weft.overlay.agent.keys.ExpiryController;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.registry.Capability;
-import io.weft.overlay.registry.ClusterCommands;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.GossipEpochs;
-import io.weft.overlay.registry.HostCommands;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.RequiredKeys;
+import io.weft.overlay.registry.cluster.ClusterCommands;
+import io.weft.overlay.registry.hosts.HostCommands;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.keyring.GossipKeys;
 import java.util.Objects;
@@ -81,7 +81,7 @@ public final class RotationScheduler implements Controller {
     if (view().caKeyHolders().isEmpty()) {
       return "no active host has the CA key; run 'weft registry recover --new-ca'";
     }
-    return view().isYoung()
+    return view().isRecovering()
         ? "the registry was just recovered; wait for one quarantine period"
         : admin.notAllHere();
   }
@@ -124,7 +124,7 @@ public final class RotationScheduler implements Controller {
     }
     startingCa = true;
     Ignored<CommandResult.Answer> done = new Ignored<>(() -> startingCa = false);
-    if (view().isYoung()) {
+    if (view().isRecovering()) {
       // The quarantine ends by the log's time, which only entries advance.
       cluster.proposer().submit(new ClusterCommands.Barrier(), done);
     } else {

@@ -8,7 +8,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.proto.Hello;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.state.RegistryReplica;
-import io.weft.overlay.registry.NewEra;
+import io.weft.overlay.registry.cluster.RecoveryEpoch;
 import io.weft.security.identity.NodeId;
 import java.util.Map;
 import java.util.TreeMap;
@@ -111,7 +111,7 @@ public final class RollbackDetector implements Controller {
   private void verify(NodeId peer, Hello hello) {
     unmatched.remove(peer, hello);
     if (!matches(hello)
-        && NewEra.of(hello.getRegistryIndex()) == NewEra.of(replica.index())
+        && RecoveryEpoch.of(hello.getRegistryIndex()) == RecoveryEpoch.of(replica.index())
         && !replica.view().revoked(peer)) {
       context.event(
           "registry-rolled-back",

@@ -19,7 +19,7 @@ import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.GossipEpochs;
-import io.weft.overlay.registry.KeyCommands;
+import io.weft.overlay.registry.keys.KeyCommands;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;

@@ -1,12 +1,12 @@
 package io.weft.overlay.agent.plan;
 
+import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Stage;
 import io.weft.overlay.planner.NetworkEndpoints;
 import io.weft.overlay.planner.PlacedEndpoint;
-import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.plan;
 
+import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.agent.control.RegistryUpdate;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
@@ -8,7 +9,6 @@ import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
-import io.weft.vxlan.ip.IpAddress;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -9,7 +9,7 @@ import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.registry.MalformedRegistryException;
-import io.weft.overlay.registry.RegistryState;
+import io.weft.overlay.registry.machine.RegistryState;
 
 /** What most controllers need to read the cluster's state and to change it. */
 public record Cluster(

@@ -1,10 +1,10 @@
 package io.weft.overlay.agent.replication;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.RegistryLimits;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.IpPrefix;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.weft.overlay.agent.replication;
 
-import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.MalformedRegistryException;
-import io.weft.overlay.registry.RegistryCodec;
-import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.RegistryView;
-import io.weft.overlay.registry.Requester;
+import io.weft.overlay.registry.machine.RegistryCodec;
+import io.weft.overlay.registry.state.FeatureLevel;
+import io.weft.overlay.registry.state.RegistryCommand;
+import io.weft.overlay.registry.state.Requester;
 import io.weft.security.identity.NodeId;
 import org.jspecify.annotations.Nullable;
 

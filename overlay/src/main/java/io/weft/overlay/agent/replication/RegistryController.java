@@ -8,13 +8,13 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.RegistryUpdate;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.state.RegistryReplica;
-import io.weft.overlay.registry.CommandOutcome;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
-import io.weft.overlay.registry.NetworkCommands;
 import io.weft.overlay.registry.RegistryChange;
-import io.weft.overlay.registry.RegistryCommand;
+import io.weft.overlay.registry.networks.NetworkCommands;
+import io.weft.overlay.registry.state.CommandOutcome;
+import io.weft.overlay.registry.state.RegistryCommand;
 
 /** Takes operators' registry requests, and announces what the registry has applied. */
 public final class RegistryController implements Controller {

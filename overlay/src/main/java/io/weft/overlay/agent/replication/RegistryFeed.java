@@ -14,7 +14,7 @@ import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
 import io.weft.overlay.agent.proto.SignedBatch;
 import io.weft.overlay.agent.state.RegistryReplica;
-import io.weft.overlay.registry.NewEra;
+import io.weft.overlay.registry.cluster.RecoveryEpoch;
 import io.weft.security.identity.NodeId;
 import java.util.Comparator;
 import java.util.List;
@@ -173,7 +173,7 @@ public final class RegistryFeed implements Controller {
   private boolean trusts(NodeId origin, Entries entries) {
     return !origin.equals(context.self)
         && replica.view().wantedVoters().contains(origin)
-        && NewEra.of(entries.getAfterIndex()) == NewEra.of(replica.index());
+        && RecoveryEpoch.of(entries.getAfterIndex()) == RecoveryEpoch.of(replica.index());
   }
 
   private boolean extendsReplica(Entries entries) {

@@ -15,9 +15,9 @@ import io.weft.overlay.agent.proto.StateSnapshot;
 import io.weft.overlay.agent.proto.Watch;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.agent.topology.Topology;
-import io.weft.overlay.registry.ClusterCommands;
 import io.weft.overlay.registry.MalformedRegistryException;
-import io.weft.overlay.registry.NewEra;
+import io.weft.overlay.registry.cluster.ClusterCommands;
+import io.weft.overlay.registry.cluster.RecoveryEpoch;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeId;
 import java.util.List;
@@ -163,11 +163,11 @@ public final class ReplicationController implements Controller {
 
   void restored(long index, byte[] state) {
     try {
-      long era = NewEra.of(replica.index());
+      long era = RecoveryEpoch.of(replica.index());
       if (replica.restore(index, state)) {
         RegistryUpdate news = reset();
         context.out().registryNews(news);
-        if (NewEra.of(index) != era) {
+        if (RecoveryEpoch.of(index) != era) {
           watchers.clear(); // they find one that can prove the new era to them
         }
         changed(news);
@@ -239,7 +239,7 @@ public final class ReplicationController implements Controller {
     StateSnapshot first = StateSnapshot.newBuilder().setIndex(index).build();
     if (ca != null) {
       byte[] state = replica.snapshot();
-      first = outgoing.first(index, state, ca.vouch(NewEra.statement(index, state)));
+      first = outgoing.first(index, state, ca.vouch(RecoveryEpoch.statement(index, state)));
     }
     send(watcher, RegistryMessage.newBuilder().setSnapshot(first));
     return ca != null;
@@ -270,7 +270,7 @@ public final class ReplicationController implements Controller {
             watcher,
             RegistryMessage.newBuilder().setEntries(Entries.newBuilder().setAfterIndex(known)));
       }
-      boolean sameEra = NewEra.of(known) == NewEra.of(replica.index());
+      boolean sameEra = RecoveryEpoch.of(known) == RecoveryEpoch.of(replica.index());
       if (sameEra || sendEra(watcher)) {
         long sent = sameEra ? sendNews(watcher, known) : replica.index();
         watchers.put(watcher, new Watcher(sent, context.inMillis(WATCH_MILLIS)));
@@ -306,7 +306,7 @@ public final class ReplicationController implements Controller {
 
   void apply(Entries message) {
     for (Entry entry : message.getEntryList()) {
-      if (NewEra.of(entry.getIndex()) != NewEra.of(replica.index())) {
+      if (RecoveryEpoch.of(entry.getIndex()) != RecoveryEpoch.of(replica.index())) {
         return; // a later era begins here only with a state that the CA has signed
       }
       committed(entry.getIndex(), entry.getTimeMillis(), entry.getCommand().toByteArray());
@@ -340,8 +340,8 @@ public final class ReplicationController implements Controller {
   /** A member gives a whole state; the message is the last part of it. */
   private void told(NodeId from, StateSnapshot message, byte[] state) {
     long index = message.getIndex();
-    long era = NewEra.of(index);
-    long known = NewEra.of(replica.index());
+    long era = RecoveryEpoch.of(index);
+    long known = RecoveryEpoch.of(replica.index());
     if (index <= replica.index() || (voters.engineFollows() && era == known)) {
       return;
     }
@@ -371,7 +371,7 @@ public final class ReplicationController implements Controller {
    * takes everything that hosts know of the registry: no member may do so on its own.
    */
   private boolean isProven(StateSnapshot message, byte[] state) {
-    String statement = NewEra.statement(message.getIndex(), state);
+    String statement = RecoveryEpoch.statement(message.getIndex(), state);
     return context.identity.believed().stream()
         .anyMatch(ca -> ClusterCa.vouched(ca, statement, message.getProof().toByteArray()));
   }

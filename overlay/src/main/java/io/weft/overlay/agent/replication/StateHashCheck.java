@@ -7,7 +7,7 @@ import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.StateHash;
 import io.weft.overlay.agent.proto.StateHashes;
 import io.weft.overlay.agent.state.RegistryReplica;
-import io.weft.overlay.registry.NewEra;
+import io.weft.overlay.registry.cluster.RecoveryEpoch;
 import io.weft.security.identity.NodeId;
 
 /**
@@ -98,7 +98,7 @@ public final class StateHashCheck {
 
   /** Replicas legitimately differ until the last part of a restored state is applied. */
   private boolean isComparable() {
-    return replica.view().created() && replica.view().era() == NewEra.of(replica.index());
+    return replica.view().created() && replica.view().era() == RecoveryEpoch.of(replica.index());
   }
 
   private StateHash current() {

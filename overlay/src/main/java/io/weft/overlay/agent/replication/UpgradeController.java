@@ -7,9 +7,9 @@ import io.weft.overlay.agent.links.LinkLevels;
 import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.consensus.ReplicaHaltedException;
-import io.weft.overlay.registry.ClusterCommands.RaiseFeatureLevel;
-import io.weft.overlay.registry.FeatureLevel;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.cluster.ClusterCommands.RaiseFeatureLevel;
+import io.weft.overlay.registry.state.FeatureLevel;
 
 /** Enforces the cluster's feature level and, on the leader, raises it once all hosts support it. */
 public final class UpgradeController implements Controller {

@@ -8,7 +8,7 @@ import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.records.HostRecord;
-import io.weft.overlay.registry.NewEra;
+import io.weft.overlay.registry.cluster.RecoveryEpoch;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,10 +145,10 @@ public final class Voters {
    * none. By turns: one may say so that is not, or that has not got the CA's key to prove it.
    */
   @Nullable NodeId ofLaterEra(int turn) {
-    long known = NewEra.of(replica.index());
+    long known = RecoveryEpoch.of(replica.index());
     List<NodeId> found = new ArrayList<>();
     for (var entry : voterHosts().entrySet()) {
-      if (NewEra.of(entry.getValue().registryIndex()) > known
+      if (RecoveryEpoch.of(entry.getValue().registryIndex()) > known
           && topology.canReach(entry.getKey())) {
         found.add(entry.getKey());
       }
@@ -167,7 +167,7 @@ public final class Voters {
         .forEach(
             (id, host) -> {
               if (isVoterRole(host.registryRole())
-                  && NewEra.of(host.registryIndex()) >= NewEra.of(replica.index())) {
+                  && RecoveryEpoch.of(host.registryIndex()) >= RecoveryEpoch.of(replica.index())) {
                 found.put(id, host);
               }
             });

@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.services;
 
+import io.weft.linux.ip.IpPort;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.planner.PlacedEndpoint;
 import io.weft.overlay.records.EndpointRecord;
@@ -10,7 +11,6 @@ import io.weft.overlay.registry.ServicePort;
 import io.weft.overlay.service.Selections.Selection;
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.ServiceTraffic;
-import io.weft.vxlan.ip.IpPort;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -6,13 +6,13 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.MalformedRegistryException;
-import io.weft.overlay.registry.NewEra;
 import io.weft.overlay.registry.RegistryChange;
-import io.weft.overlay.registry.RegistryCodec;
-import io.weft.overlay.registry.RegistryCommand;
-import io.weft.overlay.registry.RegistryState;
 import io.weft.overlay.registry.RegistryView;
-import io.weft.overlay.registry.ResultCodec;
+import io.weft.overlay.registry.cluster.RecoveryEpoch;
+import io.weft.overlay.registry.codec.ResultCodec;
+import io.weft.overlay.registry.machine.RegistryCodec;
+import io.weft.overlay.registry.machine.RegistryState;
+import io.weft.overlay.registry.state.RegistryCommand;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -106,7 +106,7 @@ public final class RegistryReplica {
       return false;
     }
     RegistryState restored = RegistryState.restore(bytes);
-    if (restored.era() > NewEra.of(stateIndex)) {
+    if (restored.era() > RecoveryEpoch.of(stateIndex)) {
       // The index must prove the era, because voters discard their logs for a later one.
       throw new MalformedRegistryException("the snapshot's recovery epoch is ahead of its index");
     }

@@ -2,6 +2,7 @@ package io.weft.overlay.agent.tunnels;
 
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
+import io.weft.linux.ip.AddressOrder;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -15,7 +16,6 @@ import io.weft.overlay.registry.HostState;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.Settled;
-import io.weft.vxlan.ip.AddressOrder;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;

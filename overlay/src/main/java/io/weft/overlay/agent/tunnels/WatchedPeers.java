@@ -1,6 +1,7 @@
 package io.weft.overlay.agent.tunnels;
 
 import io.weft.gossip.Member;
+import io.weft.linux.ip.AddressOrder;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.path.WatchedPeer;
@@ -9,7 +10,6 @@ import io.weft.overlay.records.HostRecord;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
-import io.weft.vxlan.ip.AddressOrder;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;

@@ -18,7 +18,7 @@ import io.weft.overlay.agent.voters.VoterChoice.Eligibility;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryView;
-import io.weft.overlay.registry.VoterCommands;
+import io.weft.overlay.registry.voters.VoterCommands;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -5,12 +5,12 @@ import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.consensus.EraEngine;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.MalformedRegistryException;
-import io.weft.overlay.registry.NewEra;
-import io.weft.overlay.registry.RegistryCodec;
-import io.weft.overlay.registry.RegistryCommand;
 import io.weft.overlay.registry.RegistryLimits;
-import io.weft.overlay.registry.RegistryMachine;
-import io.weft.overlay.registry.ResultCodec;
+import io.weft.overlay.registry.cluster.RecoveryEpoch;
+import io.weft.overlay.registry.codec.ResultCodec;
+import io.weft.overlay.registry.machine.RegistryCodec;
+import io.weft.overlay.registry.machine.RegistryMachine;
+import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.security.identity.NodeId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +45,7 @@ public final class EraFounder implements AutoCloseable {
   }
 
   /** Writes the log; completes once it is committed and durable. */
-  public CompletableFuture<Founded> found(NewEra era, byte[] state)
+  public CompletableFuture<Founded> found(RecoveryEpoch era, byte[] state)
       throws MalformedRegistryException {
     List<RegistryCommand> commands = era.begin(state);
     CompletableFuture<Void> done = engine.bootstrap();

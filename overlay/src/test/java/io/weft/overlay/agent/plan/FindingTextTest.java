@@ -2,10 +2,10 @@ package io.weft.overlay.agent.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.planner.Finding;
 import io.weft.security.identity.NodeId;
-import io.weft.vxlan.ip.IpAddress;
-import io.weft.vxlan.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,0 +1,195 @@
+package io.weft.hostnet.filter;
+
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.nftables.Field;
+import io.weft.linux.nftables.LinuxNftables;
+import io.weft.linux.nftables.RuleWriter;
+import io.weft.linux.nftables.Ruleset;
+import io.weft.linux.nftables.Table;
+import io.weft.linux.nftables.TableChange;
+import io.weft.linux.nftables.TableState;
+import io.weft.vxlan.desired.Allowance;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.desired.PortFilter;
+import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinkState;
+import io.weft.vxlan.kernel.LinuxKernel;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * One endpoint's table, in the network namespace of the calling thread.
+ *
+ * <pre>
+ * chain ingress   { other devices, replies, neighbour discovery: accept;
+ *                   saddr { ... } jump ports-N; jump newcomers; drop comment "revision R" }
+ * chain ports-N   { tcp dport ... accept }
+ * chain newcomers { saddr { ... } jump ports-N }
+ * chain egress    { like ingress, by daddr, and also for the gateway link }
+ * </pre>
+ */
+final class FilterTable {
+  private static final String INGRESS = "ingress";
+  private static final String EGRESS = "egress";
+  private static final String OUTPUT = "postrouting";
+  private static final String PORTS = "ports-";
+  private static final String NEWCOMERS = "newcomers";
+  private static final String REVISION = "revision ";
+
+  /** After connection tracking (-200), and before the endpoint's own NAT changes a port (-100). */
+  private static final int PRIORITY = -160;
+
+  private static final int ICMP = 1;
+
+  private static final int ICMPV6 = 58;
+
+  /** Listener query (RFC 3810), neighbour solicitation and advertisement (RFC 4861). */
+  private static final List<Integer> NEIGHBOUR_DISCOVERY = List.of(130, 135, 136);
+
+  private final LocalPort port;
+  private final String name;
+
+  FilterTable(LocalPort port) {
+    this.port = port;
+    this.name = "weft-" + port.deviceName();
+  }
+
+  TableState read() {
+    return TableState.read(name);
+  }
+
+  /** The revision that a table was written for; -1 where it lacks the rule that drops. */
+  static long revision(TableState state) {
+    return state.comments().stream()
+        .filter(comment -> comment.matches(REVISION + "[0-9]{1,18}"))
+        .mapToLong(comment -> Long.parseLong(comment.substring(REVISION.length())))
+        .findFirst()
+        .orElse(-1);
+  }
+
+  void remove() {
+    new TableChange(name).delete().commit();
+  }
+
+  /** Puts these rules in the place of all former ones. */
+  void write(PortFilter filter) {
+    int device = device();
+    LinuxNftables.write(Table.inet(name), rules -> fill(rules, device, filter));
+  }
+
+  /** Lets these sources in beside those that it was written with, under the same revision. */
+  void admit(List<Allowance> allowed) {
+    TableChange change = new TableChange(name);
+    change.flush(NEWCOMERS);
+    peers(change::rule, NEWCOMERS, PORTS, Field::source, allowed);
+    change.commit();
+  }
+
+  /** By its MAC, as the path of a process's namespace may lead to a stranger's by now. */
+  int device() {
+    try (Kernel inside = LinuxKernel.open()) {
+      return inside.links().stream()
+          .filter(link -> link.kind().equals(LinkState.VETH) && port.mac().equals(link.mac()))
+          .findFirst()
+          .orElseThrow(
+              () ->
+                  new IllegalStateException(
+                      "no interface in the namespace has the MAC " + port.mac()))
+          .index();
+    }
+  }
+
+  private static void fill(Ruleset change, int device, PortFilter filter) {
+    if (filter.allowed().isPresent()) {
+      change.chain(INGRESS, TableChange.PREROUTING, PRIORITY);
+      change.chain(NEWCOMERS);
+      change.rule(INGRESS).notInBy(device).accept();
+      allow(change, INGRESS, PORTS, Field::source, filter.allowed().get());
+      change.rule(INGRESS).jump(NEWCOMERS);
+      change.rule(INGRESS).drop(REVISION + filter.revision());
+    }
+    if (filter.egress().isPresent()) {
+      change.chain(OUTPUT, TableChange.POSTROUTING, PRIORITY);
+      change.chain(EGRESS);
+      change.rule(OUTPUT).outBy(device).jump(EGRESS);
+      change.rule(OUTPUT).outByName(DeviceNames.INNER_GATEWAY).jump(EGRESS);
+      allow(change, EGRESS, EGRESS + "-" + PORTS, Field::destination, filter.egress().get());
+      change.rule(EGRESS).drop(REVISION + filter.revision());
+    }
+  }
+
+  private static void allow(
+      Ruleset change,
+      String chain,
+      String portChains,
+      Function<Boolean, Field> peer,
+      List<Allowance> allowed) {
+    for (int i = 0; i < allowed.size(); i++) {
+      ports(change, portChains + i, allowed.get(i).ports());
+    }
+    // Not all that is established: who is allowed no more loses the connections that it has, too.
+    change.rule(chain).reply().accept();
+    change.rule(chain).related().accept();
+    for (int type : NEIGHBOUR_DISCOVERY) {
+      change.rule(chain).family(true).protocol(ICMPV6).icmpType(type).accept();
+    }
+    peers(change::rule, chain, portChains, peer, allowed);
+  }
+
+  private static void ports(Ruleset change, String chain, List<PortRange> ports) {
+    change.chain(chain);
+    if (ports.isEmpty()) {
+      change.rule(chain).accept();
+    }
+    for (PortRange range : ports) {
+      switch (range.protocol()) {
+        case TCP, UDP, SCTP ->
+            change
+                .rule(chain)
+                .protocol(range.protocol().number())
+                .toPorts(range.first(), range.last())
+                .accept();
+        case ICMP -> {
+          change.rule(chain).protocol(ICMP).accept();
+          change.rule(chain).protocol(ICMPV6).accept();
+        }
+      }
+    }
+  }
+
+  /**
+   * Single addresses go into a set for each family: one look-up a packet, however many they are.
+   */
+  private static void peers(
+      Function<String, RuleWriter> rule,
+      String chain,
+      String portChains,
+      Function<Boolean, Field> peer,
+      List<Allowance> allowed) {
+    for (int i = 0; i < allowed.size(); i++) {
+      String ports = portChains + i;
+      Map<Boolean, List<InetAddress>> byFamily = new TreeMap<>();
+      for (IpPrefix source : allowed.get(i).sources()) {
+        if (source.equals(IpPrefix.host(source.address()))) {
+          byFamily
+              .computeIfAbsent(source.isIpv6(), ipv6 -> new ArrayList<>())
+              .add(source.address());
+        } else {
+          rule.apply(chain)
+              .family(source.isIpv6())
+              .within(peer.apply(source.isIpv6()), source, List.of())
+              .jump(ports);
+        }
+      }
+      byFamily.forEach(
+          (ipv6, addresses) ->
+              rule.apply(chain).family(ipv6).oneOf(peer.apply(ipv6), addresses).jump(ports));
+    }
+  }
+}

@@ -1,0 +1,188 @@
+package io.weft.hostnet.filter;
+
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.netns.NetworkNamespace;
+import io.weft.linux.nftables.TableState;
+import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.desired.PortFilter;
+import io.weft.vxlan.driver.ApplyFailure;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.kernel.Kernel;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Keeps the endpoints' filters as desired, where the kernel cannot filter on the host. They stay
+ * when this process ends. No namespace is held open, which would keep a container's interfaces
+ * alive after its end. Not safe for use by several threads at once.
+ */
+public final class PortFilters {
+  /**
+   * What was last asked for, and what the kernel had then.
+   *
+   * @param inherited whether the table is still the one that a former run wrote
+   */
+  private record Known(PortFilter filter, TableState state, boolean inherited) {}
+
+  private final Kernel host;
+  private final Map<String, Known> byEndpoint = new HashMap<>();
+
+  /** Open endpoints that could not be looked at. Told once only: most never had a filter. */
+  private final Set<String> unseen = new HashSet<>();
+
+  /** For the endpoints whose ports are in this namespace. */
+  public PortFilters(Kernel host) {
+    this.host = host;
+  }
+
+  /**
+   * Has a new endpoint take nothing but replies, until {@link #apply} names it.
+   *
+   * @throws IllegalStateException with one line that says why it cannot be done
+   */
+  public void shut(LocalPort port, String netns) {
+    PortFilter filter = PortFilter.closed(port, netns);
+    try {
+      inside(filter, () -> reconcile(filter, true, new ArrayList<>()));
+    } catch (RuntimeException e) {
+      throw new IllegalStateException(failure(filter, e), e);
+    }
+  }
+
+  /**
+   * Brings each of these filters about, in one transaction each; what is so already is not touched.
+   *
+   * @param settled whether no more sources are waited for: those that only a former run allowed go
+   * @return which filters somebody else had changed, and which could not be set
+   */
+  public ApplyReport apply(List<PortFilter> filters, boolean settled) {
+    List<String> found = new ArrayList<>();
+    List<ApplyFailure> failures = new ArrayList<>();
+    for (PortFilter filter : filters) {
+      String device = filter.port().deviceName();
+      Known known = byEndpoint.get(filter.port().endpointId());
+      boolean staysOpen =
+          filter.isOpen() && (known == null || known.state().equals(TableState.NONE));
+      // An open one is looked at once, for what a former run may have left.
+      if ((staysOpen && known != null) || host.link(device).isEmpty()) {
+        continue;
+      }
+      try {
+        inside(filter, () -> reconcile(filter, settled, found));
+      } catch (RuntimeException e) {
+        if (!staysOpen) {
+          failures.add(new ApplyFailure(device, failure(filter, e)));
+        } else if (unseen.add(filter.port().endpointId()) && !isReachable(filter)) {
+          // One that is reachable has a kernel without nf_tables, where no filter can be left.
+          failures.add(new ApplyFailure(device, mayStayShut(filter)));
+        }
+      }
+    }
+    return new ApplyReport(found, failures);
+  }
+
+  /** Calls {@link #forget} for each matching endpoint ID. */
+  public void forgetIf(Predicate<String> test) {
+    List.copyOf(byEndpoint.keySet()).stream().filter(test).forEach(this::forget);
+  }
+
+  /** Takes away the filter of an endpoint whose interface is gone, if it had one. */
+  public void forget(String endpointId) {
+    unseen.remove(endpointId);
+    Known known = byEndpoint.remove(endpointId);
+    if (known != null && !known.state().equals(TableState.NONE)) {
+      try {
+        inside(known.filter(), new FilterTable(known.filter().port())::remove);
+      } catch (LibcException _) {
+        // The namespace is gone, and the table with it.
+      }
+    }
+  }
+
+  /** The revision of the port's filter in the calling thread's namespace; -1 if it has none. */
+  public static long revisionHere(LocalPort port) {
+    return FilterTable.revision(new FilterTable(port).read());
+  }
+
+  /** Removes the port's filter from the calling thread's namespace. */
+  public static void removeHere(LocalPort port) {
+    new FilterTable(port).remove();
+  }
+
+  private void reconcile(PortFilter filter, boolean settled, List<String> found) {
+    FilterTable table = new FilterTable(filter.port());
+    TableState state = table.read();
+    if (state.equals(TableState.NONE)) {
+      table.device(); // throws in a stranger's namespace, which has no such table either
+    }
+    Known known = byEndpoint.get(filter.port().endpointId());
+    boolean damaged =
+        state.equals(TableState.OVERSIZED) || (known != null && !known.state().equals(state));
+    boolean inherited = known == null || (known.inherited() && !damaged);
+    long written = FilterTable.revision(state);
+    // The registry's copy on the disk may be older than what the former run had enforced.
+    boolean ahead = inherited && written > filter.revision();
+    // Sources that the former run knew may not have been heard of again yet (INV-NET-4).
+    boolean early = inherited && written == filter.revision() && !settled;
+    if (new Known(filter, state, ahead || early).equals(known)) {
+      return;
+    }
+    if (!ahead) {
+      change(table, state, filter, early);
+    }
+    TableState now = table.read();
+    if (!filter.isOpen() && FilterTable.revision(now) < 0) {
+      throw new IllegalStateException("its rules were removed as soon as they were set");
+    }
+    byEndpoint.put(filter.port().endpointId(), new Known(filter, now, ahead || early));
+    if (damaged) {
+      found.add("the filter of " + filter.port().deviceName() + " was modified or deleted");
+    }
+  }
+
+  private static void change(
+      FilterTable table, TableState state, PortFilter filter, boolean onlyAdd) {
+    if (filter.isOpen()) {
+      if (!state.equals(TableState.NONE)) {
+        table.remove();
+      }
+    } else if (onlyAdd) {
+      filter.allowed().ifPresent(table::admit);
+    } else {
+      table.write(filter);
+    }
+  }
+
+  private static void inside(PortFilter filter, Runnable work) {
+    try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(filter.netns()))) {
+      namespace.run(work);
+    }
+  }
+
+  private static String failure(PortFilter filter, RuntimeException cause) {
+    return ("policy cannot be enforced on endpoint %s in %s: %s; check that the kernel has nf_tables"
+            + " (inet, ct) and that the path refers to the endpoint's namespace")
+        .formatted(filter.port().endpointId(), filter.netns(), cause.getMessage());
+  }
+
+  private static boolean isReachable(PortFilter filter) {
+    try {
+      inside(filter, new FilterTable(filter.port())::device);
+      return true;
+    } catch (RuntimeException _) {
+      return false;
+    }
+  }
+
+  private static String mayStayShut(PortFilter filter) {
+    return ("endpoint %s was not found in %s, so any existing filter stays in place; reattach it if"
+            + " its traffic is blocked")
+        .formatted(filter.port().endpointId(), filter.netns());
+  }
+}

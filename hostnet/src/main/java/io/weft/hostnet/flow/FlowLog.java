@@ -1,0 +1,111 @@
+package io.weft.hostnet.flow;
+
+import io.weft.linux.netlink.Attributes;
+import io.weft.linux.netlink.MessageWriter;
+import io.weft.linux.netlink.Netlink;
+import io.weft.linux.netlink.NetlinkException;
+import io.weft.linux.netlink.NetlinkMessage;
+import io.weft.linux.netlink.NetlinkNews;
+import io.weft.linux.netlink.NetlinkSocket;
+import io.weft.vxlan.desired.PolicyDirection;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Receives samples over NFLOG ({@code nfnetlink_log.h}). For one thread at a time. */
+public final class FlowLog implements AutoCloseable {
+  /** Weft's NFLOG group. */
+  public static final int GROUP = 7940;
+
+  /** The log prefix of a packet that passed. That of a denied one is the direction. */
+  public static final String ALLOWED = "allowed";
+
+  private static final int NLMSG_ERROR = 2;
+  private static final int PACKET = 0x400;
+  private static final int CONFIG = 0x401;
+  private static final int CONFIG_COMMAND = 1;
+  private static final int CONFIG_TIMEOUT = 4;
+  private static final int BIND = 1;
+  private static final int FLUSH_CENTISECONDS = 5;
+  private static final int HEADER_BYTES = 4;
+  private static final int INPUT_DEVICE = 4;
+  private static final int INPUT_PORT = 6;
+  private static final int PAYLOAD = 9;
+  private static final int PREFIX = 10;
+  private static final int RTM_GETLINK = 18;
+  private static final int IFINFO_BYTES = 16;
+  private static final int IFLA_IFNAME = 3;
+
+  private final NetlinkNews packets = new NetlinkNews(Netlink.PROTOCOL_NETFILTER, 0);
+  private final NetlinkSocket links = NetlinkSocket.open(Netlink.PROTOCOL_ROUTE);
+
+  /**
+   * Subscribes in the calling thread's network namespace.
+   *
+   * @throws IllegalStateException if another program has the group
+   */
+  public FlowLog() {
+    packets.send(
+        new MessageWriter(CONFIG, 0)
+            .u16(0)
+            .be16(GROUP)
+            .attributeU8(CONFIG_COMMAND, BIND)
+            .attributeBe32(CONFIG_TIMEOUT, FLUSH_CENTISECONDS));
+    if (packets.take().stream().anyMatch(message -> message.type() == NLMSG_ERROR)) {
+      close();
+      throw new IllegalStateException(
+          "NFLOG group " + GROUP + " is in use; stop its reader and restart the agent");
+    }
+  }
+
+  /** The samples since the last call. Does not wait. */
+  public List<FlowSample> take() {
+    List<FlowSample> samples = new ArrayList<>();
+    Map<Integer, String> devices = new HashMap<>();
+    for (NetlinkMessage message : packets.take()) {
+      Attributes packet =
+          message.type() == PACKET ? message.attributes(HEADER_BYTES) : Attributes.none();
+      byte[] payload = packet.octets(PAYLOAD);
+      byte[] index = packet.octets(packet.find(INPUT_PORT) != null ? INPUT_PORT : INPUT_DEVICE);
+      if (payload != null && index != null) {
+        String prefix = packet.string(PREFIX, "");
+        PolicyDirection denied =
+            Stream.of(PolicyDirection.values())
+                .filter(d -> d.toString().equals(prefix))
+                .findFirst()
+                .orElse(null);
+        FlowSample.decode(
+                devices.computeIfAbsent(ByteBuffer.wrap(index).getInt(), this::name),
+                payload,
+                denied)
+            .ifPresent(samples::add);
+      }
+    }
+    return samples;
+  }
+
+  /** The socket, for poll(2). */
+  public int fd() {
+    return packets.fd();
+  }
+
+  private String name(int index) {
+    try {
+      return links
+          .get(new MessageWriter(RTM_GETLINK, Netlink.ACK).u32(0).u32(index).u64(0))
+          .attributes(IFINFO_BYTES)
+          .string(IFLA_IFNAME, "");
+    } catch (NetlinkException _) {
+      return ""; // deleted since
+    }
+  }
+
+  @Override
+  public void close() {
+    packets.close();
+    links.close();
+  }
+}

@@ -1,0 +1,69 @@
+package io.weft.hostnet.flow;
+
+import io.weft.linux.ip.IpAddress;
+import io.weft.vxlan.desired.PolicyDirection;
+import java.net.InetAddress;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The first packet of a connection, or a denied packet.
+ *
+ * @param device the bridge port or gateway link that it came in on
+ * @param protocol the IP protocol number
+ * @param port the destination port; 0 if the protocol has none
+ * @param midstream a TCP segment with ACK, which opens no connection
+ * @param denied the direction that denied it; null if it passed
+ */
+public record FlowSample(
+    String device,
+    InetAddress source,
+    InetAddress destination,
+    int protocol,
+    int port,
+    boolean midstream,
+    @Nullable PolicyDirection denied) {
+  private static final int IPV4_BYTES = 20;
+  private static final int IPV6_BYTES = 40;
+  private static final int TCP = 6;
+  private static final int TCP_FLAGS = 13;
+  private static final int ACK = 0x10;
+  private static final Set<Integer> WITH_PORTS = Set.of(TCP, 17, 132);
+  private static final Set<Integer> EXTENSION_HEADERS = Set.of(0, 43, 44, 60);
+
+  /** Decodes the start of an IP packet, which an endpoint may have crafted. */
+  static Optional<FlowSample> decode(
+      String device, byte[] packet, @Nullable PolicyDirection denied) {
+    boolean ipv6 = at(packet, 0) >> 4 == 6;
+    if (packet.length < (ipv6 ? IPV6_BYTES : IPV4_BYTES)) {
+      return Optional.empty();
+    }
+    int protocol = at(packet, ipv6 ? 6 : 9);
+    int offset = ipv6 ? IPV6_BYTES : (at(packet, 0) & 0xf) * 4;
+    while (ipv6 && EXTENSION_HEADERS.contains(protocol) && offset < packet.length) {
+      protocol = at(packet, offset);
+      offset += (at(packet, offset + 1) + 1) * 8;
+    }
+    return Optional.of(
+        new FlowSample(
+            device,
+            ipv6 ? address(packet, 8, 24) : address(packet, 12, 16),
+            ipv6 ? address(packet, 24, 40) : address(packet, 16, 20),
+            protocol,
+            WITH_PORTS.contains(protocol)
+                ? at(packet, offset + 2) << 8 | at(packet, offset + 3)
+                : 0,
+            protocol == TCP && (at(packet, offset + TCP_FLAGS) & ACK) != 0,
+            denied));
+  }
+
+  private static int at(byte[] packet, int offset) {
+    return offset < packet.length ? packet[offset] & 0xff : 0;
+  }
+
+  private static InetAddress address(byte[] packet, int from, int to) {
+    return IpAddress.ofBytes(Arrays.copyOfRange(packet, from, to)).toInetAddress();
+  }
+}

@@ -1,0 +1,128 @@
+package io.weft.hostnet.gateway;
+
+import io.weft.linux.ip.IpPrefix;
+import io.weft.vxlan.desired.DesiredNetwork;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.ServiceNetwork;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.driver.Manager;
+import io.weft.vxlan.driver.Scope;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.KernelException;
+import io.weft.vxlan.kernel.LinkState;
+import io.weft.vxlan.kernel.Sysctl;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides how far each bridge is open to the host's own stack, and alone writes its {@code
+ * disable_ipv6}. A closed bridge is a second barrier, for the time after a firewall flush.
+ */
+public final class BridgeSysctls implements Manager {
+  public static final String NAME = "bridges";
+
+  /** Without {@code ipv6}, services that are not known yet may need the current setting. */
+  private record Bridge(
+      String name, int index, boolean gateway, boolean publishes, Optional<Boolean> ipv6) {}
+
+  private final Kernel host;
+  private final HostAccess access;
+  private final ReversePaths reversePaths;
+  private List<Bridge> applied = List.of();
+  private @Nullable DesiredState last;
+
+  public BridgeSysctls(Kernel host, HostAccess access) {
+    this.host = host;
+    this.access = access;
+    reversePaths = new ReversePaths(host);
+  }
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public boolean critical() {
+    return false;
+  }
+
+  @Override
+  public ApplyReport apply(DesiredState desired, Scope scope) {
+    Map<String, LinkState> links = host.snapshot().links();
+    List<Bridge> bridges = new ArrayList<>();
+    List<Integer> reversed = new ArrayList<>();
+    for (DesiredNetwork network : desired.networks()) {
+      int vni = network.vni();
+      LinkState link = links.get(network.bridgeName());
+      if (link == null || link.bridge() == null) {
+        continue;
+      }
+      if (network.routing().ipv6() && reversePaths.isNeeded()) {
+        reversed.add(vni);
+      }
+      boolean gateway = network.routing().gateway() != null;
+      if (!gateway || access.guarded().stream().anyMatch(rules -> rules.vni() == vni)) {
+        Optional<ServiceNetwork> services = desired.servicesOf(vni);
+        boolean ipv6 =
+            gateway
+                || reversed.contains(vni)
+                || services.stream()
+                    .flatMap(own -> own.subnets().stream())
+                    .anyMatch(IpPrefix::isIpv6);
+        boolean inherited =
+            desired.services().isEmpty() && links.containsKey(DeviceNames.SERVICES + vni);
+        bridges.add(
+            new Bridge(
+                link.name(),
+                link.index(),
+                gateway,
+                gateway && services.filter(ServiceNetwork::publishes).isPresent(),
+                inherited && !ipv6 ? Optional.empty() : Optional.of(ipv6)));
+      }
+    }
+    if (scope != Scope.CHANGES || !bridges.equals(applied)) {
+      applied = bridges;
+      bridges.forEach(this::write);
+      // For clients of localhost. The gateway's rules guard it, and it goes with the gateway.
+      bridges.stream().filter(Bridge::publishes).forEach(b -> set(b, false, "route_localnet", 1));
+      reversePaths.apply(reversed);
+    } else if (desired.equals(last)) {
+      bridges.forEach(this::write); // these change without a notification
+    }
+    last = desired;
+    return ApplyReport.UNCHANGED;
+  }
+
+  private void write(Bridge bridge) {
+    try {
+      set(bridge, true, "accept_ra", 0);
+      bridge.ipv6().ifPresent(on -> set(bridge, true, "disable_ipv6", on ? 0 : 1));
+      if (bridge.gateway()) {
+        set(bridge, false, "rp_filter", 0);
+        set(bridge, false, "arp_ignore", 1);
+        set(bridge, false, "arp_announce", 2);
+        set(bridge, false, "send_redirects", 0);
+      } else {
+        set(bridge, false, "route_localnet", 0);
+        // With no address on the bridge, these two reject everything.
+        set(bridge, false, "rp_filter", 1);
+        set(bridge, false, "arp_filter", 1);
+      }
+    } catch (KernelException e) {
+      // In a container, /proc/sys is read-only: the bridge was never closed, and the tables
+      // suffice.
+      if (e.kind() != KernelException.Kind.NOT_PERMITTED) {
+        throw e;
+      }
+    }
+  }
+
+  private void set(Bridge bridge, boolean ipv6, String name, int value) {
+    host.ensure(new Sysctl(ipv6, bridge.name(), name), value);
+  }
+}

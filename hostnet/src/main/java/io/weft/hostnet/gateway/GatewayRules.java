@@ -1,0 +1,163 @@
+package io.weft.hostnet.gateway;
+
+import static io.weft.hostnet.gateway.AccessRules.FORWARD;
+import static io.weft.hostnet.gateway.AccessRules.INPUT;
+import static io.weft.hostnet.gateway.AccessRules.LOOPBACK;
+import static io.weft.hostnet.gateway.AccessRules.NAT;
+import static io.weft.hostnet.gateway.AccessRules.OUTPUT;
+import static io.weft.hostnet.gateway.AccessRules.SOURCES;
+import static io.weft.hostnet.gateway.AccessRules.UDP;
+import static io.weft.hostnet.gateway.AccessRules.drop;
+
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.nftables.Ruleset;
+import io.weft.vxlan.desired.DesiredGateway;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.driver.ApplyFailure;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The filter and NAT rules for one bridge that the host routes for.
+ *
+ * @param bridge the bridge's interface index
+ */
+record GatewayRules(int vni, int bridge, DesiredGateway gateway) {
+  static final IpPrefix LOOPBACK_RANGE = IpPrefix.parse("127.0.0.0/8");
+
+  void fill(Ruleset table, List<Integer> uplinks, int vxlanPort) {
+    checkSources(table);
+    toHost(table, vxlanPort);
+    fromHost(table);
+    // Bridged frames under br_netfilter, and connections that DNAT turns back into the network.
+    table.rule(FORWARD).inBy(bridge).outBy(bridge).accept();
+    outbound(table, uplinks, vxlanPort);
+    inbound(table, uplinks);
+    masquerade(table, uplinks);
+  }
+
+  /** Policy trusts the network's addresses, and its connections share the host's conntrack zone. */
+  private void checkSources(Ruleset table) {
+    String foreign = chain(table, "foreign");
+    table.rule(foreign).inByName(DeviceNames.exposed(vni) + '\0').accept();
+    drop(table.rule(foreign).notInBy(LOOPBACK));
+    gateway
+        .subnets()
+        .forEach(subnet -> table.rule(SOURCES).notInBy(bridge).from(subnet).jump(foreign));
+    for (IpPrefix subnet : gateway.subnets()) {
+      lans(false, subnet)
+          .forEach(
+              lan ->
+                  drop(
+                      table.rule(SOURCES).notInBy(bridge).from(lan).to(subnet).failsReversePath()));
+    }
+    // Publishing a port on localhost needs route_localnet.
+    drop(table.rule(SOURCES).inBy(bridge).to(LOOPBACK_RANGE));
+  }
+
+  private void toHost(Ruleset table, int vxlanPort) {
+    String chain = chain(table, "to-host");
+    table.rule(INPUT).inBy(bridge).jump(chain);
+    drop(table.rule(chain).protocol(UDP).toPorts(vxlanPort, vxlanPort));
+    acceptReplies(table, chain);
+    if (gateway.defaultRoute()) {
+      gateway.subnets().forEach(subnet -> table.rule(chain).from(subnet).toHost().accept());
+    }
+    drop(table.rule(chain));
+  }
+
+  private void fromHost(Ruleset table) {
+    if (gateway.defaultRoute()) {
+      return;
+    }
+    String chain = chain(table, "from-host");
+    table.rule(OUTPUT).outBy(bridge).jump(chain);
+    acceptReplies(table, chain);
+    table.rule(chain).afterDnat().accept();
+    for (IpPrefix own : gateway.addresses()) {
+      drop(table.rule(chain).from(IpPrefix.host(own.address())));
+    }
+    gateway.subnets().forEach(subnet -> table.rule(chain).from(subnet).accept()); // if exposed
+    drop(table.rule(chain));
+  }
+
+  private void outbound(Ruleset table, List<Integer> uplinks, int vxlanPort) {
+    String chain = chain(table, "outbound");
+    String uplink = chain(table, "to-uplink");
+    table.rule(FORWARD).inBy(bridge).jump(chain);
+    drop(table.rule(chain).protocol(UDP).toPorts(vxlanPort, vxlanPort));
+    acceptReplies(table, chain);
+    if (gateway.defaultRoute()) {
+      gateway.subnets().forEach(subnet -> table.rule(chain).from(subnet).afterDnat().accept());
+    }
+    drop(table.rule(chain).outByName(DeviceNames.BRIDGE)); // INV-NET-5, whatever is advertised
+    for (IpPrefix subnet : gateway.subnets()) {
+      // Stateless, because the other direction may use another gateway.
+      lans(false, subnet).forEach(lan -> table.rule(chain).from(subnet).to(lan).accept());
+    }
+    drop(table.rule(chain).invalid()); // would leave without NAT
+    for (IpPrefix subnet : gateway.subnets()) {
+      lans(true, subnet).forEach(lan -> table.rule(chain).from(subnet).to(lan).accept());
+      if (gateway.defaultRoute()) {
+        table.rule(chain).from(subnet).jump(uplink);
+      }
+    }
+    uplinks.forEach(device -> table.rule(uplink).outBy(device).accept());
+    drop(table.rule(chain));
+  }
+
+  private void inbound(Ruleset table, List<Integer> uplinks) {
+    String chain = chain(table, "inbound");
+    table.rule(FORWARD).outBy(bridge).jump(chain);
+    acceptReplies(table, chain);
+    table.rule(chain).afterDnat().accept();
+    drop(
+        table.rule(chain).inByName(DeviceNames.BRIDGE)); // another network could forge a LAN source
+    for (IpPrefix subnet : gateway.subnets()) {
+      lans(false, subnet).forEach(lan -> table.rule(chain).from(lan).accept());
+    }
+    if (gateway.exports()) {
+      uplinks.forEach(device -> table.rule(chain).inBy(device).accept());
+    }
+    drop(table.rule(chain));
+  }
+
+  private void masquerade(Ruleset table, List<Integer> uplinks) {
+    String chain = chain(table, "nat");
+    table.rule(chain).outBy(bridge).accept();
+    for (IpPrefix subnet : gateway.subnets()) {
+      table.rule(NAT).from(subnet).jump(chain);
+      lans(false, subnet).forEach(lan -> table.rule(chain).to(lan).accept());
+      lans(true, subnet).forEach(lan -> table.rule(chain).to(lan).masquerade());
+    }
+    uplinks.forEach(device -> table.rule(chain).outBy(device).masquerade());
+    // A reply to another address of this host would cross the underlay in plaintext.
+    table.rule(NAT).outBy(bridge).fromHost().masquerade();
+  }
+
+  private Stream<IpPrefix> lans(boolean masquerade, IpPrefix family) {
+    return gateway.lans().stream()
+        .filter(lan -> lan.masquerade() == masquerade)
+        .map(DesiredGateway.Lan::subnet)
+        .filter(subnet -> subnet.isIpv6() == family.isIpv6());
+  }
+
+  private String chain(Ruleset table, String purpose) {
+    String name = purpose + "-" + vni;
+    table.chain(name);
+    return name;
+  }
+
+  private static void acceptReplies(Ruleset table, String chain) {
+    table.rule(chain).reply().accept();
+    table.rule(chain).related().accept();
+  }
+
+  /** Names the gateway as its endpoint's port would be, so that the waiting request fails. */
+  ApplyFailure failure(RuntimeException cause) {
+    return new ApplyFailure(
+        DeviceNames.port(gateway.endpointId()),
+        "cannot configure the gateway on %s: %s"
+            .formatted(DeviceNames.bridge(vni), cause.getMessage()));
+  }
+}

@@ -1,0 +1,241 @@
+package io.weft.hostnet.gateway;
+
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.nftables.Table;
+import io.weft.linux.nftables.TableReconciler;
+import io.weft.vxlan.attach.WiringException;
+import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.desired.DesiredGateway;
+import io.weft.vxlan.desired.DesiredNetwork;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.driver.ApplyFailure;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.driver.Manager;
+import io.weft.vxlan.driver.Scope;
+import io.weft.vxlan.kernel.InterfaceAddress;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.KernelChange;
+import io.weft.vxlan.kernel.LinkState;
+import io.weft.vxlan.kernel.Sysctl;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the host's NAT, filter and forwarding settings in line with its gateways, gateway links and
+ * exposed networks. It reads the last two from the kernel, so the settings survive a restart of the
+ * agent and go with their last user. Call it from one thread, in the host's network namespace.
+ */
+public final class HostAccess implements Manager {
+  private static final String TABLE = "weft-access";
+
+  private final Kernel host;
+  private final int vxlanPort;
+  private final ForwardingState state;
+  private final Forwarding forwarding;
+  private final TableReconciler table;
+  private PersistentMap<String, LinkState> swept = PersistentMap.empty();
+  private HostLinks known = new HostLinks(swept, List.of());
+
+  /** Null before the first plan, while the previous agent's gateways are unknown. */
+  private @Nullable List<GatewayRules> gateways;
+
+  private List<GatewayRules> guarded = List.of();
+
+  /** Nothing is in use or left over, so reconciling is free. */
+  private boolean idle;
+
+  public HostAccess(Kernel host, int vxlanPort, ForwardingState state) {
+    this.host = host;
+    this.vxlanPort = vxlanPort;
+    this.state = state;
+    forwarding = new Forwarding(host, state);
+    table = new TableReconciler(host.nftables(), Table.inet(TABLE));
+  }
+
+  @Override
+  public String name() {
+    return "access";
+  }
+
+  @Override
+  public ApplyReport apply(DesiredState desired, Scope scope) {
+    List<GatewayRules> before = gateways;
+    gateways = gatewaysOf(desired);
+    idle &= gateways.isEmpty();
+    return scope == Scope.CHANGES && gateways.equals(before) ? ApplyReport.UNCHANGED : reconcile();
+  }
+
+  /** The gateways whose rules are in force. Only their bridges may be opened to the host. */
+  List<GatewayRules> guarded() {
+    return guarded;
+  }
+
+  HostLinks links() {
+    return known;
+  }
+
+  /** Whether this host can route IPv6 without Weft changing its global settings. */
+  public static boolean canRouteIpv6() {
+    return Forwarding.supportsIpv6();
+  }
+
+  /** Gives an attached endpoint a default route. After a failure, detach the endpoint. */
+  public void addDefaultRoute(String endpointId, Path netns, int mtu, boolean ipv6) {
+    idle = false;
+    GatewayLink.create(host, endpointId, netns, mtu, ipv6);
+    configure();
+    host.change(new KernelChange.SetUp(DeviceNames.gateway(endpointId), true));
+  }
+
+  /** Guards the host's new interface on a network, before it gets these addresses. */
+  public void prepareExposed(List<IpPrefix> addresses) {
+    for (InterfaceAddress own : host.addresses()) {
+      if (DeviceNames.vniOfBridge(own.device()).isEmpty()
+          && addresses.stream().anyMatch(own.prefix()::overlaps)) {
+        throw new WiringException(
+            WiringException.Kind.INVALID,
+            "the network overlaps %s on the host's %s; use a network with another subnet"
+                .formatted(own.prefix(), own.device()));
+      }
+    }
+    idle = false;
+    configure();
+  }
+
+  /** Repairs what others have changed, and removes what is no longer used. */
+  public ApplyReport reconcile() {
+    if (idle || gateways == null) {
+      return ApplyReport.UNCHANGED;
+    }
+    try {
+      return configure();
+    } catch (RuntimeException e) {
+      return ApplyReport.UNCHANGED.and(
+          gateways.isEmpty()
+              ? List.of(new ApplyFailure(null, "cannot configure host access: " + e.getMessage()))
+              : gateways.stream().map(rules -> rules.failure(e)).toList());
+    }
+  }
+
+  private ApplyReport configure() {
+    List<GatewayRules> routed = gateways;
+    if (routed == null) {
+      return ApplyReport.UNCHANGED;
+    }
+    guarded = List.of();
+    HostLinks links = readWithoutOrphans();
+    GatewayBridges.removeStale(host, routed, links);
+    boolean forwards = !links.gateways().isEmpty() || !routed.isEmpty();
+    if (!forwards) {
+      state.accept(false, false); // before the state file goes
+    }
+    List<Boolean> families = families(links, routed);
+    List<Sysctl> owned =
+        forwarding.claim(forwards ? neededForwarding(links, families) : List.of(), forwards);
+    if (!forwards && links.exposed().isEmpty()) {
+      table.remove();
+      idle = true;
+      return ApplyReport.UNCHANGED;
+    }
+    List<String> repaired = new ArrayList<>();
+    AccessRules rules = rules(links, owned, routed);
+    if (table.apply(rules, rules::fill)) {
+      repaired.add("the table " + TABLE + " was changed or removed");
+    }
+    guarded = routed;
+    owned.forEach(sysctl -> host.ensure(sysctl, 1));
+    List<String> own = new ArrayList<>();
+    links.gateways().forEach(link -> own.add(link.name()));
+    routed.forEach(bridge -> own.add(DeviceNames.bridge(bridge.vni())));
+    forwarding.enableOnGateways(own, families);
+    links.exposed().forEach(this::configureExposed);
+    ApplyReport accepted = state.accept(!links.gateways().isEmpty(), !routed.isEmpty());
+    repaired.addAll(accepted.damage());
+    return ApplyReport.repaired(repaired).and(accepted.failures());
+  }
+
+  /** Deletes the gateway links of detached endpoints. */
+  private HostLinks readWithoutOrphans() {
+    PersistentMap<String, LinkState> now = host.snapshot().links();
+    now.diff(
+        swept,
+        (name, _, _) -> {
+          String gateway =
+              DeviceNames.isPort(name)
+                  ? DeviceNames.gateway(name.substring(DeviceNames.PORT.length()))
+                  : name;
+          LinkState link = now.get(gateway);
+          if (link != null
+              && HostLinks.isGateway(link)
+              && host.link(DeviceNames.portOfGateway(gateway)).isEmpty()) {
+            host.change(new KernelChange.DeleteLink(gateway));
+          }
+        });
+    swept = now;
+    known = known.update(host.snapshot().links(), host.addresses());
+    return known;
+  }
+
+  private List<GatewayRules> gatewaysOf(DesiredState desired) {
+    List<GatewayRules> found = new ArrayList<>();
+    for (DesiredNetwork network : desired.networks()) {
+      DesiredGateway gateway = network.routing().gateway();
+      if (gateway != null) {
+        host.link(network.bridgeName())
+            .filter(link -> link.kind().equals(LinkState.BRIDGE))
+            .ifPresent(link -> found.add(new GatewayRules(network.vni(), link.index(), gateway)));
+      }
+    }
+    return found;
+  }
+
+  private static List<Boolean> families(HostLinks links, List<GatewayRules> routed) {
+    boolean ipv6 =
+        links.hasIpv6Gateway()
+            || routed.stream()
+                .flatMap(r -> r.gateway().addresses().stream())
+                .anyMatch(IpPrefix::isIpv6);
+    return ipv6 ? List.of(false, true) : List.of(false);
+  }
+
+  private static List<Sysctl> neededForwarding(HostLinks links, List<Boolean> families) {
+    return families.stream()
+        .flatMap(ipv6 -> links.uplinks().stream().map(link -> Forwarding.of(ipv6, link.name())))
+        .toList();
+  }
+
+  private AccessRules rules(HostLinks links, List<Sysctl> owned, List<GatewayRules> routed) {
+    List<LinkState> uplinks = links.uplinks();
+    List<AccessRules.RepliesOnly> repliesOnly = new ArrayList<>();
+    for (LinkState link : uplinks) {
+      boolean bridge = link.kind().equals(LinkState.BRIDGE);
+      owned.stream()
+          .filter(sysctl -> sysctl.device().equals(link.name()))
+          .forEach(
+              s -> repliesOnly.add(new AccessRules.RepliesOnly(link.index(), s.ipv6(), bridge)));
+    }
+    List<AccessRules.Exposed> exposed = new ArrayList<>();
+    for (LinkState link : links.exposed()) {
+      links.addressesOf(link).forEach(ip -> exposed.add(new AccessRules.Exposed(link.index(), ip)));
+    }
+    return new AccessRules(
+        !links.gateways().isEmpty(),
+        uplinks.stream().map(LinkState::index).toList(),
+        repliesOnly,
+        exposed,
+        routed,
+        vxlanPort);
+  }
+
+  private void configureExposed(LinkState link) {
+    // The bridge would answer ARP requests for the host's address with its own MAC.
+    String bridge = DeviceNames.bridge(DeviceNames.vniOfExposed(link.name()).orElseThrow());
+    host.ensure(new Sysctl(false, bridge, "arp_ignore"), 1);
+    host.ensure(new Sysctl(false, link.name(), "arp_ignore"), 1);
+    // An endpoint must not become the host's router.
+    host.ensure(new Sysctl(true, link.name(), "accept_ra"), 0);
+  }
+}

@@ -1,0 +1,106 @@
+package io.weft.hostnet.gateway;
+
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.driver.BridgeFirewall;
+import io.weft.vxlan.kernel.Sysctl;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Works in the calling thread's network namespace, and watches iptables only while it has rules.
+ */
+public final class LinuxForwardingState implements ForwardingState, AutoCloseable {
+  private final Path file;
+  private final Rules linkRules;
+  private final Rules bridgeRules;
+
+  /** The file should last until the next boot. */
+  public LinuxForwardingState(Path file) {
+    this.file = file;
+    linkRules = new Rules(BridgeFirewall::forGateway, Files.exists(file));
+    bridgeRules = new Rules(BridgeFirewall::forRoutedBridges, Files.exists(file));
+  }
+
+  @Override
+  public Optional<List<Sysctl>> load() {
+    try {
+      return Optional.of(
+          Files.readAllLines(file).stream()
+              .map(l -> Forwarding.of(l.startsWith("ipv6 "), l.substring(l.indexOf(' ') + 1)))
+              .toList());
+    } catch (NoSuchFileException _) {
+      return Optional.empty();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read " + file + ": " + e, e);
+    }
+  }
+
+  @Override
+  public void save(Optional<List<Sysctl>> owned) {
+    try {
+      if (owned.isEmpty()) {
+        Files.deleteIfExists(file);
+        return;
+      }
+      Path next = Path.of(file + ".new");
+      Files.write(
+          next,
+          owned.get().stream().map(s -> (s.ipv6() ? "ipv6 " : "ipv4 ") + s.device()).toList());
+      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot update " + file + ": " + e, e);
+    }
+  }
+
+  @Override
+  public ApplyReport accept(boolean links, boolean bridges) {
+    return linkRules.apply(links).and(bridgeRules.apply(bridges));
+  }
+
+  /** The rules stay. */
+  @Override
+  public void close() {
+    linkRules.close();
+    bridgeRules.close();
+  }
+
+  private static final class Rules {
+    private final Supplier<BridgeFirewall> factory;
+    private @Nullable BridgeFirewall firewall;
+    private boolean present;
+
+    Rules(Supplier<BridgeFirewall> factory, boolean present) {
+      this.factory = factory;
+      this.present = present;
+    }
+
+    ApplyReport apply(boolean wanted) {
+      if (!wanted && !present) {
+        return ApplyReport.UNCHANGED;
+      }
+      firewall = Objects.requireNonNullElseGet(firewall, factory);
+      ApplyReport report = firewall.apply(wanted);
+      present = wanted;
+      if (!wanted) {
+        close();
+      }
+      return report;
+    }
+
+    void close() {
+      if (firewall != null) {
+        firewall.close();
+        firewall = null;
+      }
+    }
+  }
+}

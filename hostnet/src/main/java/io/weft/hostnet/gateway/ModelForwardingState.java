@@ -1,0 +1,26 @@
+package io.weft.hostnet.gateway;
+
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.kernel.Sysctl;
+import java.util.List;
+import java.util.Optional;
+
+/** For a host without iptables, with the state file in memory. */
+public final class ModelForwardingState implements ForwardingState {
+  private Optional<List<Sysctl>> saved = Optional.empty();
+
+  @Override
+  public Optional<List<Sysctl>> load() {
+    return saved;
+  }
+
+  @Override
+  public void save(Optional<List<Sysctl>> owned) {
+    saved = owned;
+  }
+
+  @Override
+  public ApplyReport accept(boolean links, boolean bridges) {
+    return ApplyReport.UNCHANGED;
+  }
+}

@@ -1,0 +1,257 @@
+package io.weft.hostnet.policy;
+
+import static io.weft.linux.nftables.Field.IIFNAME;
+import static io.weft.linux.nftables.Field.OIFNAME;
+import static io.weft.linux.nftables.TableChange.FORWARD;
+import static io.weft.linux.nftables.TableChange.INPUT;
+import static io.weft.linux.nftables.TableChange.POSTROUTING;
+import static io.weft.linux.nftables.TableChange.PREROUTING;
+
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.nftables.Field;
+import io.weft.linux.nftables.NamedSet;
+import io.weft.linux.nftables.RuleWriter;
+import io.weft.linux.nftables.Ruleset;
+import io.weft.linux.nftables.SetElement;
+import io.weft.linux.nftables.Table;
+import io.weft.linux.nftables.TableChange;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.KernelIds;
+import io.weft.vxlan.desired.PolicyDirection;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+
+/** Assembles a table: which hook runs which rules. Both families number their hooks alike. */
+final class BaseChains {
+
+  /** 01:80:c2:..., which skip the prerouting hook. */
+  private static final int LINK_LOCAL_MACS = 0x0180;
+
+  /** After the host's mangle rules, which may overwrite marks. */
+  private static final int LATE = 1_000;
+
+  private static final NamedSet GATEWAYS = NamedSet.of(SetNames.GATEWAYS, IIFNAME);
+
+  private final Ruleset rules;
+  private final Layout layout;
+  private final boolean owned;
+  private final boolean marksReplies;
+  private final DirectionRules egress;
+
+  private BaseChains(Table table, Layout layout, boolean owned) {
+    rules = new Ruleset(table);
+    this.layout = layout;
+    this.owned = owned;
+    marksReplies = layout.kernel().conntrack() == KernelSupport.Conntrack.BR_NETFILTER;
+    egress = new DirectionRules(rules, layout, PolicyDirection.EGRESS);
+  }
+
+  /** The ruleset of one of the {@link PolicyTables}; empty if the table is not needed. */
+  static Ruleset render(Table table, Layout layout, boolean owned) {
+    BaseChains chains = new BaseChains(table, layout, owned);
+    if (table.isBridge() && (owned ? layout.restricted() : layout.needsTables())) {
+      chains.bridge();
+    } else if (!table.isBridge()) {
+      chains.setZones();
+      if (layout.stateful()) {
+        chains.inet();
+      }
+    }
+    return chains.rules;
+  }
+
+  private void bridge() {
+    rules.declare(NamedSet.of(SetNames.REVISION, Field.source(true)));
+    String prerouting = hook("prerouting", PREROUTING, KernelIds.CHAIN_POLICY_EARLY);
+    String input = hook("input", INPUT, KernelIds.CHAIN_POLICY);
+    if (layout.stateful()) {
+      trackBridged(prerouting);
+      egress.enforceIn(hook("forward-egress", FORWARD, KernelIds.CHAIN_POLICY));
+      String ingress = hook("forward-ingress", FORWARD, KernelIds.CHAIN_POLICY + 2);
+      // Docker's own rule against traffic between containers goes with a flush.
+      rules.rule(ingress).in(NamedSet.of(SetNames.ISOLATED_GATEWAYS, OIFNAME)).drop();
+      new DirectionRules(rules, layout, PolicyDirection.INGRESS).enforceIn(ingress);
+      layout
+          .networks()
+          .forEach(
+              n -> rules.rule(ingress).in(NamedSet.of(SetNames.ports(n.vni()), OIFNAME)).accept());
+      rules.rule(ingress).outByName(DeviceNames.PORT).drop(); // not planned yet, or being detached
+    }
+    new SourceRules(rules, layout).write();
+    if (layout.stateful()) {
+      DockerSources.check(rules, prerouting);
+    }
+    rules.rule(prerouting).inByName(DeviceNames.PORT).jump(SourceRules.CHAIN);
+    layout.networks().stream()
+        .filter(Layout.Network::routed)
+        .forEach(n -> admitToGateway(n, input));
+    for (String ports : List.of(DeviceNames.PORT, DeviceNames.VXLAN)) {
+      // The host must not route around policy, nor the bridge learn from link-local frames.
+      rules.rule(input).inByName(ports).drop();
+    }
+    if (layout.filtersEgress()) {
+      rules
+          .rule(prerouting)
+          .in(GATEWAYS)
+          .setMark(KernelIds.MARK_KNOWN_GATEWAY, KernelIds.MARK_KNOWN_GATEWAY)
+          .end();
+      egress.enforceIn(input);
+    }
+    logFlows(DeviceNames.PORT, DeviceNames.VXLAN);
+  }
+
+  /** Policy applies to routed frames where they leave the bridge for the host, and enter it. */
+  private void admitToGateway(Layout.Network network, String input) {
+    String admit = "gateway-admit";
+    String deliver = "gateway-deliver";
+    if (rules.chain(admit)) {
+      rules.rule(admit).is(Field.DESTINATION_MAC_FIRST_WORD, LINK_LOCAL_MACS).drop();
+      rules.rule(admit).setMark(KernelIds.MARK_ADMITTED, KernelIds.MARK_ADMITTED).accept();
+      rules.rule(deliver).setMark(KernelIds.MARK_ADMITTED, 0).end();
+      if (layout.stateful()) {
+        egress.enforceIn(deliver);
+        String output = hook("output", TableChange.OUTPUT, KernelIds.CHAIN_POLICY);
+        // The plain copy runs last, and keeps the mark out of the tunnel.
+        rules
+            .rule(output)
+            .has(Field.MARK, KernelIds.MARK_REPLY, KernelIds.MARK_REPLY)
+            .setMark(KernelIds.MARK_REPLY, owned ? KernelIds.MARK_REPLY : 0)
+            .accept();
+        new DirectionRules(rules, layout, PolicyDirection.INGRESS).enforceIn(output);
+      }
+      rules.rule(deliver).accept();
+      // Hairpin mode would echo an endpoint's multicast.
+      rules
+          .rule(hook("hairpin", FORWARD, KernelIds.CHAIN_POLICY_EARLY))
+          .has(Field.DESTINATION_MAC_FIRST_BYTE, 1, 1)
+          .in(NamedSet.of(SetNames.OWN_MAC, OIFNAME, Field.SOURCE_MAC))
+          .drop();
+    }
+    jumpFrom(network, hook("admit", INPUT, KernelIds.CHAIN_ADMIT), admit);
+    jumpFrom(network, input, deliver);
+  }
+
+  private void jumpFrom(Layout.Network network, String base, String chain) {
+    rules.rule(base).in(NamedSet.of(SetNames.ports(network.vni()), IIFNAME)).jump(chain);
+    from(base, DeviceNames.vxlan(network.vni())).jump(chain);
+  }
+
+  /** The host's own packets pass as replies, as Kubernetes requires for a node and its pods. */
+  private void markRouted(IpPrefix gateway) {
+    IpPrefix subnet = IpPrefix.around(gateway.ip(), gateway.length());
+    String marking = replyMarking();
+    rules.rule(hook("routed", FORWARD, LATE)).to(subnet).jump(marking);
+    String output = hook("output", TableChange.OUTPUT, LATE);
+    // An exposed address is an endpoint like any other.
+    rules
+        .rule(output)
+        .to(subnet)
+        .within(Field.source(subnet.isIpv6()), subnet, List.of(IpPrefix.host(gateway.address())))
+        .jump(marking);
+    rules.rule(output).to(subnet).setMark(KernelIds.MARK_REPLY, KernelIds.MARK_REPLY).accept();
+  }
+
+  private void trackBridged(String prerouting) {
+    if (marksReplies) {
+      // An exposed host's frames keep their mark, and a tunnel passes one on in both directions.
+      for (String ports : List.of(DeviceNames.PORT, DeviceNames.VXLAN)) {
+        rules.rule(prerouting).inByName(ports).setMark(KernelIds.MARK_REPLY, 0).end();
+      }
+      rules
+          .rule(hook("postrouting", POSTROUTING, KernelIds.CHAIN_POLICY))
+          .outByName(DeviceNames.VXLAN)
+          .setMark(KernelIds.MARK_REPLY, 0)
+          .end();
+      return;
+    }
+    layout.zones().forEach((vni, zone) -> setZone(prerouting, vni, zone));
+  }
+
+  /** For IP only: many kernels leak the conntrack template of any other frame. */
+  private void setZone(String chain, int vni, int zone) {
+    NamedSet ports = NamedSet.of(SetNames.ports(vni), IIFNAME);
+    for (boolean ipv6 : List.of(false, true)) {
+      rules.rule(chain).family(ipv6).in(ports).setConntrackZone(zone).end();
+      from(chain, DeviceNames.vxlan(vni)).family(ipv6).setConntrackZone(zone).end();
+    }
+  }
+
+  /** For the networks that br_netfilter tracks. */
+  private void setZones() {
+    Map<Integer, Integer> zones = layout.zones();
+    for (Layout.Network network : layout.networks()) {
+      Integer zone = zones.get(network.vni());
+      if (zone != null && (marksReplies || network.balanced()) && (!owned || layout.stateful())) {
+        String bridge = DeviceNames.bridge(network.vni());
+        from(hook("prerouting", PREROUTING, KernelIds.CHAIN_POLICY_EARLY), bridge)
+            .setConntrackZone(zone)
+            .accept();
+      }
+    }
+  }
+
+  private void inet() {
+    String early = hook("prerouting", PREROUTING, KernelIds.CHAIN_POLICY_EARLY);
+    if (marksReplies) {
+      layout.networks().stream()
+          .filter(Layout.Network::restricted)
+          .forEach(network -> markReplies(DeviceNames.bridge(network.vni())));
+    }
+    if (layout.filtersEgress()) {
+      from(early, DockerGateways.BRIDGE).has(Field.MARK, KernelIds.MARK_KNOWN_GATEWAY, 0).drop();
+      markReplies(DockerGateways.BRIDGE);
+    }
+    layout.networks().forEach(network -> network.gateway().forEach(this::markRouted));
+    String inbound = "gateway-inbound";
+    rules.rule(inbound).reply().leave();
+    rules.rule(inbound).related().leave();
+    rules.rule(inbound).drop();
+    String forward = hook("forward", FORWARD, KernelIds.CHAIN_POLICY);
+    rules.rule(forward).outByName(DeviceNames.GATEWAY).jump(inbound);
+    rules.rule(forward).inByName(DeviceNames.GATEWAY).notIn(GATEWAYS).drop();
+    egress.enforceIn(forward);
+    // As in the table weft-access, which a flush removes: the link must not reach an exposed host.
+    String input = hook("input", INPUT, KernelIds.CHAIN_POLICY);
+    Protocols.icmpv6(rules.rule(input), Protocols.NEIGHBOUR_SOLICITATION).accept();
+    Protocols.icmpv6(rules.rule(input), Protocols.NEIGHBOUR_ADVERTISEMENT).accept();
+    rules.rule(input).inByName(DeviceNames.GATEWAY).drop();
+    logFlows(DeviceNames.GATEWAY);
+  }
+
+  private void markReplies(String bridge) {
+    String marking = replyMarking();
+    from(hook("tracked", PREROUTING, LATE), bridge).jump(marking);
+  }
+
+  private String replyMarking() {
+    String chain = "mark-replies";
+    if (rules.chain(chain)) {
+      rules.rule(chain).reply().setMark(KernelIds.MARK_REPLY, KernelIds.MARK_REPLY).accept();
+      rules.rule(chain).related().setMark(KernelIds.MARK_REPLY, KernelIds.MARK_REPLY).accept();
+      rules.rule(chain).setMark(KernelIds.MARK_REPLY, 0).accept();
+    }
+    return chain;
+  }
+
+  private void logFlows(String... devices) {
+    if (!owned && layout.kernel().flowLog()) {
+      String flows = FlowRules.logAllowed(rules);
+      for (String prefix : devices) {
+        rules.rule(hook("forwarded", FORWARD, LATE)).inByName(prefix).jump(flows);
+      }
+    }
+  }
+
+  private RuleWriter from(String chain, String device) {
+    return rules
+        .rule(chain)
+        .inByName(new String(SetElement.device(device), StandardCharsets.US_ASCII));
+  }
+
+  /** The owned copy runs first, so that its counters survive a flush. */
+  private String hook(String name, int hook, int priority) {
+    rules.chain(name, hook, owned ? priority - 1 : priority);
+    return name;
+  }
+}

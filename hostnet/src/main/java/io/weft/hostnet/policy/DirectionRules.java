@@ -1,0 +1,336 @@
+package io.weft.hostnet.policy;
+
+import static io.weft.hostnet.policy.Protocols.FAMILIES;
+import static io.weft.hostnet.policy.Protocols.icmpv6;
+import static io.weft.linux.nftables.Field.DESTINATION_PORT;
+import static io.weft.linux.nftables.Field.PROTOCOL;
+
+import io.weft.linux.nftables.Field;
+import io.weft.linux.nftables.NamedSet;
+import io.weft.linux.nftables.RuleWriter;
+import io.weft.linux.nftables.Ruleset;
+import io.weft.linux.nftables.SetElement;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.desired.FilterPolicy;
+import io.weft.vxlan.desired.IpBlock;
+import io.weft.vxlan.desired.KernelIds;
+import io.weft.vxlan.desired.NamedPort;
+import io.weft.vxlan.desired.PolicyDirection;
+import io.weft.vxlan.desired.PortRange;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The chains that decide one direction of an isolated device's traffic.
+ *
+ * <pre>
+ * chain ingress      { replies, cached verdicts, ARP, ND: accept
+ *                      oifname &#64;selected-S jump policy-P; ...; jump deny-ingress }
+ * chain policy-P     { ip saddr &#64;all-peers-T jump ports-Q; ... }
+ * chain ports-Q      { tcp dport 5432 jump allow-ingress; ... }
+ * chain deny-ingress { oifname &#64;selected-S counter name denied-P; ...; log; drop }
+ * </pre>
+ */
+final class DirectionRules {
+  /** With more peers and ports than this, a cache lookup is cheaper than the rules. */
+  private static final int CACHE_THRESHOLD = 8;
+
+  /** Bounds how long a revoked connection keeps flowing. */
+  private static final int CACHE_MILLIS = 250;
+
+  private static final int PACKET_OTHERHOST = 3;
+
+  private final Ruleset rules;
+  private final Layout layout;
+  private final PolicyDirection direction;
+  private final boolean ingress;
+  private final Field device;
+  private final String allow;
+  private final String drop;
+
+  /** A gateway link leads to no endpoint, so its table needs no selectors or named ports. */
+  private final boolean bridged;
+
+  DirectionRules(Ruleset rules, Layout layout, PolicyDirection direction) {
+    this.rules = rules;
+    this.layout = layout;
+    this.direction = direction;
+    ingress = direction == PolicyDirection.INGRESS;
+    device = ingress ? Field.OIFNAME : Field.IIFNAME;
+    allow = "allow-" + direction;
+    drop = "drop-" + direction;
+    bridged = rules.table().isBridge();
+  }
+
+  /** Makes a base chain enforce this direction. */
+  void enforceIn(String base) {
+    String chain = direction.toString();
+    if (rules.chain(chain)) {
+      write(chain);
+    }
+    rules.rule(base).in(NamedSet.of(SetNames.isolated(direction), device)).jump(chain);
+    for (Layout.Network network : layout.networks()) {
+      if (bridged && !policies(network).isEmpty()) {
+        String remote = remote(network);
+        onTunnel(rules.rule(base), network.vni()).jump(remote);
+      }
+    }
+  }
+
+  /**
+   * Writes the chain that applies remote endpoints' policies to this host's unconfirmed endpoints,
+   * whose addresses the remote host may still attribute to a former owner (INV-POL-1).
+   */
+  private String remote(Layout.Network network) {
+    int vni = network.vni();
+    String entry = "remote-" + direction + "-" + vni;
+    if (!rules.chain(entry)) {
+      return entry;
+    }
+    String check = entry + "-check";
+    acceptReplies(check);
+    acceptDiscovery(check);
+    Field mac = ingress ? Field.DESTINATION_MAC : Field.SOURCE_MAC;
+    Function<String, RuleWriter> selected =
+        group -> rules.rule(check).in(NamedSet.of(SetNames.remotes(vni, group), mac));
+    List<FilterPolicy> policies = policies(network);
+    policies.forEach(p -> selected.apply(p.group()).jump(policyChain(p)));
+    policies.forEach(
+        p -> selected.apply(p.group()).count(rules.counter(SetNames.denials(p.name()))).end());
+    policies.stream()
+        .map(FilterPolicy::group)
+        .distinct()
+        .forEach(group -> selected.apply(group).jump(drop));
+    matchAddress(
+        entry,
+        vni,
+        SetNames.peers(vni, FilterNetwork.UNCONFIRMED),
+        this::peer,
+        NamedSet::of,
+        match -> match.jump(check));
+    return entry;
+  }
+
+  private RuleWriter onTunnel(RuleWriter rule, int vni) {
+    String exact = new String(SetElement.device(DeviceNames.vxlan(vni)), StandardCharsets.US_ASCII);
+    return ingress ? rule.outByName(exact) : rule.inByName(exact);
+  }
+
+  private void write(String chain) {
+    exempt(chain);
+    String deny = "deny-" + direction;
+    if (bridged) {
+      allowHairpin(deny);
+    }
+    rules.rule(deny).protocol(Protocols.IGMP).drop();
+    Protocols.ICMPV6_CHATTER.forEach(type -> icmpv6(rules.rule(deny), type).drop());
+    for (Layout.Network network : layout.networks()) {
+      for (FilterPolicy policy : policies(network)) {
+        NamedSet selected = NamedSet.of(SetNames.selected(network.vni(), policy.group()), device);
+        rules.rule(chain).in(selected).jump(policy(network.vni(), policy));
+        rules.rule(deny).in(selected).count(rules.counter(SetNames.denials(policy.name()))).end();
+      }
+    }
+    rules.rule(chain).jump(deny);
+    if (layout.kernel().flowLog()) {
+      FlowRules.logDenied(rules, drop, direction);
+    }
+    rules.rule(drop).drop();
+    rules.rule(deny).jump(drop);
+    rules.rule(allow).accept();
+  }
+
+  /** No policy keeps an endpoint from itself, also when a service leads back to it. */
+  private void allowHairpin(String chain) {
+    for (boolean ipv6 : FAMILIES) {
+      String own = SetNames.family(SetNames.OWN, ipv6);
+      Field to = Field.destination(ipv6);
+      rules
+          .rule(chain)
+          .family(ipv6)
+          .in(NamedSet.of(own, Field.IIFNAME, to))
+          .in(NamedSet.of(own, Field.OIFNAME, to))
+          .accept();
+    }
+  }
+
+  private void acceptReplies(String chain) {
+    // Replies only, not all that is established: revoking a rule also cuts its connections.
+    if (bridged && layout.kernel().conntrack() == KernelSupport.Conntrack.BR_NETFILTER) {
+      rules.rule(chain).has(Field.MARK, KernelIds.MARK_REPLY, KernelIds.MARK_REPLY).accept();
+    } else {
+      rules.rule(chain).reply().accept();
+      rules.rule(chain).related().accept();
+    }
+  }
+
+  private void acceptDiscovery(String chain) {
+    if (bridged) {
+      rules.rule(chain).is(Field.ETHER_TYPE, Protocols.ETH_ARP).accept();
+    }
+    for (int type :
+        List.of(
+            Protocols.MLD_QUERY,
+            Protocols.NEIGHBOUR_SOLICITATION,
+            Protocols.NEIGHBOUR_ADVERTISEMENT)) {
+      icmpv6(rules.rule(chain), type).accept();
+    }
+  }
+
+  private void exempt(String chain) {
+    acceptReplies(chain);
+    if (size() > CACHE_THRESHOLD) {
+      for (boolean ipv6 : FAMILIES) {
+        NamedSet cache =
+            NamedSet.dynamic(
+                SetNames.family("cache-" + direction, ipv6),
+                CACHE_MILLIS,
+                ingress ? Field.OIF : Field.IIF,
+                Field.source(ipv6),
+                Field.destination(ipv6),
+                PROTOCOL,
+                DESTINATION_PORT);
+        rules.rule(chain).family(ipv6).in(cache).accept();
+        rules.rule(allow).family(ipv6).update(cache).end();
+      }
+    }
+    acceptDiscovery(chain);
+    if (ingress) {
+      rules.rule(chain).in(NamedSet.of(SetNames.MIGRATING, device)).accept();
+      // Flooded unicast for another endpoint is no denial.
+      rules
+          .rule(chain)
+          .is(Field.PACKET_TYPE, PACKET_OTHERHOST)
+          .notIn(NamedSet.of(SetNames.OWN_MAC, device, Field.DESTINATION_MAC))
+          .notIn(NamedSet.of(SetNames.FLOATING, device))
+          .drop();
+    }
+  }
+
+  private List<FilterPolicy> policies(Layout.Network network) {
+    return network.policies().stream().filter(p -> p.direction() == direction).toList();
+  }
+
+  private int size() {
+    int size = 0;
+    for (Layout.Network network : layout.networks()) {
+      for (FilterPolicy policy : policies(network)) {
+        size +=
+            1
+                + policy.rules().stream()
+                    .mapToInt(
+                        r ->
+                            r.groups().size()
+                                + r.blocks().size()
+                                + r.ports().size()
+                                + r.namedPorts().size())
+                    .sum();
+      }
+    }
+    return size;
+  }
+
+  private String policyChain(FilterPolicy policy) {
+    return "policy-" + SetNames.digest(direction + policy.name());
+  }
+
+  private String policy(int vni, FilterPolicy policy) {
+    String chain = policyChain(policy);
+    rules.chain(chain);
+    for (FilterPolicy.Rule rule : policy.rules()) {
+      String ports = rule.allPorts() ? allow : ports(vni, rule);
+      for (IpBlock block : rule.blocks()) {
+        boolean ipv6 = block.cidr().isIpv6();
+        rules.rule(chain).family(ipv6).within(peer(ipv6), block.cidr(), block.except()).jump(ports);
+      }
+      for (String group : rule.groups()) {
+        matchAddress(
+            chain,
+            vni,
+            SetNames.peers(vni, group),
+            this::peer,
+            NamedSet::of,
+            match -> match.jump(ports));
+      }
+    }
+    return chain;
+  }
+
+  private String ports(int vni, FilterPolicy.Rule rule) {
+    String chain =
+        "ports-"
+            + SetNames.digest(List.of(direction, vni, rule.ports(), rule.namedPorts()).toString());
+    if (!rules.chain(chain)) {
+      return chain;
+    }
+    for (PortRange range : rule.ports()) {
+      if (range.protocol() == PortRange.Protocol.ICMP) {
+        rules.rule(chain).protocol(Protocols.ICMP).jump(allow);
+        rules.rule(chain).protocol(Protocols.ICMPV6).jump(allow);
+      } else {
+        rules
+            .rule(chain)
+            .protocol(range.protocol().number())
+            .toPorts(range.first(), range.last())
+            .jump(allow);
+      }
+    }
+    for (NamedPort port : rule.namedPorts()) {
+      Consumer<RuleWriter> finish = match -> match.protocol(port.protocol().number()).jump(allow);
+      if (ingress) {
+        finish.accept(rules.rule(chain).in(withPort(SetNames.localPort(port.name()), device)));
+      }
+      matchAddress(
+          chain,
+          vni,
+          SetNames.peerPort(vni, port.name()),
+          Field::destination,
+          DirectionRules::withPort,
+          match -> finish.accept(ingress ? onTunnel(match, vni) : match));
+    }
+    return chain;
+  }
+
+  /** Looks up an address. An allowed address counts only while no endpoint owns it. */
+  private void matchAddress(
+      String chain,
+      int vni,
+      String set,
+      Function<Boolean, Field> field,
+      BiFunction<String, Field, NamedSet> lookup,
+      Consumer<RuleWriter> finish) {
+    if (!bridged) {
+      return;
+    }
+    for (boolean ipv6 : FAMILIES) {
+      Field peer = field.apply(ipv6);
+      NamedSet assigned = NamedSet.of(SetNames.family(SetNames.addresses(vni), ipv6), peer);
+      finish.accept(
+          rules.rule(chain).family(ipv6).in(lookup.apply(SetNames.family(set, ipv6), peer)));
+      layout.forPrefixes(
+          set,
+          ipv6,
+          peer,
+          (name, masked) ->
+              finish.accept(
+                  rules
+                      .rule(chain)
+                      .family(ipv6)
+                      .in(lookup.apply(name, masked))
+                      .notIn(assigned)
+                      .notIn(NamedSet.of(SetNames.GATEWAYS, device))));
+    }
+  }
+
+  private static NamedSet withPort(String set, Field key) {
+    return NamedSet.of(set, key, PROTOCOL, DESTINATION_PORT);
+  }
+
+  private Field peer(boolean ipv6) {
+    return ingress ? Field.source(ipv6) : Field.destination(ipv6);
+  }
+}

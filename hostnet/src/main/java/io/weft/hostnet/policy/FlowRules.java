@@ -1,0 +1,81 @@
+package io.weft.hostnet.policy;
+
+import static io.weft.linux.nftables.Field.DESTINATION_PORT;
+import static io.weft.linux.nftables.Field.PROTOCOL;
+import static io.weft.linux.nftables.Field.SOURCE_PORT;
+
+import io.weft.hostnet.flow.FlowLog;
+import io.weft.linux.nftables.Field;
+import io.weft.linux.nftables.NamedSet;
+import io.weft.linux.nftables.RuleWriter;
+import io.weft.linux.nftables.Ruleset;
+import io.weft.vxlan.desired.PolicyDirection;
+
+/** Samples connections for {@link FlowLog}. It needs no conntrack, so it works without a policy. */
+final class FlowRules {
+  private static final int PER_SECOND = 100;
+  private static final int BURST = 200;
+  private static final int IDLE_MILLIS = 30_000;
+  private static final int REPEAT_MILLIS = 1_000;
+  private static final int SYN = 0x02;
+  private static final int ACK = 0x10;
+  private static final int ECHO = 8;
+  private static final int ECHO_V6 = 128;
+
+  private FlowRules() {}
+
+  /** Writes a chain that logs the first packet of each connection, and returns its name. */
+  static String logAllowed(Ruleset rules) {
+    String chain = "flows";
+    String sample = sampler(rules, FlowLog.ALLOWED);
+    String datagrams = "flows-datagrams";
+    rules.rule(chain).protocol(Protocols.TCP).has(Field.TCP_FLAGS, SYN | ACK, SYN).jump(sample);
+    rules.rule(chain).protocol(Protocols.TCP).accept();
+    rules.rule(chain).protocol(Protocols.UDP).jump(datagrams);
+    rules.rule(chain).protocol(Protocols.SCTP).jump(datagrams);
+    rules.rule(chain).family(false).protocol(Protocols.ICMP).icmpType(ECHO).jump(sample);
+    Protocols.icmpv6(rules.rule(chain), ECHO_V6).jump(sample);
+    for (boolean ipv6 : Protocols.FAMILIES) {
+      String set = SetNames.family("flows", ipv6);
+      Field from = Field.source(ipv6);
+      Field to = Field.destination(ipv6);
+      NamedSet original =
+          NamedSet.dynamic(set, IDLE_MILLIS, from, to, SOURCE_PORT, DESTINATION_PORT);
+      NamedSet reply = NamedSet.dynamic(set, IDLE_MILLIS, to, from, DESTINATION_PORT, SOURCE_PORT);
+      rules.rule(datagrams).family(ipv6).in(original).update(original).accept();
+      rules.rule(datagrams).family(ipv6).in(reply).update(reply).accept();
+      rules.rule(datagrams).family(ipv6).update(original).jump(sample);
+    }
+    return chain;
+  }
+
+  static void logDenied(Ruleset rules, String chain, PolicyDirection direction) {
+    rules.rule(chain).jump(sampler(rules, direction.toString()));
+  }
+
+  /** Skips repeats before the rate limit, so that one busy client does not use it up. */
+  private static String sampler(Ruleset rules, String prefix) {
+    String chain = "log-" + prefix;
+    for (boolean ipv6 : Protocols.FAMILIES) {
+      String set = SetNames.family("logged-" + prefix, ipv6);
+      Field from = Field.source(ipv6);
+      Field to = Field.destination(ipv6);
+      int icmp = ipv6 ? Protocols.ICMPV6 : Protocols.ICMP;
+      // ICMP has its type and code in place of the source port.
+      log(
+          rules.rule(chain).family(ipv6).protocol(icmp),
+          NamedSet.dynamic(set, REPEAT_MILLIS, from, to, PROTOCOL, SOURCE_PORT),
+          prefix);
+      rules.rule(chain).protocol(icmp).leave();
+      log(
+          rules.rule(chain).family(ipv6),
+          NamedSet.dynamic(set, REPEAT_MILLIS, from, to, PROTOCOL, DESTINATION_PORT),
+          prefix);
+    }
+    return chain;
+  }
+
+  private static void log(RuleWriter rule, NamedSet recent, String prefix) {
+    rule.notIn(recent).limit(PER_SECOND, BURST).update(recent).log(FlowLog.GROUP, prefix).end();
+  }
+}

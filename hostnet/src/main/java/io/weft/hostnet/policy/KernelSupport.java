@@ -1,0 +1,121 @@
+package io.weft.hostnet.policy;
+
+import io.weft.hostnet.flow.FlowLog;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.nftables.LinuxNftables;
+import io.weft.linux.nftables.RuleWriter;
+import io.weft.linux.nftables.Table;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * What the kernel offers for enforcement.
+ *
+ * @param bridgeTables nf_tables has the bridge family, which source checks need
+ * @param ownedTables a table can be protected from {@code nft flush ruleset} (Linux 5.12)
+ * @param flowLog NFLOG and rate limits are available
+ */
+public record KernelSupport(
+    boolean bridgeTables, Conntrack conntrack, boolean ownedTables, boolean flowLog) {
+  /** A kernel without nf_tables. */
+  public static final KernelSupport NONE = new KernelSupport(false, Conntrack.NONE, false, false);
+
+  private static final String PROBE = "weft-probe";
+
+  /** How the host can track bridged connections. */
+  public enum Conntrack {
+    BR_NETFILTER,
+    NF_CONNTRACK_BRIDGE,
+    NONE
+  }
+
+  /** Like {@link #probe}, but loads br_netfilter if policy has no other connection tracking. */
+  public static KernelSupport load() {
+    KernelSupport found = probe();
+    if (!found.bridgeTables() || found.hostSide()) {
+      return found;
+    }
+    BrNetfilterModule.load();
+    return probe();
+  }
+
+  /** Probes the calling thread's network namespace. */
+  public static KernelSupport probe() {
+    Table bridge = Table.bridge(PROBE);
+    try (LinuxNftables nft = LinuxNftables.open()) {
+      if (!nft.accepts(bridge, false, RuleWriter::accept)) {
+        return NONE;
+      }
+      return new KernelSupport(
+          true,
+          conntrack(nft),
+          nft.accepts(bridge, true, RuleWriter::accept),
+          nft.accepts(bridge, false, rule -> rule.limit(1, 1).log(FlowLog.GROUP, PROBE).accept()));
+    } catch (LibcException _) {
+      return NONE;
+    }
+  }
+
+  /** Prefers nf_conntrack_bridge, which keeps bridged traffic out of the host's firewall. */
+  private static Conntrack conntrack(LinuxNftables nft) {
+    Consumer<RuleWriter> stateful = rule -> rule.setConntrackZone(1).reply().accept();
+    if (!BrNetfilterModule.isGlobal() && nft.accepts(Table.bridge(PROBE), false, stateful)) {
+      return Conntrack.NF_CONNTRACK_BRIDGE;
+    }
+    return BrNetfilterModule.isLoaded() && nft.accepts(Table.inet(PROBE), false, stateful)
+        ? Conntrack.BR_NETFILTER
+        : Conntrack.NONE;
+  }
+
+  /**
+   * Moves to br_netfilter once that is in use. Together, nf_conntrack_bridge can confirm a
+   * connection before br_netfilter applies its source NAT.
+   */
+  KernelSupport refresh(BooleanSupplier hasServices) {
+    return conntrack == Conntrack.NF_CONNTRACK_BRIDGE
+            && BrNetfilterModule.isLoaded()
+            && (BrNetfilterModule.isGlobal() || hasServices.getAsBoolean())
+        ? tracking(Conntrack.BR_NETFILTER)
+        : this;
+  }
+
+  KernelSupport tracking(Conntrack next) {
+    return new KernelSupport(bridgeTables, next, ownedTables, flowLog);
+  }
+
+  /** Whether policy is enforced on the host, and not inside each endpoint's namespace. */
+  public boolean hostSide() {
+    return conntrack != Conntrack.NONE;
+  }
+
+  /** The most serious thing that this kernel lacks, if any. */
+  public Optional<Weakness> weakness() {
+    String inside =
+        "policy is enforced inside each endpoint, where NET_ADMIN or NET_RAW can bypass it";
+    if (!bridgeTables) {
+      return Optional.of(
+          new Weakness(
+              "source addresses are not checked, and " + inside,
+              "use a kernel with CONFIG_NF_TABLES_BRIDGE"));
+    }
+    if (!hostSide()) {
+      return Optional.of(new Weakness(inside, "load nf_conntrack_bridge or br_netfilter"));
+    }
+    if (!ownedTables) {
+      return Optional.of(
+          new Weakness(
+              "a firewall flush lifts policy until the agent restores it",
+              "use Linux 5.12 or later"));
+    }
+    return flowLog
+        ? Optional.empty()
+        : Optional.of(
+            new Weakness(
+                "flows and port scans are not reported",
+                "load nft_log, nft_limit and nfnetlink_log, then restart the agent"));
+  }
+
+  /** The consequence of a missing kernel feature, and its remedy. */
+  public record Weakness(String detail, String remedy) {}
+}

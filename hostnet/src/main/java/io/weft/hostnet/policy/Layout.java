@@ -1,0 +1,92 @@
+package io.weft.hostnet.policy;
+
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.nftables.Field;
+import io.weft.vxlan.desired.ConntrackZones;
+import io.weft.vxlan.desired.FilterPolicy;
+import io.weft.vxlan.desired.PolicyDirection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.BiConsumer;
+
+/**
+ * All that the rules depend on. Endpoints are not part of it: they change only set elements.
+ *
+ * @param prefixSets the sets of allowed addresses that have elements
+ */
+record Layout(
+    KernelSupport kernel, List<Network> networks, List<String> prefixSets, boolean anyEgress) {
+
+  /**
+   * A network on this host.
+   *
+   * @param restricted whether it has a policy, or had one before its policies became unknown
+   * @param balanced whether it has services
+   * @param gateway the addresses of its bridge
+   */
+  record Network(
+      int vni,
+      boolean restricted,
+      boolean balanced,
+      List<FilterPolicy> policies,
+      List<IpPrefix> gateway) {
+    boolean routed() {
+      return !gateway.isEmpty();
+    }
+  }
+
+  boolean restricted() {
+    return anyEgress || networks.stream().anyMatch(Network::restricted);
+  }
+
+  boolean needsTables() {
+    return anyEgress || !networks.isEmpty();
+  }
+
+  /** Whether the host's tables enforce any policy. */
+  boolean stateful() {
+    return kernel.hostSide() && restricted();
+  }
+
+  boolean filtersEgress() {
+    return stateful()
+        && (anyEgress
+            || networks.stream()
+                .flatMap(n -> n.policies().stream())
+                .anyMatch(p -> p.direction() == PolicyDirection.EGRESS));
+  }
+
+  /** The conntrack zones of the networks with a policy or a service, by VNI. */
+  SortedMap<Integer, Integer> zones() {
+    SortedMap<Integer, Integer> zones =
+        ConntrackZones.of(networks.stream().map(Network::vni).toList());
+    for (Network network : networks) {
+      if (!network.restricted() && !network.balanced()) {
+        zones.remove(network.vni());
+      } else if (network.routed()) {
+        // NAT needs the host's zone; GatewayRules checks sources instead.
+        zones.put(network.vni(), 0);
+      }
+    }
+    return zones;
+  }
+
+  List<IpPrefix> gatewayOf(int vni) {
+    return networks.stream()
+        .filter(n -> n.vni() == vni)
+        .flatMap(n -> n.gateway().stream())
+        .toList();
+  }
+
+  /**
+   * Passes each set of allowed addresses that goes with a set, and the address masked to fit it.
+   */
+  void forPrefixes(String set, boolean ipv6, Field address, BiConsumer<String, Field> action) {
+    String start = SetNames.prefixes(set, ipv6);
+    for (String name : prefixSets) {
+      if (name.startsWith(start)) {
+        action.accept(name, address.prefix(Integer.parseInt(name.substring(start.length()))));
+      }
+    }
+  }
+}

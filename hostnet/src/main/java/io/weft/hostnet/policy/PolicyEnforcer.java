@@ -1,0 +1,156 @@
+package io.weft.hostnet.policy;
+
+import io.weft.hostnet.filter.FilterResolver;
+import io.weft.hostnet.filter.PortFilters;
+import io.weft.vxlan.desired.DesiredPolicy;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.desired.PortFilter;
+import io.weft.vxlan.driver.ApplyFailure;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.driver.Scope;
+import io.weft.vxlan.kernel.Kernel;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Enforces policy in the strongest way that the kernel supports. The rules stay when it is closed;
+ * apply {@link DesiredState#empty} to remove them. Use it from one thread at a time, in the host's
+ * network namespace.
+ */
+public final class PolicyEnforcer implements AutoCloseable {
+  private final Kernel host;
+  private final Supplier<KernelSupport> probe;
+  private final @Nullable HostFilter onHost;
+  private final PortFilters inEndpoints;
+  private DesiredPolicy resolved = DesiredPolicy.NONE;
+  private List<PortFilter> filters = List.of();
+  private boolean brNetfilterLoaded = BrNetfilterModule.isLoaded();
+  private volatile KernelSupport kernel;
+  private volatile int unenforced;
+
+  /** Whether the host's tables are in use. There is no way back. */
+  private volatile boolean active;
+
+  public PolicyEnforcer(Kernel host, Supplier<KernelSupport> probe) {
+    this.host = host;
+    this.probe = probe;
+    kernel = probe.get();
+    onHost =
+        kernel.bridgeTables() ? new HostFilter(host, this::kernel, new Migration(kernel)) : null;
+    inEndpoints = new PortFilters(host);
+    active = onHost != null && onHost.inherited();
+  }
+
+  /** Applies what has changed, and repairs drift. */
+  public ApplyReport apply(DesiredState state, Scope scope) {
+    DesiredPolicy desired = state.policy();
+    boolean wasHostSide = hostSide();
+    followModules(state, scope);
+    active |= !desired.rollbackPossible();
+    ApplyReport report =
+        onHost != null && active ? onHost.apply(state) : new ApplyReport(List.of(), List.of());
+    if (!hostSide()) {
+      if (!desired.equals(resolved)) {
+        filters = FilterResolver.resolve(desired);
+      }
+      resolved = desired;
+      report = report.and(inEndpoints.apply(filters, state.settled().byDefault()));
+    } else if (!wasHostSide) {
+      // Migration handles the planned endpoints; this is for those being attached.
+      inEndpoints.forgetIf(
+          id -> desired.networks().stream().noneMatch(n -> n.ports().containsKey(id)));
+    }
+    unenforced = (int) report.failures().stream().map(ApplyFailure::device).distinct().count();
+    return report;
+  }
+
+  /** Whether a previous agent's rules may still decide, although this state was just applied. */
+  public boolean isStale(DesiredState state) {
+    return (onHost != null && hostSide())
+        ? onHost.isStale(state.policy())
+        : !state.settled().byDefault();
+  }
+
+  /** Probes rarely, since a kernel that lacks a module runs modprobe each time. */
+  private void followModules(DesiredState state, Scope scope) {
+    if (kernel.bridgeTables() && !kernel.hostSide()) {
+      boolean loaded = BrNetfilterModule.isLoaded();
+      if (loaded != brNetfilterLoaded || scope == Scope.RESYNC) {
+        brNetfilterLoaded = loaded;
+        kernel = kernel.tracking(probe.get().conntrack());
+      }
+    }
+    kernel =
+        kernel.refresh(
+            () ->
+                state.policy().networks().stream()
+                    .anyMatch(n -> host.link(DeviceNames.SERVICES + n.vni()).isPresent()));
+  }
+
+  /**
+   * Stops the process that a stopped agent left. The rules stay, but a flush can now remove them.
+   */
+  public static void stopHelper() {
+    TableHolder.stopAll();
+  }
+
+  /**
+   * Closes a new endpoint until it is planned. The host's rules do that by themselves.
+   *
+   * @throws IllegalStateException if it cannot be filtered
+   */
+  public void shut(LocalPort port, String netns) {
+    if (!hostSide()) {
+      inEndpoints.shut(port, netns);
+    }
+  }
+
+  /** Removes what was installed in a detached endpoint's namespace. */
+  public void forget(String endpointId) {
+    inEndpoints.forget(endpointId);
+  }
+
+  /** The bridge port of a gateway device's endpoint, or else the device itself. Thread-safe. */
+  public String portOf(String device) {
+    if (DeviceNames.isGateway(device)) {
+      return DeviceNames.portOfGateway(device);
+    }
+    return onHost == null ? device : onHost.portOf(device);
+  }
+
+  /** Whether policy is enforced on the host now. Thread-safe. */
+  public boolean hostSide() {
+    return active && kernel.hostSide();
+  }
+
+  /** What enforcement cannot guarantee now. Thread-safe. */
+  public Optional<KernelSupport.Weakness> weakness() {
+    return active
+        ? kernel.weakness()
+        : Optional.of(
+            new KernelSupport.Weakness(
+                "until feature level 2, policy is enforced inside each endpoint, without source checks or flows",
+                "upgrade every host"));
+  }
+
+  /** What the kernel supports. */
+  public KernelSupport kernel() {
+    return kernel;
+  }
+
+  /** How many endpoints' rules the last {@link #apply} could not update. Thread-safe. */
+  public int unenforced() {
+    return unenforced;
+  }
+
+  @Override
+  public void close() {
+    if (onHost != null) {
+      onHost.close();
+    }
+  }
+}

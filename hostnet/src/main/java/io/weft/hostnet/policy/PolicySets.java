@@ -1,0 +1,49 @@
+package io.weft.hostnet.policy;
+
+import io.weft.linux.nftables.SetContents;
+import io.weft.linux.nftables.SetElement;
+import io.weft.vxlan.desired.DesiredPolicy;
+import io.weft.vxlan.desired.FilterNetwork;
+import java.util.Collection;
+import java.util.List;
+
+/** One agent's policy sets, including what it inherits. */
+final class PolicySets {
+  final PreviousRun previous;
+  final Elements elements = new Elements();
+  private boolean started;
+
+  /** Begins with the elements found in the kernel. */
+  PolicySets(Collection<SetElement> found) {
+    previous = new PreviousRun(found);
+    elements.inherit(previous.takePeers());
+  }
+
+  /** Whether the kernel has newer policies than the plan, and must be left alone. */
+  boolean refuses(DesiredPolicy desired) {
+    return !started && previous.isAheadOf(desired);
+  }
+
+  /** {@code settled} says whether every host has reported its endpoints since the agent started. */
+  SetContents update(DesiredPolicy desired, boolean settled) {
+    started = true;
+    elements.update(desired.networks());
+    if (settled) {
+      // A host that has not reported may still forward, and its policies still apply here.
+      boolean needed = desired.networks().stream().anyMatch(this::hasUnconfirmed);
+      elements.dropInherited(set -> !needed || !SetNames.describesRemotes(set));
+    }
+    elements.replace("revision", List.of(PreviousRun.revision(desired.revision())));
+    elements.replace(
+        "unknown networks",
+        desired.networks().stream().flatMap(n -> previous.isolation(n).stream()).toList());
+    return elements.contents();
+  }
+
+  private boolean hasUnconfirmed(FilterNetwork network) {
+    return !elements
+        .contents()
+        .names(SetNames.peers(network.vni(), FilterNetwork.UNCONFIRMED))
+        .isEmpty();
+  }
+}

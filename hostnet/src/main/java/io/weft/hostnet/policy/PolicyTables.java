@@ -1,0 +1,86 @@
+package io.weft.hostnet.policy;
+
+import io.weft.linux.nftables.LinuxNftables;
+import io.weft.linux.nftables.Nftables;
+import io.weft.linux.nftables.Ruleset;
+import io.weft.linux.nftables.SetContents;
+import io.weft.linux.nftables.Table;
+import io.weft.linux.nftables.TableReconciler;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps two independent copies of the rules. The owned copy survives {@code nft flush ruleset}; the
+ * plain one survives the death of every Weft process. Each covers while the other is replaced.
+ */
+final class PolicyTables {
+  static final String PLAIN = "weft-policy";
+  static final String OWNED = "weft-policy-owned";
+
+  private final class Copy {
+    final TableReconciler reconciler;
+    Ruleset rules;
+
+    Copy(Table table) {
+      reconciler = new TableReconciler(nftables, table, table.name().equals(OWNED));
+      rules = new Ruleset(table);
+    }
+
+    /** One that assumes nothing about the kernel. */
+    Copy restarted() {
+      Copy copy = new Copy(rules.table());
+      copy.rules = rules;
+      return copy;
+    }
+  }
+
+  private final Nftables nftables;
+  private final @Nullable TableHolder holder;
+  private final List<Copy> plain;
+  private final List<Copy> owned;
+  private @Nullable Layout layout;
+  private boolean adopted;
+
+  PolicyTables(Nftables nftables, KernelSupport kernel) {
+    this.nftables = nftables;
+    plain = copies(PLAIN);
+    owned = kernel.ownedTables() ? copies(OWNED) : List.of();
+    holder =
+        kernel.ownedTables() && nftables instanceof LinuxNftables linux
+            ? new TableHolder(linux.fd())
+            : null;
+  }
+
+  /** Replies are marked before the rules that need the mark take effect. */
+  private List<Copy> copies(String name) {
+    return Arrays.asList(new Copy(Table.inet(name)), new Copy(Table.bridge(name)));
+  }
+
+  /** Returns whether it repaired the plain copy. */
+  boolean apply(Layout desired, SetContents contents) {
+    if (!desired.equals(layout)) {
+      plain.forEach(copy -> copy.rules = BaseChains.render(copy.rules.table(), desired, false));
+      owned.forEach(copy -> copy.rules = BaseChains.render(copy.rules.table(), desired, true));
+      layout = desired;
+    }
+    if (!adopted && holder != null && nftables.list(Table.bridge(OWNED)).isPresent()) {
+      owned.replaceAll(Copy::restarted);
+      apply(plain, contents);
+      TableHolder.stopAll();
+    }
+    boolean repaired = apply(Stream.concat(owned.stream(), plain.stream()).toList(), contents);
+    adopted = true;
+    if (holder != null) {
+      holder.keep(desired.restricted());
+    }
+    return repaired;
+  }
+
+  private static boolean apply(List<Copy> copies, SetContents contents) {
+    return TableReconciler.applyAll(
+        copies.stream().map(copy -> Map.entry(copy.reconciler, copy.rules)).toList(), contents);
+  }
+}

@@ -1,0 +1,102 @@
+package io.weft.hostnet.policy;
+
+import io.weft.linux.nftables.Nftables;
+import io.weft.linux.nftables.SetElement;
+import io.weft.linux.nftables.Table;
+import io.weft.vxlan.desired.DesiredPolicy;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.desired.PolicyDirection;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** What the previous agent left in the kernel. A starting agent may know less (INV-NET-4). */
+final class PreviousRun {
+  private static final int REVISION_BYTES = 16;
+
+  private final Set<SetElement> local = new HashSet<>();
+  private final List<SetElement> peers = new ArrayList<>();
+  private long revision = -1;
+
+  /** The elements that matter, from the kernel. */
+  static Set<SetElement> read(Nftables nftables) {
+    Predicate<String> sets =
+        set ->
+            SetNames.isClusterWide(set)
+                || set.matches("revision|migrating|(ports|isolated|docker)-.*");
+    Set<SetElement> owned = nftables.elements(Table.bridge(PolicyTables.OWNED), sets);
+    return owned.isEmpty() ? nftables.elements(Table.bridge(PolicyTables.PLAIN), sets) : owned;
+  }
+
+  PreviousRun(Collection<SetElement> found) {
+    for (SetElement element : found) {
+      if (element.set().equals(SetNames.REVISION)) {
+        revision = new BigInteger(element.bytes()).longValue();
+      } else {
+        (SetNames.isClusterWide(element.set()) ? peers : local).add(element);
+      }
+    }
+  }
+
+  static SetElement revision(long revision) {
+    return SetElement.of(
+        SetNames.REVISION,
+        ByteBuffer.allocate(REVISION_BYTES).putLong(Long.BYTES, revision).array());
+  }
+
+  boolean leftTables() {
+    return revision >= 0;
+  }
+
+  /** The peers that it knew, which stay until every host has reported. */
+  List<SetElement> takePeers() {
+    List<SetElement> taken = List.copyOf(peers);
+    peers.clear();
+    return taken;
+  }
+
+  /**
+   * Whether it enforced later policies on these endpoints: the replica reaches disk after its use.
+   */
+  boolean isAheadOf(DesiredPolicy desired) {
+    return revision > desired.revision()
+        && desired.networks().stream()
+            .anyMatch(
+                network ->
+                    network.ports().values().stream()
+                        .anyMatch(port -> had(SetNames.ports(network.vni()), port)));
+  }
+
+  boolean had(String set, FilterNetwork.Port port) {
+    return local.contains(SetElement.of(set, SetElement.device(port.port().deviceName())));
+  }
+
+  /** Whether the endpoint's ingress was filtered on the host. */
+  boolean isolatedOnHost(FilterNetwork.Port port) {
+    return had(SetNames.isolated(PolicyDirection.INGRESS), port) && !had(SetNames.MIGRATING, port);
+  }
+
+  /** Keeps the isolated endpoints of a network isolated while its policies are unknown. */
+  List<SetElement> isolation(FilterNetwork network) {
+    if (network.known()) {
+      return List.of();
+    }
+    return network.ports().keySet().stream()
+        .flatMap(id -> Stream.of(DeviceNames.port(id), DeviceNames.gateway(id)))
+        .flatMap(
+            device ->
+                Stream.of(PolicyDirection.values())
+                    .map(
+                        direction ->
+                            SetElement.of(SetNames.isolated(direction), SetElement.device(device))))
+        .filter(local::contains)
+        .toList();
+  }
+}

@@ -1,0 +1,5 @@
+/** Enforces network policy and source checks on the host; see docs/internals/policy.md. */
+@NullMarked
+package io.weft.hostnet.policy;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,126 @@
+package io.weft.hostnet.service;
+
+import io.weft.linux.conntrack.Conntrack;
+import io.weft.linux.conntrack.ConntrackEntry;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPort;
+import io.weft.vxlan.desired.Frontend;
+import io.weft.vxlan.desired.HostPort;
+import io.weft.vxlan.desired.IpBlock;
+import io.weft.vxlan.desired.KernelIds;
+import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.desired.ServiceNetwork;
+import io.weft.vxlan.kernel.Kernel;
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Deletes the conntrack entries that a change of services has made stale. */
+final class Connections {
+  private static final int UDP = PortRange.Protocol.UDP.number();
+
+  /** Who may use a published port; see {@link Frontend#sources}. */
+  record Admission(boolean ipv6, int protocol, List<HostPort> ports, List<List<IpBlock>> sources) {
+    private boolean denies(ConntrackEntry entry) {
+      IpAddress client = IpAddress.of(entry.source().ip());
+      IpPort called = entry.destination();
+      return client.isIpv6() == ipv6
+          && entry.protocol() == protocol
+          && ports.stream()
+              .anyMatch(p -> p.port() == called.port() && p.covers(IpAddress.of(called.ip())))
+          && sources.stream()
+              .anyMatch(blocks -> blocks.stream().noneMatch(b -> b.contains(client)));
+    }
+  }
+
+  private final Kernel host;
+  private List<ServiceNetwork> applied = List.of();
+  private Map<IpPort, Set<IpPort>> udpBackends = Map.of();
+
+  Connections(Kernel host) {
+    this.host = host;
+  }
+
+  /** UDP flows that began while the tables were damaged were not translated. */
+  void tablesRepaired() {
+    udpBackends = Map.of();
+  }
+
+  void update(List<ServiceNetwork> networks) {
+    clearUdp(networks);
+    clearUnanswered(networks);
+    clearDenied(networks);
+    applied = networks;
+  }
+
+  /** A busy UDP flow never expires, so it would stay with a former backend, or with none. */
+  private void clearUdp(List<ServiceNetwork> networks) {
+    Map<IpPort, Set<IpPort>> now = new HashMap<>();
+    for (Frontend frontend :
+        frontends(networks).filter(f -> f.protocol() == PortRange.Protocol.UDP).toList()) {
+      Set<IpPort> backends = Set.copyOf(frontend.slots());
+      now.put(frontend.address(), backends);
+      for (HostPort port : frontend.published()) {
+        Stream.concat(
+                port.boundTo().stream(), host.addresses().stream().map(own -> own.prefix().ip()))
+            .filter(own -> own.isIpv6() == frontend.isIpv6() && port.covers(own))
+            .forEach(own -> now.put(new IpPort(own.toInetAddress(), port.port()), backends));
+      }
+    }
+    if (!now.equals(udpBackends)) {
+      Map<IpPort, Set<IpPort>> withRemoved = new HashMap<>(now);
+      udpBackends.keySet().forEach(frontend -> withRemoved.putIfAbsent(frontend, Set.of()));
+      delete(
+          new Conntrack.Filter(UDP, 0, 0, 0),
+          entry -> {
+            Set<IpPort> current = withRemoved.get(entry.destination());
+            return current != null && !current.contains(entry.translatedDestination());
+          });
+      udpBackends = now;
+    }
+  }
+
+  private void clearUnanswered(List<ServiceNetwork> networks) {
+    Set<InetAddress> gone = new HashSet<>();
+    frontends(applied).forEach(f -> f.slots().forEach(slot -> gone.add(slot.ip())));
+    frontends(networks).forEach(f -> f.slots().forEach(slot -> gone.remove(slot.ip())));
+    if (!gone.isEmpty()) {
+      // The next SYN is then balanced again.
+      int dnat = ConntrackEntry.DNAT;
+      delete(
+          new Conntrack.Filter(0, 0, dnat | ConntrackEntry.SEEN_REPLY, dnat),
+          entry -> gone.contains(entry.translatedDestination().ip()));
+    }
+  }
+
+  /** A NAT chain checks only a connection's first packet. */
+  private void clearDenied(List<ServiceNetwork> networks) {
+    Set<Admission> now = admissions(networks);
+    if (!admissions(applied).containsAll(now)) {
+      delete(
+          new Conntrack.Filter(0, KernelIds.CONNMARK_PUBLISHED, 0, 0),
+          entry -> now.stream().anyMatch(port -> port.denies(entry)));
+    }
+  }
+
+  private static Set<Admission> admissions(List<ServiceNetwork> networks) {
+    return frontends(networks)
+        .filter(f -> !f.published().isEmpty() && !f.sources().isEmpty())
+        .map(f -> new Admission(f.isIpv6(), f.protocol().number(), f.published(), f.sources()))
+        .collect(Collectors.toSet());
+  }
+
+  static Stream<Frontend> frontends(List<ServiceNetwork> networks) {
+    return networks.stream().flatMap(network -> network.frontends().stream());
+  }
+
+  private void delete(Conntrack.Filter filter, Predicate<ConntrackEntry> stale) {
+    host.conntrack().delete(host.conntrack().dump(filter).filter(stale).toList());
+  }
+}

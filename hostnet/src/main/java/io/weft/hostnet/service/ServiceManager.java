@@ -1,0 +1,106 @@
+package io.weft.hostnet.service;
+
+import io.weft.vxlan.desired.ConntrackZones;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.desired.ServiceNetwork;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.driver.Manager;
+import io.weft.vxlan.driver.Scope;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinkState;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Reconciles the tables, bridges and conntrack entries of the host's services. */
+public final class ServiceManager implements Manager {
+  public static final String NAME = "services";
+
+  private final Kernel host;
+  private final BooleanSupplier brNetfilter;
+  private final ServiceBridges bridges;
+  private final ServiceTables tables;
+  private final Connections connections;
+  private @Nullable List<ServiceNetwork> rendered;
+  private Map<Integer, Integer> zones = Map.of();
+  private Map<String, LinkState> links = Map.of();
+
+  /** Nothing is planned or left over, so a pass is free. */
+  private boolean idle;
+
+  /** {@code brNetfilter} tries to provide that module. */
+  public ServiceManager(Kernel host, BooleanSupplier brNetfilter) {
+    this.host = host;
+    this.brNetfilter = brNetfilter;
+    bridges = new ServiceBridges(host);
+    tables = new ServiceTables(host.nftables());
+    connections = new Connections(host);
+  }
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public boolean critical() {
+    return false;
+  }
+
+  @Override
+  public ApplyReport apply(DesiredState desired, Scope scope) {
+    List<ServiceNetwork> networks = desired.services().orElse(null);
+    if (networks == null || (networks.isEmpty() && idle && scope != Scope.RESYNC)) {
+      return ApplyReport.UNCHANGED;
+    }
+    idle = false;
+    Map<Integer, Integer> planned =
+        ConntrackZones.of(desired.policy().networks().stream().map(FilterNetwork::vni).toList());
+    boolean changed = !networks.equals(rendered) || !planned.equals(zones);
+    if (changed) {
+      zones = planned;
+      tables.render(networks, zones, TrafficReader.Needs.of(networks).any());
+      rendered = networks;
+    }
+    Map<String, LinkState> now = host.snapshot().links();
+    boolean dirty = changed || scope != Scope.CHANGES || !now.equals(links);
+    links = now;
+    if (dirty) {
+      requireBrNetfilter(networks);
+      bridges.retain(networks);
+      onBridges(networks, bridges::prepare);
+    }
+    boolean repaired = tables.apply();
+    if (repaired) {
+      connections.tablesRepaired();
+    }
+    if (dirty || repaired) {
+      onBridges(networks, bridges::announce);
+      connections.update(networks);
+    }
+    idle = networks.isEmpty();
+    return repaired
+        ? ApplyReport.repaired(List.of("the table weft-services was modified or deleted"))
+        : ApplyReport.UNCHANGED;
+  }
+
+  private void requireBrNetfilter(List<ServiceNetwork> networks) {
+    if (!networks.isEmpty() && !brNetfilter.getAsBoolean()) {
+      throw new IllegalStateException(
+          "cannot load br_netfilter; install that kernel module and run 'modprobe br_netfilter'");
+    }
+  }
+
+  /** A network's bridge may appear later. */
+  private void onBridges(
+      List<ServiceNetwork> networks, BiConsumer<ServiceNetwork, LinkState> work) {
+    for (ServiceNetwork network : networks) {
+      host.link(network.bridge())
+          .filter(link -> link.up() && link.kind().equals(LinkState.BRIDGE))
+          .ifPresent(bridge -> work.accept(network, bridge));
+    }
+  }
+}

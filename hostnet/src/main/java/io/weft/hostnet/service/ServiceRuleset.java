@@ -1,0 +1,350 @@
+package io.weft.hostnet.service;
+
+import static io.weft.linux.nftables.Field.CONNECTION_MARK;
+import static io.weft.linux.nftables.Field.CONNECTION_STATUS;
+import static io.weft.linux.nftables.Field.DESTINATION_PORT;
+import static io.weft.linux.nftables.Field.IIFNAME;
+import static io.weft.linux.nftables.Field.OIFNAME;
+import static io.weft.linux.nftables.Field.PROTOCOL;
+import static io.weft.linux.nftables.Field.SOURCE_PORT;
+import static io.weft.linux.nftables.Field.TCP_FLAGS;
+
+import io.weft.linux.conntrack.ConntrackEntry;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPort;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.nftables.Field;
+import io.weft.linux.nftables.NamedSet;
+import io.weft.linux.nftables.NatWriter;
+import io.weft.linux.nftables.RuleWriter;
+import io.weft.linux.nftables.Ruleset;
+import io.weft.linux.nftables.SetElement;
+import io.weft.linux.nftables.Table;
+import io.weft.linux.nftables.TableChange;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.Frontend;
+import io.weft.vxlan.desired.HostPort;
+import io.weft.vxlan.desired.IpBlock;
+import io.weft.vxlan.desired.KernelIds;
+import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.desired.ServiceNetwork;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Renders the rules and set elements. A new connection costs three hash lookups, however many
+ * services and backends there are.
+ *
+ * <pre>
+ * chain prerouting { iifname . daddr &#64;addresses jump virtual; local daddr: vmap &#64;published }
+ * chain virtual    { daddr . protocol . dport vmap &#64;frontends; dnat to the sender }
+ * chain svc-F      { dnat to numgen inc mod N offset B map &#64;slots }
+ * </pre>
+ */
+final class ServiceRuleset {
+  static final Table INET = Table.inet("weft-services");
+  static final Table BRIDGE = Table.bridge(INET.name());
+
+  /** Prefix of a service's connection counter. */
+  static final String COUNTER = "connections-";
+
+  static final String REFUSED = "refused";
+  static final String ACCEPTED = "accepted";
+
+  private static final int TCP = PortRange.Protocol.TCP.number();
+  private static final int UDP = PortRange.Protocol.UDP.number();
+  private static final int FIN = 1;
+  private static final int SYN = 2;
+  private static final int RST = 4;
+  private static final int REFUSALS_PER_SECOND = 200;
+  private static final int OBSERVED_MILLIS = 600;
+  private static final String VIRTUAL = "virtual";
+  private static final String LOCAL = "local";
+  private static final List<Boolean> FAMILIES = List.of(false, true);
+
+  private static final NamedSet SAME_PORT = NamedSet.of("same-port", IIFNAME, OIFNAME);
+
+  /** The chains and elements of a frontend. Its ID gives it a range of the slot map. */
+  record Part(int id, Ruleset rules, List<SetElement> elements) {}
+
+  private ServiceRuleset() {}
+
+  /** Hairpin mode would also return an endpoint's broadcasts to it. */
+  static Ruleset bridge(List<ServiceNetwork> networks) {
+    Ruleset rules = new Ruleset(BRIDGE);
+    rules.chain("forward", TableChange.FORWARD, KernelIds.CHAIN_SERVICE_EARLY);
+    rules.rule("forward").has(Field.DESTINATION_MAC_FIRST_BYTE, 1, 1).in(SAME_PORT).drop();
+    ReturnRules.bridge(rules, networks);
+    return rules;
+  }
+
+  /** The base chains, to which the frontends' parts are added. */
+  static Ruleset inet(List<ServiceNetwork> networks, Map<Integer, Integer> zones, boolean observe) {
+    Ruleset rules = new Ruleset(INET);
+    repeatZones(rules, networks, zones);
+    destinationNat(rules, "prerouting", TableChange.PREROUTING, IIFNAME);
+    destinationNat(rules, "output", TableChange.OUTPUT, OIFNAME);
+    rules.natChain("postrouting", TableChange.POSTROUTING, KernelIds.CHAIN_SERVICE_SNAT);
+    rules
+        .rule("postrouting")
+        .has(
+            CONNECTION_MARK,
+            KernelIds.CONNMARK_PUBLISHED | KernelIds.CONNMARK_PRESERVED,
+            KernelIds.CONNMARK_PUBLISHED)
+        .masquerade();
+    for (boolean ipv6 : FAMILIES) {
+      rules.rule("postrouting").family(ipv6).in(hairpins(ipv6)).nat().fromOriginalDestination(ipv6);
+      rules.rule(LOCAL).family(ipv6).nat().dispatch(published(ipv6));
+      rules.rule(LOCAL).family(ipv6).nat().dispatch(bound(ipv6));
+      rules.rule(VIRTUAL).family(ipv6).nat().dispatch(frontends(ipv6));
+      // The host has no route for a rejection, so the client's own stack refuses, or answers a
+      // ping.
+      rules.rule(VIRTUAL).family(ipv6).protocol(TCP).nat().toSender(ipv6, true);
+      rules.rule(VIRTUAL).family(ipv6).protocol(UDP).nat().toSender(ipv6, true);
+      rules.rule(VIRTUAL).family(ipv6).nat().toSender(ipv6, false);
+    }
+    ReturnRules.inet(rules, networks, "postrouting");
+    if (observe) {
+      observeTcp(rules);
+    }
+    return rules;
+  }
+
+  /**
+   * The policy tables set the zones first. Those of 0.2.0, which a rollback restores, omit networks
+   * without a policy.
+   */
+  private static void repeatZones(
+      Ruleset rules, List<ServiceNetwork> networks, Map<Integer, Integer> zones) {
+    rules.chain("early", TableChange.PREROUTING, KernelIds.CHAIN_SERVICE_EARLY);
+    for (ServiceNetwork network : networks) {
+      Integer zone = zones.get(network.vni());
+      if (zone != null && !network.gateway()) {
+        rules.rule("early").inByName(network.bridge() + '\0').setConntrackZone(zone).accept();
+      }
+    }
+  }
+
+  private static void destinationNat(Ruleset rules, String chain, int hook, Field device) {
+    rules.natChain(chain, hook, KernelIds.CHAIN_SERVICE_DNAT);
+    FAMILIES.forEach(
+        ipv6 -> rules.rule(chain).family(ipv6).in(addresses(ipv6, device)).jump(VIRTUAL));
+    // Nothing from ::1 can leave the host. Refused, a client of localhost tries 127.0.0.1.
+    rules.rule(chain).to(InetAddress.ofLiteral("::1")).accept();
+    if (hook == TableChange.PREROUTING) {
+      // NAT runs before routing would drop these, and would open localhost's ports to the LAN.
+      rules.rule(chain).to(IpPrefix.parse("127.0.0.0/8")).accept();
+    }
+    rules.rule(chain).toHost().jump(LOCAL);
+  }
+
+  /** Runs while a reply still has the backend's source address. */
+  private static void observeTcp(Ruleset rules) {
+    String chain = "observe";
+    for (int hook : List.of(TableChange.INPUT, TableChange.POSTROUTING)) {
+      String base = chain + "-" + hook;
+      rules.chain(base, hook, KernelIds.CHAIN_SERVICE_SNAT);
+      rules.rule(base).protocol(TCP).has(TCP_FLAGS, FIN | SYN | RST, 0).accept();
+      rules.rule(base).protocol(TCP).afterDnat().jump(chain);
+    }
+    rules
+        .rule(chain)
+        .protocol(TCP)
+        .has(TCP_FLAGS, SYN, 0)
+        .nat()
+        .markConnection(KernelIds.CONNMARK_OPEN, 0)
+        .end();
+    for (boolean ipv6 : FAMILIES) {
+      Field backend = Field.source(ipv6);
+      Supplier<RuleWriter> reply = () -> rules.rule(chain).family(ipv6).protocol(TCP).reply();
+      reply
+          .get()
+          .has(TCP_FLAGS, SYN, SYN)
+          .update(NamedSet.dynamic(name(ACCEPTED, ipv6), OBSERVED_MILLIS, SOURCE_PORT, backend))
+          .end();
+      reply
+          .get()
+          .has(TCP_FLAGS, RST, RST)
+          .has(CONNECTION_STATUS, ConntrackEntry.ASSURED, 0)
+          .limit(REFUSALS_PER_SECOND, REFUSALS_PER_SECOND)
+          .update(
+              NamedSet.dynamic(
+                  name(REFUSED, ipv6), OBSERVED_MILLIS, SOURCE_PORT, backend, DESTINATION_PORT))
+          .end();
+    }
+  }
+
+  /** The backend in an element of {@link #REFUSED} or {@link #ACCEPTED}. */
+  static IpPort backendOf(SetElement observed) {
+    ByteBuffer key = ByteBuffer.wrap(observed.bytes());
+    byte[] address = new byte[Field.source(observed.set().endsWith("6")).bytes()];
+    key.get(Integer.BYTES, address);
+    return new IpPort(IpAddress.ofBytes(address).toInetAddress(), key.getChar(0));
+  }
+
+  static List<SetElement> clients(ServiceNetwork network) {
+    List<SetElement> elements = new ArrayList<>(ReturnRules.elements(network));
+    network
+        .clients()
+        .forEach(
+            (ip, port) -> {
+              elements.add(
+                  SetElement.of(
+                      hairpins(ip instanceof Inet6Address).name(),
+                      ip.getAddress(),
+                      ip.getAddress()));
+              elements.add(
+                  SetElement.of(
+                      SAME_PORT.name(), SetElement.device(port), SetElement.device(port)));
+            });
+    return elements;
+  }
+
+  static Part frontend(int id, int vni, Frontend frontend) {
+    Part part = new Part(id, new Ruleset(INET), new ArrayList<>());
+    boolean ipv6 = frontend.isIpv6();
+    byte[] address = frontend.address().ip().getAddress();
+    byte[] protocol = {(byte) frontend.protocol().number()};
+    int port = frontend.address().port();
+    String chain = name("svc-" + frontend.service() + "-" + frontend.protocol() + "-" + port, ipv6);
+    for (String device : List.of(DeviceNames.bridge(vni), DeviceNames.exposed(vni))) {
+      part.elements.add(
+          SetElement.of(addresses(ipv6, IIFNAME).name(), SetElement.device(device), address));
+    }
+    part.elements.add(
+        SetElement.of(frontends(ipv6).name(), address, protocol, port(port)).jumpingTo(chain));
+    part.rules.rule(chain).count(part.rules.counter(COUNTER + frontend.service())).end();
+    if (!frontend.slots().isEmpty()) {
+      balance(part, chain, frontend);
+    }
+    if (!frontend.published().isEmpty()) {
+      publish(part, chain, frontend);
+    }
+    return part;
+  }
+
+  private static void publish(Part part, String chain, Frontend frontend) {
+    boolean ipv6 = frontend.isIpv6();
+    String entry = "pub-" + chain;
+    checkSources(part.rules, entry, frontend);
+    if (frontend.slots().isEmpty()) {
+      // Nothing listens on port 0, so the host refuses, even if a program has the published port.
+      part.rules
+          .rule(entry)
+          .family(ipv6)
+          .protocol(frontend.protocol().number())
+          .nat()
+          .toPortZero(ipv6);
+    } else {
+      if (frontend.preserveClient()) {
+        ReturnRules.markOutsideClients(part.rules, entry);
+      }
+      part.rules
+          .rule(entry)
+          .nat()
+          .markConnection(KernelIds.CONNMARK_PUBLISHED, KernelIds.CONNMARK_PUBLISHED)
+          .jump(chain);
+    }
+    byte[] protocol = {(byte) frontend.protocol().number()};
+    for (HostPort host : frontend.published()) {
+      byte[] port = port(host.port());
+      part.elements.add(
+          host.boundTo()
+              .map(ip -> SetElement.of(bound(ipv6).name(), ip.toBytes(), protocol, port))
+              .orElse(SetElement.of(published(ipv6).name(), protocol, port))
+              .jumpingTo(entry));
+    }
+  }
+
+  private static void checkSources(Ruleset rules, String entry, Frontend frontend) {
+    boolean ipv6 = frontend.isIpv6();
+    for (int i = 0; i < frontend.sources().size(); i++) {
+      String chain = entry + "-" + i;
+      for (IpBlock block : frontend.sources().get(i)) {
+        if (block.cidr().isIpv6() == ipv6) {
+          rules
+              .rule(chain)
+              .family(ipv6)
+              .within(Field.source(ipv6), block.cidr(), block.except())
+              .leave();
+        }
+      }
+      rules.rule(chain).drop();
+      rules.rule(entry).jump(chain);
+    }
+  }
+
+  private static void balance(Part part, String chain, Frontend frontend) {
+    boolean ipv6 = frontend.isIpv6();
+    NamedSet slots =
+        NamedSet.of(name("slots", ipv6), Field.sequence(0, 1))
+            .mappedTo(Field.destination(ipv6), DESTINATION_PORT);
+    int first = part.id * 2 * Frontend.MAX_SLOTS;
+    int count = frontend.slots().size();
+    Frontend.CatchUp catchUp = frontend.catchUp();
+    int slot = first;
+    for (IpPort backend :
+        Stream.concat(frontend.slots().stream(), catchUp.slots().stream()).toList()) {
+      byte[] key =
+          ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.nativeOrder()).putInt(slot++).array();
+      part.elements.add(
+          SetElement.of(slots.name(), key)
+              .mappedTo(backend.ip().getAddress(), port(backend.port())));
+    }
+    Supplier<RuleWriter> rule =
+        () -> part.rules.rule(chain).family(ipv6).protocol(frontend.protocol().number());
+    if (frontend.algorithm() == Frontend.Algorithm.LEAST_CONNECTIONS) {
+      rule.get().nat().markConnection(KernelIds.CONNMARK_OPEN, KernelIds.CONNMARK_OPEN).end();
+    }
+    if (!catchUp.slots().isEmpty()) {
+      rule.get()
+          .limit(catchUp.perSecond(), catchUp.burst())
+          .nat()
+          .toNextSlot(ipv6, slots, first + count, catchUp.slots().size());
+    }
+    NatWriter choice = rule.get().comment("slots " + first + " to " + (first + count - 1)).nat();
+    if (frontend.algorithm() == Frontend.Algorithm.SOURCE_HASH) {
+      choice.toHashedSlot(ipv6, slots, first, count);
+    } else {
+      choice.toNextSlot(ipv6, slots, first, count);
+    }
+  }
+
+  /** Keyed by device, so that no network can reach another's services. */
+  private static NamedSet addresses(boolean ipv6, Field device) {
+    return NamedSet.of(name("addresses", ipv6), device, Field.destination(ipv6));
+  }
+
+  private static NamedSet frontends(boolean ipv6) {
+    return NamedSet.of(name("frontends", ipv6), Field.destination(ipv6), PROTOCOL, DESTINATION_PORT)
+        .mappedToChains();
+  }
+
+  private static NamedSet published(boolean ipv6) {
+    return NamedSet.of(name("published", ipv6), PROTOCOL, DESTINATION_PORT).mappedToChains();
+  }
+
+  private static NamedSet bound(boolean ipv6) {
+    return NamedSet.of(name("bound", ipv6), Field.destination(ipv6), PROTOCOL, DESTINATION_PORT)
+        .mappedToChains();
+  }
+
+  private static NamedSet hairpins(boolean ipv6) {
+    return NamedSet.of(name("hairpins", ipv6), Field.source(ipv6), Field.destination(ipv6));
+  }
+
+  private static String name(String stem, boolean ipv6) {
+    return stem + (ipv6 ? ".v6" : ".v4");
+  }
+
+  static byte[] port(int port) {
+    return ByteBuffer.allocate(Short.BYTES).putShort((short) port).array();
+  }
+}

@@ -1,0 +1,78 @@
+package io.weft.hostnet.service;
+
+import io.weft.hostnet.service.ServiceRuleset.Part;
+import io.weft.linux.nftables.Nftables;
+import io.weft.linux.nftables.Ruleset;
+import io.weft.linux.nftables.SetContents;
+import io.weft.linux.nftables.SetElement;
+import io.weft.linux.nftables.TableReconciler;
+import io.weft.vxlan.desired.Frontend;
+import io.weft.vxlan.desired.ServiceNetwork;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Keeps the nftables tables current. Only the frontends that changed are rendered and sent. */
+final class ServiceTables {
+  private record Key(int vni, Frontend frontend) {}
+
+  private final TableReconciler inet;
+  private final TableReconciler bridge;
+  private final SetContents contents = new SetContents();
+  private final Map<Key, Part> parts = new HashMap<>();
+  private final BitSet ids = new BitSet();
+  private List<SetElement> clients = List.of();
+  private List<Map.Entry<TableReconciler, Ruleset>> rulesets = List.of();
+
+  ServiceTables(Nftables nftables) {
+    inet = new TableReconciler(nftables, ServiceRuleset.INET);
+    bridge = new TableReconciler(nftables, ServiceRuleset.BRIDGE);
+  }
+
+  /** Installs what was last rendered, and returns whether that was a repair. */
+  boolean apply() {
+    return TableReconciler.applyAll(rulesets, contents);
+  }
+
+  void render(List<ServiceNetwork> networks, Map<Integer, Integer> zones, boolean observe) {
+    updateParts(networks);
+    clients.forEach(contents::remove);
+    clients = networks.stream().flatMap(n -> ServiceRuleset.clients(n).stream()).toList();
+    clients.forEach(contents::add);
+    boolean unused = networks.isEmpty();
+    Ruleset rules =
+        unused ? new Ruleset(ServiceRuleset.INET) : ServiceRuleset.inet(networks, zones, observe);
+    parts.values().forEach(part -> rules.include(part.rules()));
+    rulesets =
+        List.of(
+            Map.entry(
+                bridge,
+                unused ? new Ruleset(ServiceRuleset.BRIDGE) : ServiceRuleset.bridge(networks)),
+            Map.entry(inet, rules));
+  }
+
+  private void updateParts(List<ServiceNetwork> networks) {
+    Set<Key> wanted = new LinkedHashSet<>();
+    networks.forEach(
+        n -> n.frontends().forEach(frontend -> wanted.add(new Key(n.vni(), frontend))));
+    parts.forEach(
+        (key, part) -> {
+          if (!wanted.contains(key)) {
+            ids.clear(part.id());
+            part.elements().forEach(contents::remove);
+          }
+        });
+    parts.keySet().retainAll(wanted);
+    wanted.forEach(key -> parts.computeIfAbsent(key, this::add));
+  }
+
+  private Part add(Key key) {
+    Part part = ServiceRuleset.frontend(ids.nextClearBit(0), key.vni(), key.frontend());
+    ids.set(part.id());
+    part.elements().forEach(contents::add);
+    return part;
+  }
+}

@@ -1,0 +1,325 @@
+package io.weft.hostnet.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.linux.ip.AddressOrder;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
+import io.weft.linux.nftables.Table;
+import io.weft.linux.nftables.TableReconciler;
+import io.weft.vxlan.attach.EndpointRoutes;
+import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.desired.DesiredGateway;
+import io.weft.vxlan.desired.DesiredNetwork;
+import io.weft.vxlan.desired.DesiredPolicy;
+import io.weft.vxlan.desired.DesiredRouting;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.desired.KernelIds;
+import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.desired.ServiceNetwork;
+import io.weft.vxlan.desired.Settled;
+import io.weft.vxlan.driver.Managers;
+import io.weft.vxlan.driver.Scope;
+import io.weft.vxlan.kernel.InterfaceAddress;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.KernelChange;
+import io.weft.vxlan.kernel.Route;
+import io.weft.vxlan.kernel.RouteReconciler;
+import io.weft.vxlan.kernel.RoutingRule;
+import io.weft.vxlan.kernel.Sysctl;
+import io.weft.vxlan.kernel.VethSpec;
+import io.weft.vxlan.kernel.VxlanFactory;
+import io.weft.vxlan.reconcile.Reconciler;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** The managers of sysctls, gateways and routes behave alike on Linux and on the model. */
+abstract class HostNetworkingContract {
+  static final IpPrefix LAN = IpPrefix.parse("192.0.2.0/24");
+  static final InetAddress ROUTER = InetAddress.ofLiteral("10.7.0.9");
+  static final DesiredGateway GATEWAY =
+      new DesiredGateway(
+          "aaaaaaaaaaa",
+          MacAddress.parse("02:00:00:00:07:09"),
+          List.of(IpPrefix.parse("10.7.0.9/16"), IpPrefix.parse("fd07::9/64")),
+          true,
+          List.of(),
+          100,
+          List.of(IpPrefix.parse("10.7.1.0/24"), IpPrefix.parse("fd07::100/120")));
+  static final DesiredRouting PLAIN = new DesiredRouting(null, Map.of(), true);
+  static final DesiredRouting ROUTED = new DesiredRouting(GATEWAY, Map.of(LAN, ROUTER), true);
+
+  Kernel host;
+  Kernel inside;
+  int insideFd;
+  String insidePath;
+  DesiredRouting routing = PLAIN;
+  private final ForwardingState forwarding = new ModelForwardingState();
+  private PersistentMap<String, FilterNetwork.Port> ports = PersistentMap.empty();
+  private PersistentMap<String, List<PortRange>> preserved = PersistentMap.empty();
+  private Optional<List<ServiceNetwork>> services = Optional.of(List.of());
+  private Settled settled = Settled.ALL;
+  private Managers managers;
+
+  void restart() {
+    HostAccess access = new HostAccess(host, 7943, forwarding);
+    managers =
+        new Managers(
+            List.of(
+                access,
+                new BridgeSysctls(host, access),
+                new GatewayBridges(host, access),
+                new EndpointRoutes(host)));
+  }
+
+  void apply(Scope scope) {
+    assertThat(attempt(scope)).isEmpty();
+  }
+
+  Map<String, String> attempt(Scope scope) {
+    var local =
+        PersistentMap.index(
+            ports.values().stream().map(FilterNetwork.Port::port).toList(), LocalPort::deviceName);
+    var network =
+        new DesiredNetwork(
+            7,
+            1400,
+            local,
+            PersistentMap.empty(),
+            PersistentMap.empty(AddressOrder.BY_OCTETS),
+            List.of(),
+            false,
+            routing);
+    var filter =
+        new FilterNetwork(
+            7, true, List.of(), ports, FilterNetwork.empty(7).addresses(), List.of(), preserved);
+    DesiredState desired =
+        new DesiredState(InetAddress.ofLiteral("10.99.0.1"), List.of(network), List.of(), settled)
+            .filtered(new DesiredPolicy(1, List.of(filter), false, false))
+            .withServices(services);
+    assertThat(
+            new Reconciler(7943, true).reconcile(host, VxlanFactory.IN_PLACE, desired).failures())
+        .isEmpty();
+    assertThat(managers.apply(desired, scope).failures()).isEmpty();
+    return managers.degraded();
+  }
+
+  String attach(int n) {
+    var port = new LocalPort("0000000000" + n, new MacAddress(0x0200_0000_0700L + n));
+    String name = "eth" + n;
+    host.change(
+        new KernelChange.CreateVeth(
+            new VethSpec(port.deviceName(), "", 1400, name, port.mac(), insideFd)));
+    inside.changeAll(
+        List.of(
+            new KernelChange.NoIpv6Autoconf(name),
+            new KernelChange.PutAddress(name, IpPrefix.parse("10.7.0." + n + "/16")),
+            new KernelChange.PutAddress(name, IpPrefix.parse("fd07::" + n + "/64")),
+            new KernelChange.SetUp(name, true)));
+    var identity =
+        new FilterNetwork.Identity(
+            port.endpointId(), port.mac(), List.of(), List.of(), new TreeMap<>());
+    ports = ports.with(port.endpointId(), new FilterNetwork.Port(port, insidePath, identity));
+    return port.endpointId();
+  }
+
+  static List<RoutingRule> rules(Kernel kernel) {
+    return kernel.rules().stream()
+        .filter(rule -> !Set.of(0, 32_766, 32_767).contains(rule.priority()))
+        .toList();
+  }
+
+  void preserve(String id, int port) {
+    preserved = preserved.with(id, List.of(new PortRange(PortRange.Protocol.UDP, port, port)));
+  }
+
+  private boolean hasIpv6() {
+    return host.sysctl(new Sysctl(true, "wfb7", "disable_ipv6")).orElseThrow() == 0;
+  }
+
+  @Test
+  void sourceRoutesAreRetriedUntilTheInterfaceIsUp() {
+    attach(1);
+    attach(2);
+    inside.change(new KernelChange.SetUp("eth2", false));
+    apply(Scope.CHANGES);
+    assertThat(managers.needsPolling()).isTrue();
+    assertThat(inside.routes()).extracting(Route::device).containsOnly("eth1");
+    inside.change(new KernelChange.SetUp("eth2", true));
+    apply(Scope.DRIFT);
+    assertThat(inside.routes()).extracting(Route::device).containsOnly("eth1", "eth2");
+    assertThat(managers.needsPolling()).isFalse();
+  }
+
+  @Test
+  void anInterfaceThatStaysDownIsLeftToTheResync() {
+    attach(1);
+    attach(2);
+    inside.change(new KernelChange.SetUp("eth2", false));
+    for (int i = 0; i < Managers.PROMPT_RETRIES; i++) {
+      apply(Scope.DRIFT);
+    }
+    assertThat(managers.needsPolling()).isFalse();
+    inside.change(new KernelChange.SetUp("eth2", true));
+    apply(Scope.RESYNC);
+    assertThat(inside.routes()).extracting(Route::device).containsOnly("eth1", "eth2");
+  }
+
+  @Test
+  void aRefusedRouteIsReportedAndRetried() {
+    attach(1);
+    IpPrefix lan = IpPrefix.parse("2001:db8::/64");
+    routing = new DesiredRouting(null, Map.of(lan, InetAddress.ofLiteral("fd07::9")), true);
+    inside.ensure(new Sysctl(true, "eth1", "disable_ipv6"), 1);
+    assertThat(attempt(Scope.CHANGES)).containsOnlyKeys(EndpointRoutes.NAME);
+    inside.ensure(new Sysctl(true, "eth1", "disable_ipv6"), 0);
+    apply(Scope.CHANGES);
+    assertThat(inside.routes()).extracting(Route::destination).containsExactly(lan);
+  }
+
+  @Test
+  void aResyncRestoresAnEndpointsRoutesAndRules() {
+    attach(1);
+    attach(2);
+    routing = ROUTED;
+    apply(Scope.CHANGES);
+    List<Route> routes = inside.routes();
+    List<RoutingRule> rules = rules(inside);
+    assertThat(routes).hasSize(10);
+    assertThat(rules).hasSize(12);
+    new RouteReconciler().apply(inside, routes, rules);
+    assertThat(inside.routes()).isEmpty();
+    assertThat(rules(inside)).isEmpty();
+    apply(Scope.RESYNC);
+    assertThat(inside.routes()).containsExactlyInAnyOrderElementsOf(routes);
+    assertThat(rules(inside)).containsExactlyInAnyOrderElementsOf(rules);
+  }
+
+  @Test
+  void rulesOfAnEndpointThatVanishedBetweenAgentsGoAndForeignOnesStay() {
+    attach(1);
+    String second = attach(2);
+    routing = ROUTED;
+    RoutingRule foreign =
+        RoutingRule.fromAddress(KernelIds.ENDPOINT_RULE_SUBNET, 99, ROUTER, false);
+    inside.change(new KernelChange.PutRule(foreign));
+    apply(Scope.CHANGES);
+    host.change(new KernelChange.DeleteLink(DeviceNames.port(second)));
+    ports = ports.without(second);
+    routing = PLAIN;
+    restart();
+    apply(Scope.CHANGES);
+    assertThat(rules(inside)).containsExactly(foreign);
+    assertThat(inside.routes()).isEmpty();
+    assertThat(host.routes()).isEmpty();
+  }
+
+  @Test
+  void anInheritedRouteStaysUntilEveryHostHasReported_INV_NET_4() {
+    attach(1);
+    routing = ROUTED;
+    apply(Scope.CHANGES);
+    restart();
+    settled = Settled.only(List.of());
+    routing = new DesiredRouting(GATEWAY, Map.of(), true);
+    apply(Scope.RESYNC);
+    assertThat(inside.routes()).extracting(Route::destination).contains(LAN);
+    settled = Settled.ALL;
+    apply(Scope.CHANGES);
+    assertThat(inside.routes()).extracting(Route::destination).doesNotContain(LAN);
+  }
+
+  @Test
+  void aChangedUdpPortLeavesNoRuleBehind() {
+    String id = attach(1);
+    routing = ROUTED;
+    for (int port : List.of(53, 40_000)) {
+      preserve(id, port);
+      apply(Scope.CHANGES);
+      assertThat(rules(inside)).extracting(RoutingRule::sourcePort).containsOnly(0, port);
+    }
+    ports = ports.without(id);
+    apply(Scope.CHANGES);
+    assertThat(rules(inside)).isEmpty();
+  }
+
+  @Test
+  void aGatewayOpensItsBridgeIsRepairedAndClosesItAgain() {
+    apply(Scope.CHANGES);
+    assertThat(hasIpv6()).isFalse();
+    routing = ROUTED;
+    apply(Scope.CHANGES);
+    assertGateway();
+    host.ensure(new Sysctl(true, "wfb7", "disable_ipv6"), 1);
+    host.ensure(new Sysctl(false, "wfb7", "forwarding"), 0);
+    assertThat(host.routes(100)).hasSize(1);
+    apply(Scope.DRIFT);
+    assertGateway();
+    host.change(new KernelChange.DeleteLink("wfb7"));
+    apply(Scope.CHANGES);
+    assertGateway();
+    routing = PLAIN;
+    apply(Scope.CHANGES);
+    assertThat(hasIpv6()).isFalse();
+    assertThat(host.addresses()).isEmpty();
+    assertThat(host.routes(100)).isEmpty();
+  }
+
+  private void assertGateway() {
+    assertThat(host.addresses())
+        .extracting(InterfaceAddress::prefix)
+        .containsAll(GATEWAY.addresses());
+    assertThat(host.routes(100))
+        .extracting(Route::destination)
+        .containsExactlyInAnyOrderElementsOf(GATEWAY.blocks());
+    assertThat(host.sysctl(new Sysctl(false, "wfb7", "forwarding"))).hasValue(1);
+  }
+
+  @Test
+  void inheritedServicesKeepIpv6AndHairpinUntilTheyAreKnown() {
+    String port = DeviceNames.port(attach(1));
+    services =
+        Optional.of(
+            List.of(
+                new ServiceNetwork(
+                    7, GATEWAY.subnets(), false, Map.of(), Map.of(), List.of(), Optional.empty())));
+    host.change(
+        new KernelChange.CreateVeth(
+            new VethSpec("wfs7", "", 1400, "wfs7p", null, VethSpec.SAME_NAMESPACE)));
+    apply(Scope.CHANGES);
+    restart();
+    for (boolean unknown : List.of(true, false)) {
+      services = unknown ? Optional.empty() : Optional.of(List.of());
+      apply(Scope.CHANGES);
+      assertThat(hasIpv6()).isEqualTo(unknown);
+      assertThat(host.link(port).orElseThrow().port().hairpin()).isEqualTo(unknown);
+    }
+  }
+
+  void startFirewalld() {
+    new TableReconciler(host.nftables(), Table.inet("firewalld"))
+        .apply("", table -> table.rule("filter").accept());
+  }
+
+  @Test
+  void firewalldGetsAReversePathWhileTheNetworkHasIpv6() {
+    apply(Scope.CHANGES);
+    startFirewalld();
+    apply(Scope.DRIFT);
+    assertThat(rules(host)).extracting(RoutingRule::mark).containsExactly(0x7700_0007);
+    assertThat(host.routes(0x7700_0007)).extracting(Route::device).containsExactly("wfb7");
+    restart();
+    routing = DesiredRouting.NONE;
+    apply(Scope.CHANGES);
+    assertThat(rules(host)).isEmpty();
+    assertThat(hasIpv6()).isFalse();
+  }
+}

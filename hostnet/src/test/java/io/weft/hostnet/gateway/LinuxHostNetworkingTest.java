@@ -1,0 +1,132 @@
+package io.weft.hostnet.gateway;
+
+import static io.weft.vxlan.kernel.Namespaces.sh;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.linux.netlink.Netlink;
+import io.weft.linux.netlink.NetlinkMessage;
+import io.weft.linux.netlink.NetlinkNews;
+import io.weft.linux.netns.NetworkNamespace;
+import io.weft.vxlan.driver.Scope;
+import io.weft.vxlan.kernel.CachedKernel;
+import io.weft.vxlan.kernel.LinuxKernel;
+import io.weft.vxlan.kernel.Namespaces;
+import io.weft.vxlan.kernel.PathRoutes;
+import io.weft.vxlan.kernel.Route;
+import io.weft.vxlan.kernel.RoutingRule;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("netns")
+class LinuxHostNetworkingTest extends HostNetworkingContract {
+  /** The notification groups of IPv4 and IPv6 routes and rules. */
+  private static final int ROUTING = 0x40 | 0x80 | 0x400 | 1 << 18;
+
+  private static final int NEW_ROUTE = 24;
+  private static final int NEW_RULE = 32;
+  private static final int DELETED_RULE = 33;
+
+  private final NetworkNamespace outer = Namespaces.create();
+  private final NetworkNamespace inner = Namespaces.create();
+
+  @BeforeEach
+  void open() throws Exception {
+    sh(outer, "echo 0 > /proc/sys/net/ipv4/ip_forward");
+    host = outer.call(CachedKernel::open);
+    inside = LinuxKernel.open(inner);
+    insideFd = inner.fd();
+    insidePath = Namespaces.path(inner).toString();
+    restart();
+  }
+
+  @AfterEach
+  void close() {
+    host.close();
+    inside.close();
+    outer.close();
+    inner.close();
+  }
+
+  /** The types of the notifications, except for the kernel's own routes, which come late. */
+  private static List<Integer> changes(NetworkNamespace namespace, Runnable work) {
+    try (var socket = namespace.call(() -> new NetlinkNews(Netlink.PROTOCOL_ROUTE, ROUTING))) {
+      work.run();
+      return socket.take().stream()
+          .filter(
+              m ->
+                  m.payload().get(5) != Route.PROTECTED
+                      || Byte.toUnsignedInt(m.payload().get(4)) < Route.MAIN_TABLE)
+          .map(NetlinkMessage::type)
+          .toList();
+    }
+  }
+
+  @Test
+  void aRestartChangesNoRouteOrRule_INV_NET_3() throws Exception {
+    preserve(attach(1), 53);
+    attach(2);
+    routing = ROUTED;
+    startFirewalld();
+    sh(
+        outer,
+        "ip link add wfh7 up type veth peer name far; ip link set far up; ip a add 10.7.0.8/16 dev wfh7");
+    apply(Scope.CHANGES);
+    assertThat(sh(outer, "ip route")).containsPattern("10.7.128.0/17 dev wfb7 .* src 10.7.0.8");
+    for (NetworkNamespace namespace : List.of(outer, inner)) {
+      restart();
+      assertThat(changes(namespace, () -> apply(Scope.RESYNC))).isEmpty();
+    }
+  }
+
+  @Test
+  void forwardingThatAnotherProgramTurnsOffIsRestored() throws Exception {
+    routing = ROUTED;
+    apply(Scope.CHANGES);
+    apply(Scope.DRIFT);
+    sh(outer, "echo 0 > /proc/sys/net/ipv4/conf/wfb7/forwarding");
+    apply(Scope.DRIFT);
+    assertThat(sh(outer, "cat /proc/sys/net/ipv4/conf/wfb7/forwarding")).startsWith("1");
+  }
+
+  /** 0.1.0 left no rules, as on eth2. 0.2.0 left them without a protocol, as on eth1. */
+  @Test
+  void aTwiceAttachedNamespaceOfEitherReleaseIsAdoptedWithoutAGap() throws Exception {
+    attach(1);
+    attach(2);
+    sh(
+        inner,
+        "t=%d; ip route add 10.7.0.0/16 dev eth1 table $t proto 187; ip rule add from 10.7.0.1 lookup $t priority 7939"
+            .formatted(794_000_000 + inside.link("eth1").orElseThrow().index()));
+    assertThat(changes(inner, () -> apply(Scope.CHANGES)))
+        .containsExactly(
+            NEW_ROUTE, NEW_ROUTE, NEW_ROUTE, NEW_RULE, NEW_RULE, NEW_RULE, NEW_RULE, DELETED_RULE);
+    assertThat(rules(inside)).extracting(RoutingRule::protocol).containsOnly(Route.PROTECTED);
+    for (int n : List.of(1, 2)) {
+      assertThat(sh(inner, "ip route get 10.7.0.77 from 10.7.0." + n)).contains("dev eth" + n);
+    }
+  }
+
+  @Test
+  void pathRoutesOfTheLastReleaseAreAdoptedAndFollowTheUnderlay() throws Exception {
+    sh(
+        outer,
+"""
+ip link add one index 50 up type veth peer name two index 51; ip link set two up
+ip route add default dev one table 7943 metric 7943 proto 0 scope global
+ip rule add to 198.51.100.9 ipproto 17 dport 7943 lookup 7943 priority 7943
+""");
+    PathRoutes paths = new PathRoutes(ROUTER, 7943);
+    Runnable move =
+        () -> outer.run(() -> paths.apply(Set.of(InetAddress.ofLiteral("198.51.100.9")), 51));
+    assertThat(changes(outer, move)).containsExactly(NEW_ROUTE, NEW_RULE, DELETED_RULE);
+    assertThat(changes(outer, move)).isEmpty();
+    assertThat(sh(outer, "ip route get 198.51.100.9 ipproto 17 dport 7943")).contains("dev two");
+    outer.run(paths::remove);
+    assertThat(sh(outer, "ip rule; ip route show table all")).doesNotContain("7943");
+  }
+}

@@ -1,0 +1,277 @@
+package io.weft.lab.acceptance;
+
+import static io.weft.lab.acceptance.AcceptanceLab.until;
+import static io.weft.lab.acceptance.SharedHosts.in;
+import static io.weft.lab.acceptance.SharedHosts.seenBy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weft.lab.acceptance.DockerHosts.Host;
+import io.weft.lab.acceptance.WeftProcess.Outcome;
+import io.weft.node.api.view.EndpointView;
+import io.weft.testing.Prerequisite;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Runs the plugin executable as a runtime would, alone and chained with the reference plugins. */
+@Tag("ci")
+@ExtendWith(SharedHosts.class)
+@SuppressWarnings("NullAway.Init")
+final class CniTest {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final String ROUTER = "192.0.2.254";
+  private static Host one;
+  private static Host two;
+  private static Host router;
+
+  @BeforeAll
+  static void start(DockerHosts hosts) {
+    one = hosts.host(1);
+    two = hosts.host(2);
+    router = hosts.router();
+    SharedHosts.createNetwork(one, "pods", "10.70.0.0/16", "fd70::/64");
+  }
+
+  @Test
+  void containersReachEachOtherTheHostAndTheOutsideInBothFamilies() throws Exception {
+    JsonNode a = add(one, "a", config().put("cniVersion", "0.4.0"));
+    JsonNode b = add(two, "b", config());
+    assertThat(a.path("ips").findValuesAsText("version")).containsExactly("4", "6");
+    assertThat(b.path("ips").findValuesAsText("version")).isEmpty();
+    assertThat(b.path("routes").findValuesAsText("dst")).containsExactly("0.0.0.0/0", "::/0");
+    until("a reaches b", () -> seenBy(ip(b, 0), one, in("a")).equals(ip(a, 0)));
+    until("over IPv6", () -> seenBy("[" + ip(b, 1) + "]", one, in("a")).equals(ip(a, 1)));
+    assertThat(seenBy(ip(b, 0), one, "")).isEqualTo(a.at("/ips/0/gateway").asText());
+    assertThat(seenBy(ROUTER, one, in("a"))).isEqualTo("192.0.2.1");
+    assertThat(seenBy(ROUTER, two, in("b"))).isEqualTo("192.0.2.2");
+    until(
+        "IPv6 is masqueraded", () -> seenBy("[2001:db8::254]", two, in("b")).equals("2001:db8::2"));
+    two.sh(in("b") + "ping -c1 -W5 192.0.2.2");
+    assertThat(one.sh(in("a") + "dig +short @127.0.0.11 b")).isEqualTo(ip(b, 0));
+
+    router.sh("ip route add 10.70.0.0/16 via 192.0.2.1");
+    assertThat(seenBy(ip(a, 0), router, "")).as("unsolicited traffic").isEmpty();
+    router.sh("ip route del 10.70.0.0/16");
+  }
+
+  @Test
+  void chainsWithPortmapAndBandwidth() throws Exception {
+    new Prerequisite("docker")
+        .require(
+            Files.exists(Path.of("/usr/lib/cni/portmap")), "needs containernetworking-plugins");
+    for (Host host : List.of(one, two)) {
+      ObjectNode config = config().put("cniVersion", "1.0.0");
+      JsonNode result = add(host, "web", config);
+      config.set("prevResult", result);
+      config.set(
+          "runtimeConfig",
+          JSON.readTree(
+              """
+          {"portMappings": [{"hostPort": 8070, "containerPort": 80, "protocol": "tcp"}],
+           "bandwidth": {"ingressRate": 8000000, "ingressBurst": 800000}}"""));
+      for (String plugin : List.of("portmap", "bandwidth")) {
+        succeeded(run(host, environment("ADD", "web") + " /usr/lib/cni/" + plugin, config));
+      }
+      String published = "192.0.2." + (host.equals(one) ? 1 : 2) + ":8070";
+      String gateway = result.at("/ips/0/gateway").asText();
+      assertThat(seenBy(published, router, "")).isEqualTo(ROUTER);
+      assertThat(seenBy("127.0.0.1:8070", host, "")).isEqualTo(gateway);
+      assertThat(seenBy(published, host, in("web"))).as("hairpin").isEqualTo(gateway);
+      assertThat(host.sh("tc qdisc show dev " + result.at("/interfaces/0/name").asText()))
+          .contains("tbf", "8Mbit");
+      succeeded(call(host, "CHECK", "web", config));
+    }
+  }
+
+  @Test
+  void policyCoversRoutedTrafficButNotTheHostsOwn() throws Exception {
+    SharedHosts.applyPolicy(
+        two,
+        "pods",
+        "{podSelector: {matchLabels: {app: db}}, policyTypes: [Ingress, Egress], egress: [{to: [{ipBlock: {cidr: 192.0.2.254/32}}]}]}");
+    ObjectNode config = config();
+    config.withArray("/args/cni/labels").addObject().put("key", "app").put("value", "db");
+    String db = ip(add(two, "db", config), 0);
+    two.sh("iptables -t nat -A PREROUTING -p tcp --dport 8071 -j DNAT --to " + db + ":80");
+    assertThat(seenBy(ROUTER, two, in("db"))).isEqualTo("192.0.2.2");
+    assertThat(seenBy(db, two, "")).as("a health probe").isNotEmpty();
+    assertThat(seenBy("192.0.2.2:8071", router, "")).isEmpty();
+    assertThat(two.succeeds(in("db") + "ping -c1 -W0.5 192.0.2.1")).isFalse();
+    two.client().removePolicy("pods");
+    until("the port opens", () -> seenBy("192.0.2.2:8071", router, "").equals(ROUTER));
+    two.sh(in("db") + "ping -c1 -W5 192.0.2.1");
+  }
+
+  @Test
+  void anExposedHostKeepsItsAddressBesideTheGateway() throws Exception {
+    String peer = ip(add(two, "peer", config()), 0);
+    String exposed = JSON.readTree(two.sh("weft expose pods -o json")).path("ip").asText();
+    until("the host uses it", () -> seenBy(peer, two, "").equals(exposed));
+    two.sh(in("peer") + "ping -c1 -W5 " + exposed);
+    assertThat(seenBy(ROUTER, two, in("peer"))).isEqualTo("192.0.2.2");
+    two.client().unexpose("pods");
+    assertThat(seenBy(peer, two, "")).isNotEmpty().isNotEqualTo(exposed);
+  }
+
+  @Test
+  void checkFindsDamageAndDelIsIdempotent() throws Exception {
+    ObjectNode config = config();
+    config.set("prevResult", add(two, "c", config));
+    assertThat(code(call(two, "ADD", "c", config()))).isEqualTo(4);
+    assertThat(succeeded(call(two, "CHECK", "c", config))).isEmpty();
+    two.sh("ip -n c route del default");
+    assertThat(call(two, "CHECK", "c", config).out()).contains("default route");
+    two.sh("ip -n c -4 address flush eth0");
+    assertThat(call(two, "CHECK", "c", config).out()).contains("lacks the address");
+    succeeded(run(two, environment("DEL", "c") + " CNI_NETNS= " + SharedHosts.PLUGIN, config()));
+    assertThat(two.sh("ip -n c link")).doesNotContain("eth0");
+    succeeded(call(two, "DEL", "c", config));
+    assertThat(code(call(two, "CHECK", "c", config))).isEqualTo(3);
+  }
+
+  @Test
+  void gcRemovesOnlyUnlistedAttachmentsAndTheGatewayGoesWithItsNetwork() throws Exception {
+    SharedHosts.createNetwork(two, "jobs", "10.71.0.0/16", null);
+    ObjectNode config = config().put("name", "jobs");
+    add(two, "kept", config);
+    add(two, "stale", config);
+    add(two, "other", config());
+    assertThat(code(call(two, "GC", "", config))).isEqualTo(7);
+    config
+        .putArray("cni.dev/valid-attachments")
+        .addObject()
+        .put("containerID", "kept")
+        .put("ifname", "eth0");
+    succeeded(call(two, "GC", "", config));
+    assertThat(names()).contains("kept", "other").doesNotContain("stale");
+    succeeded(call(two, "DEL", "kept", config));
+    two.client().removeNetwork("jobs");
+    until("the gateway is gone", () -> !two.sh("ip address; nft list ruleset").contains("10.71."));
+  }
+
+  @Test
+  void nothingLeaksWhileTheAgentIsDown() throws Exception {
+    for (String name : List.of("running", "deleted", "queued")) {
+      add(two, name, config());
+    }
+    two.killAgent();
+    try {
+      assertThat(code(call(two, "STATUS", "", config()))).isEqualTo(50);
+      succeeded(call(two, "DEL", "deleted", config()));
+      assertThat(code(call(two, "ADD", "deleted", config()))).isEqualTo(11);
+      assertThat(two.sh("ip -n deleted link")).doesNotContain("eth0");
+      succeeded(
+          run(two, environment("DEL", "queued") + " CNI_NETNS= " + SharedHosts.PLUGIN, config()));
+      assertThat(seenBy(ROUTER, two, in("running"))).isEqualTo("192.0.2.2");
+    } finally {
+      two.startAgent();
+    }
+    until("the queued removal is done", () -> !two.sh("ip -n queued link").contains("eth0"));
+    assertThat(names()).contains("running").doesNotContain("deleted", "queued");
+    succeeded(call(two, "STATUS", "", config()));
+    assertThat(seenBy(ROUTER, two, in("running"))).isEqualTo("192.0.2.2");
+  }
+
+  @Test
+  void badInputGetsTheSpecifiedCode() throws Exception {
+    two.sh("ip netns add bad");
+    assertThat(code(call(two, "ADD", "bad", config().put("cniVersion", "9.9.9")))).isEqualTo(1);
+    assertThat(code(call(two, "GC", "", config().put("cniVersion", "1.0.0")))).isEqualTo(1);
+    assertThat(
+            code(
+                call(
+                    two,
+                    "ADD",
+                    "bad",
+                    config().set("ipam", JSON.readTree("{\"type\": \"dhcp\"}")))))
+        .isEqualTo(2);
+    assertThat(code(call(two, "ADD", "missing", config()))).isEqualTo(3);
+    for (String setting :
+        List.of(
+            "CNI_COMMAND=UP",
+            "CNI_NETNS=",
+            "CNI_NETNS=/etc/hosts",
+            "CNI_NETNS=/proc/1/ns/net",
+            "CNI_IFNAME=a/b",
+            "CNI_CONTAINERID=-x")) {
+      Outcome refused =
+          run(two, environment("ADD", "bad") + " " + setting + " " + SharedHosts.PLUGIN, config());
+      assertThat(code(refused)).as(setting).isEqualTo(4);
+      assertThat(refused.out()).contains(setting.substring(0, setting.indexOf('=')));
+    }
+    for (String input : List.of("", "[]", "{\"cniVersion\": \"1.0.0\",}")) {
+      assertThat(code(call(two, "ADD", "bad", input))).as(input).isEqualTo(6);
+    }
+    assertThat(code(call(two, "ADD", "bad", config().put("name", "nowhere")))).isEqualTo(7);
+    assertThat(code(call(two, "ADD", "bad", config().put("socket", "/run/none.sock"))))
+        .isEqualTo(11);
+    assertThat(code(call(two, "STATUS", "", config().put("name", "nowhere")))).isEqualTo(50);
+    assertThat(names()).doesNotContain("bad");
+    assertThat(succeeded(call(two, "VERSION", "", "{\"cniVersion\": \"0.4.0\"}")))
+        .contains("\"cniVersion\":\"0.4.0\"", "\"1.1.0\"");
+  }
+
+  @Test
+  void worksWithEitherPerlOrCurl() throws Exception {
+    for (String tool : List.of("perl", "curl")) {
+      String without =
+          "unshare --mount sh -c 'mount --bind /dev/null /usr/bin/%s && %s'"
+              .formatted(tool, SharedHosts.PLUGIN);
+      assertThat(run(two, "CNI_COMMAND=STATUS " + without, config().put("name", "nowhere")).out())
+          .contains("no network 'nowhere'");
+    }
+  }
+
+  private static ObjectNode config() {
+    return JSON.createObjectNode()
+        .put("cniVersion", "1.1.0")
+        .put("type", "weft")
+        .put("name", "pods");
+  }
+
+  private static JsonNode add(Host host, String container, ObjectNode config) throws IOException {
+    host.sh("ip netns add " + container);
+    JsonNode result = JSON.readTree(succeeded(call(host, "ADD", container, config)));
+    SharedHosts.serveClientAddress(host, in(container));
+    return result;
+  }
+
+  private static String environment(String command, String container) {
+    return "CNI_COMMAND=%s CNI_CONTAINERID=%2$s CNI_NETNS=/run/netns/%2$s CNI_IFNAME=eth0 CNI_PATH=/usr/lib/cni"
+        .formatted(command, container);
+  }
+
+  private static Outcome call(Host host, String command, String container, Object input) {
+    return run(host, environment(command, container) + " " + SharedHosts.PLUGIN, input);
+  }
+
+  private static Outcome run(Host host, String command, Object input) {
+    return host.run(command + " <<<'" + input + "'");
+  }
+
+  private static String succeeded(Outcome outcome) {
+    assertThat(outcome.code()).as("%s", outcome).isZero();
+    return outcome.out();
+  }
+
+  private static int code(Outcome outcome) throws IOException {
+    assertThat(outcome.code()).as("%s", outcome).isOne();
+    return JSON.readTree(outcome.out()).path("code").asInt();
+  }
+
+  private static String ip(JsonNode result, int index) {
+    return result.path("ips").path(index).path("address").asText().split("/", -1)[0];
+  }
+
+  private static List<String> names() {
+    return two.client().endpoints().endpoints().stream().map(EndpointView::name).toList();
+  }
+}

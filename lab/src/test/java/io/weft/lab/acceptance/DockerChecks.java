@@ -1,0 +1,91 @@
+package io.weft.lab.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.lab.acceptance.DockerHosts.Host;
+import io.weft.node.api.view.EndpointView;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+
+/** Steps that the Docker tests share. */
+final class DockerChecks {
+  /** Serves the container's host name on port 80, and stops promptly. */
+  static final String SERVER =
+      " --stop-signal KILL busybox sh -c 'hostname >/tmp/index.html; exec httpd -f -h /tmp'";
+
+  /** Flags that let a container run this machine's dynamically linked programs. */
+  static final String HOST_PROGRAMS =
+      "-v /usr:/usr:ro -v /lib:/lib:ro $(test ! -e /lib64 || echo -v /lib64:/lib64:ro)";
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private DockerChecks() {}
+
+  static void serve(Host host, String name, String flags) {
+    host.sh("docker run -d --name %s --hostname %s %s%s".formatted(name, name, flags, SERVER));
+  }
+
+  /** A command that fetches {@code target} from inside a running container. */
+  static String fetch(String container, String target) {
+    return "docker exec %s timeout 5 wget -qO- http://%s".formatted(container, target);
+  }
+
+  static String address(Host host, String container) {
+    return host.sh(
+        "docker inspect -f '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "
+            + container);
+  }
+
+  static void createNetwork(DockerHosts hosts, String name, String flags) {
+    hosts.host(1).sh("weft network create " + name + " " + flags);
+    awaitNetwork(hosts, name);
+  }
+
+  static void awaitNetwork(DockerHosts hosts, String name) {
+    for (Host host : List.of(hosts.host(1), hosts.host(2))) {
+      awaitOutput(host, "docker network inspect -f '{{.Driver}}' " + name, "weft");
+    }
+  }
+
+  static List<String> names(Host host, String network) {
+    return host.client().endpoints().endpoints().stream()
+        .filter(e -> e.network().equals(network))
+        .map(EndpointView::name)
+        .toList();
+  }
+
+  static void awaitOutput(Host host, String script, String expected) {
+    eventually(() -> assertThat(host.sh(script)).as(script).isEqualTo(expected));
+  }
+
+  static void assertRefused(Host host, String script, String... message) {
+    WeftProcess.Outcome outcome = host.run(script);
+    assertThat(outcome.code()).as(script).isNotZero();
+    assertThat(outcome.err()).contains(message);
+  }
+
+  /** Removes all containers; no address or interface of theirs may remain. */
+  static void assertCleanAfterRemoval(Host host) {
+    host.sh("docker ps -aq | xargs -r docker rm -f");
+    awaitOutput(
+        host,
+        "(cat /var/lib/weft/endpoints.json; ip -o link) | grep -E 'DOCKER|wf[de][0-9a-f]{11}' || true",
+        "");
+  }
+
+  static void eventually(Runnable assertion) {
+    long start = System.nanoTime();
+    while (true) {
+      try {
+        assertion.run();
+        return;
+      } catch (AssertionError e) {
+        if (System.nanoTime() - start > TIMEOUT.toNanos()) {
+          throw e;
+        }
+        LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
+      }
+    }
+  }
+}

@@ -1,0 +1,135 @@
+package io.weft.lab.acceptance;
+
+import static io.weft.lab.acceptance.DockerChecks.address;
+import static io.weft.lab.acceptance.DockerChecks.awaitOutput;
+import static io.weft.lab.acceptance.DockerChecks.createNetwork;
+import static io.weft.lab.acceptance.DockerChecks.eventually;
+import static io.weft.lab.acceptance.DockerChecks.fetch;
+import static io.weft.lab.acceptance.DockerChecks.serve;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.lab.acceptance.DockerHosts.Host;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** What names mean in containers, on two real engines and the default network's name. */
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class DockerNamesTest {
+  private static final String DB_OF = " --network-alias db -l com.docker.compose.project=";
+  private static final String HEALTH =
+      "curl -s --unix-socket /run/weft/weft.sock http://localhost/v1/status";
+
+  private DockerHosts hosts;
+  private Host one;
+  private Host two;
+
+  @BeforeAll
+  void start() throws IOException {
+    hosts = DockerHosts.start("names");
+    one = hosts.host(1);
+    two = hosts.host(2);
+    createNetwork(hosts, "weft", "");
+    one.sh("docker network create blog_default");
+    serve(one, "blog-db", "--network blog_default" + DB_OF + "blog");
+    serve(two, "shop-db", "--network weft -l app=sql" + DB_OF + "shop");
+    serve(one, "app", "--network blog_default");
+    one.sh(
+        "docker network connect weft app; weft service create sql --network weft --select app=sql --port 80");
+    awaitOutput(one, fetch("app", "db.weft"), "shop-db");
+  }
+
+  @AfterAll
+  void stop() {
+    if (hosts != null) {
+      hosts.close();
+    }
+  }
+
+  @Test
+  void aPrivateNameWinsFromTheFirstQueryAndWhileItsContainerRuns() {
+    assertThat(one.sh(fetch("app", "db"))).isEqualTo("blog-db");
+    one.sh("docker create --name first --network weft busybox wget -qO- http://db");
+    assertThat(one.sh("docker network connect blog_default first; docker start -a first"))
+        .isEqualTo("blog-db");
+    one.sh("docker stop blog-db");
+    awaitOutput(one, fetch("app", "db"), "shop-db");
+    one.sh("docker start blog-db");
+    awaitOutput(one, fetch("app", "db"), "blog-db");
+  }
+
+  @Test
+  void linksWinAndReachOtherHosts() {
+    assertThat(one.sh("docker run --rm --network weft --link app:db busybox wget -qO- http://db"))
+        .isEqualTo("app");
+    serve(one, "linked", "--network weft --link app:db --link shop-db:far");
+    one.sh("docker network connect blog_default linked");
+    assertThat(one.sh(fetch("linked", "db"))).isEqualTo("app");
+    assertThat(one.sh(fetch("linked", "far"))).isEqualTo("shop-db");
+  }
+
+  @Test
+  void replicasShareANameAndTasksListsTheHealthyOnes() {
+    serve(one, "replica", "--network weft -l app=sql" + DB_OF + "shop");
+    one.sh("docker run -d --name deaf --network weft -l app=sql busybox");
+    List<String> both = List.of(address(one, "replica"), address(two, "shop-db"));
+    for (String name : List.of("db.weft", "tasks.sql", "tasks.sql.weft", "tasks.sql.weft.weft")) {
+      eventually(() -> assertThat(resolve(name)).as(name).hasSameElementsAs(both));
+    }
+    assertThat(one.sh(HEALTH)).doesNotContain("dns-name-shared");
+    one.sh("docker rm -f replica deaf");
+    eventually(() -> assertThat(resolve("tasks.sql")).containsExactly(both.getLast()));
+  }
+
+  @Test
+  void warnsWhileProjectsShareOrHideAName() {
+    String warning = "Compose projects shop, wiki share the name 'db' on network 'weft'";
+    one.sh("docker network create wiki_default");
+    serve(one, "wiki-db", "--network wiki_default" + DB_OF + "wiki");
+    for (String flags : List.of("", "--alias db")) {
+      Host warned = flags.isEmpty() ? one : two;
+      one.sh("docker network connect " + flags + " weft wiki-db");
+      eventually(() -> assertThat(warned.sh(HEALTH)).contains("dns-name-shared", warning));
+      one.sh("docker network disconnect weft wiki-db");
+      eventually(() -> assertThat(one.sh(HEALTH) + two.sh(HEALTH)).doesNotContain(warning));
+    }
+  }
+
+  @Test
+  void aRestartFailsNoRequestOnEitherHost() {
+    serve(two, "cart", "--network weft --expose 80");
+    awaitOutput(one, fetch("app", "cart"), "cart");
+    awaitOutput(one, fetch("app", "sql"), "shop-db");
+    String loop =
+        "docker exec -d %s sh -c 'until [ -e /stop ]; do %s; sleep 0.1; done >/log 2>&1; touch /done'";
+    one.sh(
+        loop.formatted(
+            "app",
+            "for n in db cart sql tasks.sql; do echo $n=$(wget -qO- http://$n); done;"
+                + " nslookup -type=srv cart | grep -c service"));
+    two.sh(loop.formatted("cart", "wget -qO- http://app"));
+    long generation = one.client().status().generation();
+    WeftProcess.Outcome restart = one.run("weft restart");
+    assertThat(restart.code()).as(restart.err()).isZero();
+    assertThat(one.client().status().generation()).isGreaterThan(generation);
+
+    String finish =
+        "docker exec %s sh -c 'touch /stop; until [ -e /done ]; do sleep 0.1; done; cat /log'";
+    assertThat(one.sh(finish.formatted("app")).lines().distinct())
+        .containsOnly("db=blog-db", "cart=cart", "sql=shop-db", "tasks.sql=shop-db", "1");
+    assertThat(two.sh(finish.formatted("cart")).lines().distinct()).containsOnly("app");
+  }
+
+  private List<String> resolve(String name) {
+    return one.sh(
+            "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' app) dig @127.0.0.11 +short "
+                + name)
+        .lines()
+        .toList();
+  }
+}

@@ -1,0 +1,137 @@
+package io.weft.lab.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.lab.LabNetwork;
+import io.weft.linux.netns.NetworkNamespace;
+import io.weft.linux.nftables.TableCounters;
+import io.weft.testing.PingFlood;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/** Real agents with the {@code kernel} driver: run by {@link KernelAgentTest}. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class KernelAgentCases extends KernelAgents {
+  private static final int VXLAN_PORT = 7943;
+  private static final int FORGED = 5;
+
+  /** Clear frames that the kernel of host 1 did not let in. */
+  private long counted() {
+    try (NetworkNamespace host = lab.hostNamespace(1)) {
+      return host.call(() -> TableCounters.read("weft-guard")).getOrDefault("clear_in", 0L);
+    }
+  }
+
+  @Test
+  @Order(1)
+  void probesFindTheTunnelsUpAndTheWireShowsOnlyProtocol50() throws Exception {
+    untilUp(1, "kernel");
+    untilUp(2, "kernel");
+    try (NetworkNamespace wire = lab.wire();
+        WireTap onWire = new WireTap(wire)) {
+      AcceptanceLab.until("a ping passes", () -> lab.pings(first, second));
+      AcceptanceLab.until(
+          "the tap has seen it",
+          () -> onWire.frames().stream().anyMatch(frame -> WireTest.isEsp(frame.bytes())));
+      assertThat(onWire.frames())
+          .allSatisfy(frame -> assertThat(WireTest.isNamedByTheContract(frame.bytes())).isTrue())
+          .filteredOn(frame -> WireTest.isEsp(frame.bytes()))
+          .allSatisfy(frame -> assertThat(Packet.protocol(frame.bytes())).isEqualTo(Packet.ESP));
+    }
+  }
+
+  @Test
+  @Order(2)
+  void aClearFrameForgedOnTheWayReachesNobodyAndIsCounted() throws Exception {
+    byte[] secret = new byte[16];
+    ThreadLocalRandom.current().nextBytes(secret);
+    byte[] forged =
+        Packet.clearVxlan(
+            network.vni(),
+            second.view().mac(),
+            first.view().mac(),
+            second.address(),
+            first.address(),
+            Echo.PORT,
+            secret);
+    long before = counted();
+    try (NetworkNamespace endpoint = NetworkNamespace.open(first.netns());
+        WireTap inside = new WireTap(endpoint);
+        NetworkNamespace wire = lab.wire();
+        DatagramSocket forger = wire.call(() -> new DatagramSocket())) {
+      for (int i = 0; i < FORGED; i++) {
+        forger.send(new DatagramPacket(forged, forged.length, LabNetwork.address(1), VXLAN_PORT));
+      }
+      AcceptanceLab.until("a true ping arrives", () -> lab.pings(second, first));
+      assertThat(inside.received(secret)).isZero();
+    }
+    assertThat(counted() - before).isEqualTo(FORGED);
+  }
+
+  @Test
+  @Order(3)
+  void anAgentThatIsKilledAndStartedAgainLosesNoPingAndGetsNewKeys() throws Exception {
+    try (NetworkNamespace endpoint = NetworkNamespace.open(first.netns());
+        PingFlood pings = PingFlood.afterLosses(endpoint::call, second.address())) {
+      pings.awaitAnswers();
+      restartUnderPings(2, second, first);
+      pings.assertNoneLost();
+    }
+  }
+
+  @Test
+  @Order(4)
+  void rotationsLoseNoPing() throws Exception {
+    rotateUnderFlood();
+  }
+
+  /** INV-SEC-3: once by each host, as the two ends of an exchange take different steps. */
+  private void rotateUnderFlood() throws Exception {
+    try (NetworkNamespace endpoint = NetworkNamespace.open(first.netns());
+        PingFlood pings = PingFlood.afterLosses(endpoint::call, second.address())) {
+      for (int host = 1; host <= 2; host++) {
+        pings.awaitAnswers();
+        long there = tunnel(1).spiOut();
+        long back = tunnel(2).spiOut();
+        var _ = lab.client(host).rotateTunnelKeys();
+        AcceptanceLab.until(
+            "both send under new keys",
+            () -> tunnel(1).spiOut() != there && tunnel(2).spiOut() != back);
+      }
+      pings.assertNoneLost();
+    }
+  }
+
+  @Test
+  @Order(5)
+  void associationsThatSomebodyFlushesAreAgreedOnAnew() throws Exception {
+    long old = tunnel(1).spiOut();
+    try (NetworkNamespace host = lab.hostNamespace(1)) {
+      Process flush = host.call(() -> new ProcessBuilder("ip", "xfrm", "state", "flush").start());
+      assertThat(flush.waitFor()).isZero();
+    }
+    AcceptanceLab.until("it sends under a new key", () -> tunnel(1).spiOut() != old);
+    lab.untilAllPing(List.of(first, second));
+  }
+
+  @Test
+  @Order(6)
+  void aHostWithTheUserDriverAndOneWithTheKernelsUnderstandEachOtherThroughRotations()
+      throws Exception {
+    lab.lab().kill(2);
+    String config = Files.readString(lab.config(2));
+    Files.writeString(lab.config(2), config.replace("driver: auto", "driver: user"));
+    lab.lab().start(2);
+    untilUp(2, "user");
+    untilUp(1, "kernel");
+    lab.untilAllPing(List.of(first, second));
+    rotateUnderFlood();
+  }
+}

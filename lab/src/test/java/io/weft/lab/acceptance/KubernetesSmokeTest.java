@@ -1,0 +1,108 @@
+package io.weft.lab.acceptance;
+
+import static io.weft.lab.acceptance.KubernetesCluster.PACKAGING;
+import static io.weft.lab.acceptance.KubernetesCluster.dropped;
+import static io.weft.lab.acceptance.KubernetesCluster.fetch;
+import static io.weft.lab.acceptance.KubernetesCluster.pod;
+import static io.weft.lab.acceptance.KubernetesCluster.policy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.node.api.view.MemberView;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** The single manifest, with kube-proxy in iptables mode. */
+@Tag("ci")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class KubernetesSmokeTest {
+  private static final Path MANIFEST = PACKAGING.resolve("kubernetes/weft.yaml");
+
+  private KubernetesCluster cluster;
+
+  @BeforeAll
+  void applyTheManifest() throws Exception {
+    cluster = new KubernetesCluster("kubernetes-smoke");
+    cluster.start("iptables");
+    assertThat(cluster.sh("kubectl get nodes")).doesNotContain(" Ready");
+    cluster.sh("kubectl apply -f " + MANIFEST);
+    cluster.awaitWeft();
+    cluster.deployWorkload();
+  }
+
+  @AfterAll
+  void removeCluster() {
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  @Test
+  void theManifestIsTheChartWithItsDefaults() throws IOException {
+    String render = "helm template weft " + PACKAGING + "/helm/weft -n kube-system";
+    assertThat(Files.readString(MANIFEST).strip())
+        .as("regenerate it with: " + render)
+        .isEqualTo(cluster.sh(render));
+  }
+
+  @Test
+  void nodesThatStartTogetherFormOneCluster() {
+    assertThat(cluster.host(1).client().members().members())
+        .extracting(MemberView::name)
+        .containsExactlyInAnyOrder("h1", "h2");
+    assertThat(cluster.sh("kubectl -n kube-system logs --tail -1 -l app.kubernetes.io/name=weft"))
+        .containsOnlyOnce("kubernetes-cluster-founded");
+  }
+
+  @Test
+  void podTrafficIsEncrypted() {
+    String web = cluster.ip("web");
+    cluster.await(fetch("far", web));
+    String capture =
+        """
+        python3 - <<'END'
+        import select, socket, subprocess
+        wire = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
+        wire.bind(("eth0", 3))
+        ping = subprocess.Popen("kubectl exec far -- ping -qAc 5 -s 1000 -p 5a %s".split())
+        while ping.poll() is None or select.select([wire], [], [], 0)[0]:
+            frame = wire.recv(65536)
+            if b"Z" * 32 in frame:
+                print("plaintext")
+            elif len(frame) > 1000 and (frame[23] == 50 or frame[36:38] == (7942).to_bytes(2, "big")):
+                print("ESP")
+        END
+        """
+            .formatted(web);
+    assertThat(cluster.host(2).sh(capture))
+        .contains("5 packets received", "ESP")
+        .doesNotContain("plaintext");
+  }
+
+  @Test
+  void everyServicePathWorks() {
+    cluster.assertEveryPathReachesWeb();
+  }
+
+  @Test
+  void aPolicyAppliesFromAPodsFirstPacketButNotToProbes() {
+    String web = cluster.ip("web");
+    cluster.createNamespace("closed");
+    cluster.apply(
+        policy(
+                "closed",
+                "deny",
+                "{podSelector: {matchLabels: {app: late}}, policyTypes: [Ingress, Egress]}")
+            + pod("closed", "late", 2, 0, "ping -c 1 -W 1 " + web)
+            + pod("closed", "unselected", 2, 0, "ping -c 1 " + web));
+    cluster.awaitPods("closed");
+    assertThat(cluster.sh("kubectl logs -n closed late")).contains("0 packets received");
+    assertThat(cluster.sh("kubectl logs -n closed unselected")).contains("1 packets received");
+    cluster.sh(dropped("far", cluster.ip("-n closed late")));
+  }
+}

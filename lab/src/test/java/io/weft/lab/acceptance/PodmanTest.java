@@ -1,0 +1,154 @@
+package io.weft.lab.acceptance;
+
+import static io.weft.lab.acceptance.AcceptanceLab.until;
+import static io.weft.lab.acceptance.SharedHosts.in;
+import static io.weft.lab.acceptance.SharedHosts.seenBy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.lab.acceptance.DockerHosts.Host;
+import io.weft.testing.Prerequisite;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Docker and a namespace on host 1, podman 4 on host 2 and podman 5 on host 3, in one network. */
+@Tag("slow")
+@ExtendWith(SharedHosts.class)
+final class PodmanTest {
+  private static final Prerequisite DOCKER = new Prerequisite("docker");
+  private static final String RUN =
+      " run -d --stop-signal KILL --cgroup-parent $(</run/cgroup-parent) -v /run/www:/www ";
+  private static final String SERVER = " localhost/busybox httpd -f -h /www";
+
+  @Test
+  void allRuntimesReachEachOtherByName(DockerHosts hosts) throws Exception {
+    DOCKER.program("podman");
+    String root = System.getenv().getOrDefault("PODMAN5_ROOT", "");
+    DOCKER.require(!root.isEmpty(), "run testing/podman/fetch DIR and set PODMAN5_ROOT=DIR");
+    String podman5 = root + "/usr/bin/podman";
+    Host one = hosts.host(1);
+    Host two = hosts.host(2);
+    Host three = hosts.host(3);
+    SharedHosts.createNetwork(one, "blue", "10.76.0.0/16", "fd76::/64");
+    one.sh(
+        "ip netns add plain; weft attach blue --netns plain --name plain; docker run -d --name moby --network blue -v /run/www:/www busybox httpd -f -h /www");
+    SharedHosts.serveClientAddress(one, in("plain"));
+
+    two.sh(
+        "rm -rf /etc/cni; install -Dt /etc/cni/net.d "
+            + Path.of("../examples/podman/blue.conflist").toAbsolutePath());
+    configure(two, "podman", "cni", "");
+    two.sh("podman" + RUN + "--name four --network blue:alias=old -p 8076:80" + SERVER);
+    configure(three, podman5, "netavark", root);
+    assertThat(three.run(podman5 + " network create -d weft nowhere").err())
+        .contains("no network 'nowhere'");
+    three.sh(podman5 + " network create -d weft -o label.app=shop --label socket=x blue");
+    three.sh(
+        podman5
+            + RUN
+            + "--name five --network blue:alias=new --ip 10.76.200.5 -p 8076:80"
+            + SERVER);
+
+    String addresses = " ip -o address show eth0 scope global | awk '{print $4}'";
+    String before = three.sh(podman5 + " exec five" + addresses);
+    two.sh("podman network reload --all");
+    three.sh(podman5 + " network reload --all");
+    assertThat(three.sh(podman5 + " exec five" + addresses)).hasLineCount(2).isEqualTo(before);
+
+    awaitNames(one, "docker exec moby", "four five");
+    awaitNames(two, "podman exec four", "five new moby plain 192.0.2.254");
+    awaitNames(three, podman5 + " exec five", "four old moby plain 192.0.2.254 192.0.2.3:8076");
+    for (String published : List.of("192.0.2.2:8076", "192.0.2.3:8076")) {
+      assertThat(seenBy(published, hosts.router(), "")).isEqualTo("192.0.2.254");
+    }
+    assertThat(seenBy("127.0.0.1:8076", three, "")).startsWith("10.76.");
+    assertThat(three.client().endpoints().endpoints())
+        .anyMatch(e -> e.ip().equals("10.76.200.5") && e.labels().equals(Map.of("app", "shop")));
+
+    assertOwnDnsIsUsed(three, podman5);
+    assertAddressesSurvive(two, "podman");
+    assertAddressesSurvive(three, podman5);
+
+    two.sh("podman rm -f four");
+    three.killAgent();
+    try {
+      three.sh(podman5 + " network disconnect blue five");
+      assertThat(three.sh(podman5 + " exec five ip link; nft list tables"))
+          .doesNotContain("eth0", "weft-ports");
+    } finally {
+      three.startAgent();
+    }
+    until(
+        "both are released",
+        () ->
+            one.client().endpoints().endpoints().stream()
+                .noneMatch(e -> e.name().matches("four|five")));
+  }
+
+  private static void assertOwnDnsIsUsed(Host host, String podman) {
+    String flags = " --rm --cgroup-parent $(</run/cgroup-parent) ";
+    String show = " localhost/busybox sh -c 'grep nameserver /etc/resolv.conf'";
+    String own = flags + "--network blue --dns 192.0.2.254" + show;
+    assertThat(host.sh(podman + " run" + own)).isEqualTo("nameserver 192.0.2.254");
+    assertThat(host.sh("%1$s start -a $(%1$s create %2$s)".formatted(podman, own)))
+        .isEqualTo("nameserver 192.0.2.254");
+    assertThat(host.sh(podman + " run" + flags + "--network blue" + show + " --dns 192.0.2.254"))
+        .isEqualTo("nameserver 127.0.0.11");
+    String create = podman + " network create bare -d weft -o network=blue -o resolver=";
+    assertThat(host.run(create + "maybe").err()).contains("true or false");
+    host.sh(create + "false");
+    assertThat(host.sh(podman + " run" + flags + "--network bare" + show))
+        .doesNotContain("127.0.0.11");
+  }
+
+  private static void assertAddressesSurvive(Host host, String podman) {
+    String run = podman + RUN + "--network blue --name %s" + SERVER;
+    String addresses =
+        podman + " exec kept ip -o address show eth0 scope global | awk '{print $4}'";
+    host.sh(run.formatted("kept"));
+    String before = host.sh(addresses);
+    host.sh(podman + " restart kept");
+    assertThat(host.sh(addresses)).hasLineCount(2).isEqualTo(before);
+    host.sh(podman + " stop kept; " + run.formatted("other") + "; " + podman + " start kept");
+    assertThat(host.sh(addresses)).isEqualTo(before);
+    host.sh(podman + " rm -f kept other");
+  }
+
+  private static void configure(Host host, String podman, String backend, String root)
+      throws IOException {
+    Files.writeString(
+        host.path("/etc/containers/containers.conf"),
+        """
+        [containers]
+        default_ulimits = ["nofile=1024:1024", "nproc=4096:4096"]
+        [network]
+        network_backend = "%s"
+        cni_plugin_dirs = ["%2$s", "/usr/lib/cni"]
+        netavark_plugin_dirs = ["%2$s"]
+        [engine]
+        cgroup_manager = "cgroupfs"
+        events_logger = "file"
+        lock_type = "file"
+        runtime = "runc"
+        helper_binaries_dir = ["%3$s/usr/lib/podman"]
+        """
+            .formatted(backend, SharedHosts.PLUGIN.getParent(), root));
+    host.sh(podman + " import -q /run/busybox.tar localhost/busybox");
+  }
+
+  private static void awaitNames(Host host, String exec, String names) throws Exception {
+    until(
+        exec + " reaches " + names,
+        () ->
+            host.succeeds(
+                exec
+                    + " sh -ec 'for name in "
+                    + names
+                    + "; do timeout 5 wget -qO- http://$name/cgi-bin/index.cgi; done'"));
+  }
+}

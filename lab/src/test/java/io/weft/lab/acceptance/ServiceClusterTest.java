@@ -1,0 +1,292 @@
+package io.weft.lab.acceptance;
+
+import static io.weft.lab.acceptance.AcceptanceLab.until;
+import static io.weft.lab.acceptance.ServiceRig.ask;
+import static io.weft.lab.acceptance.ServiceRig.backend;
+import static io.weft.lab.acceptance.ServiceRig.connect;
+import static io.weft.lab.acceptance.ServiceRig.flow;
+import static io.weft.lab.acceptance.ServiceRig.untilRound;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.weft.node.api.view.BackendRequest;
+import io.weft.node.api.view.BackendView;
+import io.weft.node.api.view.PolicyRuleView;
+import io.weft.node.api.view.PolicyView;
+import io.weft.node.api.view.ServiceView;
+import io.weft.node.testing.Dig;
+import io.weft.vxlan.desired.DeviceNames;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Load-balanced services on real agents. */
+@Tag("netns")
+@Tag("ci")
+@ExtendWith(SharedLab.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class ServiceClusterTest {
+  private AcceptanceLab lab;
+  private ServiceRig rig;
+  private Path client;
+
+  @BeforeAll
+  void start(AcceptanceLab shared) throws Exception {
+    lab = shared;
+    rig = new ServiceRig(lab);
+    client = rig.client.netns();
+  }
+
+  @AfterEach
+  void nothingIsLeft() throws Exception {
+    rig.reset();
+    until(
+        "host 1 is clean",
+        () ->
+            !lab.sh(1, "nft list tables; ip link; ip rule; ip -6 rule")
+                .matches("(?s).*(weft-services|wfs|lookup 7940).*"));
+  }
+
+  @AfterAll
+  void stop() throws IOException {
+    if (rig != null) {
+      rig.close();
+    }
+  }
+
+  @Test
+  void balancesBothFamiliesByWeightAndPolicySeesTheClient() throws Exception {
+    ServiceView web = rig.create("lb-web", "");
+    String ip6 = Objects.requireNonNull(web.ip6());
+    Dig.require();
+    assertThat(
+            Dig.query(client, "+short lb-web A lb-web AAAA _http._tcp.lb-web SRV -x " + web.ip()))
+        .contains(web.ip(), ip6, " 80 lb-web.balanced.weft.")
+        .hasLineCount(4);
+    Path backend = rig.endpoints.get(1).netns();
+    for (String ip : List.of(web.ip(), ip6)) {
+      untilRound(client, ip, 80, "b1", "b2", "b3");
+      untilRound(backend, ip, 80, "b1", "b2", "b3");
+      assertThat(ask(client, ip, 81)).isEqualTo("ConnectException");
+      try (DatagramSocket flow = flow(client, ip, 80)) {
+        assertThat(ask(flow)).startsWith("b");
+      }
+    }
+    assertThat(ask(client, web.ip(), 80)).endsWith(" " + rig.client.view().ip());
+    rig.weft("service weight lb-web b3 3");
+    rig.untilRound(web, "b1", "b2", "b3", "b3", "b3");
+
+    lab.client(3).setBackend("lb-web", new BackendRequest("b3", true, null));
+    rig.untilRound(web, "b1", "b2");
+    try (Socket held = connect(client, web.ip(), 80)) {
+      String before = ask(held);
+      rig.applyPolicy(
+          new PolicyRuleView(new TreeMap<>(Map.of("app", "client")), null, List.of("tcp/8080")));
+      untilRound(backend, web.ip(), 80, "b2", ServiceRig.TIMEOUT);
+      untilRound(client, ip6, 80, "b1", "b2");
+      rig.untilRound(web, "b1", "b2");
+      assertThat(ask(held)).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void flowsLeaveAnUnhealthyBackendAndConnectionsOutliveADrain() throws Exception {
+    ServiceView web =
+        rig.create(
+            "lb-sticky",
+            "--algorithm source-hash --health http:/healthz --health-interval 200ms --eject-time 1s");
+    try (DatagramSocket flow = flow(client, web.ip(), 80);
+        Socket held = connect(client, web.ip(), 80)) {
+      String chosen = backend(ask(held));
+      rig.untilRound(web, chosen, chosen, chosen);
+      assertThat(backend(ask(flow))).isEqualTo(chosen);
+      TestBackend server = rig.servers.get(chosen.charAt(1) - '1');
+      server.status = 503;
+      until("the UDP flow moves", () -> ask(flow).matches("(?!" + chosen + ")b.*"));
+      server.status = 200;
+      rig.untilRound(web, chosen);
+
+      var drain = lab.weft(1, "service", "drain", "lb-sticky", chosen, "--timeout", "2500ms");
+      assertThat(drain.code()).as(drain.err()).isEqualTo(1);
+      assertThat(ask(client, web.ip(), 80)).startsWith("b").doesNotStartWith(chosen);
+      assertThat(ask(held)).startsWith(chosen);
+      held.shutdownOutput();
+      assertThat(rig.weft("service drain lb-sticky " + chosen)).contains("drained");
+    }
+  }
+
+  @Test
+  void leastConnectionsAvoidsABusyBackendAndRefusalsEjectOne() throws Exception {
+    ServiceView web =
+        rig.create(
+            "lb-least",
+            "--algorithm least-connections --health none --max-fails 3 --eject-time 1h");
+    try (Socket held = connect(client, web.ip(), 80)) {
+      String busy = backend(ask(held));
+      rig.untilRound(
+          web, Stream.of("b1", "b2", "b3").filter(b -> !b.equals(busy)).toArray(String[]::new));
+      until(
+          "only that connection counts",
+          () ->
+              backends("lb-least")
+                  .allMatch(b -> Objects.equals(b.connections(), b.name().equals(busy) ? 1 : 0)));
+    }
+    rig.servers.get(2).close();
+    try {
+      until(
+          "refusals eject it",
+          () -> {
+            ask(client, web.ip(), 80);
+            return backends("lb-least").anyMatch(b -> b.state().equals("ejected"));
+          });
+      rig.untilRound(web, "b1", "b1", "b1", "b2", "b2", "b2");
+      assertThat(backends("lb-least").map(BackendView::state))
+          .containsExactly("healthy", "healthy", "ejected");
+    } finally {
+      rig.servers.set(2, new TestBackend(rig.endpoints.get(2)));
+    }
+  }
+
+  @Test
+  void everyHostServesAPublishedPort() throws Exception {
+    rig.create("lb-public", "--publish 9080");
+    Path one = Path.of(lab.lab().status().hosts().getFirst().netns());
+    for (var host : lab.lab().status().hosts()) {
+      untilRound(one, host.address(), 9080, "b1", "b2", "b3");
+      try (DatagramSocket flow = flow(one, host.address(), 9080)) {
+        until("UDP is published", () -> ask(flow).startsWith("b"));
+      }
+    }
+    untilRound(one, "127.0.0.1", 9080, "b1", "b2", "b3");
+
+    var hosts = lab.lab().status().hosts();
+    Path three = Path.of(hosts.get(2).netns());
+    String two = hosts.get(1).address();
+    try (Socket allowed = connect(one, two, 9080);
+        Socket revoked = connect(three, two, 9080)) {
+      assertThat(ask(revoked)).startsWith("b");
+      lab.client(1)
+          .applyPolicy(
+              new PolicyView(
+                  ServiceRig.NETWORK,
+                  ServiceRig.NETWORK,
+                  new TreeMap<>(),
+                  List.of(
+                      new PolicyRuleView(
+                          null, hosts.get(0).address() + "/32", List.of("tcp/8080")))));
+      untilRound(three, two, 9080, ServiceRig.TIMEOUT);
+      untilRound(one, two, 9080, "b1", "b2", "b3");
+      assertThat(ask(allowed)).startsWith("b");
+      revoked.setSoTimeout(1_000);
+      assertThatIOException().isThrownBy(() -> ask(revoked));
+    }
+    assertThat(lab.sh(1, "nft list ruleset bridge"))
+        .as("only backends open the target port to gateways")
+        .contains(DeviceNames.port(rig.endpoints.getFirst().view().id()) + "\" . tcp . 8080")
+        .doesNotContain(DeviceNames.port(rig.client.view().id()) + "\" . tcp . 8080");
+  }
+
+  @Test
+  void backendsOnEveryHostSeeAPreservedClient() throws Exception {
+    rig.create("lb-real", "--publish 9081 --publish 127.0.0.1:9082 --preserve-client");
+    var hosts = lab.lab().status().hosts();
+    Path one = Path.of(hosts.get(0).netns());
+    String two = hosts.get(1).address();
+    String seen = " " + hosts.get(0).address();
+    untilRound(one, two, 9081, "b1", "b2", "b3");
+    for (int i = 0; i < hosts.size(); i++) {
+      assertThat(ask(one, two, 9081)).endsWith(seen);
+      try (DatagramSocket flow = flow(one, two, 9081)) {
+        until("UDP keeps its client", () -> ask(flow).endsWith(seen));
+      }
+    }
+    untilRound(one, "127.0.0.1", 9082, "b1", "b2", "b3");
+    assertThat(ask(one, two, 9082)).isEqualTo("ConnectException");
+  }
+
+  @Test
+  void aPublishedPortWithoutBackendsRefusesAheadOfALocalProgram() throws Exception {
+    var hosts = lab.lab().status().hosts();
+    Path one = Path.of(hosts.get(0).netns());
+    Path two = Path.of(hosts.get(1).netns());
+    try (var _ = new TestBackend(new AcceptanceLab.Attached(1, rig.client.view(), one))) {
+      untilRound(two, hosts.get(0).address(), TestBackend.PORT, "client");
+      rig.weft(
+          "service create lb-empty --network balanced --select app=none --port 80 --publish 8080");
+      untilRound(two, hosts.get(0).address(), TestBackend.PORT, "ConnectException");
+      untilRound(one, "127.0.0.1", TestBackend.PORT, "ConnectException");
+    }
+  }
+
+  @Test
+  void aUdpFlowLeavesABackendThatClosedItsPort() throws Exception {
+    rig.weft("service create lb-udp --network balanced --select app=web --port 53:8080/udp");
+    until("all backends pass", () -> backends("lb-udp").allMatch(BackendView::active));
+    try (DatagramSocket flow = flow(client, lab.client(1).service("lb-udp").ip(), 53)) {
+      until("the service responds", () -> ask(flow).startsWith("b"));
+      int chosen = ask(flow).charAt(1) - '1';
+      rig.servers.get(chosen).close();
+      try {
+        until("the flow moves", () -> ask(flow).startsWith("b"));
+        assertThat(backends("lb-udp").toList().get(chosen).state()).isEqualTo("unhealthy");
+      } finally {
+        rig.servers.set(chosen, new TestBackend(rig.endpoints.get(chosen)));
+      }
+    }
+  }
+
+  @Test
+  void aPendingConnectionMovesAndShortRequestsProlongADrain() throws Exception {
+    ServiceView web = rig.create("lb-pending", "--algorithm source-hash");
+    String chosen = backend(ask(client, web.ip(), 80));
+    var endpoint = rig.endpoints.get(chosen.charAt(1) - '1');
+    String route = "nsenter --net=" + endpoint.netns() + " ip route ";
+    lab.sh(1, route + "add blackhole " + rig.client.view().ip());
+    try (SocketChannel pending = ServiceRig.inside(client, SocketChannel::open)) {
+      pending.configureBlocking(false);
+      assertThat(pending.connect(new InetSocketAddress(InetAddress.ofLiteral(web.ip()), 80)))
+          .isFalse();
+      lab.client(1).setBackend("lb-pending", new BackendRequest(chosen, true, null));
+      pending.configureBlocking(true);
+      pending.finishConnect();
+      assertThat(ask(pending.socket())).startsWith("b").doesNotStartWith(chosen);
+    } finally {
+      lab.sh(1, route + "del blackhole " + rig.client.view().ip());
+    }
+
+    until("it drains", () -> backends("lb-pending").anyMatch(b -> b.state().equals("drained")));
+    until(
+        "a short request is noticed",
+        () -> {
+          try (Socket request = connect(client, endpoint.view().ip(), TestBackend.PORT)) {
+            request.getOutputStream().write("GET /healthz \n".getBytes(StandardCharsets.US_ASCII));
+            assertThat(request.getInputStream().readAllBytes()).isNotEmpty();
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+          return backends("lb-pending").anyMatch(b -> b.state().equals("draining"));
+        });
+  }
+
+  private Stream<BackendView> backends(String service) {
+    return Objects.requireNonNull(lab.client(1).service(service).backends()).stream();
+  }
+}

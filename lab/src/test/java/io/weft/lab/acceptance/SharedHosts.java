@@ -1,0 +1,90 @@
+package io.weft.lab.acceptance;
+
+import io.weft.lab.acceptance.DockerHosts.Host;
+import io.weft.node.api.view.CreateNetworkRequest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolver;
+
+/**
+ * Resolves {@link DockerHosts} parameters to one cluster of three hosts, with Docker on the first.
+ * Its users pick their own names and subnets, and undo the faults that they inject.
+ */
+final class SharedHosts implements BeforeAllCallback, ParameterResolver {
+  static final Path PLUGIN =
+      Path.of("../node/src/main/packaging/lib/cni/weft").toAbsolutePath().normalize();
+  private static final String WEB_ROOT =
+      """
+      mkdir -p /run/www/cgi-bin; cd /run/www/cgi-bin
+      printf '#!/bin/sh\\necho; echo "$REMOTE_ADDR"\\n' >index.cgi; chmod +x index.cgi
+      """;
+
+  @Override
+  public void beforeAll(ExtensionContext context) throws IOException {
+    if (store(context).get(SharedHosts.class) == null) {
+      DockerHosts hosts = DockerHosts.create("shared", 3);
+      store(context).put(SharedHosts.class, hosts);
+      hosts.host(1).startDocker();
+      hosts.startCluster();
+      for (int host = 1; host <= 3; host++) {
+        hosts.host(host).sh(WEB_ROOT);
+        hosts
+            .host(host)
+            .sh("cd /proc/sys/net/ipv6/conf/all; test -e force_forwarding || echo 1 >forwarding");
+      }
+      hosts.router().sh(WEB_ROOT);
+      serveClientAddress(hosts.router(), "");
+    }
+  }
+
+  @Override
+  public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
+    return parameter.getParameter().getType() == DockerHosts.class;
+  }
+
+  @Override
+  public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
+    return Objects.requireNonNull(store(context).get(SharedHosts.class));
+  }
+
+  private static ExtensionContext.Store store(ExtensionContext context) {
+    return context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL);
+  }
+
+  static void createNetwork(Host host, String name, String subnet, @Nullable String subnet6) {
+    host.client()
+        .createNetwork(new CreateNetworkRequest(name, subnet, subnet6, null, null, null, null));
+  }
+
+  /** A command prefix for a named namespace. */
+  static String in(String netns) {
+    return "nsenter --net=/run/netns/" + netns + " ";
+  }
+
+  /** Starts a web server on port 80 that responds with the client's address. */
+  static void serveClientAddress(Host host, String prefix) {
+    host.sh(prefix + "busybox httpd -h /run/www");
+  }
+
+  /** The address that such a server sees, or "" if it is unreachable. */
+  static String seenBy(String server, Host host, String prefix) {
+    return host.run(
+            prefix
+                + "curl -sgf -m 10 --connect-timeout 0.5 http://"
+                + server
+                + "/cgi-bin/index.cgi")
+        .out()
+        .replaceAll("[\\[\\]\\s]|::ffff:", "");
+  }
+
+  static void applyPolicy(Host host, String network, String spec) {
+    host.sh(
+        "echo '{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: %1$s}, spec: %2$s}' | weft policy apply --network %1$s -"
+            .formatted(network, spec));
+  }
+}

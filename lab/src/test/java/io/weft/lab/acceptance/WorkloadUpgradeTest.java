@@ -1,0 +1,144 @@
+package io.weft.lab.acceptance;
+
+import static io.weft.lab.acceptance.DockerChecks.awaitOutput;
+import static io.weft.lab.acceptance.DockerChecks.eventually;
+import static io.weft.lab.acceptance.DockerChecks.fetch;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.lab.acceptance.DockerHosts.Host;
+import io.weft.node.api.view.TokenRequest;
+import io.weft.overlay.registry.state.FeatureLevel;
+import io.weft.testing.Prerequisite;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Upgrades a cluster of the last release host by host. Containers on hosts 1 and 2 talk through a
+ * service and a policy, over a tunnel that host 3 relays.
+ */
+@Tag("ci")
+final class WorkloadUpgradeTest {
+  private static final String RELEASED = System.getenv().getOrDefault("WEFT_RELEASED", "");
+
+  private Host client;
+  private Host server;
+  private Host relay;
+  private List<Host> all;
+
+  @Test
+  void aConnectionSurvivesUpgradesAndARollbackAndThePolicyNeverOpens() throws Exception {
+    new Prerequisite("released")
+        .require(!RELEASED.isEmpty(), "set WEFT_RELEASED to the launcher of the last release");
+    try (DockerHosts hosts = DockerHosts.create("upgrade", 3)) {
+      client = hosts.host(1);
+      server = hosts.host(2);
+      relay = hosts.host(3);
+      all = List.of(relay, client, server);
+      startReleasedCluster();
+      startWorkload();
+      relay.sh(RELEASED + " registry backup /var/lib/released.backup");
+
+      restart(server, "weft");
+      DockerChecks.serve(server, "mixed", "--network blue");
+      restart(server, RELEASED);
+      awaitOutput(client, fetch("web", "mixed"), "mixed");
+      restart(server, "weft");
+      restart(relay, "weft");
+      assertThat(relay.client().status().featureLevel()).isEqualTo(2);
+      restart(client, "weft");
+      awaitCurrentLevel();
+
+      relay.stopAgent();
+      DockerChecks.assertRefused(relay, RELEASED + " agent", "upgrade");
+      relay.sh("weft registry restore /var/lib/released.backup --yes");
+      start(relay, "weft");
+      awaitCurrentLevel();
+      for (Host host : all) {
+        assertThat(host.log("agent")).doesNotContain("registry-diverged", "registry-copy-damaged");
+      }
+    }
+  }
+
+  private void startReleasedCluster() {
+    String drop =
+        "nft 'table ip cut { chain in { type filter hook prerouting priority -500; ip saddr %s drop; }; }'";
+    client.sh(drop.formatted("192.0.2.2"));
+    server.sh(drop.formatted("192.0.2.1"));
+    relay.sh(RELEASED + " init");
+    start(relay, RELEASED);
+    String token = relay.client().createToken(new TokenRequest(600_000, 2)).token();
+    relay.sh(RELEASED + " network create blue");
+    for (Host host : List.of(client, server)) {
+      host.sh(RELEASED + " join 192.0.2.3 --token " + token);
+      start(host, RELEASED);
+      host.startDocker();
+      awaitOutput(host, "docker network inspect -f '{{.Driver}}' blue", "weft");
+    }
+  }
+
+  private void startWorkload() {
+    relay.sh(
+        """
+        echo '{name: db, network: blue, select: {app: db}, allow: [from: {app: web}]}' >/run/db.yaml
+        %s policy apply /run/db.yaml
+        %<s service create vip --network blue --select app=db --port 80 --port 7
+        """
+            .formatted(RELEASED));
+    DockerChecks.serve(server, "db", "--network blue --label app=db");
+    server.sh("docker exec -d db nc -ll -p 7 -e cat");
+    DockerChecks.serve(client, "web", "--network blue --label app=web");
+    awaitOutput(client, fetch("web", "vip"), "db");
+    awaitOutput(client, "docker exec web sh -c '(echo hi; sleep 1) | nc -w 2 vip 7'", "hi");
+    client.sh("docker exec -d web sh -c 'while echo; do sleep 0.1; done | nc vip 7 >/tmp/echoed'");
+    client.sh(
+        "docker run -d --name stranger --network blue busybox ping -i 0.1 "
+            + DockerChecks.address(server, "db"));
+    assertWorkloadRuns();
+  }
+
+  private void assertWorkloadRuns() {
+    awaitOutput(client, fetch("web", "vip"), "db");
+    long echoed = echoed();
+    eventually(() -> assertThat(echoed()).as("the first connection").isGreaterThan(echoed));
+    long denied = denied();
+    eventually(() -> assertThat(denied()).as("the stranger's pings").isGreaterThan(denied));
+    assertThat(client.sh("docker logs stranger")).doesNotContain("bytes from");
+    eventually(
+        () ->
+            assertThat(client.client().tunnels().tunnels())
+                .anyMatch(tunnel -> tunnel.via().equals(List.of("h3"))));
+  }
+
+  private long echoed() {
+    return Long.parseLong(client.sh("docker exec web stat -c %s /tmp/echoed"));
+  }
+
+  private long denied() {
+    return server.client().policies().denied().getOrDefault("db", 0L);
+  }
+
+  private void awaitCurrentLevel() {
+    for (Host host : all) {
+      eventually(
+          () ->
+              assertThat(host.client().status().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED));
+    }
+    assertWorkloadRuns();
+  }
+
+  private void restart(Host host, String launcher) {
+    host.stopAgent();
+    start(host, launcher);
+    for (Host each : all) {
+      eventually(() -> assertThat(each.client().status().alive()).isEqualTo(3));
+    }
+    assertWorkloadRuns();
+  }
+
+  private static void start(Host host, String launcher) {
+    host.spawn("agent", launcher + " agent");
+    host.sh(
+        "until curl -sf --unix-socket /run/weft/weft.sock localhost/v1/status; do sleep 0.3; done");
+  }
+}

@@ -1,0 +1,5 @@
+/** Whole clusters of real agents on this machine, judged from outside as a user would. */
+@NullMarked
+package io.weft.lab.acceptance;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,288 @@
+package io.weft.lab.acceptance.policy;
+
+import static io.weft.lab.acceptance.ServiceRig.ask;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.hostnet.gateway.BridgeSysctls;
+import io.weft.hostnet.gateway.GatewayBridges;
+import io.weft.hostnet.gateway.HostAccess;
+import io.weft.hostnet.gateway.LinuxForwardingState;
+import io.weft.lab.acceptance.ServiceRig;
+import io.weft.lab.acceptance.TestBackend;
+import io.weft.lab.acceptance.policy.PolicyRig.Pod;
+import io.weft.linux.ip.AddressOrder;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPort;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
+import io.weft.linux.netns.NetworkNamespace;
+import io.weft.vxlan.attach.EndpointRoutes;
+import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.desired.DesiredGateway;
+import io.weft.vxlan.desired.DesiredNetwork;
+import io.weft.vxlan.desired.DesiredPolicy;
+import io.weft.vxlan.desired.DesiredRouting;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.desired.Frontend;
+import io.weft.vxlan.desired.HostPort;
+import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.desired.PortRange.Protocol;
+import io.weft.vxlan.desired.ReturnPaths;
+import io.weft.vxlan.desired.ServiceNetwork;
+import io.weft.vxlan.driver.DataPlaneConfig;
+import io.weft.vxlan.driver.Managers;
+import io.weft.vxlan.driver.Scope;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The real gateways, enforcers and balancers of two hosts on a LAN. The backend is on host 2. */
+@Tag("netns")
+@Tag("ci")
+class PublishedPortsTest {
+  private static final int PORT = 8000;
+  private static final List<PortRange> TARGETS =
+      Stream.of(Protocol.TCP, Protocol.UDP)
+          .map(p -> new PortRange(p, TestBackend.PORT, TestBackend.PORT))
+          .toList();
+
+  @AutoClose private final PolicyRig rig = new PolicyRig(UnaryOperator.identity());
+  private final int vni = rig.network.vni();
+  private final Pod backend = rig.attach(rig.two, Map.of());
+  private final TestBackend server = new TestBackend("web", backend.netns());
+  private final NetworkNamespace lan = rig.newNamespace();
+  private final Path client = Path.of(PolicyRig.path(lan));
+  private final List<Host> hosts = new ArrayList<>();
+
+  @BeforeEach
+  void connect(@TempDir Path state) {
+    PolicyRig.sh(
+        lan,
+        "sysctl -w net.ipv6.conf.default.accept_dad=0; ip link add lan up type bridge mcast_snooping 0; ip address add 192.0.2.254/24 dev lan; ip address add 2001:db8::254/64 dev lan");
+    hosts.add(new Host(rig.one, 1, state));
+    hosts.add(new Host(rig.two, 2, state));
+    PolicyRig.sh(
+        lan, "for n in 1 2; do ip link set h$n master lan up; ping -c1 -w30 2001:db8::$n; done");
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    server.close();
+    for (Host host : hosts) {
+      host.forwarding.close();
+    }
+  }
+
+  @Test
+  void backendsSeeTheClientThroughEveryHost() throws IOException {
+    publish(true, new HostPort(null, PORT));
+    assertPreserved();
+    assertSeen(hosts.get(1).netns(), "192.0.2.1", PORT, "192.0.2.2");
+    assertSeen(hosts.get(0).netns(), "127.0.0.1", PORT, "10.32.1.1");
+    assertSeen(hosts.get(1).netns(), "192.0.2.2", PORT, "10.32.1.2");
+    assertThat(rig.two.sh("nft list ruleset")).contains("ether daddr set");
+
+    // The LAN is advertised by host 1.
+    backend.sh("ip route add 192.0.2.0/24 via 10.32.1.1");
+    assertSeen(client, "192.0.2.2", PORT, "192.0.2.254");
+    backend.sh("ip route del 192.0.2.0/24");
+
+    // As under Docker, the default route leaves by another interface.
+    backend.sh(
+        """
+        sysctl -w net.ipv4.conf.all.rp_filter=1
+        ip link add eth1 up type veth peer name gw; ip link set gw up
+        ip address add 172.18.0.2/16 dev eth1; ip route add default via 172.18.0.1
+        ip address add 2001:db8:1::2/64 dev eth1 nodad; ip route add default via 2001:db8:1::1
+        """);
+    rig.store(
+        "{podSelector: {}, policyTypes: [Ingress, Egress], ingress: [{from: [{ipBlock: {cidr: 192.0.2.254/32}}, {ipBlock: {cidr: '2001:db8::/64'}}]}]}");
+    publish(true, new HostPort(null, PORT));
+    assertPreserved();
+    assertThat(ask(hosts.get(1).netns(), "192.0.2.1", PORT)).isEqualTo(ServiceRig.TIMEOUT);
+
+    publish(false);
+    assertThat(backend.sh("nft list tables; ip rule; ip -6 rule")).doesNotContain("weft", "7940");
+  }
+
+  @Test
+  void aBoundPortIsOpenOnlyOnItsAddress() throws IOException {
+    publish(
+        false,
+        new HostPort(IpAddress.parse("127.0.0.1"), 1),
+        new HostPort(IpAddress.parse("192.0.2.2"), 2),
+        new HostPort(IpAddress.parse("::"), 3));
+    assertSeen(hosts.get(0).netns(), "127.0.0.1", 1, "10.32.1.1");
+    assertSeen(client, "192.0.2.2", 2, "10.32.1.2");
+    assertSeen(client, "2001:db8::1", 3, "fd00::1:1");
+    assertSeen(hosts.get(0).netns(), "2001:db8::1", 3, "fd00::1:1");
+    for (int port = 1; port <= 3; port++) {
+      assertThat(ask(client, "192.0.2.1", port)).isEqualTo("ConnectException");
+    }
+    backend.sh("ip route add default via 10.32.1.2");
+    assertSeen(backend.netns(), "192.0.2.2", 2, "10.32.1.2");
+
+    PolicyRig.sh(
+        lan,
+        "ip address flush dev lo; sysctl -w net.ipv4.conf.lan.route_localnet=1; ip route add 127.0.0.1 via 192.0.2.1");
+    assertThat(ask(client, "127.0.0.1", 1)).isEqualTo(ServiceRig.TIMEOUT);
+  }
+
+  private void assertPreserved() throws IOException {
+    for (String prefix : List.of("192.0.2.", "2001:db8::")) {
+      for (Host host : hosts) {
+        assertSeen(client, prefix + host.number, PORT, prefix + 254);
+      }
+    }
+  }
+
+  private static void assertSeen(Path from, String ip, int port, String seen) throws IOException {
+    assertThat(ask(from, ip, port)).as("TCP to %s", ip).isEqualTo("web " + seen);
+    try (DatagramSocket flow = ServiceRig.flow(from, ip, port)) {
+      flow.setSoTimeout(15_000);
+      assertThat(ask(flow)).as("UDP to %s", ip).isEqualTo("web " + seen);
+    }
+  }
+
+  private void publish(boolean preserve, HostPort... ports) {
+    List<Frontend> frontends = new ArrayList<>();
+    for (boolean ipv6 : List.of(false, true)) {
+      for (PortRange target : TARGETS) {
+        frontends.add(
+            new Frontend(
+                "web",
+                target.protocol(),
+                new IpPort(InetAddress.ofLiteral(ipv6 ? "fd00::99" : "10.32.9.9"), 80),
+                Stream.of(ports).filter(port -> port.hasFamily(ipv6)).toList(),
+                preserve,
+                List.of(),
+                Frontend.Algorithm.ROUND_ROBIN,
+                List.of(new IpPort(backend.ip(ipv6), TestBackend.PORT)),
+                Frontend.CatchUp.NONE,
+                false));
+      }
+    }
+    for (Host host : hosts) {
+      host.node.namespace.run(
+          () -> host.apply(frontends, preserve && host.node.equals(backend.node())));
+    }
+  }
+
+  private final class Host {
+    final PolicyRig.Node node;
+    final int number;
+    final DesiredGateway gateway;
+    final LinuxForwardingState forwarding;
+    final Managers gateways;
+    final EndpointRoutes routes;
+
+    Host(PolicyRig.Node node, int number, Path state) {
+      this.node = node;
+      this.number = number;
+      node.sh(
+          """
+          sysctl -w net.ipv6.conf.all.forwarding=1 net.ipv6.conf.default.accept_dad=0
+          ip link set lo up; ip link add eth0 index 5%1$d up type veth peer name h%1$d netns %2$s
+          ip address add 192.0.2.%1$d/24 dev eth0; ip address add 2001:db8::%1$d/64 dev eth0
+          """
+              .formatted(number, client));
+      gateway =
+          new DesiredGateway(
+              "gateway0000",
+              new MacAddress(0x0200_0000_0100L + number),
+              List.of(
+                  IpPrefix.parse("10.32.1." + number + "/16"),
+                  IpPrefix.parse("fd00::1:" + number + "/64")),
+              false,
+              List.of(),
+              0,
+              List.of());
+      forwarding = new LinuxForwardingState(state.resolve("forwarding" + number));
+      var access = new HostAccess(node.kernel, DataPlaneConfig.DEFAULT_VXLAN_PORT, forwarding);
+      gateways =
+          new Managers(
+              List.of(
+                  access,
+                  new BridgeSysctls(node.kernel, access),
+                  new GatewayBridges(node.kernel, access)));
+      routes = new EndpointRoutes(node.kernel);
+    }
+
+    Path netns() {
+      return Path.of(PolicyRig.path(node.namespace));
+    }
+
+    void apply(List<Frontend> frontends, boolean preserve) {
+      List<DesiredNetwork> networks =
+          List.of(
+              new DesiredNetwork(
+                  vni,
+                  1_500,
+                  PersistentMap.empty(),
+                  PersistentMap.empty(),
+                  PersistentMap.empty(AddressOrder.BY_OCTETS),
+                  List.of(),
+                  false,
+                  new DesiredRouting(gateway, Map.of(), true)));
+      DesiredState desired =
+          new DesiredState(InetAddress.getLoopbackAddress(), networks, List.of())
+              .withServices(Optional.of(List.of(services(frontends, preserve))));
+      assertThat(gateways.apply(desired, Scope.DRIFT).failures()).isEmpty();
+      node.hairpin();
+      node.services = desired.services().orElseThrow();
+      DesiredPolicy policy = policy(preserve);
+      node.apply(policy, true);
+      assertThat(routes.apply(desired.filtered(policy), Scope.CHANGES).failures()).isEmpty();
+    }
+
+    private ServiceNetwork services(List<Frontend> frontends, boolean preserve) {
+      MacAddress mac = backend.record().mac();
+      DesiredGateway remote = hosts.getFirst().gateway;
+      ReturnPaths paths =
+          new ReturnPaths(
+              Map.of(mac, TARGETS),
+              gateway.mac(),
+              Map.of(remote.addresses().getFirst().address(), remote.mac()));
+      return new ServiceNetwork(
+          vni,
+          gateway.subnets(),
+          true,
+          node.equals(backend.node())
+              ? Map.of(backend.ip(false), DeviceNames.port(backend.record().id()))
+              : Map.of(),
+          Map.of(backend.ip(false), mac, backend.ip(true), mac),
+          frontends,
+          preserve ? Optional.of(paths) : Optional.empty());
+    }
+
+    private DesiredPolicy policy(boolean preserve) {
+      DesiredPolicy planned = node.plan(rig.pods);
+      FilterNetwork n = planned.networks().getFirst();
+      FilterNetwork routed =
+          new FilterNetwork(
+              vni,
+              true,
+              n.policies(),
+              n.ports(),
+              n.addresses(),
+              gateway.addresses(),
+              preserve ? n.preserved().with(backend.record().id(), TARGETS) : n.preserved());
+      return new DesiredPolicy(planned.revision(), List.of(routed), false, planned.anyEgress());
+    }
+  }
+}

@@ -1,0 +1,28 @@
+package io.weft.linux.conntrack;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The connection tracking table of one network namespace. */
+public interface Conntrack {
+  /** What the kernel can select by. A field that is 0 selects everything. */
+  record Filter(int protocol, int markBits, int statusMask, int status) {
+    public static final Filter ALL = new Filter(0, 0, 0, 0);
+
+    public boolean matches(ConntrackEntry entry) {
+      return (protocol == 0 || protocol == entry.protocol())
+          && (entry.mark() & markBits) == markBits
+          && (entry.status() & statusMask) == status;
+    }
+  }
+
+  Stream<ConntrackEntry> dump(Filter filter);
+
+  /** Ignores entries that have expired. */
+  void delete(List<ConntrackEntry> entries);
+
+  /**
+   * Creates or updates copies in a zone, with their NAT, state and mark. For protocols with ports.
+   */
+  void copy(List<ConntrackEntry> entries, int zone);
+}

@@ -1,0 +1,36 @@
+package io.weft.linux.nftables;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * The tables of one network namespace, for one thread at a time. A rejected request throws a {@code
+ * LibcException} or a {@code NetlinkException}.
+ */
+public interface Nftables {
+  /** What others have done to a table. */
+  enum Drift {
+    NONE,
+    /** Notifications may have been lost. */
+    UNKNOWN,
+    MODIFIED
+  }
+
+  /**
+   * Applies all of the edits or none, creating the table first if it is missing.
+   *
+   * @param owned closes the table to other sockets, and ties its lifetime to this one's
+   */
+  void commit(Table table, boolean owned, Consumer<TableEditor> edits);
+
+  /** Empty if there is no such table. */
+  Optional<TableListing> list(Table table);
+
+  /** The elements of the chosen sets; none without the table. */
+  Set<SetElement> elements(Table table, Predicate<String> sets);
+
+  /** The drift since the last call for this table. */
+  Drift takeDrift(Table table);
+}

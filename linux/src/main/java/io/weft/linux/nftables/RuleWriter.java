@@ -1,0 +1,574 @@
+package io.weft.linux.nftables;
+
+import static io.weft.linux.nftables.TableChange.NESTED;
+
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.netlink.MessageWriter;
+import io.weft.linux.netlink.Netlink;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/** One rule: conditions that must all hold, and then one verdict. */
+public final class RuleWriter {
+  /** NFTA_RULE_USERDATA. */
+  static final int USERDATA = 7;
+
+  /** A type of user data that nft(8) ignores; see {@link TableListing}. */
+  static final byte LABEL = 0x77;
+
+  private static final int REG = Expressions.REG;
+  private static final int META_MARK = 3;
+  private static final int META_IIF = 4;
+  private static final int META_OIF = 5;
+  private static final int META_IIFNAME = 6;
+  private static final int META_OIFNAME = 7;
+  private static final int META_NFPROTO = 15;
+  private static final int META_L4PROTO = 16;
+  private static final int FIB_RESULT_OIF = 1;
+  private static final int FIB_SADDR_IIF = 1 | 8;
+  private static final int FIB_RESULT_ADDRTYPE = 3;
+  private static final int FIB_SADDR = 1;
+  private static final int FIB_DADDR = 2;
+  private static final int RTN_LOCAL = 2;
+  private static final int CT_STATUS = 2;
+  private static final int IPS_DST_NAT = 0x20;
+  private static final int CT_STATE = 0;
+  private static final int CT_DIRECTION = 1;
+  private static final int CT_RELATED = 4;
+  private static final int CT_INVALID = 1;
+  private static final int CT_REPLY = 1;
+  private static final int CT_ZONE = 17;
+  private static final int NAT_DNAT = 1;
+  private static final int NAT_RANDOM_FULLY = 16;
+  private static final int NETWORK_HEADER = 1;
+  private static final int TRANSPORT_HEADER = 2;
+  private static final int NFPROTO_IPV4 = 2;
+  private static final int NFPROTO_IPV6 = 10;
+  private static final int TYPE_INTEGER = 4;
+
+  private static final int CMP_EQ = 0;
+  private static final int CMP_NEQ = 1;
+  private static final int CMP_LT = 2;
+  private static final int CMP_LTE = 3;
+  private static final int CMP_GTE = 5;
+  private static final int NG_RANDOM = 1;
+  private static final int BYTEORDER_HTON = 1;
+  private static final int XFRM_KEY_REQID = 5;
+  private static final int XFRM_KEY_SPI = 6;
+  private static final int XFRM_IN = 0;
+  private static final int XFRM_OUT = 1;
+  private static final int ICMP = 1;
+  private static final int UDP = 17;
+  private static final int ICMPV6 = 58;
+  private static final int ICMP_HEADER_BYTES = 8;
+  private static final int UDP_HEADER_BYTES = 8;
+  private static final int IPV4_CHECKSUM_OFFSET = 10;
+  private static final int CSUM_INET = 1;
+  private static final int L4CSUM_PSEUDOHDR = 1;
+  private static final int QUEUE_BYPASS = 1;
+  private static final int DROP = 0;
+  private static final int ACCEPT = 1;
+  static final int JUMP = -3;
+  private static final int RETURN = -5;
+  private static final int ETH_P_IP = 0x0800;
+  private static final int ETH_P_IPV6 = 0x86dd;
+
+  private final RuleSink sink;
+  private final String chain;
+  private final MessageWriter rule;
+  private final Expressions expressions;
+  private final int start;
+  private final List<Ruleset.AnonymousSet> sets = new ArrayList<>();
+  private String comment = "";
+
+  RuleWriter(RuleSink sink, String chain) {
+    this.sink = sink;
+    this.chain = chain;
+    rule =
+        sink.table()
+            .message(TableChange.NEWRULE, Netlink.CREATE | Netlink.APPEND)
+            .attributeString(2, chain);
+    expressions = new Expressions(rule);
+    start = rule.begin(4 | NESTED);
+  }
+
+  /** A field of one or two bytes has this value. */
+  public RuleWriter is(Field field, int value) {
+    expressions.load(List.of(field));
+    return compare(CMP_EQ, encode(field, value));
+  }
+
+  /** The masked bits of the mark, or of a field of one or two bytes, have this value. */
+  public RuleWriter has(Field field, int mask, int value) {
+    expressions.load(List.of(field));
+    expressions.bitwise(REG, encode(field, mask), encode(field, 0));
+    return compare(CMP_EQ, encode(field, value));
+  }
+
+  /** An address lies in the prefix and in none of the exceptions. */
+  public RuleWriter within(Field address, IpPrefix prefix, List<IpPrefix> except) {
+    expressions.load(List.of(address));
+    expressions.range(true, prefix);
+    except.forEach(hole -> expressions.range(false, hole));
+    return this;
+  }
+
+  /** The set contains the packet's key. */
+  public RuleWriter in(NamedSet set) {
+    sink.declare(set);
+    expressions.lookup(set, false);
+    return this;
+  }
+
+  /** The set does not contain the packet's key. */
+  public RuleWriter notIn(NamedSet set) {
+    sink.declare(set);
+    expressions.lookup(set, true);
+    return this;
+  }
+
+  /** Adds or refreshes the packet's key in a dynamic set; does not match if the set is full. */
+  public RuleWriter update(NamedSet set) {
+    sink.declare(set);
+    expressions.update(set, () -> {});
+    return this;
+  }
+
+  /** Matches up to this rate for each key of a dynamic set. */
+  public RuleWriter limitEach(NamedSet set, int perSecond, int burst) {
+    sink.declare(set);
+    expressions.limitEach(set, perSecond, burst);
+    return this;
+  }
+
+  /** Matches up to this rate. */
+  public RuleWriter limit(int perSecond, int burst) {
+    expressions.limit(perSecond, burst);
+    return this;
+  }
+
+  /** Copies the packet's headers to an NFLOG group. */
+  public RuleWriter log(int group, String prefix) {
+    expressions.log(group, prefix);
+    return this;
+  }
+
+  /** Sets the masked bits of the packet mark. */
+  public RuleWriter setMark(int mask, int value) {
+    expressions.load(List.of(Field.MARK));
+    expressions.bitwise(REG, hostOrder(~mask), hostOrder(value));
+    return expression("meta", () -> rule.attributeBe32(2, META_MARK).attributeBe32(3, REG));
+  }
+
+  /** The packet came in by the device of this index. */
+  public RuleWriter inBy(int device) {
+    return numbers("meta", REG, META_IIF).compare(CMP_EQ, hostOrder(device));
+  }
+
+  /** It came in by any other device. */
+  public RuleWriter notInBy(int device) {
+    return numbers("meta", REG, META_IIF).compare(CMP_NEQ, hostOrder(device));
+  }
+
+  /** It would go out by the device of this index. */
+  public RuleWriter outBy(int device) {
+    return numbers("meta", REG, META_OIF).compare(CMP_EQ, hostOrder(device));
+  }
+
+  /** It passes between two ports of a bridge. For a {@link Table#ipv4} table. */
+  public RuleWriter bridged() {
+    expressions.physdevIsBridged();
+    return this;
+  }
+
+  /** The name of its input device starts with this. */
+  public RuleWriter inByName(String prefix) {
+    return numbers("meta", REG, META_IIFNAME).compare(CMP_EQ, ascii(prefix));
+  }
+
+  /** The name of its output device starts with this. */
+  public RuleWriter outByName(String prefix) {
+    return numbers("meta", REG, META_OIFNAME).compare(CMP_EQ, ascii(prefix));
+  }
+
+  /** It goes one of these ways, at least one: each the index of a device in and of a device out. */
+  public RuleWriter through(List<int[]> ways) {
+    return numbers("meta", REG, META_IIF)
+        .numbers("meta", REG + 1, META_OIF)
+        .among(0, ways.stream().map(RuleWriter::hostOrder).toList());
+  }
+
+  /** It is of IPv6, or else of IPv4. */
+  public RuleWriter family(boolean ipv6) {
+    if (sink.table().isBridge()) {
+      return is(Field.ETHER_TYPE, ipv6 ? ETH_P_IPV6 : ETH_P_IP);
+    }
+    return numbers("meta", REG, META_NFPROTO)
+        .compare(CMP_EQ, octet(ipv6 ? NFPROTO_IPV6 : NFPROTO_IPV4));
+  }
+
+  /** It is of this IP protocol, behind whatever extension headers. */
+  public RuleWriter protocol(int number) {
+    return numbers("meta", REG, META_L4PROTO).compare(CMP_EQ, octet(number));
+  }
+
+  /** Its TCP or UDP destination port is in this range, both ends included. */
+  public RuleWriter toPorts(int first, int last) {
+    return numbers("payload", REG, TRANSPORT_HEADER, 2, 2)
+        .compare(CMP_GTE, port(first))
+        .compare(CMP_LTE, port(last));
+  }
+
+  /** Its TCP or UDP source port is this or a lower one. */
+  public RuleWriter fromPortsUpTo(int last) {
+    return numbers("payload", REG, TRANSPORT_HEADER, 0, 2).compare(CMP_LTE, port(last));
+  }
+
+  /** Its TCP or UDP source port is this. */
+  public RuleWriter fromPort(int port) {
+    return numbers("payload", REG, TRANSPORT_HEADER, 0, 2).compare(CMP_EQ, port(port));
+  }
+
+  /** Taken as ESP in UDP (RFC 3948), it has one of these SPIs: at least one. */
+  public RuleWriter espInUdpUnder(List<Integer> spis) {
+    return numbers("payload", REG, TRANSPORT_HEADER, UDP_HEADER_BYTES, Integer.BYTES)
+        .amongSpis(spis);
+  }
+
+  /** It has IPv4 options, or between its IPv6 header and UDP there is another. */
+  public RuleWriter withOptions(boolean ipv6) {
+    return family(ipv6)
+        .numbers("payload", REG, NETWORK_HEADER, ipv6 ? 6 : 0, 1)
+        .compare(CMP_NEQ, octet(ipv6 ? UDP : 0x45));
+  }
+
+  /** Its ICMP type is this. */
+  public RuleWriter icmpType(int type) {
+    return numbers("payload", REG, TRANSPORT_HEADER, 0, 1).compare(CMP_EQ, octet(type));
+  }
+
+  /**
+   * It is a "destination unreachable" (RFC 792, RFC 4443) about UDP to this port, which had no IP
+   * options or extension headers.
+   */
+  public RuleWriter unreachableUdp(boolean ipv6, int port) {
+    return protocol(ipv6 ? ICMPV6 : ICMP)
+        .icmpType(ipv6 ? 1 : 3)
+        .numbers("payload", REG, TRANSPORT_HEADER, ICMP_HEADER_BYTES + (ipv6 ? 6 : 9), 1)
+        .compare(CMP_EQ, octet(UDP))
+        .numbers("payload", REG, TRANSPORT_HEADER, ICMP_HEADER_BYTES + (ipv6 ? 40 : 20) + 2, 2)
+        .compare(CMP_EQ, port(port));
+  }
+
+  /** It came out of an IPsec association with this request id. */
+  public RuleWriter openedBy(int requestId) {
+    return association(XFRM_IN, XFRM_KEY_REQID).compare(CMP_EQ, hostOrder(requestId));
+  }
+
+  /** It came out of an IPsec association with one of these SPIs: at least one. */
+  public RuleWriter openedUnder(List<Integer> spis) {
+    return association(XFRM_IN, XFRM_KEY_SPI).amongSpis(spis);
+  }
+
+  /** Its route leads into an IPsec association with this request id. */
+  public RuleWriter toBeSealedBy(int requestId) {
+    return association(XFRM_OUT, XFRM_KEY_REQID).compare(CMP_EQ, hostOrder(requestId));
+  }
+
+  /** Its source lies in this prefix. */
+  public RuleWriter from(IpPrefix prefix) {
+    return family(prefix.isIpv6()).within(Field.source(prefix.isIpv6()), prefix, List.of());
+  }
+
+  /** Its source is one of these addresses: at least one, and all of one family. */
+  public RuleWriter from(List<InetAddress> addresses) {
+    boolean ipv6 = addresses.getFirst() instanceof Inet6Address;
+    return family(ipv6).oneOf(Field.source(ipv6), addresses);
+  }
+
+  /** An address is one of these: at least one, and all of the field's family. */
+  public RuleWriter oneOf(Field address, List<InetAddress> addresses) {
+    expressions.load(List.of(address));
+    return among(address.type(), addresses.stream().map(InetAddress::getAddress).toList());
+  }
+
+  /** Its destination is this. */
+  public RuleWriter to(InetAddress address) {
+    boolean ipv6 = address instanceof Inet6Address;
+    return family(ipv6)
+        .numbers("payload", REG, NETWORK_HEADER, destinationAt(ipv6), ipv6 ? 16 : 4)
+        .compare(CMP_EQ, address.getAddress());
+  }
+
+  /** Its destination lies in this prefix. */
+  public RuleWriter to(IpPrefix prefix) {
+    return family(prefix.isIpv6()).within(Field.destination(prefix.isIpv6()), prefix, List.of());
+  }
+
+  /** Its source is an address of this host. */
+  public RuleWriter fromHost() {
+    return numbers("fib", REG, FIB_RESULT_ADDRTYPE, FIB_SADDR)
+        .compare(CMP_EQ, hostOrder(RTN_LOCAL));
+  }
+
+  /** Its destination is an address of this host. */
+  public RuleWriter toHost() {
+    return numbers("fib", REG, FIB_RESULT_ADDRTYPE, FIB_DADDR)
+        .compare(CMP_EQ, hostOrder(RTN_LOCAL));
+  }
+
+  /** Its connection has had destination NAT. */
+  public RuleWriter afterDnat() {
+    numbers("ct", REG, CT_STATUS);
+    expressions.bitwise(REG, hostOrder(IPS_DST_NAT), hostOrder(0));
+    return compare(CMP_NEQ, hostOrder(0));
+  }
+
+  /** It goes to the initiator of its connection. */
+  public RuleWriter reply() {
+    return numbers("ct", REG, CT_DIRECTION).compare(CMP_EQ, octet(CT_REPLY));
+  }
+
+  /** It is about a connection that is known, as an ICMP error is. */
+  public RuleWriter related() {
+    return numbers("ct", REG, CT_STATE).compare(CMP_EQ, hostOrder(CT_RELATED));
+  }
+
+  /** Connection tracking cannot assign it to a connection. */
+  public RuleWriter invalid() {
+    return numbers("ct", REG, CT_STATE).compare(CMP_EQ, hostOrder(CT_INVALID));
+  }
+
+  /** The route to its source does not use its input device. For the prerouting hook. */
+  public RuleWriter failsReversePath() {
+    return numbers("fib", REG, FIB_RESULT_OIF, FIB_SADDR_IIF).compare(CMP_EQ, hostOrder(0));
+  }
+
+  /** Matches at random, for {@code share} of {@code scale} packets. */
+  public RuleWriter byChance(int share, int scale) {
+    // "Less than" compares octet by octet, which is right for the network's order only.
+    return numbers("numgen", REG, scale, NG_RANDOM, 0)
+        .numbers("byteorder", REG, REG, BYTEORDER_HTON, Integer.BYTES, Integer.BYTES)
+        .compare(CMP_LT, networkOrder(share));
+  }
+
+  /** Adds it to a {@link TableChange#counter}, if the conditions so far hold. */
+  public RuleWriter count(String counter) {
+    return expression(
+        "objref",
+        () -> rule.attributeBe32(1, TableChange.OBJECT_COUNTER).attributeString(2, counter));
+  }
+
+  /** Gives it this source, if the conditions so far hold and it is of that family. */
+  public RuleWriter setSource(InetAddress address) {
+    boolean ipv6 = address instanceof Inet6Address;
+    return family(ipv6).set(NETWORK_HEADER, sourceAt(ipv6), address.getAddress(), !ipv6);
+  }
+
+  /** Gives it this destination; the conditions so far must say that it is UDP of that family. */
+  public RuleWriter setUdpDestination(InetSocketAddress to) {
+    boolean ipv6 = to.getAddress() instanceof Inet6Address;
+    return set(NETWORK_HEADER, destinationAt(ipv6), to.getAddress().getAddress(), !ipv6)
+        .set(TRANSPORT_HEADER, 2, port(to.getPort()), false);
+  }
+
+  /** Rewrites the destination port; the conditions so far must say that it is UDP. */
+  public RuleWriter setUdpPort(int port) {
+    return set(TRANSPORT_HEADER, 2, port(port), false);
+  }
+
+  /** Rewrites the source port; the conditions so far must say that it is UDP. */
+  public RuleWriter setUdpSourcePort(int port) {
+    return set(TRANSPORT_HEADER, 0, port(port), false);
+  }
+
+  /** Sets the conntrack zone; the chain must run before connection tracking. */
+  public RuleWriter setConntrackZone(int zone) {
+    expressions.immediate(
+        ByteBuffer.allocate(Short.BYTES)
+            .order(ByteOrder.nativeOrder())
+            .putShort((short) zone)
+            .array());
+    return expression("ct", () -> rule.attributeBe32(2, CT_ZONE).attributeBe32(4, REG));
+  }
+
+  /** Ends the rule by translating the destination port of an IPv4 connection. */
+  public void dnatToPort(int port) {
+    expressions.immediate(port(port));
+    expression(
+        "nat",
+        () -> rule.attributeBe32(1, NAT_DNAT).attributeBe32(2, NFPROTO_IPV4).attributeBe32(5, REG));
+    end();
+  }
+
+  /** Ends the rule by translating the source to an address of the output device. */
+  public void masquerade() {
+    numbers("masq");
+    end();
+  }
+
+  /** Like {@link #masquerade}, with a random source port for each connection. */
+  public void masqueradeFullyRandom() {
+    numbers("masq", NAT_RANDOM_FULLY);
+    end();
+  }
+
+  /** Adds a comment of under 128 ASCII characters, which nft(8) shows. */
+  public RuleWriter comment(String text) {
+    comment = text;
+    return this;
+  }
+
+  /** Continues with a statement of load balancing. */
+  public NatWriter nat() {
+    return new NatWriter(this, sink, rule, expressions);
+  }
+
+  /** Ends the rule without a verdict. */
+  public void end() {
+    int userData = rule.end(start).begin(USERDATA);
+    if (comment.isEmpty()) {
+      rule.u8(LABEL).u8(0);
+    } else {
+      rule.u8(0).u8(comment.length() + 1).bytes(ascii(comment)).u8(0);
+    }
+    sink.append(chain, new Ruleset.Rule(rule.end(userData), sets, comment));
+  }
+
+  /** Passes it to an NFQUEUE, or accepts it if that has no reader. */
+  public void queue(int number) {
+    expression("queue", () -> rule.attributeBe16(1, number).attributeBe16(3, QUEUE_BYPASS)).end();
+  }
+
+  /** Returns to the calling chain. */
+  public void leave() {
+    verdict(() -> rule.attributeBe32(1, RETURN));
+  }
+
+  /** Lets it pass this table. */
+  public void accept() {
+    verdict(() -> rule.attributeBe32(1, ACCEPT));
+  }
+
+  /** The same with a {@link #comment}. */
+  public void accept(String comment) {
+    comment(comment).accept();
+  }
+
+  /** Jumps to another chain, and continues here if that has no verdict. */
+  public void jump(String chain) {
+    verdict(() -> rule.attributeBe32(1, JUMP).attributeString(2, chain));
+  }
+
+  /** Drops it. */
+  public void drop() {
+    verdict(() -> rule.attributeBe32(1, DROP));
+  }
+
+  /** The same with a {@link #comment}. */
+  public void drop(String comment) {
+    comment(comment).drop();
+  }
+
+  private RuleWriter association(int direction, int key) {
+    return expression(
+        "xfrm", () -> rule.attributeBe32(1, REG).attributeBe32(2, key).attributeU8(3, direction));
+  }
+
+  private static int sourceAt(boolean ipv6) {
+    return ipv6 ? 8 : 12;
+  }
+
+  private static int destinationAt(boolean ipv6) {
+    return ipv6 ? 24 : 16;
+  }
+
+  /** Writes into a header, and updates the checksums; one of UDP that is 0, for none, stays so. */
+  private RuleWriter set(int header, int offset, byte[] value, boolean inIpv4Header) {
+    expressions.immediate(value);
+    return expression(
+        "payload",
+        () -> {
+          rule.attributeBe32(2, header).attributeBe32(3, offset).attributeBe32(4, value.length);
+          rule.attributeBe32(5, REG).attributeBe32(8, L4CSUM_PSEUDOHDR);
+          if (inIpv4Header) {
+            rule.attributeBe32(6, CSUM_INET).attributeBe32(7, IPV4_CHECKSUM_OFFSET);
+          }
+        });
+  }
+
+  private RuleWriter amongSpis(List<Integer> spis) {
+    return among(TYPE_INTEGER, spis.stream().map(RuleWriter::networkOrder).toList());
+  }
+
+  private RuleWriter among(int keyType, List<byte[]> keys) {
+    int set = sink.nextAnonymousSet++;
+    sets.add(
+        new Ruleset.AnonymousSet(
+            set,
+            keyType,
+            keys.stream().map(key -> SetElement.of(TableChange.SET_NAME, key)).toList()));
+    return expression(
+        "lookup",
+        () ->
+            rule.attributeString(1, TableChange.SET_NAME)
+                .attributeBe32(2, REG)
+                .attributeBe32(4, set));
+  }
+
+  private RuleWriter compare(int operation, byte[] value) {
+    expressions.compare(operation, value);
+    return this;
+  }
+
+  private void verdict(Runnable code) {
+    expressions.verdict(code);
+    end();
+  }
+
+  private RuleWriter numbers(String name, int... values) {
+    expressions.numbers(name, values);
+    return this;
+  }
+
+  private RuleWriter expression(String name, Runnable data) {
+    expressions.add(name, data);
+    return this;
+  }
+
+  private static byte[] encode(Field field, int value) {
+    return field.bytes() == Integer.BYTES
+        ? hostOrder(value)
+        : field.bytes() == 1 ? octet(value) : port(value);
+  }
+
+  private static byte[] ascii(String text) {
+    return text.getBytes(StandardCharsets.US_ASCII);
+  }
+
+  private static byte[] octet(int value) {
+    return new byte[] {(byte) value};
+  }
+
+  private static byte[] port(int value) {
+    return ByteBuffer.allocate(Short.BYTES).putShort((short) value).array();
+  }
+
+  private static byte[] networkOrder(int value) {
+    return ByteBuffer.allocate(Integer.BYTES).putInt(value).array();
+  }
+
+  /** Numbers as the kernel stores marks and interface indexes. */
+  public static byte[] hostOrder(int... values) {
+    ByteBuffer bytes =
+        ByteBuffer.allocate(values.length * Integer.BYTES).order(ByteOrder.nativeOrder());
+    bytes.asIntBuffer().put(values);
+    return bytes.array();
+  }
+}

@@ -1,0 +1,138 @@
+package io.weft.linux.nftables;
+
+import io.weft.linux.netlink.MessageWriter;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The chains, sets and counters that a table should have. */
+public final class Ruleset extends RuleSink {
+  public record Hook(int number, int priority, String type) {}
+
+  /** A constant set that is deleted with its rule. */
+  record AnonymousSet(int id, int keyType, List<SetElement> keys) {}
+
+  /** An encoded rule. */
+  public static final class Rule {
+    final MessageWriter message;
+    final List<AnonymousSet> sets;
+    private final String comment;
+
+    /** For comparison; sending the message changes its header. */
+    private final byte[] encoded;
+
+    Rule(MessageWriter message, List<AnonymousSet> sets, String comment) {
+      this.message = message;
+      this.sets = List.copyOf(sets);
+      this.comment = comment;
+      encoded = message.finish(0);
+    }
+
+    public String comment() {
+      return comment;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Rule rule
+          && Arrays.equals(encoded, rule.encoded)
+          && sets.equals(rule.sets);
+    }
+
+    @Override
+    public int hashCode() {
+      return Arrays.hashCode(encoded);
+    }
+  }
+
+  record Chain(@Nullable Hook hook, List<Rule> rules) {
+    Chain(@Nullable Hook hook) {
+      this(hook, new ArrayList<>());
+    }
+  }
+
+  final Map<String, Chain> chains = new LinkedHashMap<>();
+  final Map<String, NamedSet> sets = new LinkedHashMap<>();
+  final Set<String> counters = new LinkedHashSet<>();
+  private final Table table;
+
+  public Ruleset(Table table) {
+    this.table = table;
+  }
+
+  /** Adds a regular chain, and returns whether it is new. */
+  public boolean chain(String name) {
+    return chains.putIfAbsent(name, new Chain(null)) == null;
+  }
+
+  /** Adds a base chain. A name must always come with the same hook and priority. */
+  public void chain(String name, int hook, int priority) {
+    chains.putIfAbsent(name, new Chain(new Hook(hook, priority, "filter")));
+  }
+
+  /** Adds a base chain that sees the first packet of each connection. */
+  public void natChain(String name, int hook, int priority) {
+    chains.putIfAbsent(name, new Chain(new Hook(hook, priority, "nat")));
+  }
+
+  /** Adds an output chain after which a readdressed packet is routed again. */
+  public void routingChain(String name, int priority) {
+    chains.putIfAbsent(name, new Chain(new Hook(TableChange.OUTPUT, priority, "route")));
+  }
+
+  /** Adds a finished part, whose rules need not be encoded again. */
+  public void include(Ruleset part) {
+    if (part.nextAnonymousSet != FIRST_ANONYMOUS_SET) {
+      throw new IllegalArgumentException("a part must use named sets");
+    }
+    chains.putAll(part.chains);
+    sets.putAll(part.sets);
+    counters.addAll(part.counters);
+  }
+
+  /** Adds a counter, and returns its name. */
+  public String counter(String name) {
+    counters.add(name);
+    return name;
+  }
+
+  /** Begins a rule, adding its chain if need be. */
+  public RuleWriter rule(String chain) {
+    chain(chain);
+    return new RuleWriter(this, chain);
+  }
+
+  @Override
+  public Table table() {
+    return table;
+  }
+
+  @Override
+  public void declare(NamedSet set) {
+    sets.putIfAbsent(set.name(), set);
+  }
+
+  @Override
+  void append(String name, Rule rule) {
+    Objects.requireNonNull(chains.get(name)).rules().add(rule);
+  }
+
+  /** How the kernel lists it, once installed. */
+  public TableListing listing() {
+    Map<String, TableListing.Chain> listed = new HashMap<>();
+    chains.forEach(
+        (name, chain) ->
+            listed.put(
+                name,
+                new TableListing.Chain(
+                    chain.hook(), chain.rules().stream().map(Rule::comment).toList())));
+    return new TableListing(true, listed, sets.keySet(), counters);
+  }
+}

@@ -1,0 +1,338 @@
+package io.weft.linux.nftables;
+
+import io.weft.linux.ffi.Errno;
+import io.weft.linux.ffi.LibcException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps one table equal to a {@link Ruleset}. It sends only the chains and elements that differ. On
+ * first use, after a failure and after drift, it rewrites the table in place.
+ */
+public final class TableReconciler {
+  private static final Logger LOG = LoggerFactory.getLogger(TableReconciler.class);
+
+  private final Nftables nftables;
+  private final Table table;
+  private final boolean owned;
+  private final Ruleset absent;
+  private final SetContents noElements = new SetContents();
+  private Ruleset rendered;
+  private @Nullable Object renderedFrom;
+  private boolean damaged;
+
+  /** Null while the kernel's state is unknown. */
+  private @Nullable Ruleset applied;
+
+  public TableReconciler(Nftables nftables, Table table) {
+    this(nftables, table, false);
+  }
+
+  /** See {@link Nftables#commit} for {@code owned}. */
+  public TableReconciler(Nftables nftables, Table table, boolean owned) {
+    this.nftables = nftables;
+    this.table = table;
+    this.owned = owned;
+    absent = new Ruleset(table);
+    rendered = absent;
+  }
+
+  /** Deletes the table if it exists. */
+  public void remove() {
+    apply(absent);
+  }
+
+  /**
+   * Applies rules that depend only on an immutable {@code input}, and renders them when it changes.
+   */
+  public boolean apply(Object input, Consumer<Ruleset> render) {
+    if (!input.equals(renderedFrom)) {
+      Ruleset rules = new Ruleset(table);
+      render.accept(rules);
+      rendered = rules;
+      renderedFrom = input;
+    }
+    return apply(rendered);
+  }
+
+  public boolean apply(Ruleset desired) {
+    return apply(desired, noElements, Map.of());
+  }
+
+  /**
+   * Applies a ruleset; one without chains deletes the table. Sets that it does not use are ignored.
+   *
+   * @param changes what has changed in {@code contents} since the last call, even if that failed
+   * @return whether it repaired someone else's change
+   */
+  public boolean apply(Ruleset desired, SetContents contents, Map<SetElement, Boolean> changes) {
+    try {
+      return reconcile(desired, contents, changes);
+    } catch (LibcException e) {
+      if (e.errno() == Errno.EPROTONOSUPPORT && desired.chains.isEmpty()) {
+        return false; // a kernel without netfilter has no tables
+      }
+      throw e;
+    }
+  }
+
+  private boolean reconcile(
+      Ruleset desired, SetContents contents, Map<SetElement, Boolean> changes) {
+    Ruleset before = applied;
+    applied = null;
+    Nftables.Drift drift = owned ? Nftables.Drift.NONE : nftables.takeDrift(table);
+    if (before != null) {
+      // A dump can skip elements while the kernel resizes a set, so a mismatch is checked again.
+      damaged =
+          drift == Nftables.Drift.MODIFIED
+              || (drift == Nftables.Drift.UNKNOWN
+                  && Stream.of(before, before)
+                      .noneMatch(rules -> isInstalled(rules, contents, changes)));
+    }
+    if (desired.chains.isEmpty()) {
+      if ((before == null || damaged)
+          ? nftables.list(table).isPresent()
+          : !before.chains.isEmpty()) {
+        commit(List.of(TableEditor::delete));
+      }
+    } else if (before == null || damaged) {
+      rewrite(desired, contents);
+    } else {
+      update(before, desired, contents, changes, new ArrayList<>());
+    }
+    applied = desired;
+    boolean repaired = damaged && !desired.chains.isEmpty();
+    damaged = false;
+    return repaired;
+  }
+
+  /**
+   * Applies tables that share their elements, in order. It tries them all, since one that was
+   * skipped would miss the changes.
+   */
+  public static boolean applyAll(
+      List<Map.Entry<TableReconciler, Ruleset>> tables, SetContents contents) {
+    Map<SetElement, Boolean> changes = contents.takeChanges();
+    boolean repaired = false;
+    RuntimeException failure = null;
+    for (var table : tables) {
+      try {
+        repaired |= table.getKey().apply(table.getValue(), contents, changes);
+      } catch (RuntimeException e) {
+        failure = e;
+      }
+    }
+    if (failure != null) {
+      throw failure;
+    }
+    return repaired;
+  }
+
+  private boolean isInstalled(
+      Ruleset rules, SetContents contents, Map<SetElement, Boolean> pending) {
+    Optional<TableListing> found = nftables.list(table);
+    if (found.isEmpty() || !found.get().equals(rules.listing())) {
+      return found.isEmpty() && rules.chains.isEmpty();
+    }
+    Set<String> managed = new HashSet<>();
+    Set<SetElement> expected = new HashSet<>();
+    for (NamedSet set : rules.sets.values()) {
+      if (set.timeoutMillis() == 0) {
+        managed.add(set.name());
+        expected.addAll(contents.of(set.name()));
+      }
+    }
+    pending.forEach(
+        (element, added) -> {
+          if (added) {
+            expected.remove(element);
+          } else if (managed.contains(element.set())) {
+            expected.add(element);
+          }
+        });
+    return expected.equals(nftables.elements(table, managed::contains));
+  }
+
+  private void rewrite(Ruleset desired, SetContents contents) {
+    TableListing found = owned ? null : nftables.list(table).orElse(null);
+    if (found != null && found.active()) {
+      try {
+        adopt(found, desired, contents);
+        return;
+      } catch (LibcException e) {
+        // An object may have the right name and the wrong type.
+        LOG.debug("event=table-not-adopted table=\"{}\" cause=\"{}\"", table, e.getMessage());
+      }
+    }
+    List<Consumer<TableEditor>> steps = new ArrayList<>();
+    if (owned || found != null) {
+      steps.add(change -> change.delete().create());
+    }
+    update(absent, desired, contents, Map.of(), steps);
+  }
+
+  /**
+   * Keeps base chains, since a packet could pass a new one before the commit and the old one after
+   * it. Counters stay too, and so do the sets that rules fill, unless they may have been tampered
+   * with.
+   */
+  private void adopt(TableListing found, Ruleset desired, SetContents contents) {
+    List<Consumer<TableEditor>> steps = new ArrayList<>();
+    steps.add(TableEditor::flush);
+    Ruleset kept = new Ruleset(table);
+    kept.counters.addAll(found.counters());
+    for (String name : found.sets()) {
+      NamedSet set = desired.sets.get(name);
+      if (set != null && set.timeoutMillis() > 0 && !damaged) {
+        kept.declare(set);
+        steps.add(change -> change.declare(set));
+      } else {
+        steps.add(change -> change.deleteSet(name));
+      }
+    }
+    found
+        .chains()
+        .forEach(
+            (name, chain) -> {
+              Ruleset.Chain wanted = desired.chains.get(name);
+              if (wanted != null && wanted.hook() != null && wanted.hook().equals(chain.hook())) {
+                kept.chains.put(name, new Ruleset.Chain(chain.hook()));
+              } else if (wanted == null || !Objects.equals(wanted.hook(), chain.hook())) {
+                steps.add(change -> change.deleteChain(name));
+              }
+            });
+    update(kept, desired, contents, Map.of(), steps);
+  }
+
+  private void update(
+      Ruleset before,
+      Ruleset desired,
+      SetContents contents,
+      Map<SetElement, Boolean> changes,
+      List<Consumer<TableEditor>> steps) {
+    if (desired.equals(before)) {
+      changeElements(before, desired, changes, steps);
+    } else {
+      create(before, desired, contents, steps);
+      changeElements(before, desired, changes, steps);
+      replaceRules(before, desired, steps);
+      deleteUnused(before, desired, steps);
+    }
+    if (!steps.isEmpty()) {
+      LOG.debug(
+          "event=table-update table=\"{}\" steps={} rules-changed={}",
+          table,
+          steps.size(),
+          !desired.equals(before));
+      commit(steps);
+    }
+  }
+
+  /** One transaction, unless it exceeds net.core.wmem_max in a user namespace. */
+  private void commit(List<Consumer<TableEditor>> steps) {
+    try {
+      nftables.commit(table, owned, change -> steps.forEach(step -> step.accept(change)));
+    } catch (LibcException e) {
+      if (e.errno() != Errno.EMSGSIZE || steps.size() == 1) {
+        throw e;
+      }
+      commit(steps.subList(0, steps.size() / 2));
+      commit(steps.subList(steps.size() / 2, steps.size()));
+    }
+  }
+
+  private static void create(
+      Ruleset before, Ruleset desired, SetContents contents, List<Consumer<TableEditor>> steps) {
+    missing(desired.counters, before.counters)
+        .forEach(name -> steps.add(change -> change.counter(name)));
+    desired.chains.forEach(
+        (name, chain) -> {
+          if (!before.chains.containsKey(name)) {
+            steps.add(change -> change.addChain(name, chain.hook()));
+          }
+        });
+    // After the chains, which a verdict map refers to.
+    for (NamedSet set : desired.sets.values()) {
+      if (!before.sets.containsKey(set.name())) {
+        steps.add(change -> change.declare(set));
+        keys(contents.of(set.name()))
+            .forEach(keys -> steps.add(change -> change.addElements(set.name(), keys)));
+      }
+    }
+  }
+
+  private static void changeElements(
+      Ruleset before,
+      Ruleset desired,
+      Map<SetElement, Boolean> changes,
+      List<Consumer<TableEditor>> steps) {
+    Map<String, List<SetElement>> added = new TreeMap<>();
+    Map<String, List<SetElement>> removed = new TreeMap<>();
+    changes.forEach(
+        (element, present) -> {
+          if (before.sets.containsKey(element.set()) && desired.sets.containsKey(element.set())) {
+            (present ? added : removed)
+                .computeIfAbsent(element.set(), _ -> new ArrayList<>())
+                .add(element);
+          }
+        });
+    removed.forEach(
+        (set, all) ->
+            keys(all).forEach(keys -> steps.add(change -> change.deleteElements(set, keys))));
+    added.forEach(
+        (set, all) ->
+            keys(all).forEach(keys -> steps.add(change -> change.addElements(set, keys))));
+  }
+
+  /** Fills new chains before any packet can reach them, in case the transaction is split. */
+  private static void replaceRules(
+      Ruleset before, Ruleset desired, List<Consumer<TableEditor>> steps) {
+    List<Consumer<TableEditor>> reachable = new ArrayList<>();
+    desired.chains.forEach(
+        (name, chain) -> {
+          Ruleset.Chain old = before.chains.get(name);
+          if (old == null && chain.hook() == null) {
+            chain.rules().forEach(rule -> steps.add(change -> change.append(name, rule)));
+          } else if (old == null || !old.equals(chain)) {
+            reachable.add(
+                change -> {
+                  change.flush(name);
+                  chain.rules().forEach(rule -> change.append(name, rule));
+                });
+          }
+        });
+    steps.addAll(reachable);
+  }
+
+  private static void deleteUnused(
+      Ruleset before, Ruleset desired, List<Consumer<TableEditor>> steps) {
+    List<String> chains = missing(before.chains.keySet(), desired.chains.keySet());
+    chains.forEach(name -> steps.add(change -> change.flush(name)));
+    chains.forEach(name -> steps.add(change -> change.deleteChain(name)));
+    missing(before.sets.keySet(), desired.sets.keySet())
+        .forEach(name -> steps.add(change -> change.deleteSet(name)));
+    missing(before.counters, desired.counters)
+        .forEach(name -> steps.add(change -> change.deleteCounter(name)));
+  }
+
+  private static List<String> missing(Set<String> names, Set<String> from) {
+    return names.stream().filter(name -> !from.contains(name)).toList();
+  }
+
+  private static Stream<List<SetElement>> keys(Collection<SetElement> elements) {
+    return elements.stream().gather(Gatherers.windowFixed(TableChange.MAX_ELEMENTS_A_MESSAGE));
+  }
+}

@@ -1,0 +1,10 @@
+package io.weft.node.cli.common;
+
+/** The values of {@code -o}. */
+public enum OutputFormat {
+  table,
+  /** One JSON object in one line. */
+  json,
+  /** The same object as YAML. */
+  yaml
+}

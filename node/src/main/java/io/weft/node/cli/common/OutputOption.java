@@ -1,0 +1,89 @@
+package io.weft.node.cli.common;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
+import io.weft.node.api.Json;
+import io.weft.overlay.input.InputText;
+import java.io.PrintWriter;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The {@code -o} flag, and printing in the format that it selects. */
+public final class OutputOption {
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FORMAT",
+      description = "Output format: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+  private OutputFormat format = OutputFormat.table;
+
+  @Spec(Spec.Target.MIXEE)
+  private @Nullable CommandSpec spec;
+
+  public OutputFormat format() {
+    return format;
+  }
+
+  /** Whether the output is human-readable. */
+  public boolean isForPeople() {
+    return format == OutputFormat.table;
+  }
+
+  public PrintWriter out() {
+    if (spec == null) {
+      throw new IllegalStateException("used outside a command");
+    }
+    return spec.commandLine().getOut();
+  }
+
+  public PrintWriter err() {
+    if (spec == null) {
+      throw new IllegalStateException("used outside a command");
+    }
+    return spec.commandLine().getErr();
+  }
+
+  /** Prints a warning on standard error. */
+  public void note(String text) {
+    err().println("weft: " + InputText.excerpt(text));
+  }
+
+  /** Prints a response; {@code text} supplies its human-readable form. */
+  public void print(Object answer, Supplier<String> text) {
+    PrintWriter out = out();
+    switch (format) {
+      case table -> out.print(text.get());
+      case json -> out.println(Json.line(answer));
+      case yaml -> out.print(yaml(answer));
+    }
+    out.flush();
+  }
+
+  public static String yaml(Object answer) {
+    YAMLFactory factory =
+        YAMLFactory.builder()
+            .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
+            .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
+            .stringQuotingChecker(new YamlQuoting())
+            .build();
+    try {
+      return new ObjectMapper(factory).writeValueAsString(answer);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("cannot serialize as YAML", e);
+    }
+  }
+
+  /** Prints one item of a stream: a line of text or JSON, or a YAML document. */
+  public void printItem(Object item, String line) {
+    switch (format()) {
+      case table -> out().println(line);
+      case json -> out().println(Json.line(item));
+      case yaml -> out().print("---\n" + yaml(item));
+    }
+    out().flush();
+  }
+}

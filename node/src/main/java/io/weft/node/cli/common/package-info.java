@@ -1,0 +1,5 @@
+/** Options, converters and base classes that commands share. */
+@NullMarked
+package io.weft.node.cli.common;
+
+import org.jspecify.annotations.NullMarked;

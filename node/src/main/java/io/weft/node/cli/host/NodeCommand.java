@@ -1,0 +1,173 @@
+package io.weft.node.cli.host;
+
+import io.weft.node.api.ApiClient;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.view.MemberView;
+import io.weft.node.api.view.MembershipView;
+import io.weft.node.api.view.RemovedView;
+import io.weft.node.api.view.RevokedView;
+import io.weft.node.bootstrap.HostBootstrap;
+import io.weft.node.cli.common.AgentCall;
+import io.weft.node.cli.common.CommandGroup;
+import io.weft.node.cli.common.ConfigOption;
+import io.weft.node.cli.common.ExitCodes;
+import io.weft.node.cli.common.OutputOption;
+import io.weft.node.cli.common.RotationWait;
+import io.weft.node.cli.common.SocketOption;
+import io.weft.node.resource.keys.PendingRotationsView;
+import io.weft.node.table.Listings;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "node",
+    aliases = {"nodes", "host", "hosts"},
+    description = "Manage hosts.",
+    subcommands = {NodeCommand.Remove.class, NodeCommand.Revoke.class, NodeCommand.Adopt.class},
+    footer = {"", "Examples:", "  weft node remove h3", "  weft node revoke 3f2a91c07be4"})
+public final class NodeCommand extends CommandGroup {
+  @Command(
+      name = "remove",
+      description = {
+        "Remove a failed host that will not return. Run this on a voter.",
+        "Its address blocks are fenced and become free after the quarantine, its endpoints are"
+            + " removed,",
+        "and it is no longer a voter. If it does return, it keeps the blocks that were not"
+            + " reassigned",
+        "and detaches its other endpoints."
+      },
+      footer = {"", "Example:", "  weft node remove h3"})
+  static final class Remove extends AgentCall<RemovedView> {
+    @Parameters(
+        paramLabel = "HOST",
+        description = "Host name, or at least 8 characters of its ID from 'weft members'.")
+    private String node = "";
+
+    @Override
+    protected RemovedView ask(ApiClient client) {
+      return client.removeNode(node);
+    }
+
+    @Override
+    protected String text(RemovedView removed) {
+      return "node %s (%s) is removed; address blocks fenced: %d, free after %d s%n"
+          .formatted(
+              Listings.shortId(removed.node()),
+              removed.name(),
+              removed.fencedBlocks(),
+              removed.freeAfterMillis() / 1000);
+    }
+  }
+
+  @Command(
+      name = "revoke",
+      description = {
+        "Permanently revoke a host. Run this on a voter.",
+        "All hosts reject its identity and close its links and tunnels. Its address blocks are"
+            + " fenced",
+        "and it is no longer a voter. It can rejoin only as a new host, with a new token.",
+        "Then rotates the gossip key and, if the host may have held its key, the CA."
+      },
+      footer = {"", "Example:", "  weft node revoke 3f2a91c07be4"})
+  static final class Revoke implements Callable<Integer> {
+    @Mixin private final SocketOption socket = new SocketOption();
+    @Mixin private final OutputOption output = new OutputOption();
+    @Mixin private final RotationWait wait = new RotationWait();
+
+    @Parameters(
+        paramLabel = "ID",
+        description = "Host name, or at least 8 characters of its ID from 'weft members'.")
+    private String node = "";
+
+    @Override
+    public Integer call() throws InterruptedException {
+      ApiClient client = socket.client();
+      RevokedView revoked = client.revokeNode(node);
+      String rotated =
+          wait.isOff()
+              ? "keys are being rotated; check progress with 'weft keys'"
+              : awaitRotations(client, revoked.node());
+      output.print(
+          revoked,
+          () ->
+              "node %s (%s) is revoked; address blocks fenced: %d%n%s%n"
+                  .formatted(
+                      Listings.shortId(revoked.node()),
+                      revoked.name(),
+                      revoked.fencedBlocks(),
+                      rotated));
+      return ExitCodes.DONE;
+    }
+
+    private String awaitRotations(ApiClient client, String id) throws InterruptedException {
+      try {
+        return pollRotations(client, id);
+      } catch (ApiException e) { // the revocation itself has succeeded
+        output.note(
+            e.kind() == ErrorKind.NOT_FOUND_OR_FALSE
+                ? "this agent is too old to rotate keys itself: run 'weft ca rotate', then 'weft keys rotate --gossip'"
+                : e.line());
+        return "keys have not been rotated yet";
+      }
+    }
+
+    private String pollRotations(ApiClient client, String id) throws InterruptedException {
+      PendingRotationsView pending = pending(client);
+      boolean ca = pending.ca();
+      if (!ca) { // a CA rotation invalidates all tokens
+        client.tokens().tokens().stream()
+            .filter(token -> token.state().equals("valid") && token.usedBy().contains(id))
+            .forEach(
+                token ->
+                    output.note(
+                        "the host's join token is still valid: run 'weft token revoke %s'"
+                            .formatted(token.id())));
+      }
+      while (pending.gossip() || (pending.ca() && pending.blocker() == null)) {
+        wait.pause("the host is revoked, but its keys are still in use");
+        pending = pending(client);
+      }
+      if (pending.ca()) {
+        output.note("the CA rotation is postponed: " + pending.blocker());
+      }
+      return ca && !pending.ca()
+          ? "rotated the CA and the gossip key; earlier tokens and backups are invalid, so run 'weft registry backup'"
+              + "\nhosts with a new certificate (revoke any that you do not know): "
+              + client.members().members().stream()
+                  .filter(m -> !m.id().equals(id) && !m.state().equals("left"))
+                  .map(MemberView::name)
+                  .sorted()
+                  .collect(Collectors.joining(", "))
+          : "rotated the gossip key";
+    }
+
+    private static PendingRotationsView pending(ApiClient client) {
+      return client.get("/v1/keys/pending", PendingRotationsView.class);
+    }
+  }
+
+  @Command(
+      name = "adopt",
+      description = {
+        "Let a copied data directory replace its original. Run this with the agent stopped.",
+        "Use it only if the original is permanently down: otherwise both can assign the same addresses.",
+        "A directory that was copied after a clean stop needs no adoption."
+      },
+      footer = {"", "Example:", "  weft node adopt"})
+  static final class Adopt implements Callable<Integer> {
+    @Mixin private final ConfigOption config = new ConfigOption();
+    @Mixin private final OutputOption output = new OutputOption();
+
+    @Override
+    public Integer call() throws IOException {
+      MembershipView adopted = HostBootstrap.adopt(config.file(), config.overrides());
+      output.print(adopted, () -> JoinCommand.text(adopted, "will run on this machine in"));
+      return ExitCodes.DONE;
+    }
+  }
+}

@@ -1,0 +1,180 @@
+package io.weft.node.cli.policies;
+
+import io.weft.linux.ip.IpPrefix;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.view.PolicyRuleView;
+import io.weft.node.api.view.PolicyView;
+import io.weft.node.resource.policies.PolicyViews;
+import io.weft.overlay.input.InputException;
+import io.weft.overlay.input.YamlDocument;
+import io.weft.overlay.input.YamlNode;
+import io.weft.overlay.input.YamlNode.Mapping;
+import io.weft.overlay.input.YamlNode.Scalar;
+import io.weft.overlay.input.YamlNode.Sequence;
+import io.weft.overlay.policy.NetworkPolicyReader;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.policies.PolicyCommands;
+import io.weft.vxlan.desired.PortRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses Weft and Kubernetes policies strictly: a misspelled, duplicate or empty key could allow
+ * more than intended.
+ */
+final class PolicyFile {
+
+  private static final String KEYS = "name, network, select and allow";
+  private static final String RULES =
+      "'allow' must be a list of rules, like [{from: {app: web}, ports: [tcp/80]}]";
+
+  private PolicyFile() {}
+
+  /**
+   * The policies in a file's text.
+   *
+   * @param network overrides each policy's network or namespace
+   * @param skipped receives the kind of each Kubernetes object that is not a policy
+   * @throws ApiException of kind USAGE with the file, the line and what is wrong there
+   */
+  static List<PolicyView> parse(
+      String file, String text, @Nullable String network, Consumer<String> skipped) {
+    try {
+      YamlDocument document = YamlDocument.parseAll(text);
+      if (!document.duplicates().isEmpty()) {
+        YamlDocument.Duplicate first = document.duplicates().getFirst();
+        throw new InputException(first.line(), first.message());
+      }
+      NetworkPolicyReader kubernetes = new NetworkPolicyReader(network, skipped);
+      List<PolicyView> policies = new ArrayList<>();
+      for (YamlNode root : ((Sequence) document.root()).items()) {
+        for (Policy policy :
+            NetworkPolicyReader.isManifest(root)
+                ? kubernetes.read(root)
+                : List.of(PolicyViews.policy(policy(root, network)))) {
+          Optional<String> defect = PolicyCommands.defect(policy);
+          if (defect.isPresent()) {
+            throw new InputException(root.line(), defect.get());
+          }
+          policies.add(PolicyViews.view(policy));
+        }
+      }
+      return policies;
+    } catch (InputException e) {
+      throw new ApiException(ErrorKind.USAGE, file + ":" + e.line() + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static PolicyView policy(YamlNode root, @Nullable String override) {
+    String name = null;
+    String network = null;
+    SortedMap<String, String> select = null;
+    List<PolicyRuleView> allow = List.of();
+    for (YamlNode.Entry entry :
+        expect(root, Mapping.class, "a policy has the keys " + KEYS).entries()) {
+      switch (entry.key()) {
+        case "name" -> name = value(entry, "name: db").text();
+        case "network" -> network = value(entry, "network: blue").text();
+        case "select" -> select = labels(entry);
+        case "allow" ->
+            allow =
+                expect(entry.value(), Sequence.class, RULES).items().stream()
+                    .map(PolicyFile::rule)
+                    .toList();
+        default -> throw unknownKey(entry, "a policy has " + KEYS);
+      }
+    }
+    return new PolicyView(
+        given(name, root, "name: db"),
+        given(override != null ? override : network, root, "network: blue"),
+        given(select, root, "select: {app: db}"),
+        allow);
+  }
+
+  private static PolicyRuleView rule(YamlNode node) {
+    SortedMap<String, String> from = null;
+    String cidr = null;
+    List<String> ports = null;
+    for (YamlNode.Entry entry : expect(node, Mapping.class, RULES).entries()) {
+      switch (entry.key()) {
+        case "from" -> from = labels(entry);
+        case "cidr" -> cidr = canonical(value(entry, "cidr: 10.32.9.0/24"), IpPrefix::parseSubnet);
+        case "ports" -> ports = ports(entry.value());
+        default -> throw unknownKey(entry, "a rule has from or cidr, and ports");
+      }
+      if (from != null && cidr != null) {
+        throw new InputException(
+            entry.line(), "a rule has 'from' or 'cidr', not both: split it into two rules");
+      }
+    }
+    return new PolicyRuleView(from, cidr, ports);
+  }
+
+  private static List<String> ports(YamlNode node) {
+    String shape = "'ports' must be a list like [tcp/80, icmp]; omit it to allow all ports";
+    List<YamlNode> items = expect(node, Sequence.class, shape).items();
+    if (items.isEmpty()) {
+      throw new InputException(node.line(), shape);
+    }
+    return items.stream()
+        .map(item -> canonical(expect(item, Scalar.class, shape), PortRange::parse))
+        .toList();
+  }
+
+  private static SortedMap<String, String> labels(YamlNode.Entry selector) {
+    String shape =
+        "'"
+            + selector.key()
+            + "' must be labels like {app: web}, or {} for all endpoints; put addresses under a rule's"
+            + " 'cidr'";
+    SortedMap<String, String> labels = new TreeMap<>();
+    for (YamlNode.Entry label : expect(selector.value(), Mapping.class, shape).entries()) {
+      if (label.key().equals("cidr")) {
+        throw new InputException(
+            label.line(), "'cidr' is not a label: use it instead of the rule's 'from'");
+      }
+      labels.put(label.key(), value(label, selector.key() + ": {app: web}").text());
+    }
+    return labels;
+  }
+
+  private static Scalar value(YamlNode.Entry entry, String example) {
+    return expect(
+        entry.value(),
+        Scalar.class,
+        "'" + entry.key() + "' needs one literal value, as in '" + example + "'");
+  }
+
+  private static String canonical(Scalar scalar, Function<String, Object> parser) {
+    try {
+      return parser.apply(scalar.text()).toString();
+    } catch (IllegalArgumentException e) {
+      throw new InputException(scalar.line(), String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static <T extends YamlNode> T expect(YamlNode node, Class<T> type, String otherwise) {
+    if (!type.isInstance(node)) {
+      throw new InputException(node.line(), otherwise);
+    }
+    return type.cast(node);
+  }
+
+  private static InputException unknownKey(YamlNode.Entry entry, String known) {
+    return new InputException(entry.line(), "unknown key '" + entry.key() + "': " + known);
+  }
+
+  private static <T> T given(@Nullable T value, YamlNode root, String example) {
+    if (value == null) {
+      throw new InputException(root.line(), "a key is missing: add a line like '" + example + "'");
+    }
+    return value;
+  }
+}

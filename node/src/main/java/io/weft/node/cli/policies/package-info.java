@@ -1,0 +1,5 @@
+/** Commands for network policies and flows. */
+@NullMarked
+package io.weft.node.cli.policies;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,154 @@
+package io.weft.node.cli.services;
+
+import io.weft.node.api.ApiClient;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.view.BackendRequest;
+import io.weft.node.api.view.BackendView;
+import io.weft.node.api.view.ServiceView;
+import io.weft.node.cli.common.AgentCall;
+import io.weft.node.cli.common.DurationConverter;
+import io.weft.node.cli.common.ExitCodes;
+import io.weft.node.table.Table;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code weft service backends|drain|undrain|weight}. */
+final class BackendCommands {
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  private BackendCommands() {}
+
+  static List<BackendView> of(ServiceView service) {
+    return Objects.requireNonNullElse(service.backends(), List.of());
+  }
+
+  /** Reads the service again while any backend is pending, up to the timeout. */
+  static ServiceView await(
+      ApiClient client, ServiceView first, Predicate<BackendView> pending, Duration timeout) {
+    long start = System.nanoTime();
+    ServiceView service = first;
+    while (of(service).stream().anyMatch(pending)
+        && Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) < 0) {
+      LockSupport.parkNanos(POLL.toNanos());
+      service = client.service(service.name());
+    }
+    return service;
+  }
+
+  private static String table(List<BackendView> backends, UnaryOperator<String> hostName) {
+    Table table = new Table("NAME", "IP", "HOST", "STATE", "WEIGHT", "ACTIVE", "CONNECTIONS");
+    for (BackendView b : backends) {
+      table.row(
+          b.name(),
+          b.ip(),
+          hostName.apply(b.host()),
+          b.state(),
+          b.weight(),
+          b.active() ? "yes" : "no",
+          b.connections());
+    }
+    return table.format();
+  }
+
+  @Command(
+      name = "backends",
+      description = "List a service's backends, as this host sees them.",
+      footer = {"", "Example:", "  weft service backends web"})
+  static final class Backends extends AgentCall<ServiceView> {
+    @Parameters(paramLabel = "SERVICE", description = "Service name.")
+    private String service = "";
+
+    @Override
+    protected ServiceView ask(ApiClient client) {
+      return client.service(service);
+    }
+
+    @Override
+    protected String text(ServiceView answer) {
+      return table(of(answer), this::host);
+    }
+  }
+
+  /** A command that changes one backend. */
+  abstract static class Change extends AgentCall<BackendView> {
+    @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
+    String service = "";
+
+    @Parameters(
+        index = "1",
+        paramLabel = "ENDPOINT",
+        description = "The backend's name, address or ID.")
+    String endpoint = "";
+
+    @Override
+    protected final String text(BackendView backend) {
+      return table(List.of(backend), this::host);
+    }
+  }
+
+  @Command(
+      name = "drain",
+      description = "Stop new connections to a backend, and wait for its open ones to end.",
+      footer = {"", "Example:", "  weft service drain web web-1"})
+  static final class Drain extends Change {
+    @Option(
+        names = "--timeout",
+        paramLabel = "TIME",
+        converter = DurationConverter.OrSeconds.class,
+        description =
+            "Exit 1 if connections remain after this time; 0 does not wait (default: 30s).")
+    private Duration timeout = Duration.ofSeconds(30);
+
+    private boolean timedOut;
+
+    @Override
+    protected BackendView ask(ApiClient client) {
+      BackendView first = client.setBackend(service, new BackendRequest(endpoint, true, null));
+      Predicate<BackendView> same = backend -> backend.id().equals(first.id());
+      Predicate<BackendView> draining = same.and(backend -> backend.state().equals("draining"));
+      List<BackendView> last = of(await(client, client.service(service), draining, timeout));
+      timedOut = !timeout.isZero() && last.stream().anyMatch(draining);
+      if (timedOut) {
+        note("the backend is still draining; run the command again to wait longer");
+      }
+      return last.stream().filter(same).findFirst().orElse(first);
+    }
+
+    @Override
+    protected int exitCode(BackendView backend) {
+      return timedOut ? ErrorKind.NOT_FOUND_OR_FALSE.exitCode() : ExitCodes.DONE;
+    }
+  }
+
+  @Command(
+      name = "undrain",
+      description = "Return a drained backend to service.",
+      footer = {"", "Example:", "  weft service undrain web web-1"})
+  static final class Undrain extends Change {
+    @Override
+    protected BackendView ask(ApiClient client) {
+      return client.setBackend(service, new BackendRequest(endpoint, false, null));
+    }
+  }
+
+  @Command(
+      name = "weight",
+      description = "Set a backend's share of new connections, overriding its weft.weight label.",
+      footer = {"", "Example:", "  weft service weight web web-1 3"})
+  static final class Weight extends Change {
+    @Parameters(index = "2", paramLabel = "WEIGHT", description = "1 to 1000.")
+    private int weight;
+
+    @Override
+    protected BackendView ask(ApiClient client) {
+      return client.setBackend(service, new BackendRequest(endpoint, null, weight));
+    }
+  }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.weft.node.lab;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,167 @@
+package io.weft.overlay.registry.codec;
+
+import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.registry.LabelSelector;
+import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyPeer;
+import io.weft.overlay.registry.proto.NetworkPolicy;
+import io.weft.vxlan.desired.IpBlock;
+import io.weft.vxlan.desired.NamedPort;
+import io.weft.vxlan.desired.PolicyDirection;
+import io.weft.vxlan.desired.PortRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Policies in commands and snapshots. One in Weft's own format uses only the fields of level 1. */
+public final class PolicyCodec {
+  private PolicyCodec() {}
+
+  public static NetworkPolicy encode(Policy policy) {
+    NetworkPolicy.Builder proto =
+        NetworkPolicy.newBuilder()
+            .setName(policy.name())
+            .setNetwork(policy.network())
+            .setSelect(policy.select().encode());
+    if (policy.kubernetes()) {
+      policy
+          .directions()
+          .forEach(
+              (direction, rules) -> {
+                NetworkPolicy.Rules.Builder list =
+                    direction == PolicyDirection.INGRESS
+                        ? proto.getIngressBuilder()
+                        : proto.getEgressBuilder();
+                rules.forEach(
+                    rule ->
+                        list.addRules(
+                            ports(rule)
+                                .addAllPeers(
+                                    rule.peers().stream().map(PolicyCodec::encode).toList())));
+              });
+      return proto.build();
+    }
+    for (Policy.Rule rule : policy.rules(PolicyDirection.INGRESS)) {
+      NetworkPolicy.Rule.Builder allow = ports(rule);
+      rule.selectors().forEach(from -> allow.setFrom(from.encode()));
+      rule.blocks().forEach(block -> allow.setCidr(ProtoValues.block(block.cidr())));
+      proto.addAllow(allow);
+    }
+    return proto.build();
+  }
+
+  private static NetworkPolicy.Peer encode(PolicyPeer peer) {
+    NetworkPolicy.Peer.Builder proto = NetworkPolicy.Peer.newBuilder();
+    switch (peer) {
+      case PolicyPeer.Endpoints e -> {
+        Optional.ofNullable(e.pods()).ifPresent(pods -> proto.setPods(pods.encode()));
+        Optional.ofNullable(e.namespaces())
+            .ifPresent(namespaces -> proto.setNamespaces(namespaces.encode()));
+      }
+      case PolicyPeer.Addresses(IpBlock block) -> {
+        proto.setCidr(ProtoValues.block(block.cidr()));
+        block.except().forEach(hole -> proto.addExcept(ProtoValues.block(hole)));
+      }
+    }
+    return proto.build();
+  }
+
+  private static NetworkPolicy.Rule.Builder ports(Policy.Rule rule) {
+    NetworkPolicy.Rule.Builder proto = NetworkPolicy.Rule.newBuilder();
+    rule.ports().forEach(range -> proto.addPorts(range.toString()));
+    rule.namedPorts()
+        .forEach(
+            port ->
+                proto
+                    .addNamedPortsBuilder()
+                    .setProtocol(port.protocol().name())
+                    .setName(port.name()));
+    return proto;
+  }
+
+  public static Policy decode(NetworkPolicy proto) throws MalformedRegistryException {
+    try {
+      Map<PolicyDirection, List<Policy.Rule>> directions = new TreeMap<>();
+      if (proto.hasIngress()) {
+        directions.put(PolicyDirection.INGRESS, rules(proto.getIngress()));
+      }
+      if (proto.hasEgress()) {
+        directions.put(PolicyDirection.EGRESS, rules(proto.getEgress()));
+      }
+      LabelSelector select = selector(proto.getSelect());
+      return directions.isEmpty()
+          ? new Policy(proto.getName(), proto.getNetwork(), select, allowed(proto))
+          : new Policy(proto.getName(), proto.getNetwork(), select, directions, true);
+    } catch (IllegalArgumentException e) {
+      throw new MalformedRegistryException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static List<Policy.Rule> allowed(NetworkPolicy proto) throws MalformedRegistryException {
+    List<Policy.Rule> rules = new ArrayList<>();
+    for (NetworkPolicy.Rule rule : proto.getAllowList()) {
+      rules.add(
+          Policy.Rule.of(
+              rule.hasFrom() ? selector(rule.getFrom()) : null,
+              rule.hasCidr() ? ProtoValues.block(rule.getCidr()) : null,
+              ranges(rule)));
+    }
+    return rules;
+  }
+
+  private static List<Policy.Rule> rules(NetworkPolicy.Rules proto)
+      throws MalformedRegistryException {
+    List<Policy.Rule> rules = new ArrayList<>();
+    for (NetworkPolicy.Rule rule : proto.getRulesList()) {
+      List<PolicyPeer> peers = new ArrayList<>();
+      for (NetworkPolicy.Peer peer : rule.getPeersList()) {
+        peers.add(peer(peer));
+      }
+      rules.add(
+          new Policy.Rule(
+              peers,
+              ranges(rule),
+              rule.getNamedPortsList().stream()
+                  .map(
+                      port ->
+                          new NamedPort(
+                              PortRange.Protocol.valueOf(port.getProtocol()), port.getName()))
+                  .toList()));
+    }
+    return rules;
+  }
+
+  private static List<PortRange> ranges(NetworkPolicy.Rule rule) {
+    return rule.getPortsList().stream().map(PortRange::parse).toList();
+  }
+
+  private static PolicyPeer peer(NetworkPolicy.Peer proto) throws MalformedRegistryException {
+    List<IpPrefix> except = new ArrayList<>();
+    for (var hole : proto.getExceptList()) {
+      except.add(ProtoValues.block(hole));
+    }
+    return PolicyPeer.of(
+        proto.hasPods() ? selector(proto.getPods()) : null,
+        proto.hasNamespaces() ? selector(proto.getNamespaces()) : null,
+        proto.hasCidr() ? new IpBlock(ProtoValues.block(proto.getCidr()), except) : null);
+  }
+
+  static LabelSelector selector(NetworkPolicy.Labels proto) {
+    SortedMap<String, String> labels = new TreeMap<>();
+    proto.getLabelsList().forEach(label -> labels.put(label.getKey(), label.getValue()));
+    return new LabelSelector(
+        labels,
+        proto.getExpressionsList().stream()
+            .map(
+                e ->
+                    new LabelSelector.Expression(
+                        e.getKey(),
+                        LabelSelector.Operator.parse(e.getOperator()),
+                        e.getValuesList()))
+            .toList());
+  }
+}

@@ -1,0 +1,133 @@
+package io.weft.overlay.registry.hosts;
+
+import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.codec.ProtoValues;
+import io.weft.overlay.registry.proto.Command;
+import io.weft.overlay.registry.state.CommandOutcome;
+import io.weft.overlay.registry.state.RegistryCommand;
+import io.weft.overlay.registry.state.RegistryData;
+import io.weft.overlay.registry.state.Requester;
+import io.weft.security.identity.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/** The commands for join tokens. */
+public final class TokenCommands {
+  private TokenCommands() {}
+
+  /** Registers a join token; its secret never enters the log. */
+  public record CreateToken(String id, Blob secretHash, long expiresAtMillis, int uses)
+      implements RegistryCommand {
+
+    @Override
+    public boolean permits(Requester from) {
+      return from.isActive();
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      return TokenRules.create(data, this);
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope
+          .getCreateTokenBuilder()
+          .setId(id)
+          .setSecretHash(ProtoValues.bytes(secretHash))
+          .setExpiresAtMillis(expiresAtMillis)
+          .setUses(uses);
+    }
+
+    @Override
+    public void announce(CommandOutcome outcome) {
+      outcome.event("token-created", id, "by request");
+    }
+
+    @Override
+    public String retryAdvice() {
+      return "the token was never shown and cannot be used, so create another";
+    }
+  }
+
+  /** A host joins by token: counts one use, once for each host, and registers the host. */
+  public record UseToken(String id, Blob secretHash, NodeId host, String hostName)
+      implements RegistryCommand {
+
+    @Override
+    public boolean permits(Requester from) {
+      return from.canSign();
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      return TokenRules.use(data, this);
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope
+          .getUseTokenBuilder()
+          .setId(id)
+          .setSecretHash(ProtoValues.bytes(secretHash))
+          .setHost(ProtoValues.node(host))
+          .setHostName(hostName);
+    }
+
+    @Override
+    public void announce(CommandOutcome outcome) {
+      outcome.event("token-used", id, "by " + hostName);
+    }
+
+    @Override
+    public String retryAdvice() {
+      return "check with 'weft events' on a member whether the token was used; a retry uses it again";
+    }
+  }
+
+  /** Invalidates a token. */
+  public record RevokeToken(String id) implements RegistryCommand {
+
+    @Override
+    public boolean permits(Requester from) {
+      return from.isActive();
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      return TokenRules.revoke(data, this);
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope.getRevokeTokenBuilder().setId(id);
+    }
+
+    @Override
+    public void announce(CommandOutcome outcome) {
+      outcome.event("token-revoked", id, "by request");
+    }
+  }
+
+  public static @Nullable RegistryCommand decode(Command envelope)
+      throws MalformedRegistryException {
+    return switch (envelope.getBodyCase()) {
+      case CREATE_TOKEN -> {
+        var c = envelope.getCreateToken();
+        yield new CreateToken(
+            c.getId(), ProtoValues.blob(c.getSecretHash()), c.getExpiresAtMillis(), c.getUses());
+      }
+      case USE_TOKEN -> {
+        var c = envelope.getUseToken();
+        yield new UseToken(
+            c.getId(),
+            ProtoValues.blob(c.getSecretHash()),
+            ProtoValues.node(c.getHost()),
+            c.getHostName());
+      }
+      case REVOKE_TOKEN -> new RevokeToken(envelope.getRevokeToken().getId());
+      default -> null;
+    };
+  }
+}

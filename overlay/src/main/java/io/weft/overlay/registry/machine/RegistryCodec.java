@@ -1,0 +1,106 @@
+package io.weft.overlay.registry.machine;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.registry.cluster.ClusterCommands;
+import io.weft.overlay.registry.codec.ProtoValues;
+import io.weft.overlay.registry.hosts.HostCommands;
+import io.weft.overlay.registry.hosts.TokenCommands;
+import io.weft.overlay.registry.keys.CaCommands;
+import io.weft.overlay.registry.keys.KeyCommands;
+import io.weft.overlay.registry.leases.LeaseCommands;
+import io.weft.overlay.registry.networks.NetworkCommands;
+import io.weft.overlay.registry.policies.PolicyCommands;
+import io.weft.overlay.registry.proto.Command;
+import io.weft.overlay.registry.services.ServiceCommands;
+import io.weft.overlay.registry.state.RegistryCommand;
+import io.weft.overlay.registry.voters.VoterCommands;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes commands for the log, each with its idempotency key. */
+public final class RegistryCodec {
+
+  /**
+   * A command and its idempotency key.
+   *
+   * @param key {@link RegistryLimits#IDEMPOTENCY_KEY_BYTES} random bytes, reused on retries
+   * @param sentAfter a log index from before the first attempt; 0 if unknown
+   */
+  public record Envelope(Blob key, long sentAfter, RegistryCommand command) {}
+
+  /** Returns null for another resource's command. */
+  private interface Decoder {
+    @Nullable RegistryCommand decode(Command envelope) throws MalformedRegistryException;
+  }
+
+  private static final List<Decoder> DECODERS =
+      List.of(
+          ClusterCommands::decode,
+          HostCommands::decode,
+          NetworkCommands::decode,
+          PolicyCommands::decode,
+          LeaseCommands::decode,
+          TokenCommands::decode,
+          VoterCommands::decode,
+          CaCommands::decode,
+          ServiceCommands::decode,
+          KeyCommands::decode);
+
+  private RegistryCodec() {}
+
+  /** The bytes of a command that is not retried for long. */
+  public static byte[] encode(byte[] idempotencyKey, RegistryCommand command) {
+    return encode(idempotencyKey, 0, command);
+  }
+
+  /** The bytes to submit, see {@link Envelope}; a retry submits the same bytes. */
+  public static byte[] encode(byte[] idempotencyKey, long sentAfter, RegistryCommand command) {
+    if (idempotencyKey.length != RegistryLimits.IDEMPOTENCY_KEY_BYTES) {
+      throw new IllegalArgumentException(
+          "an idempotency key has %d bytes, not %d"
+              .formatted(RegistryLimits.IDEMPOTENCY_KEY_BYTES, idempotencyKey.length));
+    }
+    Command.Builder envelope =
+        Command.newBuilder()
+            .setIdempotencyKey(ProtoValues.bytes(idempotencyKey))
+            .setSentAfter(sentAfter);
+    command.encode(envelope);
+    return envelope.build().toByteArray();
+  }
+
+  /** Decodes a command; arbitrary input throws only the declared exception. */
+  public static Envelope decode(byte[] bytes) throws MalformedRegistryException {
+    if (bytes.length > RegistryLimits.MAX_COMMAND_BYTES) {
+      throw new MalformedRegistryException(
+          "a command of %d bytes; at most %d are allowed"
+              .formatted(bytes.length, RegistryLimits.MAX_COMMAND_BYTES));
+    }
+    Command envelope;
+    try {
+      envelope = Command.parseFrom(bytes);
+    } catch (InvalidProtocolBufferException e) {
+      throw new MalformedRegistryException("malformed command: " + e.getMessage());
+    }
+    Blob key = ProtoValues.blob(envelope.getIdempotencyKey());
+    if (key.size() != RegistryLimits.IDEMPOTENCY_KEY_BYTES) {
+      throw new MalformedRegistryException(
+          "an idempotency key of %d bytes instead of %d"
+              .formatted(key.size(), RegistryLimits.IDEMPOTENCY_KEY_BYTES));
+    }
+    ProtoValues.requireKnownFields("command", envelope, bytes);
+    return new Envelope(key, envelope.getSentAfter(), body(envelope));
+  }
+
+  private static RegistryCommand body(Command envelope) throws MalformedRegistryException {
+    for (Decoder decoder : DECODERS) {
+      RegistryCommand command = decoder.decode(envelope);
+      if (command != null) {
+        return command;
+      }
+    }
+    throw new MalformedRegistryException("the command is empty");
+  }
+}

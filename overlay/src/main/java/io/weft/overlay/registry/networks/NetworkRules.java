@@ -1,0 +1,218 @@
+package io.weft.overlay.registry.networks;
+
+import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.ipam.BlockPool;
+import io.weft.overlay.registry.Capability;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.CommandResult.Done;
+import io.weft.overlay.registry.CommandResult.NetworkAnswer;
+import io.weft.overlay.registry.CommandResult.Refused;
+import io.weft.overlay.registry.Lease;
+import io.weft.overlay.registry.LeaseState;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.RefusalCode;
+import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.registry.cluster.RecoveryEpoch;
+import io.weft.overlay.registry.leases.ReservedRules;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
+import io.weft.overlay.registry.networks.NetworkCommands.RemoveNetwork;
+import io.weft.overlay.registry.policies.PolicyRules;
+import io.weft.overlay.registry.services.ServiceRules;
+import io.weft.overlay.registry.state.NetworkTable.Retired;
+import io.weft.overlay.registry.state.Refusals;
+import io.weft.overlay.registry.state.RegistryData;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The rules for networks, their subnets and their VNIs. */
+final class NetworkRules {
+  private static final int MIN_SUBNET_LENGTH = 8;
+
+  private static final int MIN_SUBNET6_LENGTH = 16;
+
+  /** A subnet has room for at least this many host blocks (as a power of two), where it can. */
+  private static final int SPARE_HOST_BITS = 4;
+
+  private NetworkRules() {}
+
+  static CommandResult create(RegistryData data, CreateNetwork c) {
+    Refused bad = Refusals.label("network", c.name());
+    if (bad != null) {
+      return bad;
+    }
+    if (!CreateNetwork.isComposeKey(c.composeKey())) {
+      return Refusals.invalid("a Compose key has at most 255 letters, digits, '.', '_' or '-'");
+    }
+    Network same = data.networks.named(c.name());
+    if (same != null) {
+      return new Refused(
+          RefusalCode.EXISTS,
+          "network '%s' already exists with subnet %s".formatted(c.name(), same.subnet()));
+    }
+    if (data.networks.size() >= RegistryLimits.MAX_NETWORKS) {
+      return new Refused(
+          RefusalCode.LIMIT, "the limit of %d networks is reached".formatted(data.networks.size()));
+    }
+    if (c.subnet() == null && data.isRecovering()) {
+      return Refusals.recovering(
+          data,
+          "a subnet that seems free may be in use: specify one with --subnet, or wait for %d s");
+    }
+    IpPrefix subnet = c.subnet() != null ? c.subnet() : automaticSubnet(data, c).orElse(null);
+    if (subnet == null) {
+      return new Refused(
+          RefusalCode.EXHAUSTED,
+          "no free /%d is left in %s; specify one with --subnet"
+              .formatted(RegistryLimits.AUTOMATIC_SUBNET_LENGTH, RegistryLimits.AUTOMATIC_SUBNETS));
+    }
+    bad = checkSubnet(data, c, subnet, false);
+    bad = bad != null || c.subnet6() == null ? bad : checkSubnet(data, c, c.subnet6(), true);
+    bad = bad != null ? bad : checkVni(data, c.vni());
+    bad = bad != null ? bad : checkMtu(c);
+    if (bad != null) {
+      return bad;
+    }
+    int vni = c.vni() != 0 ? c.vni() : data.networks.freeVni(RecoveryEpoch.firstVni(data.era));
+    if (vni == 0) {
+      return new Refused(RefusalCode.EXHAUSTED, "no automatic VNI is left; specify one with --vni");
+    }
+    int blockLength = c.hostBlockLength() != 0 ? c.hostBlockLength() : defaultBlock(subnet);
+    if (blockLength < subnet.length() || blockLength > RegistryLimits.MAX_HOST_BLOCK_LENGTH) {
+      return Refusals.invalid(
+          "a host block of /%d does not fit %s: choose /%d to /%d"
+              .formatted(
+                  blockLength, subnet, subnet.length(), RegistryLimits.MAX_HOST_BLOCK_LENGTH));
+    }
+    IpPrefix reserved = c.reserved();
+    bad = reserved == null ? null : ReservedRules.check(subnet, blockLength, reserved);
+    if (bad != null) {
+      return bad;
+    }
+    IpPrefix subnet6 = c.subnet6();
+    Network network =
+        new Network(
+            c.name(),
+            "net-" + data.sequence,
+            vni,
+            subnet,
+            subnet6,
+            c.mtu() != 0 ? c.mtu() : RegistryLimits.DEFAULT_MTU,
+            blockLength,
+            subnet6 == null ? 0 : subnet6.length() + RegistryLimits.HOST_BITS_IPV6,
+            reserved,
+            c.kind(),
+            c.composeKey());
+    data.networks.add(network);
+    return new Done(new NetworkAnswer(network));
+  }
+
+  private static int defaultBlock(IpPrefix subnet) {
+    return Math.min(
+        RegistryLimits.MAX_HOST_BLOCK_LENGTH,
+        Math.max(RegistryLimits.HOST_BLOCK_LENGTH, subnet.length() + SPARE_HOST_BITS));
+  }
+
+  /** The first automatic subnet that is neither in use nor quarantined. */
+  private static Optional<IpPrefix> automaticSubnet(RegistryData data, CreateNetwork c) {
+    return BlockPool.lowestFree(
+        RegistryLimits.AUTOMATIC_SUBNETS,
+        RegistryLimits.AUTOMATIC_SUBNET_LENGTH,
+        block ->
+            data.networks.overlaps(block)
+                || data.networks.overlapsRetired(block)
+                || c.avoid().stream().anyMatch(block::overlaps));
+  }
+
+  private static @Nullable Refused checkSubnet(
+      RegistryData data, CreateNetwork c, IpPrefix subnet, boolean ipv6) {
+    if (subnet.isIpv6() != ipv6) {
+      return Refusals.invalid("%s is not an %s subnet".formatted(subnet, ipv6 ? "IPv6" : "IPv4"));
+    }
+    int min = ipv6 ? MIN_SUBNET6_LENGTH : MIN_SUBNET_LENGTH;
+    int max = ipv6 ? RegistryLimits.MAX_SUBNET6_LENGTH : RegistryLimits.MAX_SUBNET_LENGTH;
+    if (subnet.length() < min || subnet.length() > max) {
+      return Refusals.invalid(
+          "subnet %s: the prefix length must be %d to %d".formatted(subnet, min, max));
+    }
+    if (SpecialRanges.contains(subnet)) {
+      return Refusals.invalid(
+          "subnet %s lies in a range that no network can use (loopback, link-local, multicast or"
+                  .formatted(subnet)
+              + " unspecified); choose one such as 10.32.0.0/16 or fd00:32::/64");
+    }
+    for (IpPrefix hosts : c.avoid()) {
+      if (hosts.overlaps(subnet)) {
+        return new Refused(
+            RefusalCode.CONFLICT,
+            "subnet %s overlaps the hosts' underlay address %s; choose another subnet"
+                .formatted(subnet, hosts));
+      }
+    }
+    if (!data.networks.overlaps(subnet)) {
+      return null;
+    }
+    // The refusal names the first conflict in name order.
+    for (Network other : data.networks.all()) {
+      IpPrefix theirs = ipv6 ? other.subnet6() : other.subnet();
+      if (theirs != null && theirs.overlaps(subnet)) {
+        return new Refused(
+            RefusalCode.CONFLICT,
+            "subnet %s overlaps with %s of network '%s'".formatted(subnet, theirs, other.name()));
+      }
+    }
+    return null;
+  }
+
+  private static @Nullable Refused checkVni(RegistryData data, int vni) {
+    if (vni < 0 || vni > RegistryLimits.MAX_VNI) {
+      return Refusals.invalid("the VNI must be 1 to %d".formatted(RegistryLimits.MAX_VNI));
+    }
+    Network user = data.networks.withVni(vni);
+    if (user != null) {
+      return new Refused(
+          RefusalCode.CONFLICT,
+          "VNI %d is used by network '%s'; choose another".formatted(vni, user.name()));
+    }
+    Retired former = data.networks.retiredWithVni(vni);
+    if (former != null) {
+      return new Refused(
+          RefusalCode.CONFLICT,
+          "VNI %d belonged to removed network '%s' and is quarantined for another %d s; choose another"
+              .formatted(
+                  vni,
+                  former.network().name(),
+                  Math.ceilDiv(former.reusableAtMillis() - data.timeMillis, 1000)));
+    }
+    return null;
+  }
+
+  private static @Nullable Refused checkMtu(CreateNetwork c) {
+    if (c.mtu() != 0 && (c.mtu() < RegistryLimits.MIN_MTU || c.mtu() > RegistryLimits.MAX_MTU)) {
+      return Refusals.invalid(
+          "MTU %d is not within %d to %d bytes"
+              .formatted(c.mtu(), RegistryLimits.MIN_MTU, RegistryLimits.MAX_MTU));
+    }
+    return null;
+  }
+
+  static CommandResult remove(RegistryData data, RemoveNetwork c) {
+    Network network = data.networks.named(c.name());
+    if (network == null) {
+      return new Refused(
+          RefusalCode.UNKNOWN,
+          "there is no network '%s'; 'weft network ls' lists them".formatted(c.name()));
+    }
+    PolicyRules.removeAllOf(data, network);
+    data.networks.retire(network, data.timeMillis + data.quarantineMillis);
+    for (Lease lease : data.leases.of(network.id(), LeaseState.LEASED)) {
+      if (Capability.TEMPORARY_NETWORKS.availableAt(data.featureLevel)
+          && TemporaryNetwork.matches(c.name())) {
+        data.leases.release(lease); // no workload ever had these addresses
+      } else {
+        data.quarantine(lease, LeaseState.QUARANTINED);
+      }
+    }
+    ServiceRules.removeAll(data, network);
+    return new Done(new NetworkAnswer(network));
+  }
+}

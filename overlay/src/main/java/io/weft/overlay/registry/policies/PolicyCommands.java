@@ -1,0 +1,104 @@
+package io.weft.overlay.registry.policies;
+
+import io.weft.overlay.registry.Capability;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.codec.PolicyCodec;
+import io.weft.overlay.registry.proto.Command;
+import io.weft.overlay.registry.state.CommandOutcome;
+import io.weft.overlay.registry.state.RegistryCommand;
+import io.weft.overlay.registry.state.RegistryData;
+import io.weft.overlay.registry.state.Requester;
+import io.weft.vxlan.desired.PortRange;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The commands for network policies. */
+public final class PolicyCommands {
+  private PolicyCommands() {}
+
+  /** Why any registry would refuse the policy: its name or its size. */
+  public static Optional<String> defect(Policy policy) {
+    return Optional.ofNullable(PolicyRules.check(policy)).map(CommandResult.Refused::message);
+  }
+
+  /** Creates a policy, or replaces the one with its name. */
+  public record ApplyPolicy(Policy policy) implements RegistryCommand {
+    @Override
+    public Capability requirement() {
+      if (policy.kubernetes()) {
+        return Capability.KUBERNETES_POLICIES;
+      }
+      boolean sctp =
+          policy
+              .rules()
+              .flatMap(rule -> rule.ports().stream())
+              .anyMatch(port -> port.protocol() == PortRange.Protocol.SCTP);
+      return sctp ? Capability.SCTP_PORTS : Capability.BASIC;
+    }
+
+    @Override
+    public boolean permits(Requester from) {
+      return from.isActive();
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      return PolicyRules.apply(data, policy);
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope.setApplyPolicy(PolicyCodec.encode(policy));
+    }
+
+    @Override
+    public void announce(CommandOutcome outcome) {
+      outcome.event("policy-applied", policy.id(), "to network " + policy.network());
+    }
+
+    @Override
+    public String retryAdvice() {
+      return "check with 'weft policy ls'; it is safe to retry";
+    }
+  }
+
+  /** Removes a policy by its {@link Policy#id}. */
+  public record RemovePolicy(String name) implements RegistryCommand {
+
+    @Override
+    public boolean permits(Requester from) {
+      return from.isActive();
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      return PolicyRules.remove(data, name);
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope.getRemovePolicyBuilder().setName(name);
+    }
+
+    @Override
+    public void announce(CommandOutcome outcome) {
+      outcome.event("policy-removed", name, "by request");
+    }
+
+    @Override
+    public String retryAdvice() {
+      return "check with 'weft policy ls'; it is safe to retry";
+    }
+  }
+
+  public static @Nullable RegistryCommand decode(Command envelope)
+      throws MalformedRegistryException {
+    return switch (envelope.getBodyCase()) {
+      case APPLY_POLICY -> new ApplyPolicy(PolicyCodec.decode(envelope.getApplyPolicy()));
+      case REMOVE_POLICY -> new RemovePolicy(envelope.getRemovePolicy().getName());
+      default -> null;
+    };
+  }
+}

@@ -1,0 +1,152 @@
+package io.weft.overlay.registry.services;
+
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.CommandResult.Done;
+import io.weft.overlay.registry.CommandResult.Refused;
+import io.weft.overlay.registry.CommandResult.ServiceAnswer;
+import io.weft.overlay.registry.Lease;
+import io.weft.overlay.registry.LeaseState;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.RefusalCode;
+import io.weft.overlay.registry.RegistryChange;
+import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.registry.Service;
+import io.weft.overlay.registry.ServiceSpec;
+import io.weft.overlay.registry.leases.LeaseRules;
+import io.weft.overlay.registry.leases.ReservedRules;
+import io.weft.overlay.registry.services.ServiceCommands.CreateService;
+import io.weft.overlay.registry.services.ServiceCommands.RemoveService;
+import io.weft.overlay.registry.state.Refusals;
+import io.weft.overlay.registry.state.RegistryData;
+import io.weft.security.identity.NodeId;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/** The rules for service addresses: unique, and never released while in use. */
+public final class ServiceRules {
+  private ServiceRules() {}
+
+  static CommandResult create(RegistryData data, CreateService c) {
+    Refused bad = mayCreate(data, c.name());
+    if (bad != null) {
+      return bad;
+    }
+    Network network = data.networks.named(c.network());
+    if (network == null) {
+      return Refusals.noNetwork(c.network());
+    }
+    ServiceSpec spec = c.spec();
+    if (spec != null) {
+      return BalancerRules.create(data, network, c, spec);
+    }
+    IpPrefix reserved = network.reserved();
+    if (reserved == null) {
+      return Refusals.invalid(
+          "network '%s' reserves no addresses for services: create one with 'weft network create --reserve'"
+              .formatted(network.name()));
+    }
+    TreeMap<IpAddress, String> named = new TreeMap<>(); // subnets do not overlap
+    data.services.values().forEach(service -> named.put(service.address(), service.name()));
+    IpAddress address = c.address();
+    if (address == null && data.isRecovering()) {
+      return Refusals.recovering(
+          data,
+          "an address that seems free may be in use: specify one with --ip, or wait for %d s");
+    }
+    address = address != null ? address : lowestFree(data, network, reserved, named.keySet());
+    if (address == null) {
+      return new Refused(
+          RefusalCode.EXHAUSTED,
+          "no address of %s is free; 'weft service ls' and 'weft leases' show who has them"
+              .formatted(reserved));
+    }
+    bad = ReservedRules.checkRequestable(network, address);
+    if (bad != null) {
+      return bad;
+    }
+    if (named.containsKey(address)) {
+      return new Refused(
+          RefusalCode.CONFLICT,
+          "%s is the address of service '%s'; choose another"
+              .formatted(address, named.get(address)));
+    }
+    Service service = new Service(c.name(), network.name(), address);
+    put(data, service);
+    return new Done(new ServiceAnswer(service));
+  }
+
+  private static @Nullable Refused mayCreate(RegistryData data, String name) {
+    Service same = data.services.get(name);
+    if (same != null) {
+      return new Refused(
+          RefusalCode.EXISTS,
+          "service '%s' already exists with address %s".formatted(name, same.address()));
+    }
+    return data.services.size() < RegistryLimits.MAX_SERVICES
+        ? Refusals.label("service", name)
+        : new Refused(
+            RefusalCode.LIMIT,
+            "the limit of %d services is reached".formatted(data.services.size()));
+  }
+
+  static @Nullable IpAddress lowestFree(
+      RegistryData data, Network network, IpPrefix reserved, Set<IpAddress> named) {
+    return LongStream.range(0, reserved.size().longValueExact())
+        .mapToObj(reserved.base()::plus)
+        .filter(
+            address ->
+                !named.contains(address)
+                    && ReservedRules.checkRequestable(network, address) == null)
+        .filter(address -> data.leases.at(network.id(), address).isEmpty())
+        .findFirst()
+        .orElse(null);
+  }
+
+  static CommandResult remove(RegistryData data, RemoveService c) {
+    Service service = data.services.get(c.name());
+    if (service == null) {
+      return new Refused(
+          RefusalCode.UNKNOWN,
+          "there is no service '%s'; 'weft service ls' lists them".formatted(c.name()));
+    }
+    Optional<NodeId> holder = holder(data, service);
+    if (holder.isPresent()) {
+      return new Refused(
+          RefusalCode.CONFLICT,
+          "service '%s' runs on host %s: detach its endpoint first"
+              .formatted(c.name(), LeaseRules.nameOf(data, holder.get())));
+    }
+    drop(data, service);
+    return new Done(new ServiceAnswer(service));
+  }
+
+  /** Removes a network's services. */
+  public static void removeAll(RegistryData data, Network network) {
+    data.services.values().stream()
+        .filter(service -> service.network().equals(network.name()))
+        .toList()
+        .forEach(service -> drop(data, service));
+  }
+
+  static void put(RegistryData data, Service service) {
+    data.services.put(service.name(), service);
+    data.changedByName.add(new RegistryChange.ServiceIs(service));
+  }
+
+  private static void drop(RegistryData data, Service service) {
+    data.services.remove(service.name());
+    data.changedByName.add(new RegistryChange.ServiceGone(service.name()));
+  }
+
+  public static Optional<NodeId> holder(RegistryData data, Service service) {
+    return Optional.ofNullable(data.networks.named(service.network()))
+        .flatMap(network -> data.leases.at(network.id(), service.address()))
+        .filter(lease -> lease.state() == LeaseState.LEASED)
+        .map(Lease::holder);
+  }
+}

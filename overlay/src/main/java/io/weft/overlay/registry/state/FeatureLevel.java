@@ -1,0 +1,72 @@
+package io.weft.overlay.registry.state;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
+import io.weft.overlay.registry.Capability;
+import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.proto.Snapshot;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Feature levels keep a command out of the log until every replica applies it the same way. See
+ * docs/operations/upgrade.md.
+ */
+public final class FeatureLevel {
+  /** The level of builds that advertise none. */
+  public static final int BASE = 1;
+
+  /** The highest level that this build supports. */
+  public static final int SUPPORTED = 3;
+
+  private FeatureLevel() {}
+
+  /** The lowest cluster level that allows the command. */
+  public static int requiredBy(RegistryCommand command) {
+    return command.requirement().level();
+  }
+
+  /** Why a cluster at this level does not allow the command, or null if it does. */
+  public static @Nullable String refusal(RegistryCommand command, int clusterLevel) {
+    Capability required = command.requirement();
+    return required.level() <= clusterLevel
+        ? null
+        : "%s requires feature level %d, but the cluster is at level %d"
+            .formatted(required.description(), required.level(), clusterLevel);
+  }
+
+  /** Reads a level from a protobuf field, where absent means {@link #BASE}. */
+  public static int decode(int field) {
+    return Math.clamp(Integer.toUnsignedLong(field), BASE, Integer.MAX_VALUE);
+  }
+
+  /** The level of a snapshot, without decoding the rest; {@link #BASE} if it is corrupt. */
+  public static int ofSnapshot(byte[] snapshot) {
+    CodedInputStream in = CodedInputStream.newInstance(snapshot);
+    try {
+      for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+        if (WireFormat.getTagFieldNumber(tag) == Snapshot.FEATURE_LEVEL_FIELD_NUMBER) {
+          return decode(in.readUInt32());
+        }
+        in.skipField(tag);
+      }
+      return BASE;
+    } catch (IOException e) {
+      return BASE;
+    }
+  }
+
+  /** Omits the base level, so that level 1 data is identical to what level 1 builds write. */
+  public static int encode(int level) {
+    return level == BASE ? 0 : level;
+  }
+
+  public static int supported(int level) throws MalformedRegistryException {
+    if (level > SUPPORTED) {
+      throw MalformedRegistryException.unsupported(
+          "the registry is at feature level %d, but this build supports up to level %d"
+              .formatted(level, SUPPORTED));
+    }
+    return level;
+  }
+}

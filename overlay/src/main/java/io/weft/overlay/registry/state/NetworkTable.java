@@ -1,0 +1,154 @@
+package io.weft.overlay.registry.state;
+
+import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.ipam.BlockBag;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.RegistryChange;
+import io.weft.overlay.registry.RegistryLimits;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Current and quarantined networks, indexed by name, ID, VNI and subnet. */
+public final class NetworkTable {
+
+  /** A removed network, whose subnet and VNI are quarantined. */
+  public record Retired(Network network, long reusableAtMillis) {}
+
+  private final TreeMap<String, Network> byName = new TreeMap<>();
+  private final TreeMap<String, Network> byId = new TreeMap<>();
+  private final TreeMap<Integer, Network> byVni = new TreeMap<>();
+  private final TreeMap<String, Retired> retired = new TreeMap<>();
+  private final TreeMap<Integer, Retired> retiredByVni = new TreeMap<>();
+  private final ExpiryQueue<String> quarantined = new ExpiryQueue<>();
+  private final BlockBag subnets = new BlockBag();
+  private final BlockBag retiredSubnets = new BlockBag();
+
+  /** The used or quarantined VNIs, as offsets into the automatic range. */
+  private final BitSet automaticVnis = new BitSet();
+
+  /** The IDs of networks added or removed since {@link #clearChanges}. */
+  private final TreeSet<String> changed = new TreeSet<>();
+
+  void clearChanges() {
+    changed.clear();
+  }
+
+  List<RegistryChange> changes() {
+    List<RegistryChange> changes = new ArrayList<>();
+    for (String id : changed) {
+      Network network = byId.get(id);
+      changes.add(
+          network == null
+              ? new RegistryChange.NetworkGone(id)
+              : new RegistryChange.NetworkIs(network));
+    }
+    return changes;
+  }
+
+  public int size() {
+    return byName.size();
+  }
+
+  /** Current networks, by name. */
+  public Collection<Network> all() {
+    return Collections.unmodifiableCollection(byName.values());
+  }
+
+  /** Quarantined networks, by ID. */
+  public Collection<Retired> retired() {
+    return Collections.unmodifiableCollection(retired.values());
+  }
+
+  public @Nullable Network named(String name) {
+    return byName.get(name);
+  }
+
+  public @Nullable Network withId(String id) {
+    return byId.get(id);
+  }
+
+  public @Nullable Network withVni(int vni) {
+    return byVni.get(vni);
+  }
+
+  public @Nullable Retired retiredWithVni(int vni) {
+    return retiredByVni.get(vni);
+  }
+
+  public void add(Network network) {
+    changed.add(network.id());
+    byName.put(network.name(), network);
+    byId.put(network.id(), network);
+    byVni.put(network.vni(), network);
+    mark(network.vni(), true);
+    subnets.add(network.subnet());
+    IpPrefix subnet6 = network.subnet6();
+    if (subnet6 != null) {
+      subnets.add(subnet6);
+    }
+  }
+
+  /** Removes a network, and quarantines its subnet and VNI. */
+  public void retire(Network network, long reusableAtMillis) {
+    changed.add(network.id());
+    byName.remove(network.name());
+    byId.remove(network.id());
+    byVni.remove(network.vni());
+    subnets.remove(network.subnet());
+    IpPrefix subnet6 = network.subnet6();
+    if (subnet6 != null) {
+      subnets.remove(subnet6);
+    }
+    addRetired(new Retired(network, reusableAtMillis));
+  }
+
+  void addRetired(Retired gone) {
+    retired.put(gone.network().id(), gone);
+    retiredByVni.put(gone.network().vni(), gone);
+    mark(gone.network().vni(), true);
+    retiredSubnets.add(gone.network().subnet());
+    quarantined.add(gone.network().id(), gone.reusableAtMillis());
+  }
+
+  /** Drops the networks whose quarantine has expired. */
+  public void expireQuarantines(long nowMillis) {
+    for (String id : quarantined.removeExpired(nowMillis)) {
+      Retired gone = retired.remove(id);
+      if (gone != null) {
+        retiredByVni.remove(gone.network().vni());
+        mark(gone.network().vni(), false);
+        retiredSubnets.remove(gone.network().subnet());
+      }
+    }
+  }
+
+  private void mark(int vni, boolean taken) {
+    if (vni >= RegistryLimits.FIRST_AUTOMATIC_VNI && vni <= RegistryLimits.LAST_AUTOMATIC_VNI) {
+      automaticVnis.set(vni - RegistryLimits.FIRST_AUTOMATIC_VNI, taken);
+    }
+  }
+
+  /** The first free automatic VNI at or after {@code from}, wrapping around; 0 if none. */
+  public int freeVni(int from) {
+    int first = RegistryLimits.FIRST_AUTOMATIC_VNI;
+    int vni = first + automaticVnis.nextClearBit(from - first);
+    vni = vni <= RegistryLimits.LAST_AUTOMATIC_VNI ? vni : first + automaticVnis.nextClearBit(0);
+    return vni <= RegistryLimits.LAST_AUTOMATIC_VNI ? vni : 0;
+  }
+
+  /** Whether the block overlaps a current network. */
+  public boolean overlaps(IpPrefix block) {
+    return subnets.overlaps(block);
+  }
+
+  /** Whether the block overlaps a quarantined IPv4 subnet. */
+  public boolean overlapsRetired(IpPrefix block) {
+    return retiredSubnets.overlaps(block);
+  }
+}

@@ -1,0 +1,206 @@
+package io.weft.overlay.registry.state;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.weft.overlay.registry.GossipEpochs;
+import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.Token;
+import io.weft.overlay.registry.VoterPolicy;
+import io.weft.overlay.registry.codec.PolicyCodec;
+import io.weft.overlay.registry.codec.ProtoValues;
+import io.weft.overlay.registry.codec.ServiceCodec;
+import io.weft.overlay.registry.codec.StateCodec;
+import io.weft.overlay.registry.proto.Remembered;
+import io.weft.overlay.registry.proto.RetiredNetwork;
+import io.weft.overlay.registry.proto.Snapshot;
+import io.weft.overlay.registry.state.NetworkTable.Retired;
+
+/**
+ * Encodes snapshots canonically, in the oldest format that can hold the state. An older reader thus
+ * refuses only snapshots from which it would lose data.
+ */
+public final class SnapshotCodec {
+  private static final int FIRST_FORMAT = 1;
+
+  /** With recovery epochs and the voter policy. */
+  private static final int FORMAT_WITH_ERAS = 2;
+
+  /** With networks that have reserved addresses. */
+  private static final int FORMAT_WITH_RESERVED = 3;
+
+  /** With policies, services, and a CA that was replaced. */
+  private static final int FORMAT_WITH_POLICIES = 4;
+
+  /** With the epoch of the tunnel keys. */
+  private static final int FORMAT_WITH_TUNNEL_EPOCH = 5;
+
+  /** With a feature level above 1. From here on, the level identifies the content. */
+  private static final int LAST_FORMAT = 6;
+
+  private SnapshotCodec() {}
+
+  public static byte[] encode(RegistryData data) {
+    return build(data).build().toByteArray();
+  }
+
+  /** Omits the cached results, whose error messages may differ between builds. */
+  public static byte[] encodeComparable(RegistryData data) {
+    Snapshot.Builder snapshot = build(data);
+    snapshot.getRememberedBuilderList().forEach(Remembered.Builder::clearResult);
+    return snapshot.build().toByteArray();
+  }
+
+  private static Snapshot.Builder build(RegistryData data) {
+    Snapshot.Builder snapshot =
+        Snapshot.newBuilder()
+            .setFormatVersion(formatOf(data))
+            .setFeatureLevel(FeatureLevel.encode(data.featureLevel))
+            .setEra(data.era)
+            .setTunnelEpoch(data.tunnelEpoch)
+            .setRestUntilMillis(data.recoveryUntilMillis)
+            .setRestoring(ByteString.copyFrom(data.restoring.toByteArray()))
+            .setSequence(data.sequence)
+            .setTimeMillis(data.timeMillis)
+            .setCluster(data.cluster)
+            .setQuarantineMillis(data.quarantineMillis);
+    if (data.caCertificate != null) {
+      snapshot.setCaCertificate(ProtoValues.bytes(data.caCertificate));
+    }
+    data.hosts.values().forEach(h -> snapshot.addHosts(StateCodec.host(h)));
+    data.networks.all().forEach(n -> snapshot.addNetworks(StateCodec.network(n)));
+    data.networks
+        .retired()
+        .forEach(
+            r ->
+                snapshot.addRetired(
+                    RetiredNetwork.newBuilder()
+                        .setNetwork(StateCodec.network(r.network()))
+                        .setReusableAtMillis(r.reusableAtMillis())));
+    data.leases.all().forEach(l -> snapshot.addLeases(StateCodec.lease(l)));
+    data.policies.forEach(
+        (id, p) ->
+            snapshot.addPolicies(
+                data.encodedPolicies.computeIfAbsent(id, _ -> PolicyCodec.encode(p))));
+    snapshot.setPolicyRevision(data.policyRevision);
+    data.tokens.values().forEach(t -> snapshot.addTokens(StateCodec.token(t)));
+    data.wantedVoters.forEach(v -> snapshot.addWantedVoters(ProtoValues.node(v)));
+    snapshot.addAllWrappedCaKeys(StateCodec.caKeys(data.wrappedCaKeys));
+    if (data.revocations.enabled()) {
+      snapshot.setRevocations(data.revocations.encode());
+    }
+    if (data.caRotation.number() > 0) {
+      snapshot.setCaRotation(StateCodec.caRotation(data.caRotation));
+    }
+    data.services.values().forEach(s -> snapshot.addServices(ServiceCodec.encode(s)));
+    data.cachedResults.forEach(
+        (key, result) ->
+            snapshot.addRemembered(
+                Remembered.newBuilder()
+                    .setIdempotencyKey(ProtoValues.bytes(key))
+                    .setResult(ProtoValues.bytes(result))));
+    if (!data.gossipEpochs.equals(GossipEpochs.FOUNDED)) {
+      snapshot.setGossipEpochs(StateCodec.gossipEpochs(data.gossipEpochs));
+    }
+    if (!data.voterPolicy.equals(VoterPolicy.AUTOMATIC)) {
+      snapshot.setVoterPolicy(StateCodec.voterPolicy(data.voterPolicy));
+    }
+    return snapshot;
+  }
+
+  private static int formatOf(RegistryData data) {
+    if (data.featureLevel > FeatureLevel.BASE) {
+      return LAST_FORMAT;
+    }
+    if (data.tunnelEpoch != 0) {
+      return FORMAT_WITH_TUNNEL_EPOCH;
+    }
+    if (data.policyRevision != 0 || !data.services.isEmpty() || data.caRotation.number() > 0) {
+      return FORMAT_WITH_POLICIES;
+    }
+    if (data.networks.all().stream().anyMatch(n -> n.reserved() != null)
+        || data.networks.retired().stream().anyMatch(r -> r.network().reserved() != null)) {
+      return FORMAT_WITH_RESERVED;
+    }
+    boolean first =
+        data.era == 0
+            && data.restoring.size() == 0
+            && data.voterPolicy.equals(VoterPolicy.AUTOMATIC);
+    return first ? FIRST_FORMAT : FORMAT_WITH_ERAS;
+  }
+
+  public static RegistryData decode(byte[] bytes) throws MalformedRegistryException {
+    Snapshot snapshot;
+    try {
+      snapshot = Snapshot.parseFrom(bytes);
+    } catch (InvalidProtocolBufferException e) {
+      throw new MalformedRegistryException("malformed registry snapshot: " + e.getMessage());
+    }
+    int format = snapshot.getFormatVersion();
+    if (format < FIRST_FORMAT) {
+      throw new MalformedRegistryException("the registry snapshot has no valid format version");
+    }
+    if (format > LAST_FORMAT) {
+      throw MalformedRegistryException.unsupported(
+          "a registry snapshot of format %d; this version of Weft reads formats %d to %d"
+              .formatted(format, FIRST_FORMAT, LAST_FORMAT));
+    }
+    RegistryData data = new RegistryData();
+    data.featureLevel = FeatureLevel.supported(FeatureLevel.decode(snapshot.getFeatureLevel()));
+    ProtoValues.requireKnownFields("snapshot", snapshot, bytes);
+    data.sequence = snapshot.getSequence();
+    data.timeMillis = snapshot.getTimeMillis();
+    data.era = snapshot.getEra();
+    data.tunnelEpoch = snapshot.getTunnelEpoch();
+    data.recoveryUntilMillis = snapshot.getRestUntilMillis();
+    data.restoring.writeBytes(snapshot.getRestoring().toByteArray());
+    data.cluster = snapshot.getCluster();
+    data.quarantineMillis = snapshot.getQuarantineMillis();
+    if (!snapshot.getCaCertificate().isEmpty()) {
+      data.caCertificate = ProtoValues.blob(snapshot.getCaCertificate());
+    }
+    for (var proto : snapshot.getHostsList()) {
+      Host host = StateCodec.host(proto);
+      data.hosts.put(host.id(), host);
+    }
+    for (var proto : snapshot.getNetworksList()) {
+      data.networks.add(StateCodec.network(proto));
+    }
+    for (var proto : snapshot.getRetiredList()) {
+      Network network = StateCodec.network(proto.getNetwork());
+      data.networks.addRetired(new Retired(network, proto.getReusableAtMillis()));
+    }
+    for (var proto : snapshot.getLeasesList()) {
+      data.leases.put(StateCodec.lease(proto));
+    }
+    for (var proto : snapshot.getPoliciesList()) {
+      Policy policy = PolicyCodec.decode(proto);
+      data.policies.put(policy.id(), policy);
+    }
+    data.policyRevision = snapshot.getPolicyRevision();
+    for (var proto : snapshot.getTokensList()) {
+      Token token = StateCodec.token(proto);
+      data.tokens.put(token.id(), token);
+    }
+    data.wantedVoters.addAll(ProtoValues.nodes(snapshot.getWantedVotersList()));
+    data.wrappedCaKeys.putAll(StateCodec.caKeys(snapshot.getWrappedCaKeysList()));
+    data.revocations.decode(snapshot.getRevocations());
+    data.caRotation = StateCodec.caRotation(snapshot.getCaRotation());
+    for (var proto : snapshot.getServicesList()) {
+      data.services.put(proto.getName(), ServiceCodec.decode(proto));
+    }
+    for (var proto : snapshot.getRememberedList()) {
+      data.cachedResults.put(
+          ProtoValues.blob(proto.getIdempotencyKey()), ProtoValues.blob(proto.getResult()));
+    }
+    if (snapshot.hasGossipEpochs()) {
+      data.gossipEpochs = StateCodec.gossipEpochs(snapshot.getGossipEpochs());
+    }
+    if (snapshot.hasVoterPolicy()) {
+      data.voterPolicy = StateCodec.voterPolicy(snapshot.getVoterPolicy());
+    }
+    return data;
+  }
+}

@@ -1,0 +1,198 @@
+package io.weft.runtimes.cni;
+
+import io.weft.linux.ffi.Errno;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.netns.NetworkNamespace;
+import io.weft.node.api.ApiException;
+import io.weft.node.control.CoreClient;
+import io.weft.node.control.EndpointIds;
+import io.weft.node.control.Gateways;
+import io.weft.node.dns.DnsService;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.endpoints.LocalEndpoints;
+import io.weft.overlay.endpoint.AttachOrder;
+import io.weft.overlay.endpoint.EndpointOptions;
+import io.weft.overlay.endpoint.EndpointRequest;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.Metadata;
+import io.weft.overlay.endpoint.MetadataBudget;
+import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.input.InputText;
+import io.weft.overlay.records.EndpointMac;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkKind;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinuxKernel;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Attaches and releases the containers of both plugins. */
+record Containers(CoreClient calls, DnsService dns) {
+  static final String NAMESERVER = "127.0.0.11";
+
+  /** What a runtime asks for; {@code ips} are addresses, with or without a prefix length. */
+  record Request(
+      Owner owner,
+      Network network,
+      String netns,
+      Metadata metadata,
+      List<String> ips,
+      String mac,
+      boolean resolver,
+      boolean defaultRoute) {}
+
+  /** An attached container, and the next hops of its default routes. */
+  record Attached(EndpointRecord record, List<IpPrefix> addresses, List<InetAddress> routers) {
+    Optional<String> router(IpPrefix address) {
+      return routers.stream()
+          .map(IpAddress::of)
+          .filter(ip -> ip.isIpv6() == address.isIpv6())
+          .map(IpAddress::toString)
+          .findFirst();
+    }
+  }
+
+  Attached attach(Request request) {
+
+    Owner owner = request.owner();
+    List<IpAddress> ips = wanted(request.ips());
+    checkMac(request, ips);
+    withNamespace(request.netns(), _ -> true);
+    if (find(owner).isPresent()) {
+      checkInterfaceIsFree(request);
+      release(owner, true); // a restarted container whose removal was lost
+    }
+    try {
+      return create(request, ips);
+    } catch (ApiException e) {
+      checkInterfaceIsFree(request); // to report the specific code
+      throw e;
+    }
+  }
+
+  private static void checkInterfaceIsFree(Request request) {
+    String name = request.owner().slot();
+    if (inside(request.netns(), kernel -> kernel.link(name)).isPresent()) {
+      throw new PluginException(
+          Code.INVALID_ENVIRONMENT,
+          "the container already has an interface %s; remove it or choose another CNI_IFNAME"
+              .formatted(name));
+    }
+  }
+
+  private Attached create(Request request, List<IpAddress> ips) {
+    Network network = request.network();
+    Owner owner = request.owner();
+    boolean routed = request.defaultRoute() && network.kind() == NetworkKind.OVERLAY;
+    List<InetAddress> routers =
+        routed
+            ? new Gateways(calls).change(network, role -> role.withDefaultRoute(true)).ips()
+            : List.of();
+    String id = EndpointIds.next();
+    Metadata given = request.metadata();
+    Metadata fitted =
+        MetadataBudget.fit(id, given, List.of(), 0); // drops names that DNS cannot serve
+    AttachOrder order =
+        new AttachOrder(
+            id,
+            network.name(),
+            request.netns(),
+            owner.slot(),
+            ips.isEmpty() ? null : ips.getFirst().toString(),
+            fitted.name(),
+            given.labels(),
+            fitted.aliases(),
+            owner,
+            new EndpointOptions(request.resolver(), routed),
+            ips.size() > 1 ? ips.getLast() : null);
+    EndpointRecord record =
+        calls.<LocalEndpoint>await(reply -> new HostInput.Attach(order, reply)).record();
+    if (request.resolver()) {
+      dns.serveNow(request.netns());
+    }
+    return new Attached(record, network.interfaceAddresses(record.ips()), routers);
+  }
+
+  /** IPv4 first. podman may list an address twice. */
+  private static List<IpAddress> wanted(List<String> texts) {
+    List<IpAddress> ips;
+    try {
+      ips =
+          texts.stream()
+              .map(text -> IpAddress.parse(text.split("/", -1)[0]))
+              .distinct()
+              .sorted(Comparator.comparing(IpAddress::isIpv6))
+              .toList();
+    } catch (IllegalArgumentException e) {
+      throw new PluginException(Code.INVALID_CONFIG, "ips: " + e.getMessage());
+    }
+    if (ips.stream().map(IpAddress::isIpv6).distinct().count() < ips.size()) {
+      throw new PluginException(
+          Code.UNSUPPORTED_FIELD,
+          "unsupported ips %s: request at most one address of each family"
+              .formatted(InputText.excerpt(texts.toString())));
+    }
+    return ips;
+  }
+
+  /** On a reload or restore, podman requests the MAC and the addresses that the container had. */
+  private static void checkMac(Request request, List<IpAddress> ips) {
+    String derived =
+        ips.isEmpty() ? "" : EndpointMac.of(request.network().id(), ips.getFirst()).toString();
+    if (!request.mac().isEmpty() && !request.mac().equalsIgnoreCase(derived)) {
+      throw new PluginException(
+          Code.UNSUPPORTED_FIELD,
+          "unsupported mac %s: Weft derives the MAC from the IP address; omit it"
+              .formatted(InputText.excerpt(request.mac())));
+    }
+  }
+
+  Optional<LocalEndpoint> find(Owner owner) {
+    return calls.look(core -> core.controller(LocalEndpoints.class).lifecycle().of(owner));
+  }
+
+  /** A reserved address outlasts a shutdown, since the next boot may have no quorum. */
+  void release(Owner owner, boolean orphaned) {
+    boolean reserved =
+        calls.look(
+            core -> core.controller(LocalEndpoints.class).lifecycle().hasReservedAddress(owner));
+    if (reserved && HostShutdown.isUnderWay()) {
+      calls.<Boolean>await(reply -> new LocalEndpoints.KeepReserved(owner, reply));
+    }
+    calls.<Boolean>await(
+        reply -> new HostInput.EndpointStep(new EndpointRequest.Release(owner, orphaned, reply)));
+  }
+
+  static <T> T inside(String netns, Function<Kernel, T> read) {
+    return withNamespace(
+        netns,
+        target -> {
+          try (Kernel kernel = LinuxKernel.open(target)) {
+            return read.apply(kernel);
+          }
+        });
+  }
+
+  private static <T> T withNamespace(String netns, Function<NetworkNamespace, T> use) {
+    try (NetworkNamespace host = NetworkNamespace.current();
+        NetworkNamespace target = NetworkNamespace.open(Path.of(netns))) {
+      if (host.sameAs(target)) {
+        throw new PluginException(
+            Code.INVALID_ENVIRONMENT, "CNI_NETNS is the host's namespace; pass the container's");
+      }
+      return use.apply(target);
+    } catch (LibcException e) {
+      throw new PluginException(
+          e.errno() == Errno.ENOENT ? Code.UNKNOWN_CONTAINER : Code.INVALID_ENVIRONMENT,
+          "CNI_NETNS %s is not a network namespace that the agent can open: %s"
+              .formatted(InputText.excerpt(netns), e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,228 @@
+package io.weft.runtimes.cni;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weft.hostnet.gateway.PublishedPorts;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.netlink.NetlinkException;
+import io.weft.node.api.ApiException;
+import io.weft.overlay.endpoint.Metadata;
+import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.input.InputText;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkKind;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.PortRange;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** One call under netavark's plugin API 1.0.0, which podman 5 uses. */
+record NetavarkPlugin(Containers containers, ObjectNode input) {
+  private static final String LABEL = "label.";
+  private static final int MAX_PORTS = 1024;
+
+  static String run(Containers containers, PluginCall call) {
+    try {
+      NetavarkPlugin plugin = new NetavarkPlugin(containers, call.json());
+      return PluginCall.success(
+          switch (call.command()) {
+            case "create" -> plugin.create();
+            case "setup" -> plugin.setup(call.netns(), hasOwnDns(call.args()));
+            case "teardown" -> {
+              containers.release(plugin.owner(), false);
+              yield null;
+            }
+            default -> throw invalid("this agent supports create, setup and teardown");
+          });
+    } catch (PluginException | ApiException e) {
+      return PluginCall.failure(PluginCall.JSON.createObjectNode().put("error", e.getMessage()));
+    }
+  }
+
+  private JsonNode create() {
+    input
+        .path("options")
+        .fieldNames()
+        .forEachRemaining(
+            key -> {
+              if (!List.of("network", "socket", "resolver").contains(key)
+                  && !key.startsWith(LABEL)) {
+                throw invalid(
+                    "unknown option '%s'; use network, socket, resolver or label.KEY"
+                        .formatted(InputText.excerpt(key)));
+              }
+            });
+    var _ = usesResolver(input);
+    Network network = network(input);
+    List<String> subnets =
+        Stream.of(network.subnet(), network.subnet6())
+            .filter(Objects::nonNull)
+            .map(IpPrefix::toString)
+            .toList();
+    for (JsonNode given : input.path("subnets")) {
+      if (!subnets.contains(given.path("subnet").asText())
+          || given.hasNonNull("gateway")
+          || given.hasNonNull("lease_range")) {
+        throw invalid(
+            "network %s has the subnets %s; omit --subnet, --gateway and --ip-range"
+                .formatted(network.name(), subnets));
+      }
+    }
+    ArrayNode listed = input.putArray("subnets");
+    subnets.forEach(subnet -> listed.addObject().put("subnet", subnet));
+    // Weft replaces podman's host-local addresses and aardvark-dns.
+    input.putObject("ipam_options").put("driver", "none");
+    return input
+        .put("dns_enabled", false)
+        .put("ipv6_enabled", network.subnet6() != null)
+        .put(
+            "internal",
+            input.path("internal").asBoolean() || network.kind() == NetworkKind.INTERNAL);
+  }
+
+  /** Whether the container was created with {@code --dns}; its own arguments do not count. */
+  private static boolean hasOwnDns(String podmanSpec) {
+    try {
+      JsonNode spec = PluginCall.JSON.readTree(podmanSpec);
+      List<String> words = new ArrayList<>(PluginCall.texts(spec.path("containerCreateCommand")));
+      for (String argument : PluginCall.texts(spec.path("command")).reversed()) {
+        if (words.isEmpty() || !words.getLast().equals(argument)) {
+          break;
+        }
+        words.removeLast();
+      }
+      return words.stream().anyMatch(word -> word.equals("--dns") || word.startsWith("--dns="));
+    } catch (JsonProcessingException _) {
+      return false;
+    }
+  }
+
+  private static boolean usesResolver(JsonNode config) {
+    return switch (config.at("/options/resolver").asText("true")) {
+      case "true" -> true;
+      case "false" -> false;
+      default -> throw invalid("the option resolver must be true or false");
+    };
+  }
+
+  private JsonNode setup(String netns, boolean ownDns) {
+    boolean resolver = usesResolver(input.path("network"));
+    JsonNode options = input.path("network_options");
+
+    Network network = network(input.path("network"));
+    TreeMap<String, String> labels = new TreeMap<>();
+    for (JsonNode source : List.of(input.at("/network/options"), options.path("options"))) {
+      source
+          .propertyStream()
+          .filter(option -> option.getKey().startsWith(LABEL))
+          .forEach(
+              option ->
+                  labels.put(
+                      option.getKey().substring(LABEL.length()), option.getValue().asText()));
+    }
+    Metadata metadata =
+        new Metadata(
+            input.path("container_name").asText(""),
+            labels,
+            PluginCall.texts(options.path("aliases")),
+            List.of());
+    List<PublishedPorts.Mapping> ports = ports();
+    Containers.Attached attached =
+        containers.attach(
+            new Containers.Request(
+                owner(),
+                network,
+                netns,
+                metadata,
+                PluginCall.texts(options.path("static_ips")),
+                options.path("static_mac").asText(""),
+                resolver,
+                !input.at("/network/internal").asBoolean()));
+    publish(attached, ports);
+    ObjectNode status = PluginCall.JSON.createObjectNode();
+    if (resolver && !ownDns) { // given a name server, podman drops the user's
+      status.putArray("dns_server_ips").add(Containers.NAMESERVER);
+      status.putArray("dns_search_domains").add(network.name() + ".weft");
+    }
+    ArrayNode subnets =
+        status
+            .putObject("interfaces")
+            .putObject(owner().slot())
+            .put("mac_address", attached.record().mac().toString())
+            .putArray("subnets");
+    for (IpPrefix address : attached.addresses()) {
+      ObjectNode subnet = subnets.addObject().put("ipnet", address.toString());
+      attached.router(address).ifPresent(router -> subnet.put("gateway", router));
+    }
+    return status;
+  }
+
+  private List<PublishedPorts.Mapping> ports() {
+    List<PublishedPorts.Mapping> ports = new ArrayList<>();
+    try {
+      for (JsonNode given : input.path("port_mappings")) {
+        String ip = given.path("host_ip").asText("");
+        InetAddress address = ip.isEmpty() ? null : IpAddress.parse(ip).toInetAddress();
+        for (String protocol : given.path("protocol").asText().split(",", -1)) {
+          for (int i = 0; i < Math.max(1, given.path("range").asInt()); i++) {
+            if (ports.size() == MAX_PORTS) {
+              throw invalid("a container may publish at most " + MAX_PORTS + " ports");
+            }
+            PortRange outer =
+                PortRange.parse(protocol + "/" + (given.path("host_port").asInt() + i));
+            PortRange inner =
+                PortRange.parse(protocol + "/" + (given.path("container_port").asInt() + i));
+            ports.add(
+                new PublishedPorts.Mapping(
+                    address, outer.protocol(), outer.first(), inner.first()));
+          }
+        }
+      }
+    } catch (IllegalArgumentException e) {
+      throw invalid("port_mappings: " + e.getMessage());
+    }
+    return ports;
+  }
+
+  /** As with podman's bridge driver, an internal network publishes nothing. */
+  private void publish(Containers.Attached attached, List<PublishedPorts.Mapping> ports) {
+    if (ports.isEmpty() || attached.routers().isEmpty()) {
+      return;
+    }
+    try {
+      PublishedPorts.publish(
+          attached.record().id(), attached.record().vni(), attached.addresses(), ports);
+    } catch (LibcException | NetlinkException | UncheckedIOException e) {
+      containers.release(owner(), false);
+      throw new PluginException(Code.TRY_AGAIN, "cannot publish ports: " + e.getMessage());
+    }
+  }
+
+  private Network network(JsonNode config) {
+    return containers
+        .calls()
+        .network(config.at("/options/network").asText(config.path("name").asText()));
+  }
+
+  private Owner owner() {
+    String id = input.path("container_id").asText("");
+    String ifName = input.at("/network_options/interface_name").asText("");
+    if (id.isEmpty() || !DeviceNames.isInterfaceName(ifName)) {
+      throw invalid("the input needs a container_id and a valid network_options.interface_name");
+    }
+    return new Owner(Owner.Kind.NETAVARK, id, ifName);
+  }
+
+  private static PluginException invalid(String message) {
+    return new PluginException(Code.INVALID_CONFIG, message);
+  }
+}

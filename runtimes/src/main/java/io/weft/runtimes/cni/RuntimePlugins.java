@@ -1,0 +1,89 @@
+package io.weft.runtimes.cni;
+
+import io.weft.node.api.ApiException;
+import io.weft.node.runtime.PodHook;
+import io.weft.node.runtime.RuntimeAdapter;
+import io.weft.overlay.input.InputText;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Dispatches plugin calls, after the removals that the executable queued while the agent was down.
+ */
+public final class RuntimePlugins implements RuntimeAdapter {
+  private static final String PATH = "/plugin/v1";
+  private static final Logger LOG = LoggerFactory.getLogger(RuntimePlugins.class);
+
+  private volatile @Nullable Agent agent;
+  private volatile @Nullable PodHook pods;
+
+  @Override
+  public void start(Agent agent) {
+    this.agent = agent;
+    agent.router().addRaw(PATH, this::handle);
+  }
+
+  @Override
+  public void podHook(PodHook hook) {
+    pods = hook;
+  }
+
+  /** From now on the executable queues nothing more. */
+  @Override
+  public void serving() {
+    if (Files.isDirectory(queue())) {
+      Thread.startVirtualThread(this::drain);
+    }
+  }
+
+  private Agent agent() {
+    return Objects.requireNonNull(agent);
+  }
+
+  private Path queue() {
+    return Path.of(agent().settings().socket() + ".removed");
+  }
+
+  private byte[] handle(byte[] body) {
+    drain();
+    return dispatch(PluginCall.parse(body)).getBytes(StandardCharsets.UTF_8);
+  }
+
+  private String dispatch(PluginCall call) {
+    Containers containers = new Containers(agent().calls(), agent().dns());
+    String response =
+        call.protocol().equals("netavark")
+            ? NetavarkPlugin.run(containers, call)
+            : CniPlugin.run(containers, pods, call);
+    LOG.debug(
+        "event=plugin-call command={} response={}", InputText.excerpt(call.command()), response);
+    return response;
+  }
+
+  private synchronized void drain() {
+    if (!Files.isDirectory(queue())) {
+      return;
+    }
+    try (var files = Files.newDirectoryStream(queue(), "*.call")) {
+      for (Path file : files) {
+        try {
+          String response = dispatch(PluginCall.parse(Files.readAllBytes(file)));
+          // The core retries a removal itself, and a later replay could hit a restarted container.
+          if (!response.equals(PluginCall.success(null))) {
+            LOG.warn("event=queued-removal-failed cause={}", response.substring(1));
+          }
+        } finally {
+          Files.delete(file);
+        }
+      }
+    } catch (IOException | ApiException e) {
+      LOG.warn("event=queued-removal-failed cause=\"{}\"", e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,142 @@
+package io.weft.runtimes.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weft.node.api.ApiException;
+import io.weft.overlay.endpoint.Metadata;
+import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.records.RecordLimits;
+import io.weft.vxlan.desired.PortRange;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the container behind an endpoint, since Docker tells a driver nothing about it.
+ * Thread-safe.
+ */
+final class Containers {
+  /**
+   * A container's metadata from the engine.
+   *
+   * @param complete whether aliases and ports are included, as they are once it has started
+   */
+  record Description(Metadata metadata, boolean complete) {}
+
+  private static final int JOIN_MILLIS = 3_000;
+
+  /** A booting engine starts containers before it serves its API. */
+  private static final int BOOT_MILLIS = 200;
+
+  private final Engine engine;
+  private final BooleanSupplier engineReady;
+  private final Map<Owner, Description> known = new ConcurrentHashMap<>();
+
+  Containers(Engine engine, BooleanSupplier engineReady) {
+    this.engine = engine;
+    this.engineReady = engineReady;
+  }
+
+  /** Caches a joining container's name and labels, and returns its ID, if the engine responds. */
+  Optional<String> identify(Owner owner) {
+    int timeout = engineReady.getAsBoolean() ? JOIN_MILLIS : BOOT_MILLIS;
+    try {
+      for (JsonNode endpoint : engine.endpoints(owner.slot(), timeout)) {
+        if (endpoint.path("EndpointID").asText().equals(owner.id())) {
+          String name = endpoint.path("Name").asText();
+          Optional<JsonNode> found = engine.container(name, timeout);
+          found.ifPresent(summary -> remember(owner, partial(name, summary)));
+          return found.map(summary -> summary.path("Id").asText());
+        }
+      }
+    } catch (IOException | ApiException _) {
+      // The controller retries.
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the metadata available so far; null if no container has this name. */
+  @Nullable Description describe(Owner owner, String name) throws IOException {
+    Description cached = known.get(owner);
+    if (cached != null && cached.complete() && cached.metadata().name().equals(name)) {
+      return cached;
+    }
+    JsonNode summary = engine.container(name, Engine.TIMEOUT_MILLIS).orElse(null);
+    if (summary == null) {
+      return null;
+    }
+    Description partial = partial(name, summary);
+    if (settings(summary, owner).isMissingNode()) {
+      return remember(owner, partial); // inspecting would block until it has started
+    }
+    JsonNode details = engine.inspect(summary.path("Id").asText());
+    JsonNode settings = settings(details, owner);
+    List<String> aliases =
+        Stream.of("Aliases", "DNSNames")
+            .flatMap(key -> settings.path(key).valueStream())
+            .map(JsonNode::asText)
+            .toList();
+    return remember(
+        owner,
+        new Description(
+            new Metadata(name, partial.metadata().labels(), aliases, ports(details)),
+            !settings.isMissingNode()));
+  }
+
+  private static List<PortRange> ports(JsonNode details) {
+    List<PortRange> ports = new ArrayList<>();
+    for (Map.Entry<String, JsonNode> exposed : details.at("/Config/ExposedPorts").properties()) {
+      String[] parts = (exposed.getKey() + "/tcp").split("/", -1);
+      try {
+        ports.add(PortRange.parse(parts[1] + "/" + parts[0]));
+      } catch (IllegalArgumentException _) {
+        // SCTP and port 0 get no SRV record.
+      }
+    }
+    return ports;
+  }
+
+  private static JsonNode settings(JsonNode container, Owner owner) {
+    return container
+        .at("/NetworkSettings/Networks")
+        .valueStream()
+        .filter(n -> n.path("EndpointID").asText().equals(owner.id()))
+        .findFirst()
+        .orElse(Engine.JSON.missingNode());
+  }
+
+  private static Description partial(String name, JsonNode summary) {
+    TreeMap<String, String> labels = new TreeMap<>();
+    summary
+        .path("Labels")
+        .forEachEntry(
+            (key, value) -> {
+              if (value.asText().length()
+                  <= RecordLimits.MAX_TEXT) { // no selector can match a longer one
+                labels.put(key, value.asText());
+              }
+            });
+    return new Description(new Metadata(name, labels, List.of(), List.of()), false);
+  }
+
+  private Description remember(Owner owner, Description description) {
+    known.put(owner, description);
+    return description;
+  }
+
+  @Nullable Description cached(Owner owner) {
+    return known.get(owner);
+  }
+
+  /** The endpoints that have a description. Removing one forgets it. */
+  Set<Owner> owners() {
+    return known.keySet();
+  }
+}

@@ -1,0 +1,184 @@
+package io.weft.runtimes.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.HttpExchange;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The few calls of Docker's Engine API that the driver makes. Thread-safe. */
+final class Engine {
+  static final ObjectMapper JSON = new ObjectMapper();
+  static final int TIMEOUT_MILLIS = 10_000;
+
+  /** API 1.44, moved into the range that the engine supports. */
+  private static final int PREFERRED_MINOR = 44;
+
+  private static final int NOT_FOUND = 404;
+  private static final int PING_MILLIS = 2_000;
+
+  private final Path socket;
+  private volatile String version = "";
+  private volatile String dataRoot = "";
+
+  Engine(Path socket) {
+    this.socket = socket;
+  }
+
+  /** Whether to try connecting. Under socket activation that would restart a stopped engine. */
+  boolean mayBeRunning() {
+    return Files.exists(socket)
+        && (!socket.equals(Path.of("/run/docker.sock"))
+            || Files.exists(Path.of("/run/docker.pid"))
+            || !Files.exists(Path.of("/run/systemd/system"))
+            || !Files.exists(Path.of("/lib/systemd/system/docker.socket"))
+            || Files.isSymbolicLink(Path.of("/run/systemd/units/invocation:docker.service")));
+  }
+
+  /** False while the engine shuts down, since it closes its API before it stops containers. */
+  boolean responds() {
+    try {
+      var _ = get("/networks/none", PING_MILLIS);
+      return true;
+    } catch (IOException | ApiException _) {
+      return false;
+    }
+  }
+
+  /** Negotiates the API version and opens the event stream, one event per line. */
+  HttpExchange subscribe() throws IOException {
+    version = ""; // the engine may have been upgraded
+    dataRoot = "";
+    JsonNode supported = get("/version", TIMEOUT_MILLIS);
+    version =
+        "/v1."
+            + Math.min(
+                minor(supported, "ApiVersion"),
+                Math.max(PREFERRED_MINOR, minor(supported, "MinAPIVersion")));
+    String query =
+        filter(
+            "event",
+            "create",
+            "destroy",
+            "connect",
+            "disconnect",
+            "start",
+            "rename",
+            "health_status",
+            "kill",
+            "pause",
+            "unpause");
+    HttpExchange events =
+        HttpExchange.openUnchunked(socket, "GET", version + "/events?" + query, new byte[0]);
+    try {
+      events.readHead(TIMEOUT_MILLIS);
+      return events;
+    } catch (IOException e) {
+      events.close();
+      throw e;
+    }
+  }
+
+  private static int minor(JsonNode supported, String key) {
+    String text = supported.path(key).asText();
+    return text.matches("1\\.[0-9]{1,4}") ? Integer.parseInt(text.substring(2)) : 0;
+  }
+
+  List<EngineNetwork> networks() throws IOException {
+    return get("/networks", TIMEOUT_MILLIS).valueStream().map(EngineNetwork::new).toList();
+  }
+
+  void createNetwork(JsonNode spec) throws IOException {
+    call("POST", "/networks/create", JSON.writeValueAsBytes(spec), TIMEOUT_MILLIS);
+  }
+
+  void removeNetwork(String id) throws IOException {
+    call("DELETE", "/networks/" + id, new byte[0], TIMEOUT_MILLIS);
+  }
+
+  /** A network's endpoints, including those of containers that are still starting. */
+  List<JsonNode> endpoints(String networkId, int timeoutMillis) throws IOException {
+    return get("/networks/" + networkId, timeoutMillis).path("Containers").valueStream().toList();
+  }
+
+  /** A container's summary. Unlike {@link #inspect}, this responds while the container starts. */
+  Optional<JsonNode> container(String name, int timeoutMillis) throws IOException {
+    return get("/containers/json?all=1&" + filter("name", name + "$"), timeoutMillis)
+        .valueStream()
+        .filter(c -> c.path("Names").valueStream().anyMatch(n -> n.asText().equals("/" + name)))
+        .findFirst();
+  }
+
+  /** The summaries of the running containers. */
+  JsonNode running() throws IOException {
+    return get("/containers/json", TIMEOUT_MILLIS);
+  }
+
+  JsonNode inspect(String containerId) throws IOException {
+    return inspect(containerId, TIMEOUT_MILLIS);
+  }
+
+  JsonNode inspect(String containerId, int timeoutMillis) throws IOException {
+    return get("/containers/" + containerId + "/json", timeoutMillis);
+  }
+
+  /**
+   * A container's configuration file, which unlike {@link #inspect} is readable while it starts.
+   */
+  JsonNode stored(String containerId) throws IOException {
+    if (dataRoot.isEmpty()) {
+      dataRoot = get("/info", TIMEOUT_MILLIS).required("DockerRootDir").asText();
+    }
+    return JSON.readTree(Path.of(dataRoot, "containers", containerId, "config.v2.json").toFile());
+  }
+
+  /** The summaries of all containers. */
+  JsonNode all() throws IOException {
+    return get("/containers/json?all=1", TIMEOUT_MILLIS);
+  }
+
+  /** Those of these containers that have no process. Responds while they start. */
+  Set<String> notRunning(List<String> ids, int timeoutMillis) throws IOException {
+    return get("/containers/json?all=1&" + filter("id", ids.toArray(String[]::new)), timeoutMillis)
+        .valueStream()
+        .filter(c -> !Set.of("running", "paused").contains(c.path("State").asText()))
+        .map(c -> c.path("Id").asText())
+        .collect(Collectors.toSet());
+  }
+
+  private static String filter(String key, String... values) {
+    ObjectNode filters = JSON.createObjectNode();
+    List.of(values).forEach(filters.putArray(key)::add);
+    return "filters=" + URLEncoder.encode(filters.toString(), StandardCharsets.UTF_8);
+  }
+
+  /** The missing node if there is no such object. */
+  private JsonNode get(String path, int timeoutMillis) throws IOException {
+    return call("GET", path, new byte[0], timeoutMillis);
+  }
+
+  private JsonNode call(String method, String path, byte[] body, int timeoutMillis)
+      throws IOException {
+    try (HttpExchange exchange = HttpExchange.openUnchunked(socket, method, version + path, body)) {
+      int status = exchange.readHead(timeoutMillis);
+      JsonNode response = JSON.readTree(exchange.readBody(timeoutMillis));
+      if (status == NOT_FOUND && !method.equals("POST")) {
+        return JSON.missingNode();
+      }
+      if (status / 100 != 2) {
+        throw new ApiException(ErrorKind.REFUSED, "Docker: " + response.path("message").asText());
+      }
+      return response;
+    }
+  }
+}

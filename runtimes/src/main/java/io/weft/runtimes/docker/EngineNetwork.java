@@ -1,0 +1,120 @@
+package io.weft.runtimes.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkKind;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** A network in the Engine API's JSON. */
+record EngineNetwork(JsonNode json) {
+  /** The name of both drivers and of their address space. */
+  static final String DRIVER = "weft";
+
+  /** The option that names the Weft network. */
+  static final String NETWORK_OPTION = "network";
+
+  private static final String MIRROR_LABEL = "io.weft.mirror";
+  private static final String COMPOSE_LABEL = "com.docker.compose.network";
+
+  /** The request that makes a Weft network appear in an engine. */
+  static JsonNode mirrorOf(Network network) {
+    ObjectNode spec =
+        Engine.JSON
+            .createObjectNode()
+            .put("Name", network.name())
+            .put("CheckDuplicate", true)
+            .put("Driver", DRIVER)
+            .put("EnableIPv6", network.subnet6() != null)
+            .put("Internal", network.kind() == NetworkKind.INTERNAL);
+    ObjectNode labels = spec.putObject("Labels").put(MIRROR_LABEL, "true");
+    int separator = network.name().lastIndexOf('_');
+    // Compose refuses an existing network that lacks its key. The default name is PROJECT_KEY.
+    if (!network.composeKey().isEmpty()) {
+      labels.put(COMPOSE_LABEL, network.composeKey());
+    } else if (separator > 0) {
+      labels.put(COMPOSE_LABEL, network.name().substring(separator + 1));
+    }
+    ArrayNode config = spec.putObject("IPAM").put("Driver", DRIVER).putArray("Config");
+    for (IpPrefix subnet : subnetsOf(network)) {
+      // Docker insists on a gateway. It is unused, so it gets the address that no endpoint can
+      // have.
+      config.addObject().put("Subnet", subnet.toString()).put("Gateway", subnet.base().toString());
+    }
+    return spec;
+  }
+
+  static List<IpPrefix> subnetsOf(Network network) {
+    IpPrefix subnet6 = network.subnet6();
+    return subnet6 == null ? List.of(network.subnet()) : List.of(network.subnet(), subnet6);
+  }
+
+  String id() {
+    return json.path("Id").asText();
+  }
+
+  String name() {
+    return json.path("Name").asText();
+  }
+
+  String driver() {
+    return json.path("Driver").asText();
+  }
+
+  boolean usesWeftIpam() {
+    return json.at("/IPAM/Driver").asText().equals(DRIVER) && !json.path("ConfigOnly").asBoolean();
+  }
+
+  /** Whether the agent created it, not a user. */
+  boolean isMirror() {
+    return json.path("Labels").has(MIRROR_LABEL);
+  }
+
+  String composeKey() {
+    return json.path("Labels").path(COMPOSE_LABEL).asText("");
+  }
+
+  NetworkKind kind() {
+    if (!driver().equals(DRIVER)) {
+      return NetworkKind.POOL;
+    }
+    return json.path("Internal").asBoolean() ? NetworkKind.INTERNAL : NetworkKind.OVERLAY;
+  }
+
+  /** The values of {@code --ipam-opt} and, for Weft's own driver, {@code -o}. */
+  NetworkOptions options() {
+    return NetworkOptions.parse(
+        json.at("/IPAM/Options"),
+        driver().equals(DRIVER) ? json.path("Options") : Engine.JSON.missingNode());
+  }
+
+  /** What it allocates from, IPv4 first. */
+  List<IpPrefix> ranges() {
+    return json.at("/IPAM/Config")
+        .valueStream()
+        .map(c -> c.path(c.path("IPRange").asText("").isEmpty() ? "Subnet" : "IPRange").asText())
+        .map(Pool::cidr)
+        .filter(range -> !range.isIpv6() || json.path("EnableIPv6").asBoolean())
+        .sorted(Comparator.comparing(IpPrefix::isIpv6))
+        .toList();
+  }
+
+  /** Gateways and auxiliary addresses, which no container may get. */
+  List<IpAddress> excluded() {
+    List<IpAddress> excluded = new ArrayList<>();
+    for (JsonNode config : json.at("/IPAM/Config")) {
+      String gateway = config.path("Gateway").asText("");
+      excluded.add(
+          gateway.isEmpty()
+              ? Pool.defaultGateway(Pool.cidr(config.path("Subnet").asText()))
+              : Pool.address(gateway));
+      config.path("AuxiliaryAddresses").forEach(ip -> excluded.add(Pool.address(ip.asText())));
+    }
+    return excluded;
+  }
+}

@@ -1,0 +1,211 @@
+package io.weft.runtimes.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.endpoint.AllowedAddresses;
+import io.weft.overlay.endpoint.EndpointOptions;
+import io.weft.overlay.endpoint.EndpointRequest;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.vxlan.attach.EndpointInterface;
+import io.weft.vxlan.desired.DeviceNames;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Docker's remote network driver protocol. Join names no gateway, so Docker adds its own {@code
+ * docker_gwbridge} interface, which carries published ports and outbound traffic.
+ */
+final class NetworkDriver {
+  /** Names the container's end of the veth pair until Docker moves and renames it. */
+  private static final String PEER_PREFIX = "wfd";
+
+  private static final int CONNECTED_ROUTE = 1;
+  private static final List<String> ADDRESS_KEYS = List.of("Address", "AddressIPv6");
+
+  private final ControlPlane control;
+  private final Releases releases;
+  private final NetworkController networks;
+  private final Bindings bindings;
+  private final IpamDriver ipam;
+  private final Sandboxes sandboxes;
+
+  NetworkDriver(
+      ControlPlane control,
+      Releases releases,
+      NetworkController networks,
+      Bindings bindings,
+      IpamDriver ipam,
+      Sandboxes sandboxes) {
+    this.control = control;
+    this.releases = releases;
+    this.networks = networks;
+    this.bindings = bindings;
+    this.ipam = ipam;
+    this.sandboxes = sandboxes;
+  }
+
+  /** Only validates: {@link NetworkController} takes over once the engine lists the network. */
+  void createNetwork(JsonNode request) {
+    var _ = NetworkOptions.parse(request.path("Options").path("com.docker.network.generic"));
+    JsonNode ipv4 = request.path("IPv4Data");
+    if (ipv4.size() != 1 || request.path("IPv6Data").size() > 1) {
+      throw new ApiException(
+          ErrorKind.USAGE, "a network needs one IPv4 subnet and at most one IPv6 subnet");
+    }
+    if (!ipv4.path(0).path("AddressSpace").asText().equals(EngineNetwork.DRIVER)) {
+      throw new ApiException(
+          ErrorKind.USAGE,
+          "Docker's own addresses are not unique across hosts; add --ipam-driver weft, or in Compose add 'ipam: {driver: weft}' next to 'driver: weft'");
+    }
+    for (JsonNode family : List.of(ipv4, request.path("IPv6Data"))) {
+      for (JsonNode data : family) {
+        if (ipam.isNarrowed(Pool.cidr(data.path("Pool").asText()))
+            || !data.path("AuxAddresses").isEmpty()) {
+          throw new ApiException(
+              ErrorKind.USAGE,
+              "--ip-range and --aux-address are not supported; set addresses aside with -o reserve=CIDR, or in Compose with 'driver_opts: {reserve: CIDR}'");
+        }
+      }
+    }
+  }
+
+  void deleteNetwork(JsonNode request) throws IOException {
+    networks.deleted(id(request, "NetworkID"));
+  }
+
+  ObjectNode createEndpoint(JsonNode request) throws IOException {
+    Owner owner = owner(request);
+    String networkId = networkId(owner.slot());
+    JsonNode given = request.path("Interface");
+    List<InetAddress> ips =
+        ADDRESS_KEYS.stream()
+            .map(key -> given.path(key).asText(""))
+            .filter(text -> !text.isEmpty())
+            .map(text -> Pool.address(text).toInetAddress())
+            .toList();
+    List<LocalEndpoint> held =
+        control.ownedBy(Owner.Kind.DOCKER_IPAM).stream()
+            .filter(e -> e.record().networkId().equals(networkId))
+            .toList();
+    // On a repeated call the owner itself holds the addresses.
+    List<Owner> allocations =
+        ips.stream()
+            .map(
+                ip ->
+                    held.stream()
+                        .filter(e -> e.record().ips().contains(ip))
+                        .map(LocalEndpoint::owner)
+                        .findFirst()
+                        .orElse(owner))
+            .toList();
+    String macText = given.path("MacAddress").asText("");
+    MacAddress mac = macText.isEmpty() ? null : unusedMac(macText, networkId, ips);
+    // An option and not a label, since an image could grant itself addresses by its own labels.
+    List<IpPrefix> allowed =
+        AllowedAddresses.parse(
+            Stream.of(request.path("Options").path("allow-address").asText("").split("[, ]", -1))
+                .filter(text -> !text.isEmpty())
+                .toList());
+    String peer = PEER_PREFIX + owner.id().substring(0, DeviceNames.ENDPOINT_DIGITS);
+    LocalEndpoint created =
+        ControlPlane.await(
+            control.<LocalEndpoint>step(
+                reply ->
+                    new EndpointRequest.Create(
+                        owner,
+                        allocations,
+                        mac,
+                        "",
+                        peer,
+                        new EndpointOptions(true, false, allowed),
+                        reply)));
+    ObjectNode response = Engine.JSON.createObjectNode();
+    if (mac == null) { // Docker refuses a response that repeats what it gave
+      response.putObject("Interface").put("MacAddress", created.record().mac().toString());
+    }
+    return response;
+  }
+
+  private String networkId(String dockerId) throws IOException {
+    Bindings.Binding binding = bindings.all().get(dockerId);
+    if (binding == null) {
+      NetworkController.Survey survey = networks.bindAll();
+      binding =
+          Optional.ofNullable(bindings.all().get(dockerId))
+              .orElseThrow(() -> survey.refusal(n -> n.id().equals(dockerId)));
+    }
+    return binding.networkId();
+  }
+
+  private MacAddress unusedMac(String text, String networkId, List<InetAddress> ips) {
+    MacAddress mac = MacAddress.parse(text);
+    if ((mac.octets()[0] & 1) != 0 || mac.equals(MacAddress.ZERO)) {
+      throw new ApiException(
+          ErrorKind.USAGE, mac + " is not a unicast MAC address; choose one that starts with 02");
+    }
+    for (List<EndpointRecord> host : control.look(HostCore::endpoints).values()) {
+      for (EndpointRecord other : host) {
+        if (other.networkId().equals(networkId)
+            && other.mac().equals(mac)
+            && !other.ips().equals(ips)) {
+          throw new ApiException(
+              ErrorKind.REFUSED,
+              "MAC address %s is in use by '%s'; choose another".formatted(mac, other.name()));
+        }
+      }
+    }
+    return mac;
+  }
+
+  ObjectNode join(JsonNode request) {
+    LocalEndpoint joined = sandboxes.join(owner(request), request.required("SandboxKey").asText());
+    ObjectNode response = Engine.JSON.createObjectNode();
+    response.putObject("InterfaceName").put("SrcName", joined.ifName()).put("DstPrefix", "eth");
+    // Docker adds these before the container starts, but fails if another network has done so.
+    if (!EndpointInterface.hasLanInterface(Path.of(joined.netns()))
+        && control.ownedBy(Owner.Kind.DOCKER).stream()
+            .noneMatch(
+                e -> e.netns().equals(joined.netns()) && !e.owner().equals(joined.owner()))) {
+      ArrayNode routes = response.putArray("StaticRoutes");
+      for (IpPrefix destination : EndpointInterface.DISCOVERY_ROUTES) {
+        routes
+            .addObject()
+            .put("Destination", destination.toString())
+            .put("RouteType", CONNECTED_ROUTE);
+      }
+    }
+    return response;
+  }
+
+  void leave(JsonNode request) {
+    sandboxes.leave(owner(request));
+  }
+
+  void deleteEndpoint(JsonNode request) {
+    releases.release(owner(request));
+  }
+
+  private static Owner owner(JsonNode request) {
+    return new Owner(Owner.Kind.DOCKER, id(request, "EndpointID"), id(request, "NetworkID"));
+  }
+
+  private static String id(JsonNode request, String key) {
+    String id = request.path(key).asText();
+    if (!id.matches("[0-9a-z]{12,64}")) {
+      throw new ApiException(ErrorKind.USAGE, key + " is missing or is not a Docker ID");
+    }
+    return id;
+  }
+}

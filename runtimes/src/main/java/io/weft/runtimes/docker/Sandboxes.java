@@ -1,0 +1,195 @@
+package io.weft.runtimes.docker;
+
+import io.weft.hostnet.filter.PortFilters;
+import io.weft.hostnet.policy.KernelSupport;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.dns.DnsService;
+import io.weft.overlay.endpoint.EndpointController;
+import io.weft.overlay.endpoint.EndpointRequest;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.Metadata;
+import io.weft.overlay.endpoint.MetadataBudget;
+import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.endpoint.Stage;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Capability;
+import io.weft.overlay.registry.Policy;
+import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinuxKernel;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes endpoints from Docker's Join to {@link Stage#JOINED}. Docker moves the interface only after
+ * Join has returned, before version 28 into a namespace that does not exist yet, and reports
+ * neither. So this class watches for both. Thread-safe.
+ */
+final class Sandboxes implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Sandboxes.class);
+
+  /** After this the controller's passes take over. */
+  private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private static final long POLL_MILLIS = 2;
+
+  private final ControlPlane control;
+  private final Containers containers;
+  private final ContainerNames names;
+  private final DnsService dns;
+  private final Kernel kernel = LinuxKernel.open();
+  private final boolean filtersInside = !KernelSupport.probe().hostSide();
+  private final Set<Owner> watched = ConcurrentHashMap.newKeySet();
+
+  Sandboxes(ControlPlane control, Containers containers, ContainerNames names, DnsService dns) {
+    this.names = names;
+    this.control = control;
+    this.containers = containers;
+    this.dns = dns;
+  }
+
+  LocalEndpoint join(Owner owner, String netns) {
+    dns.prepare();
+    Optional<String> container = containers.identify(owner);
+    LocalEndpoint joined = advance(owner, netns);
+    container.ifPresent(id -> names.joined(id, joined));
+    watched.add(owner);
+    serveDns(joined);
+    Thread.ofPlatform().name("weft-docker-join").daemon().start(() -> watch(joined));
+    return joined;
+  }
+
+  private void watch(LocalEndpoint endpoint) {
+    Owner owner = endpoint.owner();
+    try {
+      // The resolver comes first: the container's process starts right after the move.
+      if (await(owner, () -> serveDns(endpoint) || isMoved(endpoint))
+          && await(owner, () -> isMoved(endpoint))) {
+        advance(owner, "");
+      }
+    } catch (InterruptedException | RuntimeException e) {
+      LOG.debug("event=docker-join-deferred endpoint={}", endpoint.record().name(), e);
+    } finally {
+      watched.remove(owner);
+    }
+  }
+
+  private boolean serveDns(LocalEndpoint endpoint) {
+    return endpoint.stage().isPublished()
+        && isNamespace(endpoint.netns())
+        && dns.serveNow(endpoint.netns());
+  }
+
+  private boolean await(Owner owner, BooleanSupplier condition) throws InterruptedException {
+    long start = System.nanoTime();
+    while (watched.contains(owner) && System.nanoTime() - start < WATCH_NANOS) {
+      if (condition.getAsBoolean()) {
+        return true;
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+    return false;
+  }
+
+  /** The path is an empty file until the namespace is mounted on it. */
+  private static boolean isNamespace(String netns) {
+    Path path = Path.of(netns);
+    try {
+      return Files.exists(path)
+          && Files.getAttribute(path, "unix:dev")
+              .equals(Files.getAttribute(Path.of("/proc/self/ns/net"), "unix:dev"));
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private synchronized boolean isMoved(LocalEndpoint endpoint) {
+    return kernel.link(endpoint.ifName()).isEmpty();
+  }
+
+  /**
+   * Brings the endpoint's stage and metadata up to what is known now.
+   *
+   * @param netns the sandbox that it joins; empty for the one it has joined, if any
+   */
+  LocalEndpoint advance(Owner owner, String netns) {
+    try {
+      return ControlPlane.await(submit(owner, netns, true));
+    } catch (ApiException _) {
+      // In a burst of starts, earlier containers may still hold more than their share of the quota.
+      return ControlPlane.await(submit(owner, netns, false));
+    }
+  }
+
+  /** Reads and queues under the lock, so that a stale join cannot follow a leave. */
+  private synchronized CompletableFuture<LocalEndpoint> submit(
+      Owner owner, String joining, boolean optionalLabels) {
+
+    LocalEndpoint endpoint =
+        control
+            .endpoints(local -> local.of(owner))
+            .orElseThrow(
+                () ->
+                    new ApiException(
+                        ErrorKind.NOT_FOUND_OR_FALSE,
+                        "the endpoint was released; start the container again"));
+    String netns = joining.isEmpty() ? endpoint.netns() : joining;
+    if (netns.isEmpty()) {
+      return CompletableFuture.completedFuture(endpoint);
+    }
+    EndpointRecord record = endpoint.record();
+    List<Policy> policies =
+        control.look(
+            core ->
+                core.registry()
+                    .networkById(record.networkId())
+                    .map(core.registry()::policiesOf)
+                    .orElse(List.of()));
+    Containers.Description described = containers.cached(owner);
+    Metadata metadata =
+        described == null
+            ? Metadata.of(record)
+            : MetadataBudget.fit(
+                record.id(),
+                described.metadata(),
+                policies,
+                control.balancedServices(),
+                optionalLabels ? control.endpoints(EndpointController::labelBudget) : 0);
+    Stage stage;
+    if (endpoint.stage() == Stage.JOINED || (described == null && !policies.isEmpty())) {
+      stage = endpoint.stage(); // without labels any policy might select it
+    } else if (isMoved(endpoint)) {
+      if ((filtersInside || control.look(core -> !core.registry().supports(Capability.HOST_POLICY)))
+          && policies.stream().anyMatch(policy -> policy.selects(metadata.labels()))) {
+        // Throws if no filter can be installed, and the port stays closed.
+        new PortFilters(kernel).shut(new LocalPort(record.id(), record.mac()), netns);
+      }
+      stage = Stage.JOINED;
+    } else {
+      stage = Stage.JOINING;
+    }
+    return control.step(reply -> new EndpointRequest.Join(owner, metadata, netns, stage, reply));
+  }
+
+  synchronized void leave(Owner owner) {
+    watched.remove(owner);
+    ControlPlane.await(control.<Boolean>step(reply -> new EndpointRequest.Leave(owner, reply)));
+  }
+
+  @Override
+  public synchronized void close() {
+    watched.clear();
+    kernel.close();
+  }
+}

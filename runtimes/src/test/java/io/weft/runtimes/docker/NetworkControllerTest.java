@@ -1,0 +1,138 @@
+package io.weft.runtimes.docker;
+
+import static io.weft.runtimes.docker.DriverRig.createNetwork;
+import static io.weft.runtimes.docker.DriverRig.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.registry.hosts.HostCommands;
+import io.weft.overlay.registry.leases.LeaseCommands;
+import io.weft.security.identity.NodeId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NetworkControllerTest {
+  private static final String SUBNET = "10.40.0.0/16";
+
+  @AutoClose private final DriverRig rig;
+
+  NetworkControllerTest(@TempDir Path directory) throws IOException {
+    rig = new DriverRig(directory);
+  }
+
+  @Test
+  void aMirrorIsRemovedOnlyWithAQuorum() throws IOException {
+    rig.control.commit(createNetwork("blue", SUBNET));
+    rig.networks.reconcile();
+    rig.control.removeNetwork("blue");
+    rig.control.quorum = false;
+    rig.networks.reconcile();
+    assertThat(rig.engine.names()).containsExactly("blue");
+    rig.control.quorum = true;
+    rig.networks.reconcile();
+    assertThat(rig.engine.names()).isEmpty();
+  }
+
+  @Test
+  void aRecreatedNetworkGetsANewMirror() throws IOException {
+    rig.control.commit(createNetwork("blue", SUBNET));
+    rig.networks.reconcile();
+    Set<String> old = Set.copyOf(rig.engine.networks.keySet());
+    rig.control.removeNetwork("blue");
+    rig.control.commit(createNetwork("blue", SUBNET));
+    rig.networks.reconcile();
+    assertThat(rig.engine.networks.keySet()).hasSize(1).doesNotContainAnyElementsOf(old);
+  }
+
+  @Test
+  void aNameThatDockerUsesIsReportedOnce() throws IOException {
+    rig.engine.add(json("Name: blue, Driver: bridge"));
+    rig.control.commit(createNetwork("blue", SUBNET));
+    rig.networks.reconcile();
+    rig.networks.reconcile();
+    assertThat(rig.engine.names()).containsExactly("blue");
+    assertThat(rig.control.events).singleElement().asString().contains("already has a network");
+  }
+
+  @Test
+  void aUsersNetworkReplacesTheMirrorButDoesNotOwnTheNetwork() throws IOException {
+    rig.control.commit(createNetwork("blue", SUBNET));
+    rig.networks.reconcile();
+    String id = adopt("weft");
+    assertThat(rig.engine.networks).containsOnlyKeys(id);
+    rig.networks.deleted(id);
+    assertThat(rig.networks.named("blue")).isPresent();
+  }
+
+  @Test
+  void aPrivateNetworkGoesWithItsDockerNetwork() throws IOException {
+    String id = adopt("weft");
+    assertThat(rig.networks.named("blue")).isPresent();
+    rig.networks.deleted(id);
+    assertThat(rig.networks.named("blue")).isEmpty();
+    assertThat(rig.bindings.all()).isEmpty();
+  }
+
+  @Test
+  void aNetworkThatAnotherHostHasUsedStays() throws IOException {
+    String id = adopt("weft");
+    NodeId other = new NodeId("%064x".formatted(2));
+    rig.control.commit(new HostCommands.RegisterHost(other, "two"));
+    rig.control.commit(new LeaseCommands.LeaseBlock("blue", other, List.of(), false));
+    assertKept(id, "another host has used it");
+  }
+
+  @Test
+  void aNetworkStaysWithoutAQuorum() throws IOException {
+    String id = adopt("weft");
+    rig.control.quorum = false;
+    assertKept(id, "no quorum");
+  }
+
+  @Test
+  void theLoserOfARaceForANameJoinsTheWinnersNetwork() throws IOException {
+    rig.control.rival = createNetwork("blue", SUBNET);
+    String id = adopt("weft");
+    assertThat(rig.bindings.all().get(id).creator()).isFalse();
+    assertThat(rig.control.events).isEmpty();
+  }
+
+  @Test
+  void theLoserOfARaceForAnAutomaticSubnetTakesAnother() throws IOException {
+    IpPrefix offer = rig.subnets.offer(false);
+    rig.control.rival = createNetwork("red", offer.toString());
+    String id = rig.inDocker("blue", "weft", "Subnet: " + offer);
+    rig.networks.reconcile();
+    assertThat(rig.networks.named("blue").orElseThrow().subnet()).isNotEqualTo(offer);
+    assertThat(rig.bindings.all().get(id).placeholders()).containsExactly(offer);
+  }
+
+  @Test
+  void anotherDriversNetworkOutlivesItsPool() throws IOException {
+    String id = adopt("macvlan");
+    rig.control.removeNetwork("pool-10-40-0-0-16");
+    rig.networks.reconcile();
+    assertThat(rig.engine.networks).containsOnlyKeys(id);
+    assertThat(rig.control.events).singleElement().asString().contains("recreate that network");
+  }
+
+  private String adopt(String driver) throws IOException {
+    String id = rig.inDocker("blue", driver, "Subnet: " + SUBNET);
+    rig.networks.reconcile();
+    return id;
+  }
+
+  private void assertKept(String id, String cause) throws IOException {
+    rig.networks.deleted(id);
+    assertThat(rig.networks.named("blue")).isPresent();
+    assertThat(rig.control.events)
+        .singleElement()
+        .asString()
+        .contains("docker-network-kept", cause);
+  }
+}

@@ -1,0 +1,470 @@
+package io.weft.simulator.fleet.checks;
+
+import io.weft.gossip.Member;
+import io.weft.gossip.MemberState;
+import io.weft.linux.ip.AddressOrder;
+import io.weft.linux.ip.MacAddress;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.consensus.EngineStatus;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.HostRecord;
+import io.weft.overlay.registry.GossipEpochs;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.VoterPolicy;
+import io.weft.overlay.registry.machine.RegistryState;
+import io.weft.security.identity.NodeId;
+import io.weft.simulator.checker.Exemption;
+import io.weft.simulator.fleet.Violation;
+import io.weft.simulator.fleet.model.AddressText;
+import io.weft.simulator.fleet.model.Fleet;
+import io.weft.simulator.fleet.model.FleetHost;
+import io.weft.simulator.fleet.model.ForeignDevices;
+import io.weft.simulator.fleet.model.HostKernel;
+import io.weft.simulator.fleet.model.PacketWalk;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.kernel.FdbEntry;
+import io.weft.vxlan.kernel.LinkState;
+import java.net.InetAddress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The liveness checks: after faults end, all hosts that were not permanently removed must agree and
+ * deliver every frame.
+ */
+public final class Convergence {
+  public enum Extent {
+    /** Membership and registry, except recent writes; usable while the workload runs. */
+    AGREEMENT,
+    /** Endpoints, forwarding entries and frames too. */
+    ALL
+  }
+
+  /** A concurrent write has this many checks to reach every host. */
+  private static final int MAX_LAG_CHECKS = 5;
+
+  /** How long a restarted agent may keep inherited state. */
+  private static final long FORMER_KEYS_NANOS = 300_000_000_000L;
+
+  private static final int MAX_FINDINGS = 5;
+
+  private final Fleet fleet;
+  private final InvariantMonitor monitor;
+  private final SortedSet<Integer> gone;
+  private final PacketWalk walk;
+  private final DnsChecker dns = new DnsChecker();
+  private boolean reportedNoQuorum;
+
+  /** By host: the generation and index at which its state hash last matched. */
+  private final Map<Integer, List<Long>> hashed = new TreeMap<>();
+
+  /** The registry's last index at recent checks, oldest first. */
+  private final ArrayDeque<Long> lastEntries = new ArrayDeque<>();
+
+  public Convergence(Fleet fleet, InvariantMonitor monitor, SortedSet<Integer> gone) {
+    this.fleet = fleet;
+    this.monitor = monitor;
+    this.gone = gone;
+    this.walk = new PacketWalk(fleet);
+  }
+
+  /**
+   * What does not hold yet; empty once converged.
+   *
+   * @param explain false stops at the first finding
+   */
+  public List<Violation> missing(Extent extent, boolean explain) {
+    lastEntries.addLast(monitor.truth().lastIndex());
+    if (lastEntries.size() > MAX_LAG_CHECKS) {
+      lastEntries.removeFirst();
+    }
+    long needed = extent == Extent.ALL ? lastEntries.getLast() : lastEntries.getFirst();
+    Unmet missing = new Unmet(explain ? MAX_FINDINGS : 1);
+    boolean quorum = !monitor.quorumDestroyed();
+    if (!quorum && !reportedNoQuorum) {
+      reportedNoQuorum = true;
+      fleet.findings().exempt(Exemption.QUORUM_LOST);
+      fleet.note("quorum is permanently lost: skipping the remaining registry checks");
+    }
+    List<FleetHost> core = new ArrayList<>();
+    for (FleetHost host : fleet.hosts()) {
+      if (host.running()) {
+        core.add(host);
+      } else if (comesBack(host) && quorum) {
+        missing.add("INV-MEM-5", host, "is not running: " + host.phase());
+      }
+    }
+    membership(core, missing);
+    if (quorum) {
+      registry(core, needed, missing);
+    }
+    if (extent == Extent.ALL && missing.found.isEmpty()) {
+      endpoints(core, missing);
+      entries(core, missing);
+      if (!missing.isFull()) {
+        frames(core, missing);
+      }
+      if (!missing.isFull()) {
+        monitor.features().lapses().forEach(l -> missing.add(l.invariant(), l.host(), l.detail()));
+      }
+    }
+    return missing.found;
+  }
+
+  private final class Unmet {
+    private final int limit;
+    private final List<Violation> found = new ArrayList<>();
+
+    Unmet(int limit) {
+      this.limit = limit;
+    }
+
+    boolean isFull() {
+      return found.size() >= limit;
+    }
+
+    void add(String invariant, FleetHost host, String detail) {
+      if (!isFull() && fleet.scenario().expect().judges(invariant)) {
+        found.add(
+            new Violation(
+                invariant,
+                fleet.world().nowNanos(),
+                "host " + host.number + ": " + AddressText.canonical(detail)));
+      }
+    }
+  }
+
+  private boolean comesBack(FleetHost host) {
+    boolean left = host.hasLeft() && fleet.disruptions().everLost(host.number);
+    return host.running() || (!gone.contains(host.number) && !left);
+  }
+
+  private void membership(List<FleetHost> core, Unmet missing) {
+    for (FleetHost host : core) {
+      HostCore running = host.core();
+      if (running == null) {
+        continue;
+      }
+      SortedMap<NodeId, Member> view = new TreeMap<>();
+      running.members().forEach(m -> view.put(m.id(), m));
+      for (FleetHost other : core) {
+        Member member = view.remove(other.identity());
+        if (member == null) {
+          missing.add("INV-MEM-5", host, "does not know host " + other.number);
+        } else if (member.state() != MemberState.ALIVE) {
+          missing.add("INV-MEM-2", host, "sees host " + other.number + " as " + member.state());
+        }
+      }
+      for (Member stranger : view.values()) {
+        if (stranger.present()) {
+          missing.add(
+              "INV-MEM-1",
+              host,
+              "sees " + stranger.name() + " as " + stranger.state() + ", but it is gone");
+        }
+      }
+    }
+  }
+
+  private void registry(List<FleetHost> core, long needed, Unmet missing) {
+    RaftTruth truth = monitor.truth();
+    boolean led = false;
+    for (FleetHost host : core) {
+      HostCore running = host.core();
+      if (running == null) {
+        continue;
+      }
+      EngineStatus.Role role = running.engine().role();
+      led |= role == EngineStatus.Role.LEADER;
+      boolean votes = role != EngineStatus.Role.STOPPED && role != EngineStatus.Role.JOINING;
+      if (votes != truth.view().wantedVoters().contains(host.identity())) {
+        missing.add(
+            "INV-MEM-5",
+            host,
+            votes ? "is a voter but should not be" : "should be a voter but is not");
+      }
+      if (role == EngineStatus.Role.LEADER) {
+        counted(host, running.engine().voterIds(), core, missing);
+        redundancy(host, core, missing);
+      }
+      String hash = truth.hashAt(running.registryIndex());
+      if (running.registryIndex() < needed) {
+        missing.add(
+            "INV-MEM-5",
+            host,
+            "has applied the registry up to index %d of %d"
+                .formatted(running.registryIndex(), needed));
+      } else if (hash != null && !hasHash(host, running, hash)) {
+        missing.add("INV-RAFT-1", host, "has a different registry state at the same index");
+      }
+      keyring(host, running, truth.view().gossipEpochs(), missing);
+    }
+    if (!led && !core.isEmpty()) {
+      missing.add("INV-MEM-5", core.getFirst(), "the registry has no leader");
+    }
+  }
+
+  private boolean hasHash(FleetHost host, HostCore core, String hash) {
+    List<Long> position = List.of(host.life(), core.registryIndex());
+    boolean same =
+        position.equals(hashed.get(host.number))
+            || ((RegistryState) core.registry()).stateHash().equals(hash);
+    if (same) {
+      hashed.put(host.number, position);
+    }
+    return same;
+  }
+
+  /** A voter removed while it was down may still consider itself one. */
+  private void counted(FleetHost leader, List<NodeId> voters, List<FleetHost> core, Unmet missing) {
+    List<NodeId> wanted = monitor.truth().view().wantedVoters();
+    for (FleetHost host : core) {
+      if (wanted.contains(host.identity()) && !voters.contains(host.identity())) {
+        missing.add(
+            "INV-MEM-5",
+            host,
+            "should be a voter, but host " + leader.number + " leads without it");
+      }
+    }
+  }
+
+  /** The registry and the CA key depend on one host only if the operator chose that. */
+  private void redundancy(FleetHost leader, List<FleetHost> core, Unmet missing) {
+    RegistryView view = monitor.truth().view();
+    VoterPolicy policy = view.voterPolicy();
+    List<NodeId> live = core.stream().map(FleetHost::identity).filter(view::active).toList();
+    if (live.size() >= 3
+        && view.wantedVoters().size() < 3
+        && policy.count() != 1
+        && policy.pinned().isEmpty()) {
+      missing.add("INV-MEM-5", leader, "is the only voter of " + live.size() + " hosts");
+    }
+    boolean replacementDue =
+        2 * policy.replaceAfterMillis() <= fleet.scenario().expect().convergedWithinMillis();
+    if (live.size() >= 2
+        && view.wantsStandby()
+        && view.wrappedCaKey(leader.identity()).isPresent()
+        && view.standby().filter(id -> live.contains(id) || !replacementDue).isEmpty()) {
+      missing.add("INV-MEM-5", leader, "has no live standby for the CA key");
+    }
+  }
+
+  /** INV-SEC-3: each host holds exactly the registry's gossip keys. */
+  private static void keyring(
+      FleetHost host, HostCore running, GossipEpochs epochs, Unmet missing) {
+    HostRecord.HeldKeys held = running.gossipKeys();
+    if (held.used() != epochs.used() || !held.accepted().equals(epochs.accepted().keySet())) {
+      missing.add(
+          "INV-SEC-3",
+          host,
+          "has gossip keys %s and encrypts with %d, but the registry specifies %s and %d"
+              .formatted(held.accepted(), held.used(), epochs.accepted().keySet(), epochs.used()));
+    }
+  }
+
+  /** INV-SYN-1: all hosts agree on all endpoints. */
+  private void endpoints(List<FleetHost> core, Unmet missing) {
+    SortedMap<NodeId, List<EndpointRecord>> truth = new TreeMap<>();
+    for (FleetHost host : core) {
+      truth.put(
+          host.identity(),
+          Objects.requireNonNull(host.core()).localEndpoints().stream()
+              .map(LocalEndpoint::record)
+              .sorted(Comparator.comparing(EndpointRecord::id))
+              .toList());
+    }
+    List<EndpointRecord> live = truth.values().stream().flatMap(List::stream).toList();
+    for (FleetHost host : core) {
+      HostCore running = host.core();
+      if (running == null || missing.isFull()) {
+        continue;
+      }
+      SortedMap<NodeId, List<EndpointRecord>> seen = running.endpoints();
+      truth.keySet().forEach(id -> seen.putIfAbsent(id, List.of()));
+      if (!seen.equals(truth)) {
+        missing.add("INV-SYN-1", host, "has an incorrect view of the endpoints");
+      } else if (fleet.audits(host)) {
+        dns.wrongName(host.number, running, live)
+            .ifPresent(name -> missing.add("INV-SYN-1", host, "has wrong DNS records for " + name));
+      }
+    }
+  }
+
+  /** INV-NET-2: forwarding entries match the existing endpoints exactly. */
+  private void entries(List<FleetHost> core, Unmet missing) {
+    for (FleetHost host : core) {
+      Set<Forwarding> wanted = new LinkedHashSet<>();
+      SortedSet<Integer> vnis = new TreeSet<>();
+      HostCore running = host.core();
+      if (running == null || missing.isFull() || !fleet.audits(host)) {
+        continue;
+      }
+
+      running.localEndpoints().forEach(e -> vnis.add(e.record().vni()));
+      for (FleetHost other : core) {
+        HostCore there = other.core();
+        if (other == host || there == null) {
+          continue;
+        }
+        for (LocalEndpoint endpoint : there.localEndpoints()) {
+          int vni = endpoint.record().vni();
+          if (vnis.contains(vni)) {
+            wanted.add(new Forwarding(vni, endpoint.record().mac(), host.vtepOf(other)));
+          }
+        }
+      }
+      Set<Forwarding> actual = new LinkedHashSet<>();
+      SortedSet<InetAddress> vteps = new TreeSet<>(AddressOrder.BY_OCTETS);
+      core.forEach(h -> vteps.add(host.vtepOf(h)));
+      SortedSet<InetAddress> silent = silent(host, running);
+      for (FdbEntry entry : host.kernel().dump().fdb()) {
+        if (ForeignDevices.owns(entry.device())) {
+          continue;
+        }
+        if (silent.contains(entry.vtep()) && !vteps.contains(entry.vtep())) {
+          fleet.findings().exempt(Exemption.FAILED_HOST_ENTRIES);
+          continue;
+        }
+        if (!entry.mac().equals(MacAddress.ZERO)) {
+          actual.add(
+              new Forwarding(
+                  DeviceNames.vniOfVxlan(entry.device()).orElse(0), entry.mac(), entry.vtep()));
+        }
+        if (!vteps.contains(entry.vtep())) {
+          missing.add("INV-NET-2", host, "has an entry for a departed host: " + entry);
+        }
+      }
+      if (!actual.equals(wanted)) {
+        missing.add("INV-NET-2", host, "has forwarding entries " + actual + ", not " + wanted);
+      }
+    }
+  }
+
+  /**
+   * The VTEPs of hosts that a fault silenced and nobody removed. Their data planes may still
+   * forward, so their entries stay (INV-NET-4). An agent that restarted and lacks such a host's
+   * record must drop the entries together with its inherited keys.
+   */
+  private SortedSet<InetAddress> silent(FleetHost at, HostCore core) {
+    SortedSet<InetAddress> silent = new TreeSet<>(AddressOrder.BY_OCTETS);
+    // Without a quorum, a committed removal may never reach this host.
+    RegistryView registry = monitor.quorumDestroyed() ? core.registry() : monitor.truth().view();
+    for (NodeId id : fleet.disruptions().silenced()) {
+      if (registry.host(id).isPresent() && !registry.active(id)) {
+        continue;
+      }
+      HostRecord host = core.host(id);
+      if (host != null) {
+        silent.add(Objects.requireNonNullElse(core.tunnelHandle(id), host.vtep()));
+      } else if (monitor.restartedWithin(at, FORMER_KEYS_NANOS)) {
+        core.members().stream()
+            .filter(member -> member.id().equals(id))
+            .forEach(member -> silent.add(member.address().ip()));
+        at.disk().peersAtStart.stream()
+            .filter(peer -> id.equals(peer.id()))
+            .forEach(peer -> silent.add(peer.address().ip()));
+      }
+    }
+    return silent;
+  }
+
+  private record Forwarding(int vni, MacAddress mac, InetAddress vtep) {
+    @Override
+    public String toString() {
+      return vni + " " + mac + " " + vtep.getHostAddress();
+    }
+  }
+
+  /** INV-SEC-3: replaced keys are no longer accepted after draining. */
+  public List<Violation> oldKeys() {
+    Unmet missing = new Unmet(MAX_FINDINGS);
+    for (FleetHost host : fleet.running()) {
+      if (!fleet.audits(host)) {
+        continue;
+      }
+      for (FleetHost peer : fleet.running()) {
+        int keys = monitor.acceptedKeys(host, host.vtepOf(peer));
+        if (keys > 1) {
+          missing.add(
+              "INV-SEC-3", host, "still accepts %d keys of host %d".formatted(keys, peer.number));
+        }
+      }
+    }
+    return missing.found;
+  }
+
+  /** INV-NET-1: every two endpoints of a network on different hosts reach each other. */
+  private void frames(List<FleetHost> core, Unmet missing) {
+    for (FleetHost from : core) {
+      Collection<LocalEndpoint> senders = distinctSenders(from);
+      for (FleetHost to : core) {
+        HostCore b = to.core();
+        if (from != to
+            && b != null
+            && isWalked(from, to)
+            && (!missing.isFull() || from.isSparse())) {
+          frames(from, senders, to, b, missing);
+        }
+      }
+    }
+  }
+
+  /** A frame opens an on-demand tunnel, so in a large fleet only some hosts send to all others. */
+  private boolean isWalked(FleetHost from, FleetHost to) {
+    return fleet.audits(from) || to.number == from.number + 1;
+  }
+
+  /** A walk depends on its sender only through the port's state, so one of each state suffices. */
+  private static Collection<LocalEndpoint> distinctSenders(FleetHost host) {
+    Map<String, LocalEndpoint> byState = new TreeMap<>();
+    for (LocalEndpoint sender : Objects.requireNonNull(host.core()).localEndpoints()) {
+      if (sender.record().gateway() != null) {
+        continue;
+      }
+      LinkState port = host.kernel().link(DeviceNames.port(sender.record().id()));
+      byState.putIfAbsent(
+          sender.record().networkId() + " " + port.up() + " " + port.master(), sender);
+    }
+    return byState.values();
+  }
+
+  private void frames(
+      FleetHost from, Collection<LocalEndpoint> senders, FleetHost to, HostCore b, Unmet missing) {
+    for (LocalEndpoint sender : senders) {
+      HostKernel.Port port = from.kernel().ports().get(sender.record().id());
+      for (LocalEndpoint receiver : b.localEndpoints()) {
+        if (!sender.record().networkId().equals(receiver.record().networkId())) {
+          continue;
+        }
+        if (port == null) {
+          missing.add("INV-NET-1", from, "endpoint " + sender.record().id() + " has no interface");
+          return;
+        }
+        InetAddress ip = receiver.record().ips().getFirst();
+        PacketWalk.End end = walk.walk(from, port, ip, receiver.record().mac());
+        switch (end) {
+          case PacketWalk.Delivered d -> {
+            if (!d.endpointId().equals(receiver.record().id())) {
+              missing.add("INV-NET-1", from, ip + " is another endpoint at host " + to.number);
+            }
+          }
+          case PacketWalk.Lost lost ->
+              missing.add("INV-NET-1", from, "no frame to " + ip + ": " + lost.where());
+          case PacketWalk.InClear clear -> missing.add("INV-SEC-1", from, clear.where());
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package io.weft.simulator.fleet.checks;
+
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.names.NameController;
+import io.weft.overlay.dns.Lookup;
+import io.weft.overlay.dns.QueryType;
+import io.weft.overlay.dns.Zone;
+import io.weft.overlay.dns.ZoneRecord;
+import io.weft.overlay.endpoint.Metadata;
+import io.weft.overlay.records.EndpointRecord;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Checks DNS zones that are maintained as an agent's are: rebuilt when the revision changes. */
+final class DnsChecker {
+  private final Map<Integer, Snapshot> snapshots = new TreeMap<>();
+
+  private record Snapshot(HostCore core, long revision, Zone zone) {}
+
+  /** Returns a name that the host does not resolve to exactly the live endpoints' addresses. */
+  Optional<String> wrongName(int host, HostCore core, List<EndpointRecord> live) {
+    Map<String, Set<ZoneRecord>> expected = new TreeMap<>();
+    for (EndpointRecord endpoint : live) {
+      core.registry()
+          .networkById(endpoint.networkId())
+          .ifPresent(
+              network ->
+                  expected
+                      .computeIfAbsent(
+                          endpoint.name() + "." + network.name(), _ -> new LinkedHashSet<>())
+                      .addAll(endpoint.ips().stream().map(ZoneRecord.Address::new).toList()));
+    }
+    Zone zone = zone(host, core);
+    return expected.keySet().stream()
+        .filter(name -> !resolve(zone, name).equals(expected.get(name)))
+        .findFirst();
+  }
+
+  /** INV-DNS-1, for the networks in which one of the host's containers uses the resolver. */
+  void check(Viewpoint view, Consumer<Lapse> lapses) {
+    List<Integer> vnis =
+        view.containers().stream()
+            .filter(c -> c.host == view.host() && c.order.options().dns())
+            .map(c -> c.vni)
+            .toList();
+    if (vnis.isEmpty()) {
+      return;
+    }
+    Zone zone = zone(view.host().number, view.core());
+    for (Container owner : view.containers()) {
+      if (!vnis.contains(owner.vni)) {
+        continue;
+      }
+      ZoneRecord address = new ZoneRecord.Address(owner.ip.toInetAddress());
+      for (Container named : owner.owners) {
+        String name = Metadata.anonymous(named.id()).name() + "." + named.order.network();
+        if (resolve(zone, name).contains(address) != (named == owner)) {
+          String detail =
+              named == owner
+                  ? " does not resolve to "
+                  : " still resolves to the address's new owner, ";
+          lapses.accept(new Lapse("INV-DNS-1", view.host(), List.of(named), name + detail + owner));
+        }
+      }
+    }
+  }
+
+  private static Set<ZoneRecord> resolve(Zone zone, String name) {
+    return zone.lookup(name, QueryType.ANY) instanceof Lookup.Found found
+        ? new LinkedHashSet<>(found.records())
+        : Set.of();
+  }
+
+  private Zone zone(int host, HostCore core) {
+    NameController names = core.controller(NameController.class);
+    long revision = core.topologyRevision() + names.revision();
+    Snapshot last = snapshots.get(host);
+    if (last != null && last.core().equals(core) && last.revision() == revision) {
+      return last.zone();
+    }
+    Zone previous = last == null ? Zone.EMPTY : last.zone();
+    Zone zone = previous.rebuild(core.registry().networks(), names.resolvable());
+    snapshots.put(host, new Snapshot(core, revision, zone));
+    return zone;
+  }
+}

@@ -1,0 +1,65 @@
+package io.weft.simulator.fleet.checks;
+
+import io.weft.overlay.consensus.EngineStatus;
+import io.weft.security.identity.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Decides whether injected faults have destroyed the quorum. A leader that loses it by moving to a
+ * configuration of hosts that were already destroyed is not excused.
+ */
+final class QuorumLoss {
+  /** A leader may count on a destroyed host until their link times out. */
+  private static final long UNNOTICED_NANOS = 15_000_000_000L;
+
+  private record Configuration(List<NodeId> voters, long proposedNanos) {}
+
+  private final Map<NodeId, List<NodeId>> stored = new TreeMap<>();
+  private final Map<NodeId, Long> destroyedNanos = new TreeMap<>();
+  private Configuration proposed;
+  private Configuration replicated;
+  private long term;
+
+  QuorumLoss(NodeId founder) {
+    proposed = new Configuration(List.of(founder), 0);
+    replicated = proposed;
+  }
+
+  void engineChanged(long nowNanos, NodeId node, EngineStatus status) {
+    List<NodeId> voters = status.voterIds();
+    stored.put(node, voters);
+    if (status.role() == EngineStatus.Role.LEADER && status.term() >= term) {
+      term = status.term();
+      if (!voters.equals(proposed.voters())) {
+        proposed = new Configuration(voters, nowNanos);
+      }
+    }
+    List<NodeId> next = proposed.voters();
+    if (2 * next.stream().filter(id -> next.equals(stored.get(id))).count() > next.size()) {
+      replicated = proposed;
+    }
+  }
+
+  /** Sets the identities whose process or log a fault has destroyed. */
+  void destroyed(long nowNanos, Set<NodeId> ids) {
+    destroyedNanos.keySet().retainAll(ids);
+    ids.forEach(id -> destroyedNanos.putIfAbsent(id, nowNanos));
+  }
+
+  boolean isExcused() {
+    return isExcused(proposed) || isExcused(replicated);
+  }
+
+  private boolean isExcused(Configuration configuration) {
+    List<Long> losses =
+        destroyedNanos.entrySet().stream()
+            .filter(loss -> configuration.voters().contains(loss.getKey()))
+            .map(Map.Entry::getValue)
+            .toList();
+    return 2 * losses.size() >= configuration.voters().size()
+        && losses.stream().anyMatch(at -> configuration.proposedNanos() <= at + UNNOTICED_NANOS);
+  }
+}

@@ -1,0 +1,80 @@
+package io.weft.simulator.fleet.checks;
+
+import io.weft.simulator.fleet.checks.FrameWays.Way;
+import io.weft.simulator.fleet.model.Fleet;
+import io.weft.simulator.fleet.model.FleetHost;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * INV-SEC-3: tunnel key rotation loses no frames. Sampled paths are checked after every plan
+ * applied along them, which catches even brief gaps.
+ */
+final class RotationMonitor {
+  /** Time to negotiate new keys and drain the old ones. */
+  private static final long ROTATING_NANOS = 20_000_000_000L;
+
+  /** A sample suffices, since all tunnels rotate the same way. */
+  private static final int MAX_PATHS = 4;
+
+  /** Valid only while both agents keep running; {@link FrameMonitor} covers restarts. */
+  private record Watched(FrameWatch frames, long fromLife, long toLife, long untilNanos) {
+    boolean isActive(long now) {
+      Way way = frames.way();
+      return now < untilNanos && way.from().life() == fromLife && way.to().life() == toLife;
+    }
+  }
+
+  private final Fleet fleet;
+  private final FrameWays ways;
+  private final List<Watched> watched = new ArrayList<>();
+
+  RotationMonitor(Fleet fleet, FrameWays ways) {
+    this.fleet = fleet;
+    this.ways = ways;
+  }
+
+  /** A host is about to replace the keys of all its tunnels. */
+  void rotating(FleetHost host) {
+    int found = 0;
+    for (FleetHost other : fleet.hosts()) {
+      if (other != host && other.running() && found < MAX_PATHS) {
+        found += watch(host, other) + watch(other, host);
+      }
+    }
+  }
+
+  /** Stops checking a removed host, even if it rejoins immediately. */
+  void removed(String shortId) {
+    watched.removeIf(w -> w.frames().way().touches(shortId));
+  }
+
+  private int watch(FleetHost from, FleetHost to) {
+    var open = ways.inUse(from, to).flatMap(way -> FrameWatch.open(fleet, ways, way, true));
+    long until = fleet.world().nowNanos() + ROTATING_NANOS;
+    open.ifPresent(frames -> watched.add(new Watched(frames, from.life(), to.life(), until)));
+    return open.isPresent() ? 1 : 0;
+  }
+
+  /** A host's kernel has changed. */
+  void changed(FleetHost host) {
+    check(frames -> frames.passesThrough(host));
+  }
+
+  void look() {
+    check(_ -> true);
+  }
+
+  private void check(Predicate<FrameWatch> which) {
+    if (watched.isEmpty()) {
+      return;
+    }
+    long now = fleet.world().nowNanos();
+    watched.removeIf(w -> !w.isActive(now) || ways.hasEnded(w.frames().way(), "INV-SEC-3"));
+    watched.stream()
+        .map(Watched::frames)
+        .filter(which)
+        .forEach(frames -> frames.check("INV-SEC-3", "during tunnel key rotation"));
+  }
+}

@@ -1,0 +1,248 @@
+package io.weft.simulator.fleet.checks;
+
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPort;
+import io.weft.overlay.agent.routing.Routing;
+import io.weft.overlay.registry.HealthCheck;
+import io.weft.overlay.registry.LabelSelector;
+import io.weft.overlay.registry.Probe;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.Service;
+import io.weft.overlay.registry.ServicePort;
+import io.weft.overlay.registry.ServiceSpec;
+import io.weft.simulator.checker.Exemption;
+import io.weft.simulator.fleet.model.Fleet;
+import io.weft.simulator.fleet.model.FleetHost;
+import io.weft.simulator.scenario.FeatureWork;
+import io.weft.simulator.scenario.Work;
+import io.weft.vxlan.desired.Frontend;
+import io.weft.vxlan.desired.PortRange;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A scenario's load-balanced services, and the check of INV-SVC-1. */
+public final class Services {
+  /** A service needs a selector, so one that selects everything gets this label. */
+  private static final Map<String, String> EVERY_ENDPOINT = Map.of("sim", "all");
+
+  private static final int PORT = 80;
+
+  private final Fleet fleet;
+  private final RaftTruth truth;
+  private final Containers containers;
+  private final RoundTrips trips;
+  private final List<Work.CreateService> defined;
+  private final List<FeatureWork.FailBackends> outages;
+
+  Services(Fleet fleet, RaftTruth truth, Containers containers, RoundTrips trips) {
+    this.fleet = fleet;
+    this.truth = truth;
+    this.containers = containers;
+    this.trips = trips;
+    defined = fleet.scenario().steps(Work.CreateService.class);
+    outages = fleet.scenario().steps(FeatureWork.FailBackends.class);
+  }
+
+  public SortedMap<String, String> endpointLabels(Map<String, String> own) {
+    SortedMap<String, String> labels = new TreeMap<>(own);
+    if (defined.stream().anyMatch(service -> service.select().isEmpty())) {
+      labels.putAll(EVERY_ENDPOINT);
+    }
+    return labels;
+  }
+
+  public static ServiceSpec spec(Work.CreateService work) {
+    Work.Balancing balancing = work.balancing();
+    return new ServiceSpec(
+        new LabelSelector(work.select().isEmpty() ? new TreeMap<>(EVERY_ENDPOINT) : work.select()),
+        List.of(new ServicePort(PortRange.Protocol.TCP, PORT, PORT, List.of())),
+        ServiceSpec.algorithm(balancing.algorithm()),
+        new HealthCheck(
+            new Probe.Tcp(PORT),
+            balancing.intervalMillis(),
+            1_000,
+            balancing.maxFails(),
+            balancing.ejectMillis()));
+  }
+
+  boolean serves(Container backend) {
+    return !failedWithin(backend, 0);
+  }
+
+  private boolean failedWithin(Container backend, long millis) {
+    return outagesOf(backend).anyMatch(outage -> nowMillis() < outage.untilMillis() + millis);
+  }
+
+  private Stream<FeatureWork.FailBackends> outagesOf(Container backend) {
+    return outages.stream()
+        .filter(
+            o ->
+                o.atMillis() <= nowMillis()
+                    && o.hosts().contains(backend.host.number)
+                    && o.network().equals(backend.order.network()));
+  }
+
+  private long nowMillis() {
+    return fleet.world().nowNanos() / 1_000_000;
+  }
+
+  /**
+   * The share of a host's new connections to a service that get a response, from 0 to 1. Empty if
+   * there is no such service, or the host has no endpoint in its network.
+   */
+  OptionalDouble respondingShare(FleetHost host, String name) {
+    for (Work.CreateService work : defined) {
+      Service service = work.name().equals(name) ? in(truth.view(), work) : null;
+      for (Container client : containers.on(host)) {
+        if (service != null && client.order.network().equals(work.network())) {
+          return OptionalDouble.of(
+              slots(client, service).stream()
+                  .mapToInt(
+                      slot ->
+                          backendAt(client, slot, work).filter(this::serves).isPresent() ? 1 : 0)
+                  .average()
+                  .orElse(0));
+        }
+      }
+    }
+    return OptionalDouble.empty();
+  }
+
+  private static @Nullable Service in(RegistryView registry, Work.CreateService work) {
+    return registry.services().stream()
+        .filter(
+            s ->
+                s.name().equals(work.name())
+                    && s.network().equals(work.network())
+                    && spec(work).equals(s.spec()))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static List<IpPort> slots(Container client, Service service) {
+    return client
+        .host
+        .kernel()
+        .features()
+        .slots(
+            client.vni,
+            client.ip.toInetAddress(),
+            new IpPort(service.address().toInetAddress(), PORT));
+  }
+
+  private Optional<Container> backendAt(Container client, IpPort slot, Work.CreateService work) {
+    return trips
+        .responder(client, IpAddress.of(slot.ip()))
+        .filter(backend -> slot.port() == PORT && backend.has(work.select()));
+  }
+
+  void check(Viewpoint view, Consumer<Lapse> lapses) {
+    for (Work.CreateService work : defined) {
+      Service service = in(truth.view(), work);
+      if (service != null && (view.quorum() || service.equals(in(view.core().registry(), work)))) {
+        view.client(work.network()).ifPresent(client -> check(view, client, service, work, lapses));
+      }
+    }
+  }
+
+  private void check(
+      Viewpoint view,
+      Container client,
+      Service service,
+      Work.CreateService work,
+      Consumer<Lapse> lapses) {
+    long detectionMillis = work.balancing().intervalMillis() * work.balancing().maxFails();
+    List<Container> backends =
+        view.containers().stream()
+            .filter(c -> c.vni == client.vni && c.has(work.select()))
+            .toList();
+    List<Container> healthy =
+        backends.stream().filter(c -> !failedWithin(c, detectionMillis)).toList();
+    if (healthy.isEmpty()) {
+      fleet.findings().mark("service-without-backend");
+      return;
+    }
+    BiConsumer<Object, String> report =
+        (subject, detail) ->
+            lapses.accept(
+                new Lapse(
+                    "INV-SVC-1",
+                    view.host(),
+                    List.of(work, subject),
+                    "service %s %s, although %s is healthy and reachable"
+                        .formatted(work.name(), detail, healthy.getFirst())));
+    Set<IpPort> slots = new LinkedHashSet<>(slots(client, service));
+    if (slots.isEmpty()) {
+      report.accept(List.of(client, healthy.getFirst()), "refuses connections");
+      return;
+    }
+    Set<Container> used = new LinkedHashSet<>();
+    for (IpPort slot : slots) {
+      Container backend = backendAt(client, slot, work).orElse(null);
+      if (backend == null) {
+        report.accept(
+            List.of(slot, containers.ownerCount(client.vni, IpAddress.of(slot.ip()))),
+            "sends connections to " + slot + ", where no backend responds");
+      } else if (serves(backend)) {
+        used.add(backend);
+      } else {
+        outagesOf(backend)
+            .filter(
+                o -> o.atMillis() + detectionMillis <= nowMillis() && nowMillis() < o.untilMillis())
+            .findFirst()
+            .ifPresentOrElse(
+                outage ->
+                    report.accept(
+                        List.of(backend, outage),
+                        "sends connections to the failed backend " + backend),
+                () -> fleet.findings().exempt(Exemption.BACKEND_JUST_FAILED));
+      }
+    }
+    if (used.size() == slots.size() && !backends.stream().allMatch(this::serves)) {
+      fleet.findings().mark("backend-avoided");
+    }
+    // Hashing may leave a backend without a slot.
+    if (service.balancing().algorithm() != Frontend.Algorithm.SOURCE_HASH
+        && backends.stream()
+            .noneMatch(c -> failedWithin(c, detectionMillis + work.balancing().ejectMillis()))) {
+      checkRotation(view.host(), work, backends, used, lapses);
+    }
+  }
+
+  /** A host uses all backends of its region and no others, or all if its region has none. */
+  private static void checkRotation(
+      FleetHost host,
+      Work.CreateService work,
+      List<Container> backends,
+      Set<Container> used,
+      Consumer<Lapse> lapses) {
+    String region = host.spec.allLabels().get(Routing.REGION_LABEL);
+    Predicate<Container> nearby =
+        c -> region != null && region.equals(c.host.spec.allLabels().get(Routing.REGION_LABEL));
+    boolean anyNearby = Stream.concat(backends.stream(), used.stream()).anyMatch(nearby);
+    for (Container backend : backends) {
+      boolean wanted = !anyNearby || nearby.test(backend);
+      if (wanted != used.contains(backend)) {
+        lapses.accept(
+            new Lapse(
+                "INV-SYN-1",
+                host,
+                List.of(work, backend),
+                "service %s %s backend %s"
+                    .formatted(
+                        work.name(), wanted ? "does not use" : "leaves its region for", backend)));
+      }
+    }
+  }
+}

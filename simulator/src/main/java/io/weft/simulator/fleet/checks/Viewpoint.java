@@ -1,0 +1,28 @@
+package io.weft.simulator.fleet.checks;
+
+import io.weft.overlay.agent.HostCore;
+import io.weft.simulator.fleet.model.FleetHost;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What the underlay lets one running host reach, whatever its agent believes.
+ *
+ * @param hosts the running members that it reaches, including itself
+ * @param containers their live containers, oldest first on each host
+ * @param quorum whether those hosts include a quorum of the voters
+ */
+record Viewpoint(
+    FleetHost host,
+    HostCore core,
+    Set<FleetHost> hosts,
+    List<Container> containers,
+    boolean quorum) {
+  /** Its oldest container in a network. */
+  Optional<Container> client(String network) {
+    return containers.stream()
+        .filter(c -> c.host == host && c.order.network().equals(network))
+        .findFirst();
+  }
+}

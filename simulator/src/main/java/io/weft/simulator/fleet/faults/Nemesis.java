@@ -1,0 +1,434 @@
+package io.weft.simulator.fleet.faults;
+
+import io.weft.gossip.PeerAddress;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.security.identity.NodeId;
+import io.weft.simulator.fleet.checks.InvariantMonitor;
+import io.weft.simulator.fleet.checks.OutageMarks;
+import io.weft.simulator.fleet.model.Fleet;
+import io.weft.simulator.fleet.model.FleetHost;
+import io.weft.simulator.fleet.model.TunnelProbes;
+import io.weft.simulator.network.Fabric;
+import io.weft.simulator.network.PathFaults;
+import io.weft.simulator.scenario.Cuts;
+import io.weft.simulator.scenario.FaultHosts;
+import io.weft.simulator.scenario.FaultSpec;
+import io.weft.simulator.scenario.FaultText;
+import io.weft.simulator.scenario.Protocol;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Injects the scenario's faults and heals each independently. */
+public final class Nemesis {
+  private static final long NANOS_PER_MILLI = 1_000_000L;
+
+  /** A mid-step crash that has not triggered by then is forced. */
+  private static final long STRIKE_NANOS = 400_000_000L;
+
+  private static final long RESTART_NANOS = 1_000_000_000L;
+
+  /** Agents work around a narrow or filtered path within this time. */
+  private static final long WORKAROUND_NANOS = 45_000_000_000L;
+
+  private final Fleet fleet;
+  private final InvariantMonitor monitor;
+  private final Fabric fabric;
+  public final TunnelProbes probes;
+  private final DiskCopies copies;
+  private final RandomGenerator random;
+  private final List<Runnable> undo = new ArrayList<>();
+  private final SortedSet<Integer> gone = new TreeSet<>();
+  private int struck;
+  private boolean over;
+
+  public Nemesis(Fleet fleet, InvariantMonitor monitor) {
+    this.fleet = fleet;
+    this.monitor = monitor;
+    this.copies = new DiskCopies(fleet);
+    this.fabric = fleet.fabric();
+    this.probes = new TunnelProbes(fleet);
+    probes.startIfNeeded();
+    this.random = fleet.world().random().stream("nemesis", 0);
+  }
+
+  /** The permanently crashed hosts. */
+  public SortedSet<Integer> gone() {
+    return gone;
+  }
+
+  /** The number of faults injected so far. */
+  public int struck() {
+    return struck;
+  }
+
+  /** Whether no fault is active. */
+  public boolean rests() {
+    return undo.isEmpty();
+  }
+
+  public void schedule(FaultSpec fault) {
+    long at = fault.atMillis() * NANOS_PER_MILLI;
+    fleet
+        .world()
+        .at(
+            at,
+            () -> {
+              if (!over) {
+                begin(fault);
+              }
+            });
+  }
+
+  private void begin(FaultSpec scheduled) {
+    FaultSpec fault = resolveLeader(scheduled);
+    if (fault == null) {
+      fleet.note("skipped: " + FaultText.brief(scheduled) + ", because there is no leader");
+      return;
+    }
+    long at = fault.atMillis() * NANOS_PER_MILLI;
+    long until = fault.forMillis() == 0 ? 0 : fault.endMillis() * NANOS_PER_MILLI;
+    fleet.observer().fault(at, until, fault.kind().key(), FaultText.of(fault));
+    fleet.world().trace().add(fault.kind().key());
+    fleet.disruptions().injected(fault);
+    strike(fault);
+    FaultLines lines = FaultLines.struck(fleet, fault, ++struck);
+    if (lines.lasts()) {
+      lift(fault, lines::lifted);
+    } else {
+      lines.lifted();
+    }
+  }
+
+  /** Resolves the leader placeholder; returns null if there is no leader. */
+  private @Nullable FaultSpec resolveLeader(FaultSpec fault) {
+    List<Integer> named = FaultHosts.of(fault);
+    if (!named.contains(FaultHosts.LEADER)) {
+      return fault;
+    }
+    NodeId leads = monitor.truth().lastLeader();
+    FleetHost leader = leads == null ? null : fleet.byId(leads);
+    if (leader == null || !leader.running()) {
+      return null;
+    }
+    return FaultHosts.on(
+        fault,
+        named.stream().map(h -> h == FaultHosts.LEADER ? leader.number : h).distinct().toList());
+  }
+
+  /** Heals all active faults. Permanently crashed hosts stay down. */
+  public void end() {
+    over = true;
+    List<Runnable> all = List.copyOf(undo);
+    undo.clear();
+    all.forEach(Runnable::run);
+  }
+
+  /** Schedules the heal for the fault's end, or for {@link #end}. */
+  private void lift(FaultSpec fault, Runnable off) {
+    boolean[] done = {false};
+    Runnable once =
+        () -> {
+          if (!done[0]) {
+            done[0] = true;
+            off.run();
+          }
+        };
+    undo.add(once);
+    if (fault.forMillis() > 0) {
+      fleet
+          .world()
+          .after(
+              fault.forMillis() * NANOS_PER_MILLI,
+              () -> {
+                undo.remove(once);
+                once.run();
+              });
+    }
+  }
+
+  private void strike(FaultSpec fault) {
+    switch (fault) {
+      case FaultSpec.Partition _, FaultSpec.Isolate _, FaultSpec.Ring _ ->
+          cutDuring(fault, PathFaults.Scope.BOTH);
+      case FaultSpec.Flap f -> flap(f);
+      case FaultSpec.Mtu f -> probeDuring(f, fabric.tunnelFaults().narrow(f.hosts(), f.bytes()));
+      case FaultSpec.Block f when f.protocol() == Protocol.ESP ->
+          probeDuring(f, fabric.tunnelFaults().blockEsp(pairs(f)));
+      case FaultSpec.Block f ->
+          cutDuring(f, f.protocol() == Protocol.UDP ? PathFaults.Scope.UDP : PathFaults.Scope.TCP);
+      case FaultSpec.Loss f -> {
+        f.hosts().forEach(h -> fabric.loss(h, f.rate(), true));
+        lift(f, () -> f.hosts().forEach(h -> fabric.loss(h, f.rate(), false)));
+      }
+      case FaultSpec.Duplicate f -> {
+        f.hosts().forEach(h -> fabric.duplicate(h, f.rate(), true));
+        lift(f, () -> f.hosts().forEach(h -> fabric.duplicate(h, f.rate(), false)));
+      }
+      case FaultSpec.Reorder f -> {
+        f.hosts().forEach(h -> fabric.reorder(h, f.rate(), true));
+        lift(f, () -> f.hosts().forEach(h -> fabric.reorder(h, f.rate(), false)));
+      }
+      case FaultSpec.Delay f -> {
+        f.hosts().forEach(h -> fabric.delay(h, f.byMillis() * NANOS_PER_MILLI));
+        lift(f, () -> f.hosts().forEach(h -> fabric.delay(h, -f.byMillis() * NANOS_PER_MILLI)));
+      }
+      case FaultSpec.Crash f -> f.hosts().forEach(h -> crash(fleet.host(h), f));
+      case FaultSpec.Pause f -> {
+        f.hosts().forEach(h -> fleet.host(h).turns().pause(true));
+        lift(f, () -> f.hosts().forEach(h -> fleet.host(h).turns().pause(false)));
+      }
+      case FaultSpec.ClockJump f ->
+          f.hosts().forEach(h -> fleet.host(h).clock().jump(f.byMillis()));
+      case FaultSpec.ClockDrift f -> {
+        f.hosts().forEach(h -> drift(fleet.host(h), f.rate()));
+        lift(f, () -> f.hosts().forEach(h -> drift(fleet.host(h), 1 / f.rate())));
+      }
+      case FaultSpec.SlowDisk f -> {
+        f.hosts().forEach(h -> fleet.host(h).disk().slow(f.factor(), true));
+        lift(f, () -> f.hosts().forEach(h -> fleet.host(h).disk().slow(f.factor(), false)));
+      }
+      case FaultSpec.FullDisk f -> {
+        f.hosts().forEach(h -> fleet.host(h).disk().full(true));
+        lift(f, () -> f.hosts().forEach(h -> freeDisk(fleet.host(h))));
+      }
+      case FaultSpec.CorruptFile f -> f.hosts().forEach(h -> corrupt(fleet.host(h), f));
+      case FaultSpec.Leave f -> f.hosts().forEach(h -> leave(fleet.host(h)));
+      case FaultSpec.Join f -> f.hosts().forEach(h -> join(fleet.host(h)));
+      case FaultSpec.DiskCopy f -> f.hosts().forEach(h -> copies.inject(f.kind(), fleet.host(h)));
+      case FaultSpec.Wipe f -> f.hosts().forEach(h -> wipe(fleet.host(h)));
+      case FaultSpec.Rebind f -> f.hosts().forEach(this::rebind);
+      case FaultSpec.Upgrade f -> upgrade(f);
+      case FaultSpec.Address f -> readdress(f);
+      case FaultSpec.Random f -> fleet.note("random faults must be expanded before a run");
+    }
+  }
+
+  private void probeDuring(FaultSpec fault, Runnable off) {
+
+    boolean alone = rests();
+    int number = struck + 1;
+    long due = fleet.world().nowNanos() + WORKAROUND_NANOS;
+    lift(
+        fault,
+        () -> {
+          if (alone && struck == number && fleet.world().nowNanos() >= due) {
+            probes.checkWorkedAround();
+          }
+          off.run();
+        });
+  }
+
+  private void cutDuring(FaultSpec fault, PathFaults.Scope scope) {
+    List<int[]> pairs = pairs(fault);
+    cut(pairs, scope, true);
+    lift(fault, () -> cut(pairs, scope, false));
+  }
+
+  private void cut(List<int[]> pairs, PathFaults.Scope scope, boolean on) {
+    pairs.forEach(p -> fabric.block(p[0], p[1], scope, on));
+    fabric.pathsChanged();
+    fleet
+        .observer()
+        .partitioned(
+            fleet.world().nowNanos(),
+            (from, to) -> !fabric.udpPasses(from, to) && !fabric.tcpPasses(from, to));
+  }
+
+  private List<int[]> pairs(FaultSpec fault) {
+    BiPredicate<Integer, Integer> cuts = Cuts.of(fault, fleet.scenario().hosts());
+    List<int[]> pairs = new ArrayList<>();
+    for (FleetHost from : fleet.hosts()) {
+      for (FleetHost to : fleet.hosts()) {
+        if (from != to && cuts.test(from.number, to.number)) {
+          pairs.add(new int[] {from.number, to.number});
+        }
+      }
+    }
+    return pairs;
+  }
+
+  private void rebind(int host) {
+    if (fabric.addressing().nat(host) == null) {
+      fleet.note("skipped: rebind of host " + host + ", which is not behind a NAT");
+    } else {
+      fabric.rebind(host);
+      fleet.findings().mark("nat-rebound");
+    }
+  }
+
+  private void flap(FaultSpec.Flap f) {
+    List<int[]> pairs = pairs(f);
+    boolean[] state = {false, false}; // active, finished
+    Runnable[] tick = new Runnable[1];
+    tick[0] =
+        () -> {
+          if (!state[1]) {
+            state[0] = !state[0];
+            cut(pairs, PathFaults.Scope.BOTH, state[0]);
+            fleet.world().after(f.periodMillis() * NANOS_PER_MILLI / 2, tick[0]::run);
+          }
+        };
+    tick[0].run();
+    lift(
+        f,
+        () -> {
+          state[1] = true;
+          if (state[0]) {
+            cut(pairs, PathFaults.Scope.BOTH, false);
+          }
+        });
+  }
+
+  private void skip(FleetHost host, String what) {
+    fleet.note("skipped: " + what + " of host " + host.number + ", which is " + host.phase());
+  }
+
+  private void crash(FleetHost host, FaultSpec.Crash f) {
+    if (!host.running()) {
+      skip(host, "crash");
+      return;
+    }
+    boolean silently = f.loseUnsynced() || f.tornWrite();
+    long life = host.life();
+    host.disk().tears(f.tornWrite());
+    host.crashSoon(silently);
+    fleet
+        .world()
+        .after(
+            STRIKE_NANOS,
+            () -> {
+              if (host.life() == life) {
+                host.crash(silently);
+              }
+            });
+    if (f.forMillis() == 0) {
+      gone.add(host.number);
+      fleet.disruptions().silenced().add(host.identity());
+    } else {
+      lift(f, () -> fleet.world().after(STRIKE_NANOS, () -> restart(host)));
+    }
+  }
+
+  private void restart(FleetHost host) {
+    if (host.phase() == FleetHost.Phase.DOWN && !host.hasLeft()) {
+      host.start();
+    } else if (host.phase() == FleetHost.Phase.NEW) {
+      host.join();
+    }
+  }
+
+  private void freeDisk(FleetHost host) {
+    OutageMarks.diskFreed(fleet, host);
+    host.disk().full(false);
+  }
+
+  private void drift(FleetHost host, double rate) {
+    host.clock().run(fleet.world().nowNanos(), host.clock().rate() * rate);
+  }
+
+  private void leave(FleetHost host) {
+    if (!host.running()) {
+      skip(host, "leave");
+      return;
+    }
+    List<String> endpoints = List.copyOf(host.kernel().ports().keySet());
+    endpoints.forEach(id -> monitor.detached(id, true));
+    host.ask(
+        new HostInput.Leave(
+            Fleet.reply(
+                left -> fleet.note("host " + host.number + " has left"),
+                refusal -> {
+                  endpoints.forEach(id -> monitor.detached(id, false));
+                  monitor.refused(host.number, refusal);
+                  fleet.note("host " + host.number + " stays: " + refusal.message());
+                })));
+  }
+
+  private void join(FleetHost host) {
+    if (host.running() || host.phase() == FleetHost.Phase.JOINING) {
+      skip(host, "join"); // a permanent crash may be pending
+      return;
+    }
+    gone.remove(host.number);
+    fleet.disruptions().silenced().remove(host.identity());
+    if (host.hasLeft()) {
+      host.wipe();
+      host.join();
+    } else {
+      restart(host);
+    }
+  }
+
+  private void wipe(FleetHost host) {
+    if (host.phase() == FleetHost.Phase.NEW || host.phase() == FleetHost.Phase.JOINING) {
+      skip(host, "wipe");
+      return;
+    }
+    gone.remove(host.number);
+    fleet.disruptions().silenced().add(host.identity());
+    host.wipe();
+    fleet.world().after(RESTART_NANOS, () -> restart(host));
+  }
+
+  private void upgrade(FaultSpec.Upgrade f) {
+    long delay = 0;
+    for (int number : f.hosts()) {
+      FleetHost host = fleet.host(number);
+      fleet
+          .world()
+          .after(
+              delay,
+              () -> {
+                Map<String, String> settings = new TreeMap<>(host.spec.config());
+                settings.putAll(f.config());
+                host.configure(fleet.configuration(settings));
+                if (host.running()) {
+                  stopAndStart(host);
+                } else {
+                  skip(host, "the restart for an upgrade");
+                }
+              });
+      delay += FaultSpec.Upgrade.ROLLING_MILLIS * NANOS_PER_MILLI;
+    }
+  }
+
+  private void stopAndStart(FleetHost host) {
+    host.crash(false);
+    fleet.world().after(RESTART_NANOS + random.nextLong(RESTART_NANOS), () -> restart(host));
+  }
+
+  private void readdress(FaultSpec.Address f) {
+    FleetHost host = fleet.host(f.host());
+    PeerAddress to = PeerAddress.parse(f.to() + ":" + host.address().port());
+    if (fabric.addressing().hostAt(host.number, to.ip()) != 0) {
+      fleet.note("skipped: the address " + f.to() + " is another host's");
+      return;
+    }
+    boolean running = host.running();
+    if (running) {
+      host.crash(false);
+    }
+    host.readdress(to);
+    if (running) {
+      fleet.world().after(RESTART_NANOS, () -> restart(host));
+    }
+  }
+
+  /** The corruption becomes visible at the next start. */
+  private void corrupt(FleetHost host, FaultSpec.CorruptFile f) {
+    if (host.disk().identity == null) {
+      skip(host, "the corruption of a file");
+    } else if (f.file().equals("endpoints")) {
+      host.disk().rottenEndpoints = true;
+    } else {
+      host.disk().rottenLogBytes += f.bytes();
+    }
+  }
+}

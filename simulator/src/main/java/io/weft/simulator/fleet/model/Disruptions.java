@@ -1,0 +1,136 @@
+package io.weft.simulator.fleet.model;
+
+import io.weft.security.identity.NodeId;
+import io.weft.simulator.scenario.Cuts;
+import io.weft.simulator.scenario.FaultHosts;
+import io.weft.simulator.scenario.FaultKind;
+import io.weft.simulator.scenario.FaultSpec;
+import io.weft.simulator.scenario.Protocol;
+import io.weft.simulator.scenario.Scenario;
+import io.weft.simulator.scenario.Work;
+import io.weft.simulator.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+
+/** The faults injected so far. Exemptions derive from these, and from nothing an agent did. */
+public final class Disruptions {
+  private static final long NANOS_PER_MILLI = 1_000_000L;
+
+  /** The end of a permanent fault; bounds can be added to it without overflow. */
+  private static final long NEVER = Long.MAX_VALUE / 2;
+
+  public record Disruption(
+      FaultSpec fault, long fromNanos, long untilNanos, BiPredicate<Integer, Integer> cuts) {
+    public boolean is(FaultKind... kinds) {
+      return List.of(kinds).contains(fault.kind());
+    }
+
+    public boolean names(int host) {
+      return FaultHosts.of(fault).contains(host);
+    }
+
+    public boolean blocks(Protocol protocol, int from, int to) {
+      return cuts.test(from, to)
+          && (!(fault instanceof FaultSpec.Block block) || block.protocol() == protocol);
+    }
+
+    public boolean separates(Protocol protocol, int one, int other) {
+      return blocks(protocol, one, other) || blocks(protocol, other, one);
+    }
+
+    /** Whether it takes away its hosts' data planes, addresses or memberships. */
+    public boolean losesHost() {
+      return fault instanceof FaultSpec.Crash crash
+          ? crash.loseUnsynced() || crash.tornWrite()
+          : is(
+              FaultKind.WIPE,
+              FaultKind.LEAVE,
+              FaultKind.ADDRESS,
+              FaultKind.RESTORE,
+              FaultKind.MIGRATE);
+    }
+  }
+
+  private final Scenario scenario;
+  private final World world;
+  private final List<Disruption> all = new ArrayList<>();
+
+  private final Set<NodeId> silenced = new TreeSet<>();
+
+  Disruptions(Scenario scenario, World world) {
+    this.scenario = scenario;
+    this.world = world;
+  }
+
+  public void injected(FaultSpec fault) {
+    long untilNanos =
+        fault.kind() == FaultKind.CRASH && fault.forMillis() == 0
+            ? NEVER
+            : Math.min(scenario.endMillis(fault), scenario.endMillis()) * NANOS_PER_MILLI;
+    all.add(new Disruption(fault, world.nowNanos(), untilNanos, Cuts.of(fault, scenario.hosts())));
+  }
+
+  /** The identities that a wipe or a permanent crash has stopped; the nemesis updates this. */
+  public Set<NodeId> silenced() {
+    return silenced;
+  }
+
+  /** Whether the convergence bound has passed without a fault at any point since this time. */
+  public boolean settledSince(long nanos) {
+    long quietFrom = nanos;
+    for (Disruption each : all) {
+      if (each.fromNanos() <= quietFrom + recoveryNanos()) {
+        quietFrom =
+            Math.max(quietFrom, each.untilNanos() == NEVER ? each.fromNanos() : each.untilNanos());
+      }
+    }
+    return world.nowNanos() > quietFrom + recoveryNanos();
+  }
+
+  /** Whether such a fault was in place at or after this time. */
+  public boolean since(long nanos, Predicate<Disruption> such) {
+    return all.stream().anyMatch(each -> each.untilNanos() >= nanos && such.test(each));
+  }
+
+  /** Whether such a fault is in place, or ended within the scenario's convergence bound. */
+  public boolean recent(Predicate<Disruption> such) {
+    return since(world.nowNanos() - recoveryNanos(), such);
+  }
+
+  public long recoveryNanos() {
+    return scenario.expect().convergedWithinMillis() * NANOS_PER_MILLI;
+  }
+
+  /** Whether the workload has had an operator remove the host. */
+  public boolean removalRequested(int host) {
+    return removals(host).findAny().isPresent();
+  }
+
+  public boolean removalUnderWay(int host) {
+    return removals(host).anyMatch(at -> !settledSince(at));
+  }
+
+  private LongStream removals(int host) {
+    return scenario.workload().stream()
+        .filter(work -> work instanceof Work.RemoveHost remove && remove.host() == host)
+        .mapToLong(work -> work.atMillis() * NANOS_PER_MILLI)
+        .filter(at -> at <= world.nowNanos());
+  }
+
+  /** Whether a fault or an operator has ever taken the host away. */
+  public boolean everLost(int host) {
+    return removalRequested(host) || since(0, each -> each.losesHost() && each.names(host));
+  }
+
+  /** Whether the scenario keeps any host from using the newest features, such as relays. */
+  public boolean holdsFeatureLevel() {
+    String key = "maxFeatureLevel";
+    return scenario.config().containsKey(key)
+        || scenario.hosts().stream().anyMatch(host -> host.config().containsKey(key));
+  }
+}

@@ -1,0 +1,159 @@
+package io.weft.simulator.fleet.model;
+
+import io.weft.hostnet.policy.HostFilter;
+import io.weft.hostnet.policy.KernelSupport;
+import io.weft.hostnet.policy.SetNames;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.MacAddress;
+import io.weft.linux.nftables.SetElement;
+import io.weft.linux.nftables.Table;
+import io.weft.vxlan.desired.DesiredPolicy;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.desired.FilterPolicy;
+import io.weft.vxlan.desired.IpBlock;
+import io.weft.vxlan.desired.PolicyDirection;
+import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.testing.ModelKernel;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** A kernel's policy tables. The agent's own code writes them; the rules are interpreted. */
+public final class FilterModel {
+  /** A rule with its peer sets looked up. */
+  public record Rule(FilterPolicy.Rule rule, List<String> peerSets) {}
+
+  private static final List<Rule> OPEN =
+      List.of(
+          new Rule(new FilterPolicy.Rule(List.of(), IpBlock.ANY, List.of(), List.of()), List.of()));
+
+  private static final Table TABLE = Table.bridge("weft-policy");
+  private static final KernelSupport SUPPORT =
+      new KernelSupport(true, KernelSupport.Conntrack.BR_NETFILTER, false, false);
+
+  private final ModelKernel kernel;
+  private @Nullable HostFilter filter;
+  private DesiredPolicy applied = DesiredPolicy.NONE;
+  private long highestRevision;
+  private boolean stale;
+
+  FilterModel(ModelKernel kernel) {
+    this.kernel = kernel;
+  }
+
+  void agentStarted() {
+    filter = null;
+  }
+
+  ApplyReport apply(DesiredState desired) {
+    if (filter == null) {
+      filter = new HostFilter(kernel, SUPPORT);
+    }
+    stale = filter.refuses(desired.policy());
+    if (!stale) {
+      applied = desired.policy();
+      highestRevision = Math.max(highestRevision, applied.revision());
+    }
+    return filter.apply(desired);
+  }
+
+  /** Whether the last plan was older than the rules, and left them alone. */
+  boolean isStale() {
+    return stale;
+  }
+
+  /** Rises with each change. */
+  public long version() {
+    return kernel.nftables().generation();
+  }
+
+  /** The latest policy revision that has been in force since the machine booted. */
+  public long highestRevision() {
+    return highestRevision;
+  }
+
+  /** The rules of which a local endpoint's packet must match one. */
+  public List<Rule> rules(int vni, String endpointId, PolicyDirection direction) {
+    if (!has(SetNames.ports(vni), endpointId)) {
+      return applied.networks().stream().allMatch(n -> n.policies().isEmpty()) ? OPEN : List.of();
+    }
+    if (!has(SetNames.isolated(direction), endpointId)) {
+      return OPEN;
+    }
+    return rulesOf(
+        vni, policies(vni, direction, group -> has(SetNames.selected(vni, group), endpointId)));
+  }
+
+  /** The rules of a remote endpoint that this host applies to a local address. */
+  public List<Rule> remoteRules(
+      int vni, MacAddress remote, PolicyDirection direction, IpAddress local) {
+    List<FilterPolicy> policies =
+        policies(vni, direction, group -> has(SetNames.remotes(vni, group), remote.octets()));
+    String unconfirmed = SetNames.family(SetNames.peers(vni, FilterNetwork.UNCONFIRMED), false);
+    return policies.isEmpty() || !has(unconfirmed, local.toBytes()) ? OPEN : rulesOf(vni, policies);
+  }
+
+  private List<FilterPolicy> policies(
+      int vni, PolicyDirection direction, Predicate<String> selects) {
+    return applied.networks().stream()
+        .filter(network -> network.vni() == vni)
+        .flatMap(network -> network.policies().stream())
+        .filter(p -> p.direction() == direction && selects.test(p.group()))
+        .toList();
+  }
+
+  private static List<Rule> rulesOf(int vni, List<FilterPolicy> policies) {
+    return policies.stream()
+        .flatMap(policy -> policy.rules().stream())
+        .map(
+            rule ->
+                new Rule(
+                    rule,
+                    rule.groups().stream()
+                        .map(group -> SetNames.family(SetNames.peers(vni, group), false))
+                        .toList()))
+        .toList();
+  }
+
+  /** The ports on which the rules pass a peer, as a bit for each of at most 64. */
+  public long passing(List<Rule> rules, IpAddress peer, List<PortRange> ports) {
+    long passing = 0;
+    for (Rule rule : rules) {
+      if (matches(rule, peer)) {
+        for (int i = 0; i < ports.size(); i++) {
+          boolean passes = rule.rule().allPorts();
+          for (PortRange range : rule.rule().ports()) {
+            passes |= range.contains(ports.get(i));
+          }
+          passing |= passes ? 1L << i : 0;
+        }
+      }
+    }
+    return passing;
+  }
+
+  private boolean matches(Rule rule, IpAddress peer) {
+    for (String set : rule.peerSets()) {
+      if (has(set, peer.toBytes())) {
+        return true;
+      }
+    }
+    for (IpBlock block : rule.rule().blocks()) {
+      if (block.contains(peer)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean has(String set, String endpointId) {
+    return has(set, SetElement.device(DeviceNames.port(endpointId)));
+  }
+
+  private boolean has(String set, byte[] key) {
+    return kernel.nftables().contains(TABLE, SetElement.of(set, key));
+  }
+}

@@ -1,0 +1,507 @@
+package io.weft.simulator.fleet.model;
+
+import io.weft.gossip.PeerAddress;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.KnownPeer;
+import io.weft.overlay.agent.control.Storage;
+import io.weft.overlay.agent.control.TrafficInput;
+import io.weft.overlay.agent.topology.Topology;
+import io.weft.overlay.agent.underlay.UnderlayInput;
+import io.weft.overlay.config.WeftConfig;
+import io.weft.overlay.consensus.EraEngine;
+import io.weft.security.identity.NodeId;
+import io.weft.security.keyring.GossipKeys;
+import io.weft.simulator.scenario.ScenarioHost;
+import io.weft.simulator.world.World;
+import java.net.InetAddress;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A simulated host: a process that can crash, pause and restart, and the disk, kernel and clocks
+ * that outlive it.
+ */
+public final class FleetHost implements Machine {
+  public enum Phase {
+    /** No identity: the host never ran, was wiped or has left. */
+    NEW,
+    JOINING,
+    RUNNING,
+    /** The process is stopped; the machine may be up. */
+    DOWN
+  }
+
+  /** More steps without time advancing indicate a busy loop. */
+  private static final int MAX_STEPS_AT_ONE_TIME = 20_000;
+
+  private static final long NANOS_PER_MILLI = 1_000_000L;
+
+  /** The supervisor's restart delay. */
+  private static final long SUPERVISOR_NANOS = 5_000_000_000L;
+
+  private final Environment environment;
+  private final Collection<FleetHost> peers;
+  public final int number;
+  public final ScenarioHost spec;
+  private final HostClock clock;
+  private final HostKernel kernel;
+  private final HostDisk disk = new HostDisk();
+  private final RandomGenerator faultRandom;
+  private PeerAddress address;
+  private WeftConfig config;
+  private Phase phase = Phase.NEW;
+  private int wipes;
+  private boolean machineOff;
+  private boolean hasLeft;
+
+  // The current process.
+  private long life;
+  private @Nullable HostCore core;
+  private @Nullable EraEngine engine;
+  private @Nullable SimulatedEffects shell;
+  private @Nullable Joining joining;
+  private long timerNanos = Long.MAX_VALUE;
+  private long lastStepNanos = -1;
+  private int stepsAtOneTime;
+
+  // Active faults.
+  private final ProcessScheduler turns;
+  private int strikeIn = -1;
+  private boolean strikeSilently;
+
+  FleetHost(
+      Environment environment,
+      Collection<FleetHost> peers,
+      ScenarioHost spec,
+      PeerAddress address,
+      WeftConfig config) {
+    this.environment = environment;
+    this.peers = peers;
+    this.number = spec.number();
+    this.spec = spec;
+    this.turns =
+        new ProcessScheduler(
+            environment.world(), () -> life, frozen -> environment.fabric().freeze(number, frozen));
+    this.address = address;
+    this.config = config;
+    RandomGenerator clocks = environment.world().random().stream("clock", number);
+    this.clock = new HostClock(-clocks.nextLong(1L << 50), spec.clockDrift());
+    clock.jump(clocks.nextLong(100) - 50);
+    this.faultRandom = environment.world().random().stream("host-faults", number);
+    this.kernel =
+        new HostKernel(
+            address.ip(),
+            (invariant, detail) -> environment.monitor().violated(invariant, number, detail));
+  }
+
+  @Override
+  public Environment environment() {
+    return environment;
+  }
+
+  @Override
+  public Collection<? extends Machine> peers() {
+    return peers;
+  }
+
+  @Override
+  public int number() {
+    return number;
+  }
+
+  @Override
+  public ScenarioHost spec() {
+    return spec;
+  }
+
+  @Override
+  public World world() {
+    return environment.world();
+  }
+
+  @Override
+  public HostDisk disk() {
+    return disk;
+  }
+
+  @Override
+  public HostKernel kernel() {
+    return kernel;
+  }
+
+  public HostClock clock() {
+    return clock;
+  }
+
+  public Phase phase() {
+    return phase;
+  }
+
+  @Override
+  public long life() {
+    return life;
+  }
+
+  @Override
+  public PeerAddress address() {
+    return address;
+  }
+
+  @Override
+  public WeftConfig config() {
+    return config;
+  }
+
+  public boolean machineOff() {
+    return machineOff;
+  }
+
+  public boolean hasLeft() {
+    return hasLeft;
+  }
+
+  public boolean paused() {
+    return turns.paused();
+  }
+
+  @Override
+  public ProcessScheduler turns() {
+    return turns;
+  }
+
+  @Override
+  public boolean running() {
+    return phase == Phase.RUNNING;
+  }
+
+  @Override
+  public @Nullable HostCore core() {
+    return core;
+  }
+
+  @Nullable Joining joining() {
+    return joining;
+  }
+
+  @Override
+  public long monotonicNanos() {
+    return clock.monotonic(world().nowNanos());
+  }
+
+  @Override
+  public long wallMillis() {
+    return clock.wallMillis(world().nowNanos());
+  }
+
+  @Override
+  public long worldTime(long localNanos) {
+    return clock.worldTime(localNanos);
+  }
+
+  public NodeId identity() {
+    Identities.Made made = disk.identity;
+    return made == null
+        ? Identities.of(spec.name(), number, wipes).identity().id()
+        : made.identity().id();
+  }
+
+  /** Bootstraps the cluster. */
+  public void found() {
+    Identities.Made made = Identities.of(spec.name(), number, wipes);
+    disk.identity = made;
+    disk.wrappedCaKey = io.weft.overlay.registry.Blob.of(Identities.wrappedFor(made.identity()));
+    start();
+  }
+
+  /** Retries the join until it succeeds, then starts the agent. */
+  public void join() {
+    hasLeft = false;
+    machineOff = false;
+    phase = Phase.JOINING;
+    life++;
+    environment.fabric().started(number);
+    Joining begun = new Joining(this, life, Identities.of(spec.name(), number, wipes));
+    joining = begun;
+    begun.attempt();
+  }
+
+  @Override
+  public void joined(Identities.Made made, List<KnownPeer> peers, GossipKeys keys) {
+    joining = null;
+    disk.identity = made;
+    disk.gossipKeys = keys;
+    disk.peers = List.copyOf(peers);
+    start();
+  }
+
+  /** Starts the agent from the disk. */
+  public void start() {
+    Identities.Made made = disk.identity;
+    if (made == null) {
+      join();
+      return;
+    }
+    machineOff = false;
+    if (!disk.hasSpace() && disk.generation == 0) {
+      phase = Phase.DOWN;
+      supervise();
+      return;
+    }
+    HostStart start = new HostStart(this);
+    if (start.hasLeft(made)) {
+      phase = Phase.DOWN;
+      hasLeft = true;
+      environment.note("host " + number + " cannot start: it has left its cluster");
+      return;
+    }
+    if (start.movesDamagedEndpoints()) {
+      phase = Phase.DOWN;
+      environment.note("host " + number + " cannot start: its endpoint file is damaged");
+      supervise();
+      return;
+    }
+    start.rot(faultRandom);
+    life++;
+    long ours = life;
+    environment.fabric().started(number);
+    kernel.opened(address.ip());
+    start.clearStrays();
+    start.countGeneration();
+    EraEngine madeEngine = start.engine(made, ours);
+    try {
+      core = start.core(made, madeEngine, ours);
+    } catch (IllegalStateException e) {
+      phase = Phase.DOWN;
+      environment.note("host " + number + " cannot start: " + e.getMessage());
+      return;
+    }
+    engine = madeEngine;
+    shell =
+        new SimulatedEffects(
+            this,
+            ours,
+            madeEngine,
+            new DataPlaneModel(
+                this, ours, environment.world().random().stream("plane-" + ours, number)));
+    phase = Phase.RUNNING;
+    timerNanos = Long.MAX_VALUE;
+    environment.monitor().started(number);
+    put(ours, new HostInput.Start(disk.instance));
+    if (!disk.detours.isEmpty()) {
+      put(ours, new UnderlayInput.FormerDetours(disk.detours));
+    }
+    if (!disk.hasSpace()) {
+      put(ours, new Storage.WriteFailed(HostDisk.FULL));
+    }
+  }
+
+  /**
+   * Kills the process.
+   *
+   * @param silently whether the machine also loses power
+   */
+  public void crash(boolean silently) {
+    if (phase == Phase.DOWN && silently) {
+      losePower();
+    }
+    if (phase != Phase.RUNNING && phase != Phase.JOINING) {
+      return;
+    }
+    EraEngine stopping = engine;
+    phase = disk.identity == null ? Phase.NEW : Phase.DOWN;
+    life++;
+    core = null;
+    engine = null;
+    shell = null;
+    joining = null;
+    timerNanos = Long.MAX_VALUE;
+    turns.clear();
+    strikeIn = -1;
+    if (stopping != null) {
+      stopping.close();
+    }
+    environment.fabric().stopped(number, silently);
+    if (silently) {
+      losePower();
+    }
+    environment.monitor().stopped(number, silently);
+  }
+
+  private void losePower() {
+    machineOff = true;
+    kernel.powerLost();
+    disk.losePower(environment.world().random().stream("power-" + life, number));
+  }
+
+  @Override
+  public void engineEnded(long ofLife, String cause) {
+    turns.at(
+        ofLife,
+        world().nowNanos(),
+        () -> {
+          environment.note("host " + number + " exited: " + cause);
+          crash(false);
+          supervise();
+        });
+  }
+
+  /** The address that stands for another host in its forwarding entries. */
+  public InetAddress vtepOf(FleetHost other) {
+    // Only NATs call for aliases; elsewhere the checks need not trust the agent.
+    InetAddress handle =
+        core == null || environment.scenario().nats().isEmpty()
+            ? null
+            : core.tunnelHandle(other.identity());
+    return handle == null ? other.address().ip() : handle;
+  }
+
+  boolean wasInstalledAnew() {
+    return wipes > 0;
+  }
+
+  /** Simulates a reinstall. */
+  public void wipe() {
+    crash(true);
+    disk.wipe();
+    wipes++;
+    phase = Phase.NEW;
+    hasLeft = false;
+    environment.monitor().wiped(number);
+    environment.monitor().endpointsChanged();
+  }
+
+  @Override
+  public void leftCluster() {
+    hasLeft = true;
+    turns.at(life, world().nowNanos(), () -> crash(false));
+  }
+
+  private void supervise() {
+    long ours = life;
+    world()
+        .after(
+            SUPERVISOR_NANOS,
+            () -> {
+              if (life == ours && phase == Phase.DOWN && !machineOff && !hasLeft) {
+                start();
+              }
+            });
+  }
+
+  public void configure(WeftConfig settings) {
+    config = settings;
+  }
+
+  public void readdress(PeerAddress to) {
+    address = to;
+    environment.fabric().addressing().readdress(number, to);
+  }
+
+  /** Arms a crash in the middle of an upcoming step. */
+  public void crashSoon(boolean silently) {
+    strikeIn = faultRandom.nextInt(12);
+    strikeSilently = silently;
+  }
+
+  @Override
+  public void strike() {
+    if (strikeIn >= 0 && strikeIn-- == 0) {
+      throw new SimulatedEffects.Crashed();
+    }
+  }
+
+  boolean aboutToCrash() {
+    return strikeIn >= 0;
+  }
+
+  @Override
+  public void engineTaskFailed(RuntimeException e) {
+    environment.monitor().engineFailed(number, e);
+  }
+
+  @Override
+  public void put(long ofLife, HostInput input) {
+    turns.at(ofLife, world().nowNanos(), () -> step(input));
+  }
+
+  @Override
+  public void ask(HostInput input) {
+    put(life, input);
+  }
+
+  /** The data plane reports a frame, which opens an on-demand tunnel or keeps it open. */
+  public void frameSent(InetAddress vtep) {
+    if (isSparse()) {
+      ask(new TrafficInput.Active(Set.of(vtep)));
+    }
+  }
+
+  public boolean isSparse() {
+    return core != null && core.controller(Topology.class).isSparse();
+  }
+
+  /** Whether it has no tunnel to the other because nothing needs one. */
+  public boolean tunnelIsIdle(FleetHost to) {
+    return core != null && core.tunnelIsIdle(to.identity());
+  }
+
+  private void step(HostInput input) {
+    HostCore running = core;
+    SimulatedEffects effects = shell;
+    if (running == null || effects == null) {
+      return;
+    }
+    long now = monotonicNanos();
+    stepsAtOneTime = now == lastStepNanos ? stepsAtOneTime + 1 : 0;
+    lastStepNanos = now;
+    disk.stepBegins();
+    world().trace().add(number);
+    try {
+      running.step(now, input, effects);
+    } catch (SimulatedEffects.Crashed e) {
+      environment.note("host " + number + " crashed during a step");
+      crash(strikeSilently);
+      return;
+
+    } catch (RuntimeException | AssertionError e) {
+      environment.monitor().thrown(number, e);
+      return;
+    }
+    if (disk.waitedNanos() > 0) {
+      turns.busyFor(disk.waitedNanos());
+    }
+    if (stepsAtOneTime > MAX_STEPS_AT_ONE_TIME) {
+      environment.monitor().thrown(number, new IllegalStateException("the core is in a busy loop"));
+      return;
+    }
+    arm(running.nextDeadlineNanos());
+  }
+
+  private void arm(long localDeadline) {
+    if (localDeadline == Long.MAX_VALUE) {
+      return;
+    }
+    long due = Math.max(worldTime(localDeadline), world().nowNanos());
+    if (timerNanos <= due && timerNanos > world().nowNanos()) {
+      return;
+    }
+    timerNanos = due;
+    turns.at(
+        life,
+        due,
+        () -> {
+          if (timerNanos == due) {
+            timerNanos = Long.MAX_VALUE;
+            step(new HostInput.Timer());
+          }
+        });
+  }
+
+  public static long millis(long millis) {
+    return millis * NANOS_PER_MILLI;
+  }
+}

@@ -1,0 +1,380 @@
+package io.weft.simulator.fleet.model;
+
+import io.weft.hostnet.gateway.BridgeSysctls;
+import io.weft.hostnet.gateway.ForwardingState;
+import io.weft.hostnet.gateway.GatewayBridges;
+import io.weft.hostnet.gateway.HostAccess;
+import io.weft.hostnet.gateway.HostIsolation;
+import io.weft.hostnet.gateway.ModelForwardingState;
+import io.weft.hostnet.service.ServiceManager;
+import io.weft.linux.ip.AddressOrder;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
+import io.weft.overlay.endpoint.PlanFailure;
+import io.weft.overlay.endpoint.WireOrder;
+import io.weft.vxlan.attach.EndpointRoutes;
+import io.weft.vxlan.desired.DesiredGateway;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.driver.ApplyFailure;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.driver.Manager;
+import io.weft.vxlan.driver.Managers;
+import io.weft.vxlan.driver.Scope;
+import io.weft.vxlan.kernel.InterfaceAddress;
+import io.weft.vxlan.kernel.KernelChange;
+import io.weft.vxlan.kernel.KernelState;
+import io.weft.vxlan.kernel.LinkState;
+import io.weft.vxlan.kernel.Route;
+import io.weft.vxlan.kernel.Sysctl;
+import io.weft.vxlan.kernel.VethSpec;
+import io.weft.vxlan.kernel.VxlanFactory;
+import io.weft.vxlan.reconcile.IncrementalReconciler;
+import io.weft.vxlan.reconcile.ReconcileReport;
+import io.weft.vxlan.reconcile.Reconciler;
+import io.weft.vxlan.testing.ModelKernel;
+import io.weft.vxlan.xfrm.Policy;
+import io.weft.vxlan.xfrm.SaSpec;
+import io.weft.vxlan.xfrm.XfrmReconciler;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A host's kernel with the production reconcilers before it, in the order of the kernel driver:
+ * guard, associations, networks. It outlives the process, but not the machine's power.
+ */
+public final class HostKernel {
+  static final int VXLAN_PORT = 7943;
+  static final int ESP_PORT = 7942;
+  private static final String ALIAS = "weft endpoint ";
+  private static final int GUARDS = 4;
+
+  /** An endpoint's interfaces. */
+  public record Port(String endpointId, int namespace, ModelKernel inside, WireOrder order) {
+    public @Nullable InetAddress nextHop(IpPrefix subnet) {
+      return inside.routes(Route.MAIN_TABLE).stream()
+          .filter(route -> route.destination().equals(subnet))
+          .findFirst()
+          .map(Route::via)
+          .orElse(null);
+    }
+  }
+
+  private final Reconciler reconciler = new Reconciler(VXLAN_PORT, true);
+  private final Watch watch;
+  private final FleetXfrm xfrm;
+  private ModelKernel kernel = new ModelKernel();
+  private ForeignDevices foreign;
+  private PathTable paths = new PathTable();
+  private IncrementalReconciler networks = incremental();
+  private @Nullable XfrmReconciler associations;
+  private ForwardingState uplinks = new ModelForwardingState();
+  private Managers managers = new Managers(List.of(new Driver()));
+  private InetAddress local;
+  private final SortedMap<String, Port> ports = new TreeMap<>();
+  private int nextNamespace = 1;
+  private long version;
+  private boolean audited = true;
+  private boolean filtered;
+  private FeatureTables features = new FeatureTables(kernel);
+  private Map<InetAddress, Set<Integer>> lostKeys = Map.of();
+  private @Nullable KernelState dumped;
+  private @Nullable ForwardingIndex forwarding;
+  private long dumpedVersion = -1;
+  private final TreeSet<String> keysSeen = new TreeSet<>();
+
+  /** Who is told of what must not be. */
+  public interface Watch {
+    void broken(String invariant, String detail);
+  }
+
+  HostKernel(InetAddress local, Watch watch) {
+    this.local = local;
+    this.watch = watch;
+    this.xfrm = new FleetXfrm(this::associationAdded);
+    this.foreign = new ForeignDevices(kernel, local);
+  }
+
+  private void associationAdded(SaSpec sa) {
+    String way = sa.source().equals(local) ? "out" : "in";
+    boolean fresh = keysSeen.add(way + java.util.HexFormat.of().formatHex(sa.keys().key32()));
+    if (!fresh) {
+      watch.broken(
+          "INV-SEC-2", sa.keys() + " was added a second time, which resets its sequence number");
+    }
+  }
+
+  private IncrementalReconciler incremental() {
+    return new IncrementalReconciler(reconciler, kernel, VxlanFactory.IN_PLACE);
+  }
+
+  /** Whether each reconcile is checked against a full dump. */
+  void audited(boolean on) {
+    audited = on;
+  }
+
+  /** Whether the policy tables are maintained. */
+  public void filtered(boolean on) {
+    filtered = on;
+  }
+
+  public FeatureTables features() {
+    return features;
+  }
+
+  /** The process opens the data plane. */
+  void opened(InetAddress address) {
+    local = address;
+    paths.agentStarted();
+    features.agentStarted();
+    networks = incremental();
+    HostAccess access = new HostAccess(kernel, VXLAN_PORT, uplinks);
+    managers =
+        new Managers(
+            List.of(
+                new HostIsolation(kernel.nftables(), 0),
+                new Driver(),
+                access,
+                new BridgeSysctls(kernel, access),
+                new GatewayBridges(kernel, access),
+                new ServiceManager(kernel, () -> true),
+                new EndpointRoutes(kernel)));
+    XfrmReconciler made = new XfrmReconciler(xfrm, address, VXLAN_PORT, ESP_PORT);
+    associations = made;
+    if (kernel.links().stream().anyMatch(l -> DeviceNames.vniOfVxlan(l.name()).isPresent())) {
+      made.guard();
+    }
+  }
+
+  /** The machine loses power. */
+  void powerLost() {
+    kernel = new ModelKernel();
+    foreign = new ForeignDevices(kernel, local);
+    xfrm.clear();
+    uplinks = new ModelForwardingState();
+    managers = new Managers(List.of(new Driver()));
+    paths = new PathTable();
+    features = new FeatureTables(kernel);
+    ports.clear();
+    associations = null;
+    version++;
+  }
+
+  /** Says what failed. */
+  List<PlanFailure> apply(DesiredState desired) {
+    List<PlanFailure> failures = new ArrayList<>();
+    if (filtered) {
+      features
+          .filter()
+          .apply(desired)
+          .failures()
+          .forEach(f -> failures.add(new PlanFailure(f.device(), f.text())));
+    }
+    features.route(desired);
+    managers
+        .apply(desired, Scope.CHANGES)
+        .failures()
+        .forEach(f -> failures.add(new PlanFailure(f.device(), f.text())));
+    managers.degraded().forEach((name, cause) -> watch.broken("INV-NET-3", name + ": " + cause));
+    return failures;
+  }
+
+  private final class Driver implements Manager {
+    @Override
+    public String name() {
+      return "driver";
+    }
+
+    @Override
+    public ApplyReport apply(DesiredState desired, Scope scope) {
+      return ApplyReport.UNCHANGED.and(reconcile(desired));
+    }
+  }
+
+  /** The planned gateway, if its bridge has its MAC and addresses, and forwards. */
+  public @Nullable DesiredGateway gateway(int vni) {
+    DesiredGateway planned = features.gateway(vni);
+    String bridge = DeviceNames.bridge(vni);
+    return planned != null
+            && planned.mac().equals(link(bridge).mac())
+            && planned.addresses().stream()
+                .allMatch(own -> kernel.addresses().contains(new InterfaceAddress(bridge, own)))
+            && kernel.sysctl(new Sysctl(false, bridge, "forwarding")).orElse(0) == 1
+        ? planned
+        : null;
+  }
+
+  private List<ApplyFailure> reconcile(DesiredState desired) {
+    XfrmReconciler ipsec = associations;
+    if (ipsec == null) {
+      return List.of(new ApplyFailure(null, "the data plane is not open"));
+    }
+    version++;
+    paths.apply(desired);
+    if (desired.networks().isEmpty() && desired.tunnels().isEmpty()) {
+      ReconcileReport gone = networks.reconcile(desired);
+      if (gone.converged()) {
+        ipsec.removeAll();
+      }
+      if (!foreign.areIn(kernel.dump())) {
+        watch.broken("INV-NET-3", "devices that are not Weft's were changed");
+      }
+      checkGuarded();
+      return ApplyReport.of(gone).failures();
+    }
+    ipsec.guard();
+    lostKeys = ipsec.reconcile(desired).lost(); // what fails there is tried again
+    checkGuarded();
+    ReconcileReport devices = networks.reconcile(desired);
+    checkGuarded();
+    if (!audited) {
+      return ApplyReport.of(devices).failures();
+    }
+    KernelState after = dump();
+    if (devices.converged()) {
+      var again = reconciler.plan(desired, kernel.snapshot());
+      if (!again.changes().isEmpty()) {
+        watch.broken("INV-NET-3", "a second reconcile would change " + again.changes());
+      }
+    }
+    if (!foreign.areIn(after)) {
+      watch.broken("INV-NET-3", "devices that are not Weft's were changed");
+    }
+    return ApplyReport.of(devices).failures();
+  }
+
+  /** INV-SEC-1: no VXLAN device is up without the blocks in front of it. */
+  private void checkGuarded() {
+    long guards = xfrm.policies().stream().filter(p -> p.rule() instanceof Policy.Block).count();
+    if (guards < GUARDS
+        && kernel.links().stream()
+            .anyMatch(l -> l.up() && DeviceNames.vniOfVxlan(l.name()).isPresent())) {
+      watch.broken(
+          "INV-SEC-1", "a VXLAN device is up with only " + guards + " of 4 block policies");
+    }
+  }
+
+  /** Makes an endpoint's interfaces; null, or why not. */
+  @Nullable String attach(WireOrder order) {
+    version++;
+    String name = DeviceNames.port(order.endpointId());
+    if (kernel.link(name).isPresent()) {
+      return "endpoint " + order.endpointId() + " is already attached";
+    }
+    int namespace = nextNamespace++;
+    ModelKernel inside = new ModelKernel();
+    kernel.makeKnown(namespace, inside);
+    kernel.change(
+        new KernelChange.CreateVeth(
+            new VethSpec(
+                name,
+                ALIAS + order.endpointId(),
+                order.mtu(),
+                order.ifName(),
+                order.mac(),
+                namespace)));
+    kernel.bind(order.netns(), namespace);
+    order.addresses().forEach(a -> inside.change(new KernelChange.PutAddress(order.ifName(), a)));
+    inside.change(new KernelChange.SetUp(order.ifName(), true));
+
+    kernel.change(new KernelChange.SetUp(name, true));
+    ports.put(order.endpointId(), new Port(order.endpointId(), namespace, inside, order));
+    return null;
+  }
+
+  void detach(String endpointId) {
+    version++;
+    kernel.apply(List.of(new KernelChange.DeleteLink(DeviceNames.port(endpointId))));
+    ports.remove(endpointId);
+  }
+
+  /** The endpoints that have interfaces. */
+  public SortedMap<String, Port> ports() {
+    return ports;
+  }
+
+  /** The SPIs by peer that the last plan could not use, as after a change of encapsulation. */
+  SortedMap<InetAddress, Set<Integer>> lostKeys() {
+    SortedMap<InetAddress, Set<Integer>> sorted = new TreeMap<>(AddressOrder.BY_OCTETS);
+    sorted.putAll(lostKeys);
+    return sorted;
+  }
+
+  public InetAddress local() {
+    return local;
+  }
+
+  public PathTable paths() {
+    return paths;
+  }
+
+  public FleetXfrm xfrm() {
+    return xfrm;
+  }
+
+  /** Rises with each change. */
+  long version() {
+    return version;
+  }
+
+  public LinkState link(String name) {
+    return kernel.link(name).orElse(NO_LINK);
+  }
+
+  private static final LinkState NO_LINK =
+      new LinkState(0, "", "", 0, null, false, false, null, false, "", null, null, null);
+
+  List<LinkState> links() {
+    return kernel.links();
+  }
+
+  public KernelState dump() {
+    KernelState state = dumped;
+    if (state == null || dumpedVersion != version) {
+      state = kernel.dump();
+      dumped = state;
+      forwarding = null;
+      dumpedVersion = version;
+    }
+    return state;
+  }
+
+  public ForwardingIndex forwarding() {
+    KernelState state = dump();
+    if (forwarding == null) {
+      forwarding = new ForwardingIndex(state);
+    }
+    return forwarding;
+  }
+
+  /** INV-NET-5: whether every port hangs on the bridge of its own network, and no other. */
+  public void checkNetworks(SortedMap<String, Integer> vniOfEndpoint) {
+    for (Port port : ports.values()) {
+      String master = link(DeviceNames.port(port.endpointId())).master();
+      Integer vni = vniOfEndpoint.get(port.endpointId());
+      if (master != null && vni != null && !master.equals(DeviceNames.bridge(vni))) {
+        watch.broken(
+            "INV-NET-5", "endpoint " + port.endpointId() + " of VNI " + vni + " is on " + master);
+      }
+    }
+    for (LinkState link : kernel.links()) {
+      var vni = DeviceNames.vniOfVxlan(link.name());
+      String master = link.master();
+      if (vni.isPresent() && master != null && !master.equals(DeviceNames.bridge(vni.getAsInt()))) {
+        watch.broken("INV-NET-5", link.name() + " is a port of " + master);
+      }
+    }
+  }
+
+  /** The MAC of an endpoint's interface. */
+  public static MacAddress mac(Port port) {
+    return port.order().mac();
+  }
+}

@@ -1,0 +1,159 @@
+package io.weft.simulator.fleet.model;
+
+import io.weft.gossip.testing.CheapSigner;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.consensus.EraEngine;
+import io.weft.overlay.endpoint.LocalState;
+import io.weft.overlay.records.DriverKind;
+import io.weft.overlay.registry.HostState;
+import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.atomix.EngineConfig;
+import io.weft.overlay.registry.machine.RegistryMachine;
+import io.weft.overlay.registry.machine.RegistryState;
+import io.weft.security.testing.SeededKeyExchange;
+import io.weft.vxlan.desired.Encapsulation;
+import io.weft.vxlan.driver.EspOverhead;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/** Models the agent's startup sequence. */
+final class HostStart {
+  private final Machine host;
+  private final HostDisk disk;
+
+  HostStart(Machine host) {
+    this.host = host;
+    this.disk = host.disk();
+  }
+
+  private RandomGenerator random(String purpose, long life) {
+    return host.world().random().stream(purpose + "-" + life, host.number());
+  }
+
+  /** Models an operator discarding a corrupt endpoint file; returns whether it was corrupt. */
+  boolean movesDamagedEndpoints() {
+    if (!disk.rottenEndpoints) {
+      return false;
+    }
+    disk.rottenEndpoints = false;
+    disk.endpointsDiscardedNanos = host.world().nowNanos();
+    disk.local = LocalState.NONE;
+    host.environment().monitor().endpointsChanged();
+    return true;
+  }
+
+  /** Applies pending log corruption. */
+  void rot(RandomGenerator random) {
+    if (disk.rottenLogBytes > 0
+        && BitRot.strike(disk.log(disk.era()), disk.rottenLogBytes, random)) {
+      disk.lostLog = true;
+      host.environment().note("host " + host.number() + " starts with a damaged log");
+    }
+    disk.rottenLogBytes = 0;
+  }
+
+  /** Starts a new generation. A host that has seen its cluster must never bootstrap another. */
+  void countGeneration() {
+    disk.ranBefore = disk.generation != 0;
+    disk.runningGeneration = HostOptions.nextGeneration(disk.generation, host.wallMillis());
+    if (disk.hasSpace()) {
+      disk.generation = disk.runningGeneration;
+    }
+    if (disk.registry != null || disk.peers != null) {
+      disk.wrappedCaKey = null;
+    }
+  }
+
+  EraEngine engine(Identities.Made made, long life) {
+    return new EraEngine(
+        new HostLogs(engineConfig(made), new EngineRuntime(host, life, random("raft", life)), disk),
+        RegistryMachine::new,
+        new EngineListener(host, life));
+  }
+
+  /**
+   * Creates the process's core.
+   *
+   * @throws IllegalStateException if it rejects the stored state
+   */
+  HostCore core(Identities.Made made, EraEngine engine, long life) {
+    RandomGenerator random = random("core", life);
+    disk.peersAtStart = disk.peers == null ? List.of() : disk.peers;
+    try {
+      HostCore core =
+          new HostCore(
+              options(made, engine),
+              new SeededKeyExchange(random("exchange", life)),
+              new CheapSigner(made.identity().id()),
+              random,
+              host.environment().codec());
+      if (Boolean.getBoolean("weft.checkWakeups")) {
+        core.checkWakeups();
+      }
+      return core;
+    } catch (MalformedRegistryException e) {
+      throw new AssertionError("cannot decode a locally written registry", e);
+    }
+  }
+
+  /** Whether the agent refuses to start, because this host has left its cluster. */
+  boolean hasLeft(Identities.Made made) {
+    HostOptions.SavedRegistry saved = disk.registry;
+    if (saved == null) {
+      return false;
+    }
+    try {
+      RegistryState state = RegistryState.restore(saved.state().toByteArray());
+      return state.host(made.identity().id()).filter(h -> h.state() == HostState.LEFT).isPresent();
+    } catch (MalformedRegistryException e) {
+      disk.registry = null;
+      return false;
+    }
+  }
+
+  /**
+   * Reconciles the endpoints on disk with the kernel's, as the agent does before its core starts.
+   */
+  void clearStrays() {
+    for (String id : List.copyOf(host.kernel().ports().keySet())) {
+      if (disk.local.endpoints().stream().noneMatch(e -> e.record().id().equals(id))) {
+        host.kernel().detach(id);
+      }
+    }
+    disk.local = disk.local.found(host.kernel().ports().keySet());
+    host.environment().monitor().endpointsChanged();
+  }
+
+  private EngineConfig engineConfig(Identities.Made made) {
+    return EngineConfig.of(host.config(), Path.of("registry"), made.identity().id())
+        .withSegmentBytes(EngineConfig.MIN_SEGMENT_BYTES);
+  }
+
+  private HostOptions options(Identities.Made made, EraEngine madeEngine) {
+    int mtu = host.config().underlayMtu(host.environment().mtu(host.number()));
+    return HostOptions.of(
+        host.config(),
+        new HostOptions.Platform(
+            host.address(),
+            host.spec().allLabels(),
+            false,
+            List.of(),
+            DriverKind.KERNEL,
+            0,
+            EspOverhead.innerMtu(mtu, host.address().ip(), Encapsulation.ESP_IN_UDP),
+            "simulated"),
+        new HostOptions.Stored(
+            made.identity(),
+            disk.runningGeneration,
+            disk.gossipKeys,
+            disk.wrappedCaKey,
+            madeEngine.hasState(),
+            disk.ranBefore,
+            disk.peersAtStart,
+            disk.aliased,
+            disk.registry,
+            disk.local));
+  }
+}

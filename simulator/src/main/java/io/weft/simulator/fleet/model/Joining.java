@@ -1,0 +1,187 @@
+package io.weft.simulator.fleet.model;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.weft.gossip.PeerAddress;
+import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.KnownPeer;
+import io.weft.overlay.agent.proto.JoinReply;
+import io.weft.overlay.agent.proto.JoinRequest;
+import io.weft.overlay.agent.proto.Seed;
+import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.hosts.TokenCommands;
+import io.weft.overlay.request.Refusal;
+import io.weft.overlay.request.Reply;
+import io.weft.security.identity.NodeId;
+import io.weft.security.keyring.KeyringFile;
+import io.weft.security.token.JoinToken;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * Models an operator who creates a token on a member and joins through it, retrying until it works.
+ */
+final class Joining {
+  private static final long RETRY_NANOS = 500_000_000L;
+  private static final long TIMEOUT_NANOS = 20_000_000_000L;
+  private static final long TOKEN_MILLIS = 3_600_000L;
+  private static final String BASE32 = "abcdefghijklmnopqrstuvwxyz234567";
+
+  private final Machine host;
+  private final long life;
+  private final Identities.Made made;
+  private final RandomGenerator random;
+  private long nextLinkId = 2;
+  private int attempts;
+  private String secret = "";
+  private String tokenId = "";
+
+  Joining(Machine host, long life, Identities.Made made) {
+    this.host = host;
+    this.life = life;
+    this.made = made;
+    this.random = host.world().random().stream("join-" + life, host.number());
+  }
+
+  private void retryLater() {
+    int before = attempts;
+    host.turns()
+        .at(
+            life,
+            host.world().nowNanos() + RETRY_NANOS,
+            () -> {
+              if (attempts == before) {
+                attempt();
+              }
+            });
+  }
+
+  void attempt() {
+    attempts++;
+    List<Machine> members = new ArrayList<>();
+    for (Machine other : host.peers()) {
+      var core = other.core();
+      if (other.running()
+          && core != null
+          && core.registry().created()
+          && host.environment().fabric().addressing().canDial(host.number(), other.number())) {
+        members.add(other);
+      }
+    }
+    if (members.isEmpty()) {
+      retryLater();
+      return;
+    }
+    Machine member = members.get(random.nextInt(members.size()));
+    tokenId = randomText(JoinToken.ID_CHARACTERS);
+    secret = randomText(JoinToken.SECRET_CHARACTERS);
+    JoinToken token = new JoinToken(tokenId, secret, Identities.ca().fingerprint());
+    int ours = attempts;
+    host.turns()
+        .at(
+            life,
+            host.world().nowNanos() + TIMEOUT_NANOS,
+            () -> {
+              if (attempts == ours) {
+                attempt();
+              }
+            });
+    member.ask(
+        new HostInput.Submit(
+            new TokenCommands.CreateToken(
+                token.id(), Blob.of(token.secretHash()), member.wallMillis() + TOKEN_MILLIS, 1),
+            new Reply<CommandResult.Answer>() {
+              @Override
+              public void done(CommandResult.Answer answer) {
+                host.turns().at(life, host.world().nowNanos(), () -> dial(member.address(), ours));
+              }
+
+              @Override
+              public void refused(Refusal refusal) {
+                host.environment().monitor().refused(member.number(), refusal);
+                host.turns().at(life, host.world().nowNanos(), () -> failedAttempt(ours));
+              }
+            }));
+  }
+
+  private void failedAttempt(int attempt) {
+    if (attempt == attempts) {
+      retryLater();
+    }
+  }
+
+  private void dial(PeerAddress member, int attempt) {
+    if (attempt == attempts) {
+      nextLinkId += 2;
+      host.environment().fabric().dialAsJoiner(host.number(), nextLinkId, member);
+    }
+  }
+
+  private String randomText(int characters) {
+    StringBuilder text = new StringBuilder(characters);
+    for (int i = 0; i < characters; i++) {
+      text.append(BASE32.charAt(random.nextInt(BASE32.length())));
+    }
+    return text.toString();
+  }
+
+  void dialed(long linkId) {
+    if (linkId != nextLinkId) {
+      return;
+    }
+    JoinRequest request =
+        JoinRequest.newBuilder()
+            .setTokenId(tokenId)
+            .setSecret(secret)
+            .setName(host.spec().name())
+            .setFeatureLevel(host.config().registry().maxFeatureLevel())
+            .setCertificateRequest(ByteString.copyFrom(made.request()))
+            .build();
+    host.environment()
+        .fabric()
+        .send(
+            host.number(),
+            linkId,
+            Channel.JOIN,
+            request.toByteArray(),
+            SimulatedEffects.JOIN_WEIGHT);
+  }
+
+  void failed(long linkId) {
+    if (linkId == nextLinkId) {
+      retryLater();
+    }
+  }
+
+  void message(long linkId, Channel channel, byte[] bytes) {
+    if (linkId != nextLinkId || channel != Channel.JOIN) {
+      return;
+    }
+    JoinReply reply;
+    try {
+      reply = JoinReply.parseFrom(bytes);
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("cannot decode a locally encoded join reply", e);
+    }
+    host.environment().fabric().close(host.number(), linkId);
+    if (!reply.getError().isEmpty()) {
+      retryLater();
+      return;
+    }
+    List<KnownPeer> peers = new ArrayList<>();
+    for (Seed seed : reply.getSeedList()) {
+      peers.add(
+          new KnownPeer(
+              PeerAddress.of(seed.getIp().toByteArray(), seed.getPort()),
+              NodeId.ofBytes(seed.getNode().toByteArray())));
+    }
+    host.joined(
+        made.certified(
+            reply.getCertificate().toByteArray(), reply.getCaCertificate().toByteArray()),
+        peers,
+        KeyringFile.decode(reply.getKeyring().toByteArray()));
+  }
+}

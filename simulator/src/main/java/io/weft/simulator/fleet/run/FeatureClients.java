@@ -1,0 +1,127 @@
+package io.weft.simulator.fleet.run;
+
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.registry.policies.PolicyCommands;
+import io.weft.overlay.registry.services.ServiceCommands;
+import io.weft.overlay.registry.state.RegistryCommand;
+import io.weft.overlay.request.Refusal;
+import io.weft.simulator.fleet.checks.InvariantMonitor;
+import io.weft.simulator.fleet.checks.PolicyOracle;
+import io.weft.simulator.fleet.checks.Services;
+import io.weft.simulator.fleet.model.Fleet;
+import io.weft.simulator.fleet.model.FleetHost;
+import io.weft.simulator.scenario.FeatureWork;
+import io.weft.simulator.scenario.Work;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Carries out {@link FeatureWork}. A step is retried until it succeeds or a later one replaces it.
+ */
+final class FeatureClients {
+  private static final long RETRY_NANOS = 2_000_000_000L;
+  private static final int MAX_TRIES = 30;
+
+  private final Fleet fleet;
+  private final InvariantMonitor monitor;
+  private final Map<List<Object>, FeatureWork> pending = new LinkedHashMap<>();
+
+  FeatureClients(Fleet fleet, InvariantMonitor monitor) {
+    this.fleet = fleet;
+    this.monitor = monitor;
+  }
+
+  void begin(FeatureWork work) {
+    switch (work) {
+      case Work.CreateService w ->
+          submit(
+              w,
+              "service " + w.name(),
+              () ->
+                  new ServiceCommands.CreateService(w.name(), w.network(), null, Services.spec(w)));
+      case FeatureWork.RemoveService w ->
+          submit(w, "service " + w.name(), () -> new ServiceCommands.RemoveService(w.name()));
+      case FeatureWork.ApplyPolicy w ->
+          submit(
+              w,
+              "policy " + w.name(),
+              () -> new PolicyCommands.ApplyPolicy(PolicyOracle.toPolicy(w)));
+      case FeatureWork.RemovePolicy w ->
+          submit(w, "policy " + w.name(), () -> new PolicyCommands.RemovePolicy(policyId(w)));
+      case FeatureWork.AdvertiseRoute w ->
+          route(w, w.hosts(), w.subnet(), OptionalInt.of(w.metric()));
+      case FeatureWork.WithdrawRoute w -> route(w, w.hosts(), w.subnet(), OptionalInt.empty());
+      case FeatureWork.FailBackends _ -> {} // Services reads its times
+    }
+  }
+
+  private String policyId(FeatureWork.RemovePolicy work) {
+    String qualified = work.network() + "/" + work.name();
+    return monitor.truth().view().policies().stream().anyMatch(p -> p.id().equals(qualified))
+        ? qualified
+        : work.name();
+  }
+
+  private void submit(FeatureWork work, String subject, Supplier<RegistryCommand> command) {
+    RandomGenerator random = fleet.world().random().stream(subject + " " + work.atMillis(), 0);
+    start(
+        work,
+        subject,
+        done -> {
+          List<FleetHost> running = fleet.running();
+          if (running.isEmpty()) {
+            return;
+          }
+          FleetHost host = running.get(random.nextInt(running.size()));
+          host.ask(
+              new HostInput.Submit(
+                  command.get(),
+                  Fleet.reply(
+                      _ -> done.run(),
+                      refusal -> {
+                        monitor.refused(host.number, refusal);
+                        if (refusal.kind() == Refusal.Kind.INVALID) {
+                          fleet.note("skipped: " + work.key() + ": " + refusal.message());
+                          done.run();
+                        }
+                      })));
+        });
+  }
+
+  private void route(FeatureWork work, List<Integer> hosts, String subnet, OptionalInt metric) {
+    for (int number : hosts) {
+      start(
+          work,
+          subnet + " on host " + number,
+          done ->
+              monitor
+                  .features()
+                  .routes()
+                  .change(fleet.host(number), work.network(), subnet, metric, done));
+    }
+  }
+
+  private void start(FeatureWork work, String subject, Consumer<Runnable> request) {
+    List<Object> key = List.of(subject, work.network());
+    pending.put(key, work);
+    attempt(key, work, request, MAX_TRIES);
+  }
+
+  private void attempt(List<Object> key, FeatureWork work, Consumer<Runnable> request, int tries) {
+    if (!work.equals(pending.get(key))) {
+      return;
+    }
+    if (tries == 0) {
+      fleet.note(
+          "skipped: %s of %s failed %d times".formatted(work.key(), key.getFirst(), MAX_TRIES));
+      return;
+    }
+    request.accept(() -> pending.remove(key, work));
+    fleet.world().after(RETRY_NANOS, () -> attempt(key, work, request, tries - 1));
+  }
+}

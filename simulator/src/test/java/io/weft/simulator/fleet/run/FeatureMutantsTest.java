@@ -1,0 +1,78 @@
+package io.weft.simulator.fleet.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.testing.Mutant;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The invariants of services, policy, DNS and routes each catch planted bugs on their own. */
+@Tag("slow")
+final class FeatureMutantsTest {
+  private static final String OVERLAY = "io.weft.overlay.";
+  private static final String POLICY = "io.weft.hostnet.policy.";
+
+  private static Arguments bug(String scenario, String invariant, String name, Mutant.Edit edit) {
+    return Arguments.of(Mutant.of(name, edit), invariant, scenario);
+  }
+
+  static Stream<Arguments> mutants() {
+    return Stream.of(
+        bug(
+            "regressions/address-reused-while-a-peer-is-down.yaml",
+            "INV-POL-1",
+            "a new owner's host leaves ingress to a peer whose agent is down",
+            new Mutant.DoesNothing(OVERLAY + "policy.PolicyPlanner", "unconfirmed")),
+        bug(
+            "policy-restarts",
+            "INV-POL-1",
+            "a restarted agent enforces the policies of its old replica",
+            new Mutant.DoesNothing(POLICY + "PreviousRun", "isAheadOf")),
+        bug(
+            "policy-restarts",
+            "INV-POL-1",
+            "an address keeps its former owner's permissions",
+            new Mutant.DoesNothing("io.weft.linux.nftables.SetContents", "remove")),
+        bug(
+            "policy-restarts",
+            "INV-POL-2",
+            "a restarted agent forgets the allowed peers",
+            new Mutant.DoesNothing(POLICY + "Elements", "inherit")),
+        bug(
+            "policy-restarts",
+            "INV-POL-2",
+            "no address joins a peer group",
+            new Mutant.DoesNothing(OVERLAY + "policy.NetworkGroups", "updateAddress")),
+        bug(
+            "backends-fail",
+            "INV-SVC-1",
+            "a backend is never marked unhealthy",
+            new Mutant.StoreIsLost(OVERLAY + "agent.services.CheckRun", "finished", "failures")),
+        bug(
+            "names-move",
+            "INV-DNS-1",
+            "a zone never drops a name",
+            new Mutant.DoesNothing(OVERLAY + "dns.Zone", "lambda$update$0(")),
+        bug(
+            "regressions/unreachable-peer-forgotten-when-idle.yaml",
+            "INV-SVC-1",
+            "a tunnel without keys closes as idle",
+            new Mutant.DoesNothing(OVERLAY + "agent.tunnels.OnDemandTunnels", "isAwaited")),
+        bug(
+            "regressions/route-through-a-dead-tunnel.yaml",
+            "INV-RTE-1",
+            "an advertiser is used although its tunnel is down",
+            new Mutant.DoesNothing(OVERLAY + "agent.plan.PlanController", "measured")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("mutants")
+  void theInvariantAloneCatchesIt(Mutant mutant, String invariant, String scenario)
+      throws Exception {
+    assertThat(new MutantLoader(mutant).firstFound(scenario + " " + invariant, invariant, 3))
+        .isPositive();
+  }
+}

@@ -1,0 +1,26 @@
+package io.weft.simulator.fleet.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.simulator.fleet.RunObserver;
+import io.weft.simulator.fleet.RunResult;
+import io.weft.simulator.scenario.Scenario;
+import io.weft.simulator.scenario.Scenarios;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class UnderlayScenariosTest {
+
+  @ParameterizedTest
+  @ValueSource(strings = {"mtu-changes", "esp-blocked"})
+  void agentsWorkAroundTheUnderlay(String name) {
+    Scenario scenario = Scenarios.named(name).orElseThrow();
+    for (long seed = 1; seed <= 3; seed++) {
+      RunResult result = FleetRun.run(scenario, seed, RunObserver.NONE);
+      assertThat(result.violations()).isEmpty();
+      assertThat(result.sometimes().keySet()).containsAll(scenario.expect().sometimes());
+      assertThat(result.sometimes().getOrDefault("mtu-raised", 0L))
+          .isEqualTo(result.sometimes().getOrDefault("mtu-lowered", 0L));
+    }
+  }
+}

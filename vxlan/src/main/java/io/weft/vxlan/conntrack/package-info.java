@@ -1,5 +1,0 @@
-/** The kernel's connection tracking table. Numbers are from {@code nfnetlink_conntrack.h}. */
-@NullMarked
-package io.weft.vxlan.conntrack;
-
-import org.jspecify.annotations.NullMarked;

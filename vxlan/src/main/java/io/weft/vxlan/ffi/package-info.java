@@ -1,8 +1,0 @@
-/**
- * Bindings to libc through the foreign function API, with errno. Independent of tunnels, netlink
- * and packet formats.
- */
-@NullMarked
-package io.weft.vxlan.ffi;
-
-import org.jspecify.annotations.NullMarked;

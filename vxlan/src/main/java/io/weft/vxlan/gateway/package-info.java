@@ -1,5 +1,0 @@
-/** Routed paths between endpoints and their host: outbound NAT and exposed networks. */
-@NullMarked
-package io.weft.vxlan.gateway;
-
-import org.jspecify.annotations.NullMarked;

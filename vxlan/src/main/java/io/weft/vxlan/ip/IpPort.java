@@ -1,6 +1,0 @@
-package io.weft.vxlan.ip;
-
-import java.net.InetAddress;
-
-/** An address and a TCP or UDP port. */
-public record IpPort(InetAddress ip, int port) {}

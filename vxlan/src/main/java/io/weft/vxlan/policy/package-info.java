@@ -1,5 +1,0 @@
-/** Enforces network policy and source checks on the host; see docs/internals/policy.md. */
-@NullMarked
-package io.weft.vxlan.policy;
-
-import org.jspecify.annotations.NullMarked;

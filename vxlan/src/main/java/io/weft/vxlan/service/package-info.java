@@ -1,5 +1,0 @@
-/** Load balancing in the host's kernel. See docs/internals/services.md. */
-@NullMarked
-package io.weft.vxlan.service;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,122 @@
+package io.weft.vxlan.kernel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.linux.nftables.Field;
+import io.weft.linux.nftables.NamedSet;
+import io.weft.linux.nftables.Ruleset;
+import io.weft.linux.nftables.SetContents;
+import io.weft.linux.nftables.SetElement;
+import io.weft.linux.nftables.Table;
+import io.weft.linux.nftables.TableChange;
+import io.weft.linux.nftables.TableEditor;
+import io.weft.linux.nftables.TableReconciler;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What the reconciler does on any kernel. */
+abstract class TableReconcilerContract {
+  static final Table TABLE = Table.inet("t");
+  static final NamedSet PEERS = NamedSet.of("peers", Field.source(false));
+  static final NamedSet PORTS = NamedSet.of("ports", Field.DESTINATION_PORT).mappedToChains();
+
+  final SetContents contents = new SetContents();
+  Kernel kernel;
+  TableReconciler reconciler;
+
+  abstract Kernel open();
+
+  abstract void tamper(Consumer<TableEditor> edits);
+
+  @BeforeEach
+  void install() {
+    kernel = open();
+    restart();
+    contents.add(peer(1));
+    contents.add(SetElement.of("ports", new byte[] {0, 80}).jumpingTo("web"));
+    assertThat(apply()).isFalse();
+  }
+
+  @Test
+  void aResyncDoesNotMistakePendingChangesForDrift() {
+    contents.remove(peer(1));
+    contents.add(peer(2));
+    kernel.resync();
+    assertThat(apply()).isFalse();
+    assertInstalled();
+  }
+
+  @Test
+  void repairsEachChangeOnce() {
+    for (Consumer<TableEditor> edit :
+        List.<Consumer<TableEditor>>of(
+            TableEditor::flush,
+            TableEditor::delete,
+            table -> table.addElements("peers", List.of(peer(9))))) {
+      tamper(edit);
+      assertThat(apply()).isTrue();
+      assertInstalled();
+      assertThat(apply()).isFalse();
+    }
+  }
+
+  @Test
+  void adoptionRemovesWhatIsNoLongerWanted() {
+    tamper(
+        table -> {
+          table.addChain("old", new Ruleset.Hook(TableChange.FORWARD, 0, "filter"));
+          table.declare(NamedSet.of("old", Field.IIF));
+          table.counter("old");
+          table.addElements("peers", List.of(peer(9)));
+        });
+    restart();
+    assertThat(apply()).isFalse();
+    assertInstalled();
+  }
+
+  @Test
+  void removesAnInheritedTableAndOneThatReturns() {
+    restart();
+    reconciler.remove();
+    assertThat(kernel.nftables().list(TABLE)).isEmpty();
+    tamper(table -> table.counter("restored"));
+    reconciler.remove();
+    assertThat(kernel.nftables().list(TABLE)).isEmpty();
+  }
+
+  void restart() {
+    reconciler = new TableReconciler(kernel.nftables(), TABLE);
+  }
+
+  boolean apply() {
+    return reconciler.apply(rules(), contents, contents.takeChanges());
+  }
+
+  void assertInstalled() {
+    assertThat(kernel.nftables().list(TABLE)).contains(rules().listing());
+    for (String set : List.of("peers", "ports")) {
+      assertThat(kernel.nftables().elements(TABLE, set::equals)).isEqualTo(contents.of(set));
+    }
+  }
+
+  static SetElement peer(int number) {
+    return SetElement.of("peers", ByteBuffer.allocate(4).putInt(number).array());
+  }
+
+  static Ruleset rules() {
+    Ruleset rules = new Ruleset(TABLE);
+    rules.chain("in", TableChange.INPUT, -5);
+    rules
+        .rule("in")
+        .from(List.of(InetAddress.getLoopbackAddress()))
+        .count(rules.counter("seen"))
+        .accept("local");
+    rules.rule("in").protocol(6).nat().dispatch(PORTS);
+    rules.rule("web").family(false).notIn(PEERS).drop();
+    return rules;
+  }
+}
