@@ -20,6 +20,7 @@ import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.driver.Scope;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.VxlanFactory;
