@@ -76,12 +76,13 @@ public final class BridgeSysctls implements Manager {
                     .anyMatch(IpPrefix::isIpv6);
         boolean inherited =
             desired.services().isEmpty() && links.containsKey(DeviceNames.SERVICES + vni);
-        bridges.add(
+        boolean publishes = services.filter(ServiceNetwork::publishes).isPresent() || desired.published().values().stream().anyMatch(own -> own.vni() == vni);
+bridges.add(
             new Bridge(
                 link.name(),
                 link.index(),
                 gateway,
-                gateway && services.filter(ServiceNetwork::publishes).isPresent(),
+                gateway && publishes,
                 inherited && !ipv6 ? Optional.empty() : Optional.of(ipv6)));
       }
     }

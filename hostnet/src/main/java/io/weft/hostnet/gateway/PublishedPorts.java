@@ -1,6 +1,23 @@
 package io.weft.hostnet.gateway;
 
-import io.weft.linux.ip.IpAddress;
+import io.weft.linux.netlink.NetlinkException;
+import io.weft.linux.ffi.LibcException;
+import java.util.TreeSet;
+import io.weft.vxlan.desired.DesiredNetwork;
+import java.util.Map;
+import io.weft.vxlan.desired.PortMapping;
+import io.weft.vxlan.desired.DesiredGateway;
+import io.weft.vxlan.desired.HostPort;
+import java.util.TreeMap;
+import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.driver.Manager;
+import io.weft.vxlan.driver.ApplyFailure;
+import java.util.Set;
+import io.weft.vxlan.driver.Scope;
+import io.weft.linux.nftables.TableReconciler;
+import io.weft.vxlan.desired.PublishedEndpoint;
+import io.weft.vxlan.desired.DesiredState;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.nftables.Field;
 import io.weft.linux.nftables.LinuxNftables;
@@ -10,38 +27,80 @@ import io.weft.linux.nftables.Table;
 import io.weft.linux.nftables.TableChange;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.KernelIds;
-import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.kernel.Kernel;
-import io.weft.vxlan.kernel.LinuxKernel;
-import io.weft.vxlan.kernel.Sysctl;
 import java.net.InetAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards ports of the host to one endpoint. Each endpoint has its own table, which goes with it.
+ * Forwards ports of the host to endpoints. Each has its own table, which the plugin can delete while the agent is down.
+ * Version 0.2.0 stored no mappings, so a table that no plan names stays until its endpoint is detached.
  */
-public final class PublishedPorts {
-  /**
-   * One port; an unspecified {@code hostAddress} stands for all of its family, and null for all.
-   */
-  public record Mapping(
-      @Nullable InetAddress hostAddress, PortRange.Protocol protocol, int hostPort, int port) {}
+public final class PublishedPorts implements Manager {
 
   private static final String PORTS = "ports";
   private static final String FORWARDED = "forwarded";
 
-  private PublishedPorts() {}
+  private final Kernel host;
+private final Map<String, TableReconciler> tables = new TreeMap<>();
+private PersistentMap<String, PublishedEndpoint> planned = PersistentMap.empty();
+private Map<Integer, List<IpPrefix>> subnets = Map.of();
 
-  /** The host must have a gateway on the endpoint's network. */
-  public static void publish(
-      String endpointId, int vni, List<IpPrefix> addresses, List<Mapping> mappings) {
-    try (Kernel host = LinuxKernel.open()) {
-      host.ensure(new Sysctl(false, DeviceNames.bridge(vni), "route_localnet"), 1);
-    }
-    LinuxNftables.write(
-        Table.inet(table(endpointId)),
-        table -> {
+public PublishedPorts(Kernel host) { this.host = host; }
+
+@Override
+public String name() { return "published-ports"; }
+
+@Override
+public boolean guardsOthers() { return false; }
+
+@Override
+public ApplyReport apply(DesiredState desired, Scope scope) {
+Set<String> dirty = new TreeSet<>();
+desired.published().diff(planned, (id, _, _) -> dirty.add(id));
+planned = desired.published();
+Map<Integer, List<IpPrefix>> before = subnets;
+subnets = gatewaySubnets(desired);
+if (scope != Scope.CHANGES || !subnets.equals(before)) {
+dirty.addAll(planned.keySet());
+dirty.addAll(tables.keySet());
+}
+return dirty.stream().map(id -> reconcile(id, planned.get(id))).reduce(ApplyReport.UNCHANGED, ApplyReport::and);
+}
+
+private static Map<Integer, List<IpPrefix>> gatewaySubnets(DesiredState desired) {
+Map<Integer, List<IpPrefix>> found = new TreeMap<>();
+for (DesiredNetwork network : desired.networks()) {
+DesiredGateway gateway = network.routing().gateway();
+if (gateway != null) { found.put(network.vni(), gateway.subnets()); }
+}
+return found;
+}
+
+/** Removes an endpoint's table before its address is reused. The next drift check retries a failure. */
+public void detach(String endpointId) { var _ = reconcile(endpointId, null); }
+
+private ApplyReport reconcile(String id, @Nullable PublishedEndpoint endpoint) {
+String port = DeviceNames.port(id);
+Table table = table(id);
+TableReconciler reconciler = tables.computeIfAbsent(id, _ -> new TableReconciler(host.nftables(), table));
+try {
+// A detach can overtake the plan that drops its endpoint.
+if (endpoint == null || host.link(port).isEmpty()) {
+reconciler.remove();
+tables.remove(id);
+host.nftables().forget(table);
+return ApplyReport.UNCHANGED;
+}
+List<IpPrefix> local = subnets.getOrDefault(endpoint.vni(), List.of());
+return reconciler.apply(List.of(endpoint, local), rules -> fill(rules, endpoint, local))
+? ApplyReport.repaired(List.of("the table " + table.name() + " was modified or deleted")) : ApplyReport.UNCHANGED;
+} catch (LibcException | NetlinkException e) {
+return ApplyReport.UNCHANGED.and(List.of(new ApplyFailure(port, "cannot update published ports: " + e.getMessage())));
+}
+}
+
+private static void fill(Ruleset table, PublishedEndpoint endpoint, List<IpPrefix> subnets) {
           table.counter(FORWARDED);
           table.chain(PORTS);
           table.natChain("prerouting", TableChange.PREROUTING, KernelIds.CHAIN_PORT_DNAT);
@@ -52,39 +111,40 @@ public final class PublishedPorts {
           table.rule("prerouting").toHost().jump(PORTS);
           table.rule("output").toHost().jump(PORTS);
           table.rule(PORTS).to(InetAddress.ofLiteral("::1")).accept(); // cannot be routed
-          for (IpPrefix own : addresses) {
-            mappings.forEach(mapping -> forward(table, own, mapping));
+          for (InetAddress address : endpoint.addresses()) {
+IpPrefix own = IpPrefix.host(address);
+endpoint.mappings().forEach(mapping -> forward(table, own, mapping));
             // A reply within the network would bypass the NAT.
+for (IpPrefix subnet : subnets.stream().filter(own::overlaps).toList()) {
             table
                 .rule("postrouting")
-                .from(IpPrefix.around(own.ip(), own.length()))
+                .from(subnet)
                 .to(own.address())
                 .has(Field.MARK, KernelIds.MARK_PUBLISHED, KernelIds.MARK_PUBLISHED)
-                .masquerade();
-          }
-        });
+                .masquerade(); } }
   }
 
-  private static void forward(Ruleset table, IpPrefix own, Mapping mapping) {
-    InetAddress host = mapping.hostAddress();
-    if (host != null && IpAddress.of(host).isIpv6() != own.isIpv6()) {
+  private static void forward(Ruleset table, IpPrefix own, PortMapping mapping) {
+HostPort outer = mapping.host();
+if (!outer.hasFamily(own.isIpv6())) {
       return;
     }
     RuleWriter rule = table.rule(PORTS);
-    (host == null || host.isAnyLocalAddress() ? rule.family(own.isIpv6()) : rule.to(host))
+    outer.boundTo().map(ip -> rule.to(ip.toInetAddress())).orElseGet(() -> rule.family(own.isIpv6()))
         .protocol(mapping.protocol().number())
-        .toPorts(mapping.hostPort(), mapping.hostPort())
+        .toPorts(outer.port(), outer.port())
         .count(FORWARDED)
         .setMark(KernelIds.MARK_PUBLISHED, KernelIds.MARK_PUBLISHED)
         .nat()
         .to(own.address(), mapping.port());
   }
 
-  public static void remove(String endpointId) {
-    LinuxNftables.remove(Table.inet(table(endpointId)));
+  /** For an interface that no stored endpoint owns, before the managers start. */
+public static void removeOrphan(String endpointId) {
+    LinuxNftables.remove(table(endpointId));
   }
 
-  private static String table(String endpointId) {
-    return "weft-ports-" + DeviceNames.port(endpointId);
+  private static Table table(String endpointId) {
+return Table.inet("weft-ports-" + DeviceNames.port(endpointId));
   }
 }

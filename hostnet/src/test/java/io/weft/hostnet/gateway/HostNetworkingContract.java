@@ -1,5 +1,11 @@
 package io.weft.hostnet.gateway;
 
+import io.weft.vxlan.desired.HostPort;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.nftables.TableEditor;
+import io.weft.vxlan.desired.PortMapping;
+import io.weft.vxlan.desired.PublishedEndpoint;
+import io.weft.vxlan.driver.ApplyReport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.linux.ip.AddressOrder;
@@ -68,15 +74,19 @@ abstract class HostNetworkingContract {
   private Optional<List<ServiceNetwork>> services = Optional.of(List.of());
   private Settled settled = Settled.ALL;
   private Managers managers;
+private PublishedPorts publisher;
+private PersistentMap<String, PublishedEndpoint> published = PersistentMap.empty();
+List<String> repairs;
 
   void restart() {
+publisher = new PublishedPorts(host);
     HostAccess access = new HostAccess(host, 7943, forwarding);
     managers =
         new Managers(
             List.of(
                 access,
                 new BridgeSysctls(host, access),
-                new GatewayBridges(host, access),
+                new GatewayBridges(host, access), publisher,
                 new EndpointRoutes(host)));
   }
 
@@ -104,11 +114,13 @@ abstract class HostNetworkingContract {
     DesiredState desired =
         new DesiredState(InetAddress.ofLiteral("10.99.0.1"), List.of(network), List.of(), settled)
             .filtered(new DesiredPolicy(1, List.of(filter), false, false))
-            .withServices(services);
+            .withServices(services).withPublished(published);
     assertThat(
             new Reconciler(7943, true).reconcile(host, VxlanFactory.IN_PLACE, desired).failures())
         .isEmpty();
-    assertThat(managers.apply(desired, scope).failures()).isEmpty();
+    ApplyReport report = managers.apply(desired, scope);
+repairs = report.damage();
+assertThat(report.failures()).isEmpty();
     return managers.degraded();
   }
 
@@ -322,4 +334,55 @@ abstract class HostNetworkingContract {
     assertThat(rules(host)).isEmpty();
     assertThat(hasIpv6()).isFalse();
   }
+
+/** Publishes the first endpoint's port 80 as 8080, and as 8081 on localhost only. */
+Table publish(String id) {
+routing = ROUTED;
+published = published.with(id, new PublishedEndpoint(7, List.of(InetAddress.ofLiteral("10.7.0.1"), InetAddress.ofLiteral("fd07::1")),
+List.of(new PortMapping(PortRange.Protocol.TCP, new HostPort(null, 8080), 80), new PortMapping(PortRange.Protocol.TCP, new HostPort(IpAddress.parse("127.0.0.1"), 8081), 80))));
+apply(Scope.CHANGES);
+return Table.inet("weft-ports-" + DeviceNames.port(id));
+}
+
+@Test
+void publishedPortsAreRepairedAndGoWithThePlan() {
+Table table = publish(attach(1));
+var written = host.nftables().list(table).orElseThrow();
+host.resync();
+apply(Scope.RESYNC);
+assertThat(repairs).isEmpty();
+host.nftables().commit(table, false, TableEditor::flush);
+host.resync();
+apply(Scope.RESYNC);
+assertThat(repairs).singleElement().asString().contains(table.name());
+assertThat(host.nftables().list(table)).contains(written);
+published = PersistentMap.empty();
+apply(Scope.CHANGES);
+assertThat(host.nftables().list(table)).isEmpty();
+}
+
+@Test
+void aStalePlanDoesNotRepublishADetachedEndpoint() {
+String id = attach(1);
+Table table = publish(id);
+publisher.detach(id);
+host.change(new KernelChange.DeleteLink(DeviceNames.port(id)));
+ports = ports.without(id);
+apply(Scope.DRIFT);
+assertThat(host.nftables().list(table)).isEmpty();
+}
+
+@Test
+void portsWithoutStoredMappingsStayUntilTheirEndpointIsDetached() {
+String id = attach(1);
+Table table = publish(id);
+var written = host.nftables().list(table).orElseThrow();
+published = PersistentMap.empty();
+restart();
+apply(Scope.RESYNC);
+assertThat(host.nftables().list(table)).contains(written);
+assertThat(host.sysctl(new Sysctl(false, "wfb7", "route_localnet"))).hasValue(1);
+publisher.detach(id);
+assertThat(host.nftables().list(table)).isEmpty();
+}
 }

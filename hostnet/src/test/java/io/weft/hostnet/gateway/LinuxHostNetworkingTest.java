@@ -15,6 +15,10 @@ import io.weft.vxlan.kernel.PathRoutes;
 import io.weft.vxlan.kernel.Route;
 import io.weft.vxlan.kernel.RoutingRule;
 import java.net.InetAddress;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -129,4 +133,29 @@ ip rule add to 198.51.100.9 ipproto 17 dport 7943 lookup 7943 priority 7943
     outer.run(paths::remove);
     assertThat(sh(outer, "ip rule; ip route show table all")).doesNotContain("7943");
   }
+
+@Test
+void publishedPortsAcceptConnectionsAgainAfterAFirewallFlush() throws Exception {
+sh(outer, "ip link set lo up");
+publish(attach(1));
+try (var _ = inner.call(() -> new ServerSocket(80))) {
+assertThat(connects("127.0.0.1", 8080)).isTrue();
+sh(outer, "nft flush ruleset; echo 0 > /proc/sys/net/ipv4/conf/wfb7/route_localnet");
+assertThat(connects("127.0.0.1", 8080)).isFalse();
+apply(Scope.DRIFT);
+assertThat(connects("127.0.0.1", 8081)).isTrue();
+assertThat(connects("10.7.0.9", 8080)).isTrue();
+assertThat(connects("fd07::9", 8080)).isTrue();
+assertThat(connects("10.7.0.9", 8081)).isFalse();
+}
+}
+
+private boolean connects(String ip, int port) {
+return outer.call(() -> {
+try (Socket socket = new Socket()) {
+socket.connect(new InetSocketAddress(ip, port), 10_000);
+return true;
+} catch (IOException _) { return false; }
+});
+}
 }

@@ -188,7 +188,10 @@ public final class LinuxNftables implements Nftables, AutoCloseable {
     return Objects.requireNonNullElse(drift.put(table, Drift.NONE), Drift.UNKNOWN);
   }
 
-  /** Assumes that notifications were lost. */
+  @Override
+public void forget(Table table) { drift.remove(table); }
+
+/** Assumes that notifications were lost. */
   public void resync() {
     drift.replaceAll((_, known) -> known == Drift.NONE ? Drift.UNKNOWN : known);
   }

@@ -33,4 +33,7 @@ public interface Nftables {
 
   /** The drift since the last call for this table. */
   Drift takeDrift(Table table);
+
+/** Stops tracking the drift of a table that will not be used again. */
+void forget(Table table);
 }

@@ -170,7 +170,7 @@ public final class AgentStart {
     // to another, so the interface must not stay (INV-IPAM-1).
     for (String id : attached) {
       if (kept.stream().noneMatch(endpoint -> endpoint.record().id().equals(id))) {
-        PublishedPorts.remove(id);
+        PublishedPorts.removeOrphan(id);
         wiring.detach(id);
         LOG.warn(
             "event=endpoint-removed endpoint={} cause=\"orphaned by a crash or by an agent with a"

@@ -1,5 +1,8 @@
 package io.weft.node.datadir;
 
+import io.weft.vxlan.desired.HostPort;
+import java.util.Objects;
+import io.weft.vxlan.desired.PortMapping;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -124,7 +127,11 @@ final class LocalStateFile {
         .put("stage", endpoint.stage().name())
         .put("dns", endpoint.options().dns())
         .put("defaultRoute", endpoint.options().defaultRoute());
-    Owner owner = endpoint.owner();
+    for (PortMapping mapping : endpoint.options().portMappings()) {
+node.withArrayProperty("portMappings").addObject().put("protocol", mapping.protocol().name())
+.put("hostIp", Objects.toString(mapping.host().address(), "")).put("hostPort", mapping.host().port()).put("port", mapping.port());
+}
+Owner owner = endpoint.owner();
     node.putObject("owner")
         .put("runtime", owner.runtime().name())
         .put("id", owner.id())
@@ -269,8 +276,14 @@ final class LocalStateFile {
         new EndpointOptions(
             node.path("dns").asBoolean(),
             node.path("defaultRoute").asBoolean(),
-            record.allowedAddresses()));
-  }
+            record.allowedAddresses(), node.path("portMappings").valueStream().map(LocalStateFile::portMapping).toList()));
+}
+
+private static PortMapping portMapping(JsonNode node) {
+String ip = node.path("hostIp").asText();
+return new PortMapping(PortRange.Protocol.valueOf(node.path("protocol").asText()),
+new HostPort(ip.isEmpty() ? null : IpAddress.parse(ip), node.path("hostPort").asInt()), node.path("port").asInt());
+}
 
   /** Ignores whitespace, so the file may be reformatted. */
   static long checksum(JsonNode content) throws IOException {

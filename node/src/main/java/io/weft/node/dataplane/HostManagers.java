@@ -1,5 +1,6 @@
 package io.weft.node.dataplane;
 
+import io.weft.hostnet.gateway.PublishedPorts;
 import io.weft.hostnet.gateway.BridgeSysctls;
 import io.weft.hostnet.gateway.GatewayBridges;
 import io.weft.hostnet.gateway.HostAccess;
@@ -40,7 +41,8 @@ public final class HostManagers implements AutoCloseable {
     PolicyManager policy = new PolicyManager(enforcer, inputs);
     forwarding = new LinuxForwardingState(Path.of(settings.socket() + ".forwarding"));
     HostAccess access = new HostAccess(kernel, settings.vxlan().port(), forwarding);
-    ports = new VethWirer(new PortWiring(kernel), policy, access);
+    PublishedPorts published = new PublishedPorts(kernel);
+ports = new VethWirer(new PortWiring(kernel), policy, access, published);
     sampler = new TrafficSampler(inputs);
     managers =
         new Managers(
@@ -53,7 +55,7 @@ public final class HostManagers implements AutoCloseable {
                 // A bridge opens to the host only once the access rules guard it.
                 access,
                 new BridgeSysctls(kernel, access),
-                new GatewayBridges(kernel, access),
+                new GatewayBridges(kernel, access), published,
                 new ServiceManager(kernel, BrNetfilterModule.onDemand()),
                 sampler,
                 new EndpointRoutes(kernel)));

@@ -15,11 +15,13 @@ public final class VethWirer implements PortWirer {
   private final PortWiring wiring;
   private final PolicyManager policy;
   private final HostAccess access;
+private final PublishedPorts published;
 
-  VethWirer(PortWiring wiring, PolicyManager policy, HostAccess access) {
+  VethWirer(PortWiring wiring, PolicyManager policy, HostAccess access, PublishedPorts published) {
     this.wiring = wiring;
     this.policy = policy;
     this.access = access;
+this.published = published;
   }
 
   @Override
@@ -68,7 +70,7 @@ public final class VethWirer implements PortWirer {
 
   @Override
   public void detach(String endpointId) {
-    PublishedPorts.remove(endpointId);
+    published.detach(endpointId);
     wiring.detach(endpointId);
     policy.detached(endpointId);
     access.reconcile(); // a failure is retried and reported with the next plan

@@ -1,5 +1,9 @@
 package io.weft.node.datadir;
 
+import io.weft.vxlan.desired.HostPort;
+import io.weft.vxlan.desired.PortRange;
+import io.weft.overlay.endpoint.EndpointOptions;
+import io.weft.vxlan.desired.PortMapping;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -115,4 +119,13 @@ class EndpointJournalTest {
     journal.save(state(IntStream.of(1, 2)), true);
     assertThat(EndpointJournal.read(Files.readAllBytes(file())).endpoints()).hasSize(2);
   }
+
+@Test
+void portMappingsAreStored() throws IOException {
+LocalEndpoint e = state(IntStream.of(1)).endpoints().getFirst();
+var options = new EndpointOptions(false, true, List.of(), List.of(new PortMapping(PortRange.Protocol.TCP, new HostPort(null, 8080), 80),
+new PortMapping(PortRange.Protocol.UDP, new HostPort(IpAddress.parse("::"), 5353), 53)));
+LocalState state = LocalState.NONE.with(List.of(new LocalEndpoint(e.record(), "net", e.netns(), "eth0", e.stage(), e.owner(), options)));
+assertThat(LocalStateFile.read(LocalStateFile.write(state))).isEqualTo(state);
+}
 }

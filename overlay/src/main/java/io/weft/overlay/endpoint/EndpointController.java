@@ -1,5 +1,6 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.vxlan.desired.PublishedEndpoint;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.request.Reply;
 import io.weft.vxlan.collect.PersistentMap;
@@ -180,6 +181,9 @@ public final class EndpointController {
   public PersistentMap<String, LocalEndpoint> published() {
     return table.published();
   }
+
+/** The published endpoints that have port mappings, by ID. */
+public PersistentMap<String, PublishedEndpoint> portMappings() { return table.portMappings(); }
 
   /** The owner's endpoint, in any stage. */
   public Optional<LocalEndpoint> of(Owner owner) {

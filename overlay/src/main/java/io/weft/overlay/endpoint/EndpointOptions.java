@@ -1,5 +1,6 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.vxlan.desired.PortMapping;
 import io.weft.linux.ip.IpPrefix;
 import java.util.List;
 
@@ -9,8 +10,9 @@ import java.util.List;
  * @param dns a resolver for the names on its networks
  * @param defaultRoute masqueraded outbound traffic
  * @param allowedAddresses further addresses that it may use
+ * @param portMappings ports of the host that are forwarded to it
  */
-public record EndpointOptions(boolean dns, boolean defaultRoute, List<IpPrefix> allowedAddresses) {
+public record EndpointOptions(boolean dns, boolean defaultRoute, List<IpPrefix> allowedAddresses, List<PortMapping> portMappings) {
   /** The interface alone. */
   public static final EndpointOptions NONE = new EndpointOptions(false, false);
 
@@ -18,4 +20,9 @@ public record EndpointOptions(boolean dns, boolean defaultRoute, List<IpPrefix> 
   public EndpointOptions(boolean dns, boolean defaultRoute) {
     this(dns, defaultRoute, List.of());
   }
+
+/** Options without port mappings. */
+public EndpointOptions(boolean dns, boolean defaultRoute, List<IpPrefix> allowedAddresses) {
+this(dns, defaultRoute, allowedAddresses, List.of());
+}
 }

@@ -1,5 +1,7 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.vxlan.desired.PortMapping;
+import io.weft.vxlan.desired.PublishedEndpoint;
 import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
@@ -36,7 +38,8 @@ final class EndpointTable {
   private PersistentMap<String, LocalEndpoint> byId = PersistentMap.empty();
   private PersistentMap<String, LocalEndpoint> published = PersistentMap.empty();
   private PersistentMap<String, EndpointRecord> records = PersistentMap.empty();
-  private boolean releaseAsked;
+  private PersistentMap<String, PublishedEndpoint> portMappings = PersistentMap.empty();
+private boolean releaseAsked;
   private List<ReturnRange> returns;
 
   EndpointTable(EndpointHost host, LocalState stored, AddressRing ring, Detachments detachments) {
@@ -103,7 +106,13 @@ final class EndpointTable {
     byId = byId.with(id, now);
     published = published.with(id, visible);
     records = records.with(id, visible == null ? null : visible.record());
-  }
+portMappings = portMappings.with(id, visible == null ? null : mappingsOf(visible));
+}
+
+private static @Nullable PublishedEndpoint mappingsOf(LocalEndpoint endpoint) {
+List<PortMapping> mappings = endpoint.options().portMappings();
+return mappings.isEmpty() ? null : new PublishedEndpoint(endpoint.record().vni(), endpoint.record().ips(), mappings);
+}
 
   private void index(LocalEndpoint endpoint) {
     EndpointRecord record = endpoint.record();
@@ -139,6 +148,8 @@ final class EndpointTable {
   PersistentMap<String, EndpointRecord> records() {
     return records;
   }
+
+PersistentMap<String, PublishedEndpoint> portMappings() { return portMappings; }
 
   /** Includes released endpoints whose interfaces may still exist (INV-IPAM-1). */
   List<EndpointRecord> inUse() {

@@ -108,7 +108,7 @@ record CniPlugin(
             ips(),
             config.at("/runtimeConfig/mac").asText(call.arg("MAC")),
             enabled("resolver"),
-            enabled("defaultRoute"));
+            enabled("defaultRoute"), List.of());
     return result.with(request, containers.attach(request));
   }
 

@@ -1,5 +1,6 @@
 package io.weft.runtimes.cni;
 
+import io.weft.vxlan.desired.PortMapping;
 import io.weft.linux.ffi.Errno;
 import io.weft.linux.ffi.LibcException;
 import io.weft.linux.ip.IpAddress;
@@ -46,7 +47,7 @@ record Containers(CoreClient calls, DnsService dns) {
       List<String> ips,
       String mac,
       boolean resolver,
-      boolean defaultRoute) {}
+      boolean defaultRoute, List<PortMapping> ports) {}
 
   /** An attached container, and the next hops of its default routes. */
   record Attached(EndpointRecord record, List<IpPrefix> addresses, List<InetAddress> routers) {
@@ -110,7 +111,8 @@ record Containers(CoreClient calls, DnsService dns) {
             given.labels(),
             fitted.aliases(),
             owner,
-            new EndpointOptions(request.resolver(), routed),
+            // As with podman's bridge driver, an internal network publishes nothing.
+new EndpointOptions(request.resolver(), routed, List.of(), routed ? request.ports() : List.of()),
             ips.size() > 1 ? ips.getLast() : null);
     EndpointRecord record =
         calls.<LocalEndpoint>await(reply -> new HostInput.Attach(order, reply)).record();

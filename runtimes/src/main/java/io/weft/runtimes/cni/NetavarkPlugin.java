@@ -1,14 +1,13 @@
 package io.weft.runtimes.cni;
 
+import io.weft.vxlan.desired.HostPort;
+import io.weft.vxlan.desired.PortMapping;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.weft.hostnet.gateway.PublishedPorts;
-import io.weft.linux.ffi.LibcException;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
-import io.weft.linux.netlink.NetlinkException;
 import io.weft.node.api.ApiException;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.Owner;
@@ -17,8 +16,6 @@ import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.PortRange;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -135,7 +132,6 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
             labels,
             PluginCall.texts(options.path("aliases")),
             List.of());
-    List<PublishedPorts.Mapping> ports = ports();
     Containers.Attached attached =
         containers.attach(
             new Containers.Request(
@@ -146,8 +142,7 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
                 PluginCall.texts(options.path("static_ips")),
                 options.path("static_mac").asText(""),
                 resolver,
-                !input.at("/network/internal").asBoolean()));
-    publish(attached, ports);
+                !input.at("/network/internal").asBoolean(), ports()));
     ObjectNode status = PluginCall.JSON.createObjectNode();
     if (resolver && !ownDns) { // given a name server, podman drops the user's
       status.putArray("dns_server_ips").add(Containers.NAMESERVER);
@@ -166,12 +161,12 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
     return status;
   }
 
-  private List<PublishedPorts.Mapping> ports() {
-    List<PublishedPorts.Mapping> ports = new ArrayList<>();
+  private List<PortMapping> ports() {
+    List<PortMapping> ports = new ArrayList<>();
     try {
       for (JsonNode given : input.path("port_mappings")) {
         String ip = given.path("host_ip").asText("");
-        InetAddress address = ip.isEmpty() ? null : IpAddress.parse(ip).toInetAddress();
+        IpAddress address = ip.isEmpty() ? null : IpAddress.parse(ip);
         for (String protocol : given.path("protocol").asText().split(",", -1)) {
           for (int i = 0; i < Math.max(1, given.path("range").asInt()); i++) {
             if (ports.size() == MAX_PORTS) {
@@ -182,8 +177,7 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
             PortRange inner =
                 PortRange.parse(protocol + "/" + (given.path("container_port").asInt() + i));
             ports.add(
-                new PublishedPorts.Mapping(
-                    address, outer.protocol(), outer.first(), inner.first()));
+                new PortMapping(outer.protocol(), new HostPort(address, outer.first()), inner.first()));
           }
         }
       }
@@ -191,20 +185,6 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
       throw invalid("port_mappings: " + e.getMessage());
     }
     return ports;
-  }
-
-  /** As with podman's bridge driver, an internal network publishes nothing. */
-  private void publish(Containers.Attached attached, List<PublishedPorts.Mapping> ports) {
-    if (ports.isEmpty() || attached.routers().isEmpty()) {
-      return;
-    }
-    try {
-      PublishedPorts.publish(
-          attached.record().id(), attached.record().vni(), attached.addresses(), ports);
-    } catch (LibcException | NetlinkException | UncheckedIOException e) {
-      containers.release(owner(), false);
-      throw new PluginException(Code.TRY_AGAIN, "cannot publish ports: " + e.getMessage());
-    }
   }
 
   private Network network(JsonNode config) {

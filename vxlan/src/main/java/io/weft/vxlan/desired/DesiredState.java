@@ -1,5 +1,6 @@
 package io.weft.vxlan.desired;
 
+import io.weft.vxlan.collect.PersistentMap;
 import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.stream.IntStream;
  * @param formerKeys whether the keys that a former run has left may serve until new ones are in
  *     use; nobody knows whose they are, so they cannot be revoked (INV-SEC-3)
  * @param services absent while those of the previous agent must stay as they are
+ * @param published the endpoints that have port mappings, by ID
  */
 public record DesiredState(
     InetAddress localVtep,
@@ -29,7 +31,7 @@ public record DesiredState(
     DesiredPolicy policy,
     boolean formerKeys,
     DesiredForwarding forwarding,
-    Optional<List<ServiceNetwork>> services) {
+    Optional<List<ServiceNetwork>> services, PersistentMap<String, PublishedEndpoint> published) {
   /** One that has no policy, and lets former keys serve. */
   public DesiredState(
       InetAddress localVtep,
@@ -44,7 +46,7 @@ public record DesiredState(
         DesiredPolicy.NONE,
         true,
         DesiredForwarding.NONE,
-        Optional.of(List.of()));
+        Optional.of(List.of()), PersistentMap.empty());
   }
 
   /** One that is complete. */
@@ -71,17 +73,21 @@ public record DesiredState(
     return hosts.equals(settled)
         ? this
         : new DesiredState(
-            localVtep, networks, tunnels, hosts, policy, formerKeys, forwarding, services);
+            localVtep, networks, tunnels, hosts, policy, formerKeys, forwarding, services, published);
   }
 
   public DesiredState withServices(Optional<List<ServiceNetwork>> next) {
     return new DesiredState(
-        localVtep, networks, tunnels, settled, policy, formerKeys, forwarding, next);
+        localVtep, networks, tunnels, settled, policy, formerKeys, forwarding, next, published);
   }
 
-  public DesiredState withNetworks(List<DesiredNetwork> next) {
+  public DesiredState withPublished(PersistentMap<String, PublishedEndpoint> next) {
+return new DesiredState(localVtep, networks, tunnels, settled, policy, formerKeys, forwarding, services, next);
+}
+
+public DesiredState withNetworks(List<DesiredNetwork> next) {
     return new DesiredState(
-        localVtep, next, tunnels, settled, policy, formerKeys, forwarding, services);
+        localVtep, next, tunnels, settled, policy, formerKeys, forwarding, services, published);
   }
 
   /** The same with this policy. */
@@ -89,13 +95,13 @@ public record DesiredState(
     return by.equals(policy)
         ? this
         : new DesiredState(
-            localVtep, networks, tunnels, settled, by, formerKeys, forwarding, services);
+            localVtep, networks, tunnels, settled, by, formerKeys, forwarding, services, published);
   }
 
   /** The same, in which a former run's keys serve no more. */
   public DesiredState withoutFormerKeys() {
     return new DesiredState(
-        localVtep, networks, tunnels, settled, policy, false, forwarding, services);
+        localVtep, networks, tunnels, settled, policy, false, forwarding, services, published);
   }
 
   /** The same, receiving path probes and relaying these packets. */
@@ -118,14 +124,14 @@ public record DesiredState(
             .map(tunnel -> peers.contains(tunnel.peer()) ? tunnel.expectingDetour() : tunnel)
             .toList();
     return new DesiredState(
-        localVtep, networks, ready, settled, policy, formerKeys, forwarding, services);
+        localVtep, networks, ready, settled, policy, formerKeys, forwarding, services, published);
   }
 
   private DesiredState with(DesiredForwarding next) {
     return next.equals(forwarding)
         ? this
         : new DesiredState(
-            localVtep, networks, tunnels, settled, policy, formerKeys, next, services);
+            localVtep, networks, tunnels, settled, policy, formerKeys, next, services, published);
   }
 
   /** Empty if the network has no services, or they are not known yet. */

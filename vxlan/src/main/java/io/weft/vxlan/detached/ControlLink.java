@@ -1,5 +1,6 @@
 package io.weft.vxlan.detached;
 
+import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DesiredForwarding;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
@@ -130,7 +131,7 @@ final class ControlLink implements AutoCloseable {
         DesiredPolicy.NONE,
         in.readBoolean(),
         readForwarding(),
-        Optional.empty());
+        Optional.empty(), PersistentMap.empty());
   }
 
   void writeHandover(HandoverState state) throws IOException {

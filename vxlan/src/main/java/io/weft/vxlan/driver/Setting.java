@@ -29,6 +29,6 @@ final class Setting {
         desired.policy(),
         desired.formerKeys(),
         desired.forwarding(),
-        desired.services());
+        desired.services(), desired.published());
   }
 }

@@ -105,7 +105,10 @@ public final class ModelNftables implements Nftables {
     return Objects.requireNonNullElse(drift.remove(table), Drift.NONE);
   }
 
-  /** An edit of a missing object is a bug in the caller. */
+  @Override
+public void forget(Table table) { drift.remove(table); }
+
+/** An edit of a missing object is a bug in the caller. */
   private static <T> T existing(@Nullable T object) {
     return Objects.requireNonNull(object, "no such nftables object");
   }
