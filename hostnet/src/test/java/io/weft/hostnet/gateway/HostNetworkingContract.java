@@ -1,5 +1,8 @@
 package io.weft.hostnet.gateway;
 
+import io.weft.vxlan.kernel.LinkState;
+import io.weft.vxlan.attach.EndpointMtus;
+import io.weft.vxlan.attach.EndpointInterface;
 import io.weft.vxlan.desired.HostPort;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.nftables.TableEditor;
@@ -73,7 +76,8 @@ abstract class HostNetworkingContract {
   private PersistentMap<String, List<PortRange>> preserved = PersistentMap.empty();
   private Optional<List<ServiceNetwork>> services = Optional.of(List.of());
   private Settled settled = Settled.ALL;
-  private Managers managers;
+  private int mtu = 1400;
+private Managers managers;
 private PublishedPorts publisher;
 private PersistentMap<String, PublishedEndpoint> published = PersistentMap.empty();
 List<String> repairs;
@@ -100,8 +104,7 @@ publisher = new PublishedPorts(host);
             ports.values().stream().map(FilterNetwork.Port::port).toList(), LocalPort::deviceName);
     var network =
         new DesiredNetwork(
-            7,
-            1400,
+            7, mtu,
             local,
             PersistentMap.empty(),
             PersistentMap.empty(AddressOrder.BY_OCTETS),
@@ -384,5 +387,38 @@ assertThat(host.nftables().list(table)).contains(written);
 assertThat(host.sysctl(new Sysctl(false, "wfb7", "route_localnet"))).hasValue(1);
 publisher.detach(id);
 assertThat(host.nftables().list(table)).isEmpty();
+}
+
+@Test
+void aRestartedAgentRaisesAnEndpointsMtuOnlyOnceEveryHostHasReported() {
+managers = new Managers(List.of(new EndpointMtus(host)));
+attach(1);
+mtu = 1450;
+settled = Settled.only(List.of());
+apply(Scope.DRIFT);
+assertThat(inside.link("eth1").map(LinkState::mtu)).contains(1400);
+assertThat(inside.routes()).extracting(Route::destination).containsAll(EndpointInterface.DISCOVERY_ROUTES);
+settled = Settled.ALL;
+apply(Scope.CHANGES);
+assertThat(managers.needsPolling()).isTrue();
+apply(Scope.DRIFT);
+assertThat(inside.link("eth1").map(LinkState::mtu)).contains(1450);
+assertThat(managers.needsPolling()).isFalse();
+}
+
+@Test
+void anMtuThatCannotBeLoweredIsReportedAndLeftToTheResync() {
+managers = new Managers(List.of(new EndpointMtus(host)));
+String id = attach(1);
+apply(Scope.DRIFT);
+MacAddress mac = inside.link("eth1").orElseThrow().mac();
+inside.change(new KernelChange.SetMac("eth1", MacAddress.parse("02:00:00:00:99:99")));
+mtu = 1300;
+for (int i = 1; i < Managers.PROMPT_RETRIES; i++) { apply(Scope.DRIFT); }
+assertThat(attempt(Scope.DRIFT).get(EndpointMtus.NAME)).contains(id);
+assertThat(managers.needsPolling()).isFalse();
+inside.change(new KernelChange.SetMac("eth1", mac));
+apply(Scope.RESYNC);
+assertThat(inside.link("eth1").map(LinkState::mtu)).contains(1300);
 }
 }

@@ -1,5 +1,7 @@
 package io.weft.node.dataplane;
 
+import io.weft.vxlan.attach.NeighbourLimits;
+import io.weft.vxlan.attach.EndpointMtus;
 import io.weft.hostnet.gateway.PublishedPorts;
 import io.weft.hostnet.gateway.BridgeSysctls;
 import io.weft.hostnet.gateway.GatewayBridges;
@@ -58,17 +60,18 @@ ports = new VethWirer(new PortWiring(kernel), policy, access, published);
                 new GatewayBridges(kernel, access), published,
                 new ServiceManager(kernel, BrNetfilterModule.onDemand()),
                 sampler,
-                new EndpointRoutes(kernel)));
+                new EndpointRoutes(kernel), new EndpointMtus(kernel), new NeighbourLimits(kernel)));
   }
 
   /** Reports the failures that do not fail a plan. Thread-safe. */
   public void problems(Consumer<Problem> report) {
     managers
         .degraded()
-        .forEach((name, cause) -> report.accept(problem(name, InputText.excerpt(cause))));
+        .forEach((name, cause) -> report.accept(problem(name, cause)));
   }
 
-  private static Problem problem(String manager, String cause) {
+  private static Problem problem(String manager, String failure) {
+String cause = InputText.excerpt(failure);
     String retrying = "remove the cause; the agent keeps retrying";
     return switch (manager) {
       case HostIsolation.NAME ->
@@ -87,7 +90,12 @@ ports = new VethWirer(new PortWiring(kernel), policy, access, published);
               "endpoint-routes",
               "cannot update the routes of " + cause,
               "attach it again if this persists");
-      case ServiceManager.NAME, TrafficSampler.NAME ->
+      case EndpointMtus.NAME -> Problem.warn("endpoint-mtu", "cannot check or lower the MTU of " + cause + ": the interface is down or its namespace path is gone", "attach them again");
+case NeighbourLimits.NAME -> {
+String[] parts = failure.split(NeighbourLimits.REMEDY, 2);
+yield parts.length == 2 ? Problem.warn("neighbour-table", parts[0], parts[1]) : Problem.warn("host-check-failed", "cannot read the neighbour tables: " + cause, retrying);
+}
+case ServiceManager.NAME, TrafficSampler.NAME ->
           Problem.fail("services-incomplete", "services cannot be updated: " + cause, retrying);
       default -> Problem.fail("dataplane-incomplete", cause, retrying);
     };

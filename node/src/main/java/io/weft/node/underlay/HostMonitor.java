@@ -10,10 +10,8 @@ import io.weft.overlay.agent.plan.PlanController;
 import io.weft.overlay.agent.underlay.MtuController;
 import io.weft.overlay.agent.underlay.UnderlayInput;
 import io.weft.overlay.config.WeftConfig;
-import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.driver.DataPlane;
 import java.net.InetAddress;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -52,9 +50,9 @@ public final class HostMonitor implements AutoCloseable {
             List.of(
                 new FloodTask(settings.vxlan().floodLimit()),
                 new LinkMtuTask(settings, local, plane, inputs),
-                new EndpointTask(),
+                
                 new AdvertisedLinkTask(core),
-                new NeighbourTask(Path.of("/proc/sys")),
+                
                 new RouteTask()));
   }
 
@@ -125,11 +123,9 @@ public final class HostMonitor implements AutoCloseable {
   }
 
   private static HostTask.Snapshot snapshot(HostCore core) {
-    DesiredState plan = core.controller(PlanController.class).inForce();
     MtuController mtu = core.controller(MtuController.class);
     return new HostTask.Snapshot(
-        plan == null ? List.of() : plan.networks(),
-        plan != null && plan.settled().byDefault(),
+        
         core.localEndpoints(),
         List.copyOf(core.registry().networks()),
         mtu.linkMtu(),

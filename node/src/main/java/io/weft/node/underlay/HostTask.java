@@ -3,7 +3,6 @@ package io.weft.node.underlay;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.registry.Network;
-import io.weft.vxlan.desired.DesiredNetwork;
 import java.util.List;
 
 /** A job that {@link HostMonitor} runs at most once a second. */
@@ -12,13 +11,10 @@ public interface HostTask {
   /**
    * The control plane's state.
    *
-   * @param present the networks that have devices on this host
-   * @param settled false while a restarted agent still lacks records of its peers
    * @param networks all networks of the cluster
    */
   record Snapshot(
-      List<DesiredNetwork> present,
-      boolean settled,
+      
       List<LocalEndpoint> endpoints,
       List<Network> networks,
       int linkMtu,

@@ -43,9 +43,8 @@ public final class EndpointInterface {
    * @param mayRaise false to leave a lower MTU in place
    * @return false if the interface is missing or down, so that the update must be repeated
    */
-  public static boolean update(Path netns, MacAddress mac, int mtu, boolean mayRaise) {
-    try (NetworkNamespace namespace = NetworkNamespace.open(netns);
-        Kernel inside = LinuxKernel.open(namespace)) {
+  static boolean update(Kernel host, String netns, MacAddress mac, int mtu, boolean mayRaise) {
+try (Kernel inside = host.enter(netns)) {
       LinkState link = find(inside, mac).orElse(null);
       if (link == null) {
         return false;
@@ -54,7 +53,7 @@ public final class EndpointInterface {
         inside.change(new KernelChange.SetMtu(link.name(), mtu));
       }
       if (link.up()) {
-        enableDiscovery(namespace, inside, link);
+        enableDiscovery(host, netns, inside, link);
       }
       return link.up();
     }
@@ -108,12 +107,8 @@ public final class EndpointInterface {
   }
 
   /** Adds what LAN discovery needs, except in the host's namespace, which has a LAN of its own. */
-  static void enableDiscovery(NetworkNamespace namespace, Kernel inside, LinkState link) {
-    try (NetworkNamespace host = NetworkNamespace.current()) {
-      if (host.sameAs(namespace)) {
-        return;
-      }
-    }
+  static void enableDiscovery(Kernel host, String netns, Kernel inside, LinkState link) {
+if (host.namespaceId(netns).equals(host.namespaceId(Kernel.OWN_NAMESPACE))) { return; }
     if (!hasLanInterface(inside)) {
       for (IpPrefix destination : DISCOVERY_ROUTES) {
         inside.change(

@@ -96,7 +96,7 @@ public final class PortWiring {
         beforeUp.run();
         setUpInside(inside, ifName, prefixes);
         LinkState link = inside.link(ifName).orElseThrow();
-        EndpointInterface.enableDiscovery(target, inside, link);
+        EndpointInterface.enableDiscovery(host, netns.toString(), inside, link);
         EndpointInterface.addDefaultRoutes(inside, link, routers);
         host.changeAll(
             List.of(new KernelChange.NoIpv6Autoconf(port), new KernelChange.SetUp(port, true)));

@@ -160,7 +160,10 @@ public final class CachedKernel implements Kernel {
   }
 
   @Override
-  public OptionalLong namespaceId(String path) {
+  public List<NeighbourTable> neighbourTables() { return kernel.neighbourTables(); }
+
+@Override
+public OptionalLong namespaceId(String path) {
     return kernel.namespaceId(path);
   }
 

@@ -57,7 +57,10 @@ public interface Kernel extends AutoCloseable {
   /** A device's permanent neighbours. */
   Map<InetAddress, MacAddress> neighbours(LinkState link);
 
-  /** Empty if the device or the kernel lacks the setting. */
+  /** The ARP and NDP tables, which all namespaces share. */
+List<NeighbourTable> neighbourTables();
+
+/** Empty if the device or the kernel lacks the setting. */
   OptionalInt sysctl(Sysctl sysctl);
 
   /** Identifies the network namespace at a path; empty if there is none. */

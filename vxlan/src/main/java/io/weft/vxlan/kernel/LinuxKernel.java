@@ -214,7 +214,10 @@ public final class LinuxKernel implements Kernel {
   }
 
   @Override
-  public OptionalLong namespaceId(String path) {
+  public List<NeighbourTable> neighbourTables() { return NeighbourTable.read(); }
+
+@Override
+public OptionalLong namespaceId(String path) {
     try {
       return OptionalLong.of((Long) Files.getAttribute(Path.of(path), "unix:ino"));
     } catch (IOException | InvalidPathException _) {

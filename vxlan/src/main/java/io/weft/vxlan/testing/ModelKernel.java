@@ -1,5 +1,6 @@
 package io.weft.vxlan.testing;
 
+import io.weft.vxlan.kernel.NeighbourTable;
 import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.ip.MacAddress;
 import io.weft.vxlan.collect.PersistentMap;
@@ -133,12 +134,15 @@ public final class ModelKernel implements Kernel {
 
   @Override
   public OptionalInt sysctl(Sysctl sysctl) {
-    boolean exists = sysctl.device().equals("all") || links.containsKey(sysctl.device());
+    boolean exists = List.of("all", "default").contains(sysctl.device()) || links.containsKey(sysctl.device());
     return exists ? OptionalInt.of(ip.get(sysctl)) : OptionalInt.empty();
   }
 
   @Override
-  public OptionalLong namespaceId(String path) {
+  public List<NeighbourTable> neighbourTables() { return List.of(new NeighbourTable(false, ip.get(Sysctl.neighbourThreshold(false, 3)), 0)); }
+
+@Override
+public OptionalLong namespaceId(String path) {
     Integer fd = paths.get(path);
     return fd == null ? OptionalLong.empty() : OptionalLong.of(fd);
   }
