@@ -124,13 +124,13 @@ ip link add one index 50 up type veth peer name two index 51; ip link set two up
 ip route add default dev one table 7943 metric 7943 proto 0 scope global
 ip rule add to 198.51.100.9 ipproto 17 dport 7943 lookup 7943 priority 7943
 """);
-    PathRoutes paths = new PathRoutes(ROUTER, 7943);
+    PathRoutes paths = new PathRoutes(host, ROUTER, 7943);
     Runnable move =
-        () -> outer.run(() -> paths.apply(Set.of(InetAddress.ofLiteral("198.51.100.9")), 51));
+        () -> paths.apply(Set.of(InetAddress.ofLiteral("198.51.100.9")), 51);
     assertThat(changes(outer, move)).containsExactly(NEW_ROUTE, NEW_RULE, DELETED_RULE);
     assertThat(changes(outer, move)).isEmpty();
     assertThat(sh(outer, "ip route get 198.51.100.9 ipproto 17 dport 7943")).contains("dev two");
-    outer.run(paths::remove);
+    paths.remove();
     assertThat(sh(outer, "ip rule; ip route show table all")).doesNotContain("7943");
   }
 

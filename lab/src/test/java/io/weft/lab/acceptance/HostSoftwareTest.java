@@ -1,5 +1,7 @@
 package io.weft.lab.acceptance;
 
+import io.weft.vxlan.kernel.LinuxKernel;
+import io.weft.vxlan.kernel.Kernel;
 import static io.weft.lab.acceptance.AcceptanceLab.until;
 import static io.weft.lab.acceptance.SharedHosts.in;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -202,9 +204,9 @@ final class HostSoftwareTest {
     one.sh(SERVICE + "start systemd-networkd"); // replaces eth0's address, which flushes its routes
     int eth0 = Integer.parseInt(one.sh("cat /sys/class/net/eth0/ifindex"));
     one.stopAgent();
-    try (NetworkNamespace namespace = NetworkNamespace.open(one.path("/proc/1/ns/net"))) {
+    try (NetworkNamespace namespace = NetworkNamespace.open(one.path("/proc/1/ns/net")); Kernel kernel = LinuxKernel.open(namespace)) {
       // What the kernel driver adds for a relayed peer.
-      PathRoutes paths = new PathRoutes(InetAddress.ofLiteral("192.0.2.1"), 7943);
+      PathRoutes paths = new PathRoutes(kernel, InetAddress.ofLiteral("192.0.2.1"), 7943);
       namespace.run(() -> paths.apply(Set.of(InetAddress.ofLiteral("198.51.100.9")), eth0));
       String routing = "ip rule; ip -6 rule; ip route show table 7940; ip route show table 7943";
       String before = one.sh(routing);

@@ -81,7 +81,7 @@ final class KernelDataPlane implements DataPlane {
     associations =
         new XfrmReconciler(xfrm, config.local(), config.vxlanPort(), config.espUdpPort());
     table = new GuardTable(namespace, host.nftables(), config.vxlanPort(), config.espUdpPort());
-    forwarding = new KernelForwarding(namespace, host.nftables(), config);
+    forwarding = new KernelForwarding(namespace, host, config);
     policies =
         NetlinkWatch.open(Netlink.PROTOCOL_XFRM, NetlinkWatch.XFRM_POLICIES, this::guardAgain);
   }

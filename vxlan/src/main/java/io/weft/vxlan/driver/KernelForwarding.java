@@ -1,9 +1,10 @@
 package io.weft.vxlan.driver;
 
+import io.weft.vxlan.kernel.LinuxKernel;
+import io.weft.vxlan.kernel.Kernel;
 import io.weft.linux.ffi.LibcException;
 import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.netns.NetworkNamespace;
-import io.weft.linux.nftables.LinuxNftables;
 import io.weft.linux.nftables.Nftables;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
@@ -47,18 +48,17 @@ final class KernelForwarding implements AutoCloseable {
   private Set<InetAddress> planned = Set.of();
   private Set<InetAddress> keyed = Set.of();
 
-  KernelForwarding(NetworkNamespace host, Nftables nftables, DataPlaneConfig config) {
-    this.nftables = nftables;
+  KernelForwarding(NetworkNamespace host, Kernel kernel, DataPlaneConfig config) {
+    nftables = kernel.nftables();
     this.host = host;
     rawEsp = new RawEspPort(host, config.local(), message -> agent.accept(message));
-    paths = newPaths(nftables, config, message -> agent.accept(message));
+    paths = newPaths(kernel, config, message -> agent.accept(message));
     KernelHold.removeTable();
   }
 
   private static KernelPaths newPaths(
-      Nftables nftables, DataPlaneConfig config, Consumer<SidebandMessage> agent) {
-    return new KernelPaths(
-        nftables,
+      Kernel kernel, DataPlaneConfig config, Consumer<SidebandMessage> agent) {
+    return new KernelPaths(kernel,
         new InetSocketAddress(config.local(), config.espUdpPort()),
         config.vxlanPort(),
         agent);
@@ -66,8 +66,8 @@ final class KernelForwarding implements AutoCloseable {
 
   /** Removes what a previous agent left in the calling thread's network namespace. */
   static void removeAll(DataPlaneConfig config) {
-    try (LinuxNftables nftables = LinuxNftables.open()) {
-      newPaths(nftables, config, _ -> {}).remove();
+    try (Kernel kernel = LinuxKernel.open()) {
+      newPaths(kernel, config, _ -> {}).remove();
     }
     KernelHold.removeTable();
   }

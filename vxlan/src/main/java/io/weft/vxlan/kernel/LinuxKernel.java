@@ -202,7 +202,7 @@ public final class LinuxKernel implements Kernel {
     }
   }
 
-  Optional<String> nameOf(int index) {
+  private Optional<String> nameOf(int index) {
     return find(LinkCodec.get(index)).map(LinkCodec::name);
   }
 

@@ -9,7 +9,6 @@ import java.util.Set;
 /**
  * Gives VXLAN a route to the peers behind a relay or NAT. The kernel routes a frame before it
  * encrypts it, and an alias or an unreachable address has no route. Other traffic is unaffected.
- * Works in the calling thread's network namespace.
  *
  * <pre>
  * ip rule add to PEER ipproto udp dport VXLAN lookup 7943
@@ -21,11 +20,13 @@ public final class PathRoutes {
   private static final int PRIORITY = KernelIds.HOST_RULE_PATHS;
   private static final int LOOPBACK_INDEX = 1;
 
-  private final IpPrefix anywhere;
+  private final Kernel kernel;
+private final IpPrefix anywhere;
   private final int vxlanPort;
   private boolean clean;
 
-  public PathRoutes(InetAddress local, int vxlanPort) {
+  public PathRoutes(Kernel kernel, InetAddress local, int vxlanPort) {
+this.kernel = kernel;
     anywhere = Route.anywhere(local instanceof Inet6Address);
     this.vxlanPort = vxlanPort;
   }
@@ -37,11 +38,11 @@ public final class PathRoutes {
       return;
     }
     clean = false;
-    try (LinuxKernel kernel = LinuxKernel.open()) {
+    
       RouteReconciler routes = new RouteReconciler();
       if (!none) {
         kernel
-            .nameOf(device)
+            .links().stream().filter(link -> link.index() == device).findFirst().map(LinkState::name)
             .map(name -> new Route(anywhere, null, name, PRIORITY).in(TABLE, Route.PROTECTED))
             .ifPresent(routes::add);
         peers.forEach(
@@ -49,8 +50,7 @@ public final class PathRoutes {
                 routes.add(RoutingRule.udp(PRIORITY, TABLE, IpPrefix.host(peer), 0, vxlanPort)));
       }
       routes.apply(kernel, TABLE);
-    }
-    clean = none;
+clean = none;
   }
 
   public void remove() {

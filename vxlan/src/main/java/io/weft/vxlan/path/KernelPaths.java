@@ -1,6 +1,6 @@
 package io.weft.vxlan.path;
 
-import io.weft.linux.nftables.Nftables;
+import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.desired.DesiredForwarding;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
@@ -44,11 +44,11 @@ public final class KernelPaths implements AutoCloseable {
 
   /** Adopts the paths of the previous agent (INV-NET-4). */
   public KernelPaths(
-      Nftables nftables, InetSocketAddress esp, int vxlanPort, Consumer<SidebandMessage> agent) {
+      Kernel kernel, InetSocketAddress esp, int vxlanPort, Consumer<SidebandMessage> agent) {
     this.esp = esp;
     this.agent = agent;
-    table = new PathTable(nftables, esp, vxlanPort);
-    routes = new PathRoutes(esp.getAddress(), vxlanPort);
+    table = new PathTable(kernel.nftables(), esp, vxlanPort);
+    routes = new PathRoutes(kernel, esp.getAddress(), vxlanPort);
     for (var path : table.inherited().entrySet()) {
       switch (path.getValue()) {
         case Hop hop -> hops.put(path.getKey(), hop);
