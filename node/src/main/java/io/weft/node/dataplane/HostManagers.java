@@ -1,11 +1,9 @@
 package io.weft.node.dataplane;
 
+import io.weft.hostnet.managers.ManagerChain;
 import io.weft.vxlan.attach.NeighbourLimits;
 import io.weft.vxlan.attach.EndpointMtus;
-import io.weft.hostnet.gateway.PublishedPorts;
 import io.weft.hostnet.gateway.BridgeSysctls;
-import io.weft.hostnet.gateway.GatewayBridges;
-import io.weft.hostnet.gateway.HostAccess;
 import io.weft.hostnet.gateway.HostIsolation;
 import io.weft.hostnet.gateway.LinuxForwardingState;
 import io.weft.hostnet.policy.BrNetfilterModule;
@@ -17,7 +15,6 @@ import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.input.InputText;
 import io.weft.vxlan.attach.EndpointRoutes;
-import io.weft.vxlan.attach.PortMonitor;
 import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.driver.DataPlane;
 import io.weft.vxlan.driver.DriverManager;
@@ -42,25 +39,11 @@ public final class HostManagers implements AutoCloseable {
       Consumer<HostInput> inputs) {
     PolicyManager policy = new PolicyManager(enforcer, inputs);
     forwarding = new LinuxForwardingState(Path.of(settings.socket() + ".forwarding"));
-    HostAccess access = new HostAccess(kernel, settings.vxlan().port(), forwarding);
-    PublishedPorts published = new PublishedPorts(kernel);
-ports = new VethWirer(new PortWiring(kernel), policy, access, published);
+    ManagerChain chain = new ManagerChain(kernel, settings.vxlan().port(), settings.vxlan().floodLimit(), forwarding);
+ports = new VethWirer(new PortWiring(kernel), policy, chain.access(), chain.published());
     sampler = new TrafficSampler(inputs);
     managers =
-        new Managers(
-            List.of(
-                new PortMonitor(kernel, id -> inputs.accept(new HostInput.Vanished(id))),
-                new HostIsolation(kernel.nftables(), settings.vxlan().floodLimit()),
-                // A reused address loses its permissions before any entry leads to it.
-                policy,
-                new DriverManager(plane),
-                // A bridge opens to the host only once the access rules guard it.
-                access,
-                new BridgeSysctls(kernel, access),
-                new GatewayBridges(kernel, access), published,
-                new ServiceManager(kernel, BrNetfilterModule.onDemand()),
-                sampler,
-                new EndpointRoutes(kernel), new EndpointMtus(kernel), new NeighbourLimits(kernel)));
+        chain.with(id -> inputs.accept(new HostInput.Vanished(id)), policy, new DriverManager(plane), List.of(new ServiceManager(kernel, BrNetfilterModule.onDemand()), sampler));
   }
 
   /** Reports the failures that do not fail a plan. Thread-safe. */

@@ -1,5 +1,6 @@
 package io.weft.vxlan.testing;
 
+import java.util.function.Consumer;
 import io.weft.vxlan.kernel.NeighbourTable;
 import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.ip.MacAddress;
@@ -54,6 +55,7 @@ public final class ModelKernel implements Kernel {
   private final Map<String, Integer> paths = new TreeMap<>();
   private final Map<Integer, ModelKernel> namespaces = new TreeMap<>();
   private final ModelNftables nftables = new ModelNftables();
+private Consumer<KernelChange> observer = _ -> {};
   private final Conntrack conntrack = new ModelConntrack();
   private int lastIndex = 1;
 
@@ -158,6 +160,7 @@ public OptionalLong namespaceId(String path) {
     for (KernelChange change : changes) {
       try {
         applyOne(change);
+observer.accept(change);
       } catch (KernelException refused) {
         failures.add(new ChangeFailure(change, refused));
       }
@@ -183,7 +186,15 @@ public OptionalLong namespaceId(String path) {
   @Override
   public void close() {}
 
-  private void applyOne(KernelChange change) {
+  /** Runs a task, and returns the changes that it applied to this namespace. */
+public List<KernelChange> changesDuring(Runnable task) {
+List<KernelChange> changes = new ArrayList<>();
+observer = changes::add;
+try { task.run(); } finally { observer = _ -> {}; }
+return changes;
+}
+
+private void applyOne(KernelChange change) {
     String device = change.device();
     switch (change) {
       case KernelChange.CreateBridge c ->

@@ -1,10 +1,7 @@
 package io.weft.simulator.fleet.model;
 
-import io.weft.hostnet.gateway.BridgeSysctls;
+import io.weft.hostnet.managers.ManagerChain;
 import io.weft.hostnet.gateway.ForwardingState;
-import io.weft.hostnet.gateway.GatewayBridges;
-import io.weft.hostnet.gateway.HostAccess;
-import io.weft.hostnet.gateway.HostIsolation;
 import io.weft.hostnet.gateway.ModelForwardingState;
 import io.weft.hostnet.service.ServiceManager;
 import io.weft.linux.ip.AddressOrder;
@@ -12,7 +9,6 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.endpoint.WireOrder;
-import io.weft.vxlan.attach.EndpointRoutes;
 import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
@@ -55,6 +51,7 @@ public final class HostKernel {
   static final int ESP_PORT = 7942;
   private static final String ALIAS = "weft endpoint ";
   private static final int GUARDS = 4;
+private static final int PLANS_PER_RESYNC = 16;
 
   /** An endpoint's interfaces. */
   public record Port(String endpointId, int namespace, ModelKernel inside, WireOrder order) {
@@ -81,6 +78,8 @@ public final class HostKernel {
   private final SortedMap<String, Port> ports = new TreeMap<>();
   private int nextNamespace = 1;
   private long version;
+private long plans;
+private boolean resyncing;
   private boolean audited = true;
   private boolean filtered;
   private FeatureTables features = new FeatureTables(kernel);
@@ -135,17 +134,7 @@ public final class HostKernel {
     paths.agentStarted();
     features.agentStarted();
     networks = incremental();
-    HostAccess access = new HostAccess(kernel, VXLAN_PORT, uplinks);
-    managers =
-        new Managers(
-            List.of(
-                new HostIsolation(kernel.nftables(), 0),
-                new Driver(),
-                access,
-                new BridgeSysctls(kernel, access),
-                new GatewayBridges(kernel, access),
-                new ServiceManager(kernel, () -> true),
-                new EndpointRoutes(kernel)));
+    managers = new ManagerChain(kernel, VXLAN_PORT, 0, uplinks).with(_ -> {}, new Filter(), new Driver(), List.of(new ServiceManager(kernel, () -> true)));
     XfrmReconciler made = new XfrmReconciler(xfrm, address, VXLAN_PORT, ESP_PORT);
     associations = made;
     if (kernel.links().stream().anyMatch(l -> DeviceNames.vniOfVxlan(l.name()).isPresent())) {
@@ -169,22 +158,39 @@ public final class HostKernel {
 
   /** Says what failed. */
   List<PlanFailure> apply(DesiredState desired) {
-    List<PlanFailure> failures = new ArrayList<>();
-    if (filtered) {
-      features
-          .filter()
-          .apply(desired)
-          .failures()
-          .forEach(f -> failures.add(new PlanFailure(f.device(), f.text())));
-    }
     features.route(desired);
-    managers
-        .apply(desired, Scope.CHANGES)
-        .failures()
-        .forEach(f -> failures.add(new PlanFailure(f.device(), f.text())));
-    managers.degraded().forEach((name, cause) -> watch.broken("INV-NET-3", name + ": " + cause));
-    return failures;
-  }
+ApplyReport report = pass(desired, Scope.CHANGES);
+if (audited && report.complete() && ++plans % PLANS_PER_RESYNC == 0) { checkResync(desired); }
+return report.failures().stream().map(f -> new PlanFailure(f.device(), f.text())).toList();
+}
+
+private ApplyReport pass(DesiredState desired, Scope scope) {
+ApplyReport report = managers.apply(desired, scope);
+managers.degraded().forEach((name, cause) -> watch.broken("INV-NET-3", name + ": " + cause));
+return report;
+}
+
+/** INV-NET-3: after the drift check that follows a plan, a resync has nothing to repair. */
+private void checkResync(DesiredState desired) {
+resyncing = true;
+List<Object> found = new ArrayList<>(pass(desired, Scope.DRIFT).damage());
+long generation = kernel.nftables().generation();
+found.addAll(kernel.changesDuring(() -> found.addAll(pass(desired, Scope.RESYNC).failures())));
+if (kernel.nftables().generation() != generation) { found.add("an nftables table that differs"); }
+resyncing = false;
+version++;
+if (!found.isEmpty()) { watch.broken("INV-NET-3", "a resync found " + found); }
+}
+
+private final class Filter implements Manager {
+@Override
+public String name() { return "policy"; }
+
+@Override
+public ApplyReport apply(DesiredState desired, Scope scope) {
+return filtered ? features.filter().apply(desired) : ApplyReport.UNCHANGED;
+}
+}
 
   private final class Driver implements Manager {
     @Override
@@ -194,7 +200,8 @@ public final class HostKernel {
 
     @Override
     public ApplyReport apply(DesiredState desired, Scope scope) {
-      return ApplyReport.UNCHANGED.and(reconcile(desired));
+      // Keys and paths advance only with plans, so that auditing a host does not change its tunnels.
+return resyncing ? ApplyReport.of(networks.reconcile(desired)) : ApplyReport.UNCHANGED.and(reconcile(desired));
     }
   }
 

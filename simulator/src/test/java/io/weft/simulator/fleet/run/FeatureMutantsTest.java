@@ -1,5 +1,7 @@
 package io.weft.simulator.fleet.run;
 
+import org.junit.jupiter.api.Test;
+import io.weft.linux.nftables.TableReconciler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.testing.Mutant;
@@ -75,4 +77,10 @@ final class FeatureMutantsTest {
     assertThat(new MutantLoader(mutant).firstFound(scenario + " " + invariant, invariant, 3))
         .isPositive();
   }
+
+@Test
+void aResyncThatRewritesAnIntactTableIsCaught() throws Exception {
+Mutant mutant = Mutant.of("no table matches its dump", new Mutant.DoesNothing(TableReconciler.class.getName(), "isInstalled"));
+theInvariantAloneCatchesIt(mutant, "INV-NET-3", "route-failover");
+}
 }
