@@ -1,8 +1,10 @@
 package io.weft.hostnet.filter;
 
+import io.weft.vxlan.attach.EndpointInterface;
+import io.weft.linux.nftables.TableReconciler;
+import io.weft.linux.nftables.TableEditor;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.nftables.Field;
-import io.weft.linux.nftables.LinuxNftables;
 import io.weft.linux.nftables.RuleWriter;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.Table;
@@ -14,8 +16,6 @@ import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.PortFilter;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.kernel.Kernel;
-import io.weft.vxlan.kernel.LinkState;
-import io.weft.vxlan.kernel.LinuxKernel;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * One endpoint's table, in the network namespace of the calling thread.
+ * One endpoint's table, in its network namespace.
  *
  * <pre>
  * chain ingress   { other devices, replies, neighbour discovery: accept;
@@ -53,15 +53,17 @@ final class FilterTable {
   private static final List<Integer> NEIGHBOUR_DISCOVERY = List.of(130, 135, 136);
 
   private final LocalPort port;
-  private final String name;
+  private final Kernel inside;
+private final Table table;
 
-  FilterTable(LocalPort port) {
+  FilterTable(Kernel inside, LocalPort port) {
     this.port = port;
-    this.name = "weft-" + port.deviceName();
+    this.inside = inside;
+table = Table.inet("weft-" + port.deviceName());
   }
 
   TableState read() {
-    return TableState.read(name);
+    return inside.nftables().state(table);
   }
 
   /** The revision that a table was written for; -1 where it lacks the rule that drops. */
@@ -74,35 +76,31 @@ final class FilterTable {
   }
 
   void remove() {
-    new TableChange(name).delete().commit();
+    inside.nftables().commit(table, false, TableEditor::delete);
   }
 
   /** Puts these rules in the place of all former ones. */
   void write(PortFilter filter) {
     int device = device();
-    LinuxNftables.write(Table.inet(name), rules -> fill(rules, device, filter));
+    new TableReconciler(inside.nftables(), table).apply(filter, rules -> fill(rules, device, filter));
   }
 
   /** Lets these sources in beside those that it was written with, under the same revision. */
   void admit(List<Allowance> allowed) {
-    TableChange change = new TableChange(name);
-    change.flush(NEWCOMERS);
+    Ruleset change = new Ruleset(table);
+change.chain(NEWCOMERS);
     peers(change::rule, NEWCOMERS, PORTS, Field::source, allowed);
-    change.commit();
+    inside.nftables().commit(table, false, change::replaceChains);
   }
 
   /** By its MAC, as the path of a process's namespace may lead to a stranger's by now. */
   int device() {
-    try (Kernel inside = LinuxKernel.open()) {
-      return inside.links().stream()
-          .filter(link -> link.kind().equals(LinkState.VETH) && port.mac().equals(link.mac()))
-          .findFirst()
+    return EndpointInterface.find(inside, port.mac())
           .orElseThrow(
               () ->
                   new IllegalStateException(
                       "no interface in the namespace has the MAC " + port.mac()))
           .index();
-    }
   }
 
   private static void fill(Ruleset change, int device, PortFilter filter) {

@@ -1,14 +1,14 @@
 package io.weft.hostnet.filter;
 
+import io.weft.vxlan.kernel.KernelException;
+import java.util.function.Consumer;
 import io.weft.linux.ffi.LibcException;
-import io.weft.linux.netns.NetworkNamespace;
 import io.weft.linux.nftables.TableState;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.PortFilter;
 import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.kernel.Kernel;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -49,7 +49,7 @@ public final class PortFilters {
   public void shut(LocalPort port, String netns) {
     PortFilter filter = PortFilter.closed(port, netns);
     try {
-      inside(filter, () -> reconcile(filter, true, new ArrayList<>()));
+      inside(filter, table -> reconcile(table, filter, true, new ArrayList<>()));
     } catch (RuntimeException e) {
       throw new IllegalStateException(failure(filter, e), e);
     }
@@ -74,7 +74,7 @@ public final class PortFilters {
         continue;
       }
       try {
-        inside(filter, () -> reconcile(filter, settled, found));
+        inside(filter, table -> reconcile(table, filter, settled, found));
       } catch (RuntimeException e) {
         if (!staysOpen) {
           failures.add(new ApplyFailure(device, failure(filter, e)));
@@ -98,25 +98,25 @@ public final class PortFilters {
     Known known = byEndpoint.remove(endpointId);
     if (known != null && !known.state().equals(TableState.NONE)) {
       try {
-        inside(known.filter(), new FilterTable(known.filter().port())::remove);
-      } catch (LibcException _) {
+        inside(known.filter(), FilterTable::remove);
+      } catch (LibcException | KernelException _) {
         // The namespace is gone, and the table with it.
       }
     }
   }
 
-  /** The revision of the port's filter in the calling thread's namespace; -1 if it has none. */
-  public static long revisionHere(LocalPort port) {
-    return FilterTable.revision(new FilterTable(port).read());
+  /** The revision of the port's filter in its namespace; -1 if it has none. */
+  public static long revision(Kernel inside, LocalPort port) {
+    return FilterTable.revision(new FilterTable(inside, port).read());
   }
 
-  /** Removes the port's filter from the calling thread's namespace. */
-  public static void removeHere(LocalPort port) {
-    new FilterTable(port).remove();
+  /** Removes the port's filter from its namespace. */
+  public static void remove(Kernel inside, LocalPort port) {
+    new FilterTable(inside, port).remove();
   }
 
-  private void reconcile(PortFilter filter, boolean settled, List<String> found) {
-    FilterTable table = new FilterTable(filter.port());
+  private void reconcile(FilterTable table, PortFilter filter, boolean settled, List<String> found) {
+    
     TableState state = table.read();
     if (state.equals(TableState.NONE)) {
       table.device(); // throws in a stranger's namespace, which has no such table either
@@ -159,9 +159,9 @@ public final class PortFilters {
     }
   }
 
-  private static void inside(PortFilter filter, Runnable work) {
-    try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(filter.netns()))) {
-      namespace.run(work);
+  private void inside(PortFilter filter, Consumer<FilterTable> work) {
+try (Kernel inside = host.enter(filter.netns())) {
+work.accept(new FilterTable(inside, filter.port()));
     }
   }
 
@@ -171,9 +171,9 @@ public final class PortFilters {
         .formatted(filter.port().endpointId(), filter.netns(), cause.getMessage());
   }
 
-  private static boolean isReachable(PortFilter filter) {
+  private boolean isReachable(PortFilter filter) {
     try {
-      inside(filter, new FilterTable(filter.port())::device);
+      inside(filter, FilterTable::device);
       return true;
     } catch (RuntimeException _) {
       return false;

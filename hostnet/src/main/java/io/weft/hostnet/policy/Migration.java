@@ -1,13 +1,11 @@
 package io.weft.hostnet.policy;
 
+import io.weft.vxlan.kernel.Kernel;
 import io.weft.hostnet.filter.PortFilters;
 import io.weft.linux.conntrack.Conntrack;
-import io.weft.linux.conntrack.LinuxConntrack;
-import io.weft.linux.netns.NetworkNamespace;
 import io.weft.linux.nftables.SetElement;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.FilterNetwork;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -27,14 +25,16 @@ final class Migration {
 
   private record Filter(int vni, FilterNetwork.Port port, long revision, boolean trusted) {}
 
-  private final List<Filter> filters = new ArrayList<>();
+  private final Kernel host;
+private final List<Filter> filters = new ArrayList<>();
   private final boolean keepsLooking;
   private @Nullable Set<List<String>> inspected;
 
   /**
    * Docker's driver goes on closing new endpoints from inside if the kernel needed that at startup.
    */
-  Migration(KernelSupport atStartup) {
+  Migration(Kernel host, KernelSupport atStartup) {
+this.host = host;
     keepsLooking = !atStartup.hostSide();
   }
 
@@ -60,26 +60,22 @@ final class Migration {
   }
 
   private void inspect(
-      NetworkNamespace namespace,
+      Kernel namespace,
       FilterNetwork network,
       FilterNetwork.Port port,
       boolean trusted,
       Layout layout) {
-    long revision = namespace.call(() -> PortFilters.revisionHere(port.port()));
+    long revision = PortFilters.revision(namespace, port.port());
     if (revision < 0) {
       return;
     }
     filters.add(new Filter(network.vni(), port, revision, trusted));
     Integer zone = layout.zones().get(network.vni());
     if (trusted && zone != null) {
-      try (LinuxConntrack from = new LinuxConntrack(namespace::run);
-          LinuxConntrack to = new LinuxConntrack(Runnable::run)) {
-        to.copyWithoutNat(
-            from.dump(Conntrack.Filter.ALL)
+      host.conntrack().copyWithoutNat(namespace.conntrack().dump(Conntrack.Filter.ALL)
                 .filter(e -> port.identity().equals(network.addresses().get(e.source().ip())))
                 .filter(e -> e.source().ip().equals(e.translatedSource().ip())),
             zone);
-      }
     }
   }
 
@@ -102,7 +98,7 @@ final class Migration {
       if (known && filter.revision() <= desired.revision() && !isExempt(filter, desired, settled)) {
         inside(
             filter.port(),
-            namespace -> namespace.run(() -> PortFilters.removeHere(filter.port().port())));
+            namespace -> PortFilters.remove(namespace, filter.port().port()));
         filters.remove(filter);
       }
     }
@@ -112,11 +108,11 @@ final class Migration {
     return filter.trusted() && !settled && filter.revision() == desired.revision();
   }
 
-  private static void inside(FilterNetwork.Port port, Consumer<NetworkNamespace> work) {
+  private void inside(FilterNetwork.Port port, Consumer<Kernel> work) {
     if (port.netns().isEmpty()) {
       return;
     }
-    try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(port.netns()))) {
+    try (Kernel namespace = host.enter(port.netns())) {
       work.accept(namespace);
     } catch (RuntimeException e) {
       // A filter that stays can only block more than the host's rules do.

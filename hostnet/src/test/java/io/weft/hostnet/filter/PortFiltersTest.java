@@ -1,5 +1,6 @@
 package io.weft.hostnet.filter;
 
+import io.weft.linux.nftables.Table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -111,7 +112,7 @@ class PortFiltersTest {
   }
 
   private TableState table() {
-    return server.call(() -> TableState.read(TABLE));
+    return server.call(() -> TableState.read(Table.inet(TABLE)));
   }
 
   private static DatagramSocket udp(NetworkNamespace in, int port) {

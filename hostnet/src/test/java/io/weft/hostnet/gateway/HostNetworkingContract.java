@@ -1,5 +1,7 @@
 package io.weft.hostnet.gateway;
 
+import io.weft.vxlan.desired.PortFilter;
+import io.weft.hostnet.filter.PortFilters;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.attach.EndpointMtus;
 import io.weft.vxlan.attach.EndpointInterface;
@@ -420,5 +422,20 @@ assertThat(managers.needsPolling()).isFalse();
 inside.change(new KernelChange.SetMac("eth1", mac));
 apply(Scope.RESYNC);
 assertThat(inside.link("eth1").map(LinkState::mtu)).contains(1300);
+}
+
+@Test
+void aFilterInsideAnEndpointIsRepairedAndRemoved() {
+String id = attach(1);
+LocalPort port = ports.get(id).port();
+PortFilters filters = new PortFilters(host);
+filters.shut(port, insidePath);
+List<PortFilter> closed = List.of(PortFilter.closed(port, insidePath));
+assertThat(filters.apply(closed, true)).isEqualTo(ApplyReport.UNCHANGED);
+PortFilters.remove(inside, port);
+assertThat(filters.apply(closed, true).found()).hasSize(1);
+assertThat(PortFilters.revision(inside, port)).isNotNegative();
+filters.forget(id);
+assertThat(PortFilters.revision(inside, port)).isNegative();
 }
 }

@@ -25,4 +25,7 @@ public interface Conntrack {
    * Creates or updates copies in a zone, with their NAT, state and mark. For protocols with ports.
    */
   void copy(List<ConntrackEntry> entries, int zone);
+
+/** Creates entries that match the same packets, but translate none. */
+void copyWithoutNat(Stream<ConntrackEntry> entries, int zone);
 }

@@ -100,7 +100,7 @@ public final class LinuxConntrack implements Conntrack, AutoCloseable {
         entries.stream().flatMap(entry -> Stream.of(withNat(entry, zone), update(entry, zone))));
   }
 
-  /** Creates entries that match the same packets, but translate none. */
+  @Override
   public void copyWithoutNat(Stream<ConntrackEntry> entries, int zone) {
     execute(
         entries.map(

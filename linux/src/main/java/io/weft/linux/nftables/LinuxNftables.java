@@ -45,7 +45,8 @@ public final class LinuxNftables implements Nftables, AutoCloseable {
     this(namespace, true);
   }
 
-  private LinuxNftables(Executor namespace, boolean watching) {
+  /** Without {@code watching}, as for an endpoint's namespace, it takes no notifications and bounds its dumps. */
+public LinuxNftables(Executor namespace, boolean watching) {
     this.namespace = namespace;
     this.watching = watching;
   }
@@ -143,7 +144,7 @@ public final class LinuxNftables implements Nftables, AutoCloseable {
   @Override
   public Optional<TableListing> list(Table table) {
     try {
-      // A single write may be to an endpoint's namespace, where a table can have any size.
+      // A table in an endpoint's namespace can have any size.
       return Optional.of(
           TableListing.read(
               reader(), table, watching ? Long.MAX_VALUE : TableState.MAX_DUMP_BYTES));
@@ -157,7 +158,14 @@ public final class LinuxNftables implements Nftables, AutoCloseable {
   }
 
   @Override
-  public Set<SetElement> elements(Table table, Predicate<String> sets) {
+  public TableState state(Table table) {
+TableState[] state = {TableState.NONE};
+namespace.execute(() -> state[0] = TableState.read(table));
+return state[0];
+}
+
+@Override
+public Set<SetElement> elements(Table table, Predicate<String> sets) {
     try {
       return TableListing.sets(reader(), table, Long.MAX_VALUE).stream()
           .filter(sets)

@@ -28,7 +28,10 @@ public interface Nftables {
   /** Empty if there is no such table. */
   Optional<TableListing> list(Table table);
 
-  /** The elements of the chosen sets; none without the table. */
+  /** A digest of the rules, for a table whose labels could be forged. */
+TableState state(Table table);
+
+/** The elements of the chosen sets; none without the table. */
   Set<SetElement> elements(Table table, Predicate<String> sets);
 
   /** The drift since the last call for this table. */

@@ -124,7 +124,15 @@ public final class Ruleset extends RuleSink {
     Objects.requireNonNull(chains.get(name)).rules().add(rule);
   }
 
-  /** How the kernel lists it, once installed. */
+  /** Replaces the rules of these chains, which must exist, and leaves the rest of the table. */
+public void replaceChains(TableEditor editor) {
+chains.forEach((name, chain) -> {
+editor.flush(name);
+chain.rules().forEach(rule -> editor.append(name, rule));
+});
+}
+
+/** How the kernel lists it, once installed. */
   public TableListing listing() {
     Map<String, TableListing.Chain> listed = new HashMap<>();
     chains.forEach(

@@ -50,22 +50,12 @@ public record TableState(String digest, List<String> comments) {
    *
    * @throws NetlinkException why the kernel refused
    */
-  public static TableState read(String table) {
-    return read(table, MAX_COMMENTS);
-  }
-
-  /** The same with up to so many comments. */
-  public static TableState read(String table, int mostComments) {
-    return read(Table.inet(table), mostComments);
-  }
-
-  /** The same for a table of any family. */
-  public static TableState read(Table table, int mostComments) {
+  public static TableState read(Table table) {
     try (NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_NETFILTER)) {
       NetlinkMessage head = socket.get(table.message(GETTABLE, Netlink.ACK));
       return head.attributes(FIXED_BYTES).u32(TABLE_FLAGS, 0) != 0
           ? NONE
-          : of(socket.dump(table.message(GETRULE, Netlink.DUMP), MAX_DUMP_BYTES), mostComments);
+          : of(socket.dump(table.message(GETRULE, Netlink.DUMP), MAX_DUMP_BYTES));
     } catch (NetlinkException e) {
       if (e.errno() == Errno.ENOENT) {
         return NONE;
@@ -77,13 +67,13 @@ public record TableState(String digest, List<String> comments) {
     }
   }
 
-  private static TableState of(List<NetlinkMessage> dump, int mostComments) {
+  private static TableState of(List<NetlinkMessage> dump) {
     MessageDigest digest = sha256();
     List<String> comments = new ArrayList<>();
     for (NetlinkMessage rule : dump) {
       digest.update(rule.payload().duplicate().position(FIXED_BYTES));
       byte[] data = rule.attributes(FIXED_BYTES).octets(RuleWriter.USERDATA);
-      if (data != null && data.length > 3 && comments.size() < mostComments) {
+      if (data != null && data.length > 3 && comments.size() < MAX_COMMENTS) {
         // type, length, text, zero
         comments.add(new String(data, 2, data.length - 3, StandardCharsets.US_ASCII));
       }

@@ -66,7 +66,7 @@ List<NeighbourTable> neighbourTables();
   /** Identifies the network namespace at a path; empty if there is none. */
   OptionalLong namespaceId(String path);
 
-  /** Opens another network namespace. The caller closes it. */
+  /** Opens another network namespace, without watching it for drift. The caller closes it. */
   Kernel enter(String path);
 
   /**

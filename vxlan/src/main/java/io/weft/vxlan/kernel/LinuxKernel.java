@@ -41,10 +41,10 @@ public final class LinuxKernel implements Kernel {
   private final LinuxNftables nftables;
   private final LinuxConntrack conntrack;
 
-  private LinuxKernel(NetlinkSocket socket) {
-    this.socket = socket;
+  private LinuxKernel(boolean watching) {
+socket = attempt("open a netlink socket", () -> NetlinkSocket.open(Netlink.PROTOCOL_ROUTE));
     conntrack = new LinuxConntrack(socket::runInNamespace);
-    nftables = new LinuxNftables(socket::runInNamespace);
+    nftables = new LinuxNftables(socket::runInNamespace, watching);
   }
 
   /**
@@ -53,8 +53,7 @@ public final class LinuxKernel implements Kernel {
    * @throws KernelException when there is no netlink
    */
   public static LinuxKernel open() {
-    return new LinuxKernel(
-        attempt("open a netlink socket", () -> NetlinkSocket.open(Netlink.PROTOCOL_ROUTE)));
+    return new LinuxKernel(true);
   }
 
   /**
@@ -228,7 +227,7 @@ public OptionalLong namespaceId(String path) {
   @Override
   public Kernel enter(String path) {
     try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(path))) {
-      return open(namespace);
+      return namespace.visit(() -> new LinuxKernel(false));
     }
   }
 

@@ -41,4 +41,8 @@ final class ModelConntrack implements Conntrack {
               e.encoded()));
     }
   }
+
+/** The model has only the tuples, which such a copy keeps. */
+@Override
+public void copyWithoutNat(Stream<ConntrackEntry> entries, int zone) { copy(entries.toList(), zone); }
 }

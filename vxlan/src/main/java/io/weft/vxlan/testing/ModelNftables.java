@@ -1,5 +1,6 @@
 package io.weft.vxlan.testing;
 
+import io.weft.linux.nftables.TableState;
 import io.weft.linux.ffi.Errno;
 import io.weft.linux.ffi.LibcException;
 import io.weft.linux.nftables.NamedSet;
@@ -92,7 +93,13 @@ public final class ModelNftables implements Nftables {
   }
 
   @Override
-  public Set<SetElement> elements(Table table, Predicate<String> sets) {
+  public TableState state(Table table) {
+List<String> labels = list(table).stream().flatMap(found -> found.chains().values().stream()).flatMap(chain -> chain.labels().stream()).toList();
+return labels.isEmpty() ? TableState.NONE : new TableState(labels.toString(), labels);
+}
+
+@Override
+public Set<SetElement> elements(Table table, Predicate<String> sets) {
     return Optional.ofNullable(tables.get(table)).stream()
         .flatMap(stored -> stored.sets.entrySet().stream())
         .filter(set -> sets.test(set.getKey()))
