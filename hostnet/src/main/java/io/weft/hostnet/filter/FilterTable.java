@@ -1,15 +1,15 @@
 package io.weft.hostnet.filter;
 
-import io.weft.vxlan.attach.EndpointInterface;
-import io.weft.linux.nftables.TableReconciler;
-import io.weft.linux.nftables.TableEditor;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.nftables.Field;
 import io.weft.linux.nftables.RuleWriter;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.Table;
 import io.weft.linux.nftables.TableChange;
+import io.weft.linux.nftables.TableEditor;
+import io.weft.linux.nftables.TableReconciler;
 import io.weft.linux.nftables.TableState;
+import io.weft.vxlan.attach.EndpointInterface;
 import io.weft.vxlan.desired.Allowance;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.LocalPort;
@@ -54,12 +54,12 @@ final class FilterTable {
 
   private final LocalPort port;
   private final Kernel inside;
-private final Table table;
+  private final Table table;
 
   FilterTable(Kernel inside, LocalPort port) {
     this.port = port;
     this.inside = inside;
-table = Table.inet("weft-" + port.deviceName());
+    table = Table.inet("weft-" + port.deviceName());
   }
 
   TableState read() {
@@ -82,13 +82,14 @@ table = Table.inet("weft-" + port.deviceName());
   /** Puts these rules in the place of all former ones. */
   void write(PortFilter filter) {
     int device = device();
-    new TableReconciler(inside.nftables(), table).apply(filter, rules -> fill(rules, device, filter));
+    new TableReconciler(inside.nftables(), table)
+        .apply(filter, rules -> fill(rules, device, filter));
   }
 
   /** Lets these sources in beside those that it was written with, under the same revision. */
   void admit(List<Allowance> allowed) {
     Ruleset change = new Ruleset(table);
-change.chain(NEWCOMERS);
+    change.chain(NEWCOMERS);
     peers(change::rule, NEWCOMERS, PORTS, Field::source, allowed);
     inside.nftables().commit(table, false, change::replaceChains);
   }
@@ -96,11 +97,11 @@ change.chain(NEWCOMERS);
   /** By its MAC, as the path of a process's namespace may lead to a stranger's by now. */
   int device() {
     return EndpointInterface.find(inside, port.mac())
-          .orElseThrow(
-              () ->
-                  new IllegalStateException(
-                      "no interface in the namespace has the MAC " + port.mac()))
-          .index();
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "no interface in the namespace has the MAC " + port.mac()))
+        .index();
   }
 
   private static void fill(Ruleset change, int device, PortFilter filter) {

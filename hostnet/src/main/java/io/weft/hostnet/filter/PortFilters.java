@@ -1,7 +1,5 @@
 package io.weft.hostnet.filter;
 
-import io.weft.vxlan.kernel.KernelException;
-import java.util.function.Consumer;
 import io.weft.linux.ffi.LibcException;
 import io.weft.linux.nftables.TableState;
 import io.weft.vxlan.desired.LocalPort;
@@ -9,12 +7,14 @@ import io.weft.vxlan.desired.PortFilter;
 import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.KernelException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -115,8 +115,9 @@ public final class PortFilters {
     new FilterTable(inside, port).remove();
   }
 
-  private void reconcile(FilterTable table, PortFilter filter, boolean settled, List<String> found) {
-    
+  private void reconcile(
+      FilterTable table, PortFilter filter, boolean settled, List<String> found) {
+
     TableState state = table.read();
     if (state.equals(TableState.NONE)) {
       table.device(); // throws in a stranger's namespace, which has no such table either
@@ -160,8 +161,8 @@ public final class PortFilters {
   }
 
   private void inside(PortFilter filter, Consumer<FilterTable> work) {
-try (Kernel inside = host.enter(filter.netns())) {
-work.accept(new FilterTable(inside, filter.port()));
+    try (Kernel inside = host.enter(filter.netns())) {
+      work.accept(new FilterTable(inside, filter.port()));
     }
   }
 

@@ -76,8 +76,10 @@ public final class BridgeSysctls implements Manager {
                     .anyMatch(IpPrefix::isIpv6);
         boolean inherited =
             desired.services().isEmpty() && links.containsKey(DeviceNames.SERVICES + vni);
-        boolean publishes = services.filter(ServiceNetwork::publishes).isPresent() || desired.published().values().stream().anyMatch(own -> own.vni() == vni);
-bridges.add(
+        boolean publishes =
+            services.filter(ServiceNetwork::publishes).isPresent()
+                || desired.published().values().stream().anyMatch(own -> own.vni() == vni);
+        bridges.add(
             new Bridge(
                 link.name(),
                 link.index(),

@@ -1,40 +1,41 @@
 package io.weft.hostnet.gateway;
 
-import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.ffi.LibcException;
-import java.util.TreeSet;
-import io.weft.vxlan.desired.DesiredNetwork;
-import java.util.Map;
-import io.weft.vxlan.desired.PortMapping;
-import io.weft.vxlan.desired.DesiredGateway;
-import io.weft.vxlan.desired.HostPort;
-import java.util.TreeMap;
-import io.weft.vxlan.collect.PersistentMap;
-import io.weft.vxlan.driver.ApplyReport;
-import io.weft.vxlan.driver.Manager;
-import io.weft.vxlan.driver.ApplyFailure;
-import java.util.Set;
-import io.weft.vxlan.driver.Scope;
-import io.weft.linux.nftables.TableReconciler;
-import io.weft.vxlan.desired.PublishedEndpoint;
-import io.weft.vxlan.desired.DesiredState;
 import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.nftables.Field;
 import io.weft.linux.nftables.LinuxNftables;
 import io.weft.linux.nftables.RuleWriter;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.Table;
 import io.weft.linux.nftables.TableChange;
+import io.weft.linux.nftables.TableReconciler;
+import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.desired.DesiredGateway;
+import io.weft.vxlan.desired.DesiredNetwork;
+import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.KernelIds;
+import io.weft.vxlan.desired.PortMapping;
+import io.weft.vxlan.desired.PublishedEndpoint;
+import io.weft.vxlan.driver.ApplyFailure;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.driver.Manager;
+import io.weft.vxlan.driver.Scope;
 import io.weft.vxlan.kernel.Kernel;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards ports of the host to endpoints. Each has its own table, which the plugin can delete while the agent is down.
- * Version 0.2.0 stored no mappings, so a table that no plan names stays until its endpoint is detached.
+ * Forwards ports of the host to endpoints. Each has its own table, which the plugin can delete
+ * while the agent is down. Version 0.2.0 stored no mappings, so a table that no plan names stays
+ * until its endpoint is detached.
  */
 public final class PublishedPorts implements Manager {
 
@@ -42,95 +43,118 @@ public final class PublishedPorts implements Manager {
   private static final String FORWARDED = "forwarded";
 
   private final Kernel host;
-private final Map<String, TableReconciler> tables = new TreeMap<>();
-private PersistentMap<String, PublishedEndpoint> planned = PersistentMap.empty();
-private Map<Integer, List<IpPrefix>> subnets = Map.of();
+  private final Map<String, TableReconciler> tables = new TreeMap<>();
+  private PersistentMap<String, PublishedEndpoint> planned = PersistentMap.empty();
+  private Map<Integer, List<IpPrefix>> subnets = Map.of();
 
-public PublishedPorts(Kernel host) { this.host = host; }
+  public PublishedPorts(Kernel host) {
+    this.host = host;
+  }
 
-@Override
-public String name() { return "published-ports"; }
+  @Override
+  public String name() {
+    return "published-ports";
+  }
 
-@Override
-public boolean guardsOthers() { return false; }
+  @Override
+  public boolean guardsOthers() {
+    return false;
+  }
 
-@Override
-public ApplyReport apply(DesiredState desired, Scope scope) {
-Set<String> dirty = new TreeSet<>();
-desired.published().diff(planned, (id, _, _) -> dirty.add(id));
-planned = desired.published();
-Map<Integer, List<IpPrefix>> before = subnets;
-subnets = gatewaySubnets(desired);
-if (scope != Scope.CHANGES || !subnets.equals(before)) {
-dirty.addAll(planned.keySet());
-dirty.addAll(tables.keySet());
-}
-return dirty.stream().map(id -> reconcile(id, planned.get(id))).reduce(ApplyReport.UNCHANGED, ApplyReport::and);
-}
+  @Override
+  public ApplyReport apply(DesiredState desired, Scope scope) {
+    Set<String> dirty = new TreeSet<>();
+    desired.published().diff(planned, (id, _, _) -> dirty.add(id));
+    planned = desired.published();
+    Map<Integer, List<IpPrefix>> before = subnets;
+    subnets = gatewaySubnets(desired);
+    if (scope != Scope.CHANGES || !subnets.equals(before)) {
+      dirty.addAll(planned.keySet());
+      dirty.addAll(tables.keySet());
+    }
+    return dirty.stream()
+        .map(id -> reconcile(id, planned.get(id)))
+        .reduce(ApplyReport.UNCHANGED, ApplyReport::and);
+  }
 
-private static Map<Integer, List<IpPrefix>> gatewaySubnets(DesiredState desired) {
-Map<Integer, List<IpPrefix>> found = new TreeMap<>();
-for (DesiredNetwork network : desired.networks()) {
-DesiredGateway gateway = network.routing().gateway();
-if (gateway != null) { found.put(network.vni(), gateway.subnets()); }
-}
-return found;
-}
+  private static Map<Integer, List<IpPrefix>> gatewaySubnets(DesiredState desired) {
+    Map<Integer, List<IpPrefix>> found = new TreeMap<>();
+    for (DesiredNetwork network : desired.networks()) {
+      DesiredGateway gateway = network.routing().gateway();
+      if (gateway != null) {
+        found.put(network.vni(), gateway.subnets());
+      }
+    }
+    return found;
+  }
 
-/** Removes an endpoint's table before its address is reused. The next drift check retries a failure. */
-public void detach(String endpointId) { var _ = reconcile(endpointId, null); }
+  /**
+   * Removes an endpoint's table before its address is reused. The next drift check retries a
+   * failure.
+   */
+  public void detach(String endpointId) {
+    var _ = reconcile(endpointId, null);
+  }
 
-private ApplyReport reconcile(String id, @Nullable PublishedEndpoint endpoint) {
-String port = DeviceNames.port(id);
-Table table = table(id);
-TableReconciler reconciler = tables.computeIfAbsent(id, _ -> new TableReconciler(host.nftables(), table));
-try {
-// A detach can overtake the plan that drops its endpoint.
-if (endpoint == null || host.link(port).isEmpty()) {
-reconciler.remove();
-tables.remove(id);
-host.nftables().forget(table);
-return ApplyReport.UNCHANGED;
-}
-List<IpPrefix> local = subnets.getOrDefault(endpoint.vni(), List.of());
-return reconciler.apply(List.of(endpoint, local), rules -> fill(rules, endpoint, local))
-? ApplyReport.repaired(List.of("the table " + table.name() + " was modified or deleted")) : ApplyReport.UNCHANGED;
-} catch (LibcException | NetlinkException e) {
-return ApplyReport.UNCHANGED.and(List.of(new ApplyFailure(port, "cannot update published ports: " + e.getMessage())));
-}
-}
+  private ApplyReport reconcile(String id, @Nullable PublishedEndpoint endpoint) {
+    String port = DeviceNames.port(id);
+    Table table = table(id);
+    TableReconciler reconciler =
+        tables.computeIfAbsent(id, _ -> new TableReconciler(host.nftables(), table));
+    try {
+      // A detach can overtake the plan that drops its endpoint.
+      if (endpoint == null || host.link(port).isEmpty()) {
+        reconciler.remove();
+        tables.remove(id);
+        host.nftables().forget(table);
+        return ApplyReport.UNCHANGED;
+      }
+      List<IpPrefix> local = subnets.getOrDefault(endpoint.vni(), List.of());
+      return reconciler.apply(List.of(endpoint, local), rules -> fill(rules, endpoint, local))
+          ? ApplyReport.repaired(List.of("the table " + table.name() + " was modified or deleted"))
+          : ApplyReport.UNCHANGED;
+    } catch (LibcException | NetlinkException e) {
+      return ApplyReport.UNCHANGED.and(
+          List.of(new ApplyFailure(port, "cannot update published ports: " + e.getMessage())));
+    }
+  }
 
-private static void fill(Ruleset table, PublishedEndpoint endpoint, List<IpPrefix> subnets) {
-          table.counter(FORWARDED);
-          table.chain(PORTS);
-          table.natChain("prerouting", TableChange.PREROUTING, KernelIds.CHAIN_PORT_DNAT);
-          table.natChain("output", TableChange.OUTPUT, KernelIds.CHAIN_PORT_DNAT);
-          table.natChain("postrouting", TableChange.POSTROUTING, KernelIds.CHAIN_PORT_SNAT);
-          // A neighbour could otherwise reach a port that is published on localhost.
-          table.rule("prerouting").to(GatewayRules.LOOPBACK_RANGE).accept();
-          table.rule("prerouting").toHost().jump(PORTS);
-          table.rule("output").toHost().jump(PORTS);
-          table.rule(PORTS).to(InetAddress.ofLiteral("::1")).accept(); // cannot be routed
-          for (InetAddress address : endpoint.addresses()) {
-IpPrefix own = IpPrefix.host(address);
-endpoint.mappings().forEach(mapping -> forward(table, own, mapping));
-            // A reply within the network would bypass the NAT.
-for (IpPrefix subnet : subnets.stream().filter(own::overlaps).toList()) {
-            table
-                .rule("postrouting")
-                .from(subnet)
-                .to(own.address())
-                .has(Field.MARK, KernelIds.MARK_PUBLISHED, KernelIds.MARK_PUBLISHED)
-                .masquerade(); } }
+  private static void fill(Ruleset table, PublishedEndpoint endpoint, List<IpPrefix> subnets) {
+    table.counter(FORWARDED);
+    table.chain(PORTS);
+    table.natChain("prerouting", TableChange.PREROUTING, KernelIds.CHAIN_PORT_DNAT);
+    table.natChain("output", TableChange.OUTPUT, KernelIds.CHAIN_PORT_DNAT);
+    table.natChain("postrouting", TableChange.POSTROUTING, KernelIds.CHAIN_PORT_SNAT);
+    // A neighbour could otherwise reach a port that is published on localhost.
+    table.rule("prerouting").to(GatewayRules.LOOPBACK_RANGE).accept();
+    table.rule("prerouting").toHost().jump(PORTS);
+    table.rule("output").toHost().jump(PORTS);
+    table.rule(PORTS).to(InetAddress.ofLiteral("::1")).accept(); // cannot be routed
+    for (InetAddress address : endpoint.addresses()) {
+      IpPrefix own = IpPrefix.host(address);
+      endpoint.mappings().forEach(mapping -> forward(table, own, mapping));
+      // A reply within the network would bypass the NAT.
+      for (IpPrefix subnet : subnets.stream().filter(own::overlaps).toList()) {
+        table
+            .rule("postrouting")
+            .from(subnet)
+            .to(own.address())
+            .has(Field.MARK, KernelIds.MARK_PUBLISHED, KernelIds.MARK_PUBLISHED)
+            .masquerade();
+      }
+    }
   }
 
   private static void forward(Ruleset table, IpPrefix own, PortMapping mapping) {
-HostPort outer = mapping.host();
-if (!outer.hasFamily(own.isIpv6())) {
+    HostPort outer = mapping.host();
+    if (!outer.hasFamily(own.isIpv6())) {
       return;
     }
     RuleWriter rule = table.rule(PORTS);
-    outer.boundTo().map(ip -> rule.to(ip.toInetAddress())).orElseGet(() -> rule.family(own.isIpv6()))
+    outer
+        .boundTo()
+        .map(ip -> rule.to(ip.toInetAddress()))
+        .orElseGet(() -> rule.family(own.isIpv6()))
         .protocol(mapping.protocol().number())
         .toPorts(outer.port(), outer.port())
         .count(FORWARDED)
@@ -140,11 +164,11 @@ if (!outer.hasFamily(own.isIpv6())) {
   }
 
   /** For an interface that no stored endpoint owns, before the managers start. */
-public static void removeOrphan(String endpointId) {
+  public static void removeOrphan(String endpointId) {
     LinuxNftables.remove(table(endpointId));
   }
 
   private static Table table(String endpointId) {
-return Table.inet("weft-ports-" + DeviceNames.port(endpointId));
+    return Table.inet("weft-ports-" + DeviceNames.port(endpointId));
   }
 }

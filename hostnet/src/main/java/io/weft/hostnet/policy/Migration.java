@@ -1,11 +1,11 @@
 package io.weft.hostnet.policy;
 
-import io.weft.vxlan.kernel.Kernel;
 import io.weft.hostnet.filter.PortFilters;
 import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.nftables.SetElement;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.kernel.Kernel;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +26,7 @@ final class Migration {
   private record Filter(int vni, FilterNetwork.Port port, long revision, boolean trusted) {}
 
   private final Kernel host;
-private final List<Filter> filters = new ArrayList<>();
+  private final List<Filter> filters = new ArrayList<>();
   private final boolean keepsLooking;
   private @Nullable Set<List<String>> inspected;
 
@@ -34,7 +34,7 @@ private final List<Filter> filters = new ArrayList<>();
    * Docker's driver goes on closing new endpoints from inside if the kernel needed that at startup.
    */
   Migration(Kernel host, KernelSupport atStartup) {
-this.host = host;
+    this.host = host;
     keepsLooking = !atStartup.hostSide();
   }
 
@@ -72,10 +72,14 @@ this.host = host;
     filters.add(new Filter(network.vni(), port, revision, trusted));
     Integer zone = layout.zones().get(network.vni());
     if (trusted && zone != null) {
-      host.conntrack().copyWithoutNat(namespace.conntrack().dump(Conntrack.Filter.ALL)
-                .filter(e -> port.identity().equals(network.addresses().get(e.source().ip())))
-                .filter(e -> e.source().ip().equals(e.translatedSource().ip())),
-            zone);
+      host.conntrack()
+          .copyWithoutNat(
+              namespace
+                  .conntrack()
+                  .dump(Conntrack.Filter.ALL)
+                  .filter(e -> port.identity().equals(network.addresses().get(e.source().ip())))
+                  .filter(e -> e.source().ip().equals(e.translatedSource().ip())),
+              zone);
     }
   }
 
@@ -96,9 +100,7 @@ this.host = host;
       boolean known =
           desired.networks().stream().noneMatch(n -> n.vni() == filter.vni() && !n.known());
       if (known && filter.revision() <= desired.revision() && !isExempt(filter, desired, settled)) {
-        inside(
-            filter.port(),
-            namespace -> PortFilters.remove(namespace, filter.port().port()));
+        inside(filter.port(), namespace -> PortFilters.remove(namespace, filter.port().port()));
         filters.remove(filter);
       }
     }

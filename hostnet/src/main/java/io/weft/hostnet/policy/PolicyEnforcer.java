@@ -40,7 +40,9 @@ public final class PolicyEnforcer implements AutoCloseable {
     this.probe = probe;
     kernel = probe.get();
     onHost =
-        kernel.bridgeTables() ? new HostFilter(host, this::kernel, new Migration(host, kernel)) : null;
+        kernel.bridgeTables()
+            ? new HostFilter(host, this::kernel, new Migration(host, kernel))
+            : null;
     inEndpoints = new PortFilters(host);
     active = onHost != null && onHost.inherited();
   }

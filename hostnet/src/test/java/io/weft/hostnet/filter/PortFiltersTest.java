@@ -1,12 +1,12 @@
 package io.weft.hostnet.filter;
 
-import io.weft.linux.nftables.Table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
 import io.weft.linux.netns.NetworkNamespace;
+import io.weft.linux.nftables.Table;
 import io.weft.linux.nftables.TableChange;
 import io.weft.linux.nftables.TableState;
 import io.weft.vxlan.attach.PortWiring;

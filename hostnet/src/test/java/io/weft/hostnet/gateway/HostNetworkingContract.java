@@ -1,23 +1,17 @@
 package io.weft.hostnet.gateway;
 
-import io.weft.vxlan.desired.PortFilter;
-import io.weft.hostnet.filter.PortFilters;
-import io.weft.vxlan.kernel.LinkState;
-import io.weft.vxlan.attach.EndpointMtus;
-import io.weft.vxlan.attach.EndpointInterface;
-import io.weft.vxlan.desired.HostPort;
-import io.weft.linux.ip.IpAddress;
-import io.weft.linux.nftables.TableEditor;
-import io.weft.vxlan.desired.PortMapping;
-import io.weft.vxlan.desired.PublishedEndpoint;
-import io.weft.vxlan.driver.ApplyReport;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.hostnet.filter.PortFilters;
 import io.weft.linux.ip.AddressOrder;
+import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
 import io.weft.linux.nftables.Table;
+import io.weft.linux.nftables.TableEditor;
 import io.weft.linux.nftables.TableReconciler;
+import io.weft.vxlan.attach.EndpointInterface;
+import io.weft.vxlan.attach.EndpointMtus;
 import io.weft.vxlan.attach.EndpointRoutes;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DesiredGateway;
@@ -27,16 +21,22 @@ import io.weft.vxlan.desired.DesiredRouting;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.desired.PortFilter;
+import io.weft.vxlan.desired.PortMapping;
 import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.desired.PublishedEndpoint;
 import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.desired.Settled;
+import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.Managers;
 import io.weft.vxlan.driver.Scope;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
+import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.Route;
 import io.weft.vxlan.kernel.RouteReconciler;
 import io.weft.vxlan.kernel.RoutingRule;
@@ -79,20 +79,21 @@ abstract class HostNetworkingContract {
   private Optional<List<ServiceNetwork>> services = Optional.of(List.of());
   private Settled settled = Settled.ALL;
   private int mtu = 1400;
-private Managers managers;
-private PublishedPorts publisher;
-private PersistentMap<String, PublishedEndpoint> published = PersistentMap.empty();
-List<String> repairs;
+  private Managers managers;
+  private PublishedPorts publisher;
+  private PersistentMap<String, PublishedEndpoint> published = PersistentMap.empty();
+  List<String> repairs;
 
   void restart() {
-publisher = new PublishedPorts(host);
+    publisher = new PublishedPorts(host);
     HostAccess access = new HostAccess(host, 7943, forwarding);
     managers =
         new Managers(
             List.of(
                 access,
                 new BridgeSysctls(host, access),
-                new GatewayBridges(host, access), publisher,
+                new GatewayBridges(host, access),
+                publisher,
                 new EndpointRoutes(host)));
   }
 
@@ -106,7 +107,8 @@ publisher = new PublishedPorts(host);
             ports.values().stream().map(FilterNetwork.Port::port).toList(), LocalPort::deviceName);
     var network =
         new DesiredNetwork(
-            7, mtu,
+            7,
+            mtu,
             local,
             PersistentMap.empty(),
             PersistentMap.empty(AddressOrder.BY_OCTETS),
@@ -119,13 +121,14 @@ publisher = new PublishedPorts(host);
     DesiredState desired =
         new DesiredState(InetAddress.ofLiteral("10.99.0.1"), List.of(network), List.of(), settled)
             .filtered(new DesiredPolicy(1, List.of(filter), false, false))
-            .withServices(services).withPublished(published);
+            .withServices(services)
+            .withPublished(published);
     assertThat(
             new Reconciler(7943, true).reconcile(host, VxlanFactory.IN_PLACE, desired).failures())
         .isEmpty();
     ApplyReport report = managers.apply(desired, scope);
-repairs = report.damage();
-assertThat(report.failures()).isEmpty();
+    repairs = report.damage();
+    assertThat(report.failures()).isEmpty();
     return managers.degraded();
   }
 
@@ -340,102 +343,116 @@ assertThat(report.failures()).isEmpty();
     assertThat(hasIpv6()).isFalse();
   }
 
-/** Publishes the first endpoint's port 80 as 8080, and as 8081 on localhost only. */
-Table publish(String id) {
-routing = ROUTED;
-published = published.with(id, new PublishedEndpoint(7, List.of(InetAddress.ofLiteral("10.7.0.1"), InetAddress.ofLiteral("fd07::1")),
-List.of(new PortMapping(PortRange.Protocol.TCP, new HostPort(null, 8080), 80), new PortMapping(PortRange.Protocol.TCP, new HostPort(IpAddress.parse("127.0.0.1"), 8081), 80))));
-apply(Scope.CHANGES);
-return Table.inet("weft-ports-" + DeviceNames.port(id));
-}
+  /** Publishes the first endpoint's port 80 as 8080, and as 8081 on localhost only. */
+  Table publish(String id) {
+    routing = ROUTED;
+    published =
+        published.with(
+            id,
+            new PublishedEndpoint(
+                7,
+                List.of(InetAddress.ofLiteral("10.7.0.1"), InetAddress.ofLiteral("fd07::1")),
+                List.of(
+                    new PortMapping(PortRange.Protocol.TCP, new HostPort(null, 8080), 80),
+                    new PortMapping(
+                        PortRange.Protocol.TCP,
+                        new HostPort(IpAddress.parse("127.0.0.1"), 8081),
+                        80))));
+    apply(Scope.CHANGES);
+    return Table.inet("weft-ports-" + DeviceNames.port(id));
+  }
 
-@Test
-void publishedPortsAreRepairedAndGoWithThePlan() {
-Table table = publish(attach(1));
-var written = host.nftables().list(table).orElseThrow();
-host.resync();
-apply(Scope.RESYNC);
-assertThat(repairs).isEmpty();
-host.nftables().commit(table, false, TableEditor::flush);
-host.resync();
-apply(Scope.RESYNC);
-assertThat(repairs).singleElement().asString().contains(table.name());
-assertThat(host.nftables().list(table)).contains(written);
-published = PersistentMap.empty();
-apply(Scope.CHANGES);
-assertThat(host.nftables().list(table)).isEmpty();
-}
+  @Test
+  void publishedPortsAreRepairedAndGoWithThePlan() {
+    Table table = publish(attach(1));
+    var written = host.nftables().list(table).orElseThrow();
+    host.resync();
+    apply(Scope.RESYNC);
+    assertThat(repairs).isEmpty();
+    host.nftables().commit(table, false, TableEditor::flush);
+    host.resync();
+    apply(Scope.RESYNC);
+    assertThat(repairs).singleElement().asString().contains(table.name());
+    assertThat(host.nftables().list(table)).contains(written);
+    published = PersistentMap.empty();
+    apply(Scope.CHANGES);
+    assertThat(host.nftables().list(table)).isEmpty();
+  }
 
-@Test
-void aStalePlanDoesNotRepublishADetachedEndpoint() {
-String id = attach(1);
-Table table = publish(id);
-publisher.detach(id);
-host.change(new KernelChange.DeleteLink(DeviceNames.port(id)));
-ports = ports.without(id);
-apply(Scope.DRIFT);
-assertThat(host.nftables().list(table)).isEmpty();
-}
+  @Test
+  void aStalePlanDoesNotRepublishADetachedEndpoint() {
+    String id = attach(1);
+    Table table = publish(id);
+    publisher.detach(id);
+    host.change(new KernelChange.DeleteLink(DeviceNames.port(id)));
+    ports = ports.without(id);
+    apply(Scope.DRIFT);
+    assertThat(host.nftables().list(table)).isEmpty();
+  }
 
-@Test
-void portsWithoutStoredMappingsStayUntilTheirEndpointIsDetached() {
-String id = attach(1);
-Table table = publish(id);
-var written = host.nftables().list(table).orElseThrow();
-published = PersistentMap.empty();
-restart();
-apply(Scope.RESYNC);
-assertThat(host.nftables().list(table)).contains(written);
-assertThat(host.sysctl(new Sysctl(false, "wfb7", "route_localnet"))).hasValue(1);
-publisher.detach(id);
-assertThat(host.nftables().list(table)).isEmpty();
-}
+  @Test
+  void portsWithoutStoredMappingsStayUntilTheirEndpointIsDetached() {
+    String id = attach(1);
+    Table table = publish(id);
+    var written = host.nftables().list(table).orElseThrow();
+    published = PersistentMap.empty();
+    restart();
+    apply(Scope.RESYNC);
+    assertThat(host.nftables().list(table)).contains(written);
+    assertThat(host.sysctl(new Sysctl(false, "wfb7", "route_localnet"))).hasValue(1);
+    publisher.detach(id);
+    assertThat(host.nftables().list(table)).isEmpty();
+  }
 
-@Test
-void aRestartedAgentRaisesAnEndpointsMtuOnlyOnceEveryHostHasReported() {
-managers = new Managers(List.of(new EndpointMtus(host)));
-attach(1);
-mtu = 1450;
-settled = Settled.only(List.of());
-apply(Scope.DRIFT);
-assertThat(inside.link("eth1").map(LinkState::mtu)).contains(1400);
-assertThat(inside.routes()).extracting(Route::destination).containsAll(EndpointInterface.DISCOVERY_ROUTES);
-settled = Settled.ALL;
-apply(Scope.CHANGES);
-assertThat(managers.needsPolling()).isTrue();
-apply(Scope.DRIFT);
-assertThat(inside.link("eth1").map(LinkState::mtu)).contains(1450);
-assertThat(managers.needsPolling()).isFalse();
-}
+  @Test
+  void aRestartedAgentRaisesAnEndpointsMtuOnlyOnceEveryHostHasReported() {
+    managers = new Managers(List.of(new EndpointMtus(host)));
+    attach(1);
+    mtu = 1450;
+    settled = Settled.only(List.of());
+    apply(Scope.DRIFT);
+    assertThat(inside.link("eth1").map(LinkState::mtu)).contains(1400);
+    assertThat(inside.routes())
+        .extracting(Route::destination)
+        .containsAll(EndpointInterface.DISCOVERY_ROUTES);
+    settled = Settled.ALL;
+    apply(Scope.CHANGES);
+    assertThat(managers.needsPolling()).isTrue();
+    apply(Scope.DRIFT);
+    assertThat(inside.link("eth1").map(LinkState::mtu)).contains(1450);
+    assertThat(managers.needsPolling()).isFalse();
+  }
 
-@Test
-void anMtuThatCannotBeLoweredIsReportedAndLeftToTheResync() {
-managers = new Managers(List.of(new EndpointMtus(host)));
-String id = attach(1);
-apply(Scope.DRIFT);
-MacAddress mac = inside.link("eth1").orElseThrow().mac();
-inside.change(new KernelChange.SetMac("eth1", MacAddress.parse("02:00:00:00:99:99")));
-mtu = 1300;
-for (int i = 1; i < Managers.PROMPT_RETRIES; i++) { apply(Scope.DRIFT); }
-assertThat(attempt(Scope.DRIFT).get(EndpointMtus.NAME)).contains(id);
-assertThat(managers.needsPolling()).isFalse();
-inside.change(new KernelChange.SetMac("eth1", mac));
-apply(Scope.RESYNC);
-assertThat(inside.link("eth1").map(LinkState::mtu)).contains(1300);
-}
+  @Test
+  void anMtuThatCannotBeLoweredIsReportedAndLeftToTheResync() {
+    managers = new Managers(List.of(new EndpointMtus(host)));
+    String id = attach(1);
+    apply(Scope.DRIFT);
+    MacAddress mac = inside.link("eth1").orElseThrow().mac();
+    inside.change(new KernelChange.SetMac("eth1", MacAddress.parse("02:00:00:00:99:99")));
+    mtu = 1300;
+    for (int i = 1; i < Managers.PROMPT_RETRIES; i++) {
+      apply(Scope.DRIFT);
+    }
+    assertThat(attempt(Scope.DRIFT).get(EndpointMtus.NAME)).contains(id);
+    assertThat(managers.needsPolling()).isFalse();
+    inside.change(new KernelChange.SetMac("eth1", mac));
+    apply(Scope.RESYNC);
+    assertThat(inside.link("eth1").map(LinkState::mtu)).contains(1300);
+  }
 
-@Test
-void aFilterInsideAnEndpointIsRepairedAndRemoved() {
-String id = attach(1);
-LocalPort port = ports.get(id).port();
-PortFilters filters = new PortFilters(host);
-filters.shut(port, insidePath);
-List<PortFilter> closed = List.of(PortFilter.closed(port, insidePath));
-assertThat(filters.apply(closed, true)).isEqualTo(ApplyReport.UNCHANGED);
-PortFilters.remove(inside, port);
-assertThat(filters.apply(closed, true).found()).hasSize(1);
-assertThat(PortFilters.revision(inside, port)).isNotNegative();
-filters.forget(id);
-assertThat(PortFilters.revision(inside, port)).isNegative();
-}
+  @Test
+  void aFilterInsideAnEndpointIsRepairedAndRemoved() {
+    String id = attach(1);
+    LocalPort port = ports.get(id).port();
+    PortFilters filters = new PortFilters(host);
+    filters.shut(port, insidePath);
+    List<PortFilter> closed = List.of(PortFilter.closed(port, insidePath));
+    assertThat(filters.apply(closed, true)).isEqualTo(ApplyReport.UNCHANGED);
+    PortFilters.remove(inside, port);
+    assertThat(filters.apply(closed, true).found()).hasSize(1);
+    assertThat(PortFilters.revision(inside, port)).isNotNegative();
+    filters.forget(id);
+    assertThat(PortFilters.revision(inside, port)).isNegative();
+  }
 }

@@ -14,8 +14,8 @@ import io.weft.vxlan.kernel.Namespaces;
 import io.weft.vxlan.kernel.PathRoutes;
 import io.weft.vxlan.kernel.Route;
 import io.weft.vxlan.kernel.RoutingRule;
-import java.net.InetAddress;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -125,8 +125,7 @@ ip route add default dev one table 7943 metric 7943 proto 0 scope global
 ip rule add to 198.51.100.9 ipproto 17 dport 7943 lookup 7943 priority 7943
 """);
     PathRoutes paths = new PathRoutes(host, ROUTER, 7943);
-    Runnable move =
-        () -> paths.apply(Set.of(InetAddress.ofLiteral("198.51.100.9")), 51);
+    Runnable move = () -> paths.apply(Set.of(InetAddress.ofLiteral("198.51.100.9")), 51);
     assertThat(changes(outer, move)).containsExactly(NEW_ROUTE, NEW_RULE, DELETED_RULE);
     assertThat(changes(outer, move)).isEmpty();
     assertThat(sh(outer, "ip route get 198.51.100.9 ipproto 17 dport 7943")).contains("dev two");
@@ -134,28 +133,31 @@ ip rule add to 198.51.100.9 ipproto 17 dport 7943 lookup 7943 priority 7943
     assertThat(sh(outer, "ip rule; ip route show table all")).doesNotContain("7943");
   }
 
-@Test
-void publishedPortsAcceptConnectionsAgainAfterAFirewallFlush() throws Exception {
-sh(outer, "ip link set lo up");
-publish(attach(1));
-try (var _ = inner.call(() -> new ServerSocket(80))) {
-assertThat(connects("127.0.0.1", 8080)).isTrue();
-sh(outer, "nft flush ruleset; echo 0 > /proc/sys/net/ipv4/conf/wfb7/route_localnet");
-assertThat(connects("127.0.0.1", 8080)).isFalse();
-apply(Scope.DRIFT);
-assertThat(connects("127.0.0.1", 8081)).isTrue();
-assertThat(connects("10.7.0.9", 8080)).isTrue();
-assertThat(connects("fd07::9", 8080)).isTrue();
-assertThat(connects("10.7.0.9", 8081)).isFalse();
-}
-}
+  @Test
+  void publishedPortsAcceptConnectionsAgainAfterAFirewallFlush() throws Exception {
+    sh(outer, "ip link set lo up");
+    publish(attach(1));
+    try (var _ = inner.call(() -> new ServerSocket(80))) {
+      assertThat(connects("127.0.0.1", 8080)).isTrue();
+      sh(outer, "nft flush ruleset; echo 0 > /proc/sys/net/ipv4/conf/wfb7/route_localnet");
+      assertThat(connects("127.0.0.1", 8080)).isFalse();
+      apply(Scope.DRIFT);
+      assertThat(connects("127.0.0.1", 8081)).isTrue();
+      assertThat(connects("10.7.0.9", 8080)).isTrue();
+      assertThat(connects("fd07::9", 8080)).isTrue();
+      assertThat(connects("10.7.0.9", 8081)).isFalse();
+    }
+  }
 
-private boolean connects(String ip, int port) {
-return outer.call(() -> {
-try (Socket socket = new Socket()) {
-socket.connect(new InetSocketAddress(ip, port), 10_000);
-return true;
-} catch (IOException _) { return false; }
-});
-}
+  private boolean connects(String ip, int port) {
+    return outer.call(
+        () -> {
+          try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(ip, port), 10_000);
+            return true;
+          } catch (IOException _) {
+            return false;
+          }
+        });
+  }
 }

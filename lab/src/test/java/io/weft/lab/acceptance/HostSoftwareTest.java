@@ -1,7 +1,5 @@
 package io.weft.lab.acceptance;
 
-import io.weft.vxlan.kernel.LinuxKernel;
-import io.weft.vxlan.kernel.Kernel;
 import static io.weft.lab.acceptance.AcceptanceLab.until;
 import static io.weft.lab.acceptance.SharedHosts.in;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +8,8 @@ import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.lab.acceptance.WeftProcess.Outcome;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.testing.Prerequisite;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.PathRoutes;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -204,7 +204,8 @@ final class HostSoftwareTest {
     one.sh(SERVICE + "start systemd-networkd"); // replaces eth0's address, which flushes its routes
     int eth0 = Integer.parseInt(one.sh("cat /sys/class/net/eth0/ifindex"));
     one.stopAgent();
-    try (NetworkNamespace namespace = NetworkNamespace.open(one.path("/proc/1/ns/net")); Kernel kernel = LinuxKernel.open(namespace)) {
+    try (NetworkNamespace namespace = NetworkNamespace.open(one.path("/proc/1/ns/net"));
+        Kernel kernel = LinuxKernel.open(namespace)) {
       // What the kernel driver adds for a relayed peer.
       PathRoutes paths = new PathRoutes(kernel, InetAddress.ofLiteral("192.0.2.1"), 7943);
       namespace.run(() -> paths.apply(Set.of(InetAddress.ofLiteral("198.51.100.9")), eth0));

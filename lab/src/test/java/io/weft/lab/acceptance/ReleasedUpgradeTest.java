@@ -195,10 +195,10 @@ final class ReleasedUpgradeTest {
   void aReleasedPolicyMovedToTheHostAndWasNeverOpen() throws Exception {
     until("the host denies", () -> lab.client(1).policies().denied().getOrDefault("db", 0L) > 0);
     intruder.close();
-    try (NetworkNamespace inside = NetworkNamespace.open(guarded.netns()); Kernel kernel = LinuxKernel.open(inside)) {
-assertThat(Netns.receivedEchoes(inside)).isZero();
-assertThat(PortFilters.revision(kernel, new LocalPort(guarded.view().id())))
-          .isNegative();
+    try (NetworkNamespace inside = NetworkNamespace.open(guarded.netns());
+        Kernel kernel = LinuxKernel.open(inside)) {
+      assertThat(Netns.receivedEchoes(inside)).isZero();
+      assertThat(PortFilters.revision(kernel, new LocalPort(guarded.view().id()))).isNegative();
     }
     lab.untilAllPing(List.of(ENDPOINTS.get(1), guarded));
   }

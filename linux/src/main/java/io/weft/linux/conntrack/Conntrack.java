@@ -26,6 +26,6 @@ public interface Conntrack {
    */
   void copy(List<ConntrackEntry> entries, int zone);
 
-/** Creates entries that match the same packets, but translate none. */
-void copyWithoutNat(Stream<ConntrackEntry> entries, int zone);
+  /** Creates entries that match the same packets, but translate none. */
+  void copyWithoutNat(Stream<ConntrackEntry> entries, int zone);
 }

@@ -45,8 +45,11 @@ public final class LinuxNftables implements Nftables, AutoCloseable {
     this(namespace, true);
   }
 
-  /** Without {@code watching}, as for an endpoint's namespace, it takes no notifications and bounds its dumps. */
-public LinuxNftables(Executor namespace, boolean watching) {
+  /**
+   * Without {@code watching}, as for an endpoint's namespace, it takes no notifications and bounds
+   * its dumps.
+   */
+  public LinuxNftables(Executor namespace, boolean watching) {
     this.namespace = namespace;
     this.watching = watching;
   }
@@ -159,13 +162,13 @@ public LinuxNftables(Executor namespace, boolean watching) {
 
   @Override
   public TableState state(Table table) {
-TableState[] state = {TableState.NONE};
-namespace.execute(() -> state[0] = TableState.read(table));
-return state[0];
-}
+    TableState[] state = {TableState.NONE};
+    namespace.execute(() -> state[0] = TableState.read(table));
+    return state[0];
+  }
 
-@Override
-public Set<SetElement> elements(Table table, Predicate<String> sets) {
+  @Override
+  public Set<SetElement> elements(Table table, Predicate<String> sets) {
     try {
       return TableListing.sets(reader(), table, Long.MAX_VALUE).stream()
           .filter(sets)
@@ -197,9 +200,11 @@ public Set<SetElement> elements(Table table, Predicate<String> sets) {
   }
 
   @Override
-public void forget(Table table) { drift.remove(table); }
+  public void forget(Table table) {
+    drift.remove(table);
+  }
 
-/** Assumes that notifications were lost. */
+  /** Assumes that notifications were lost. */
   public void resync() {
     drift.replaceAll((_, known) -> known == Drift.NONE ? Drift.UNKNOWN : known);
   }

@@ -29,14 +29,14 @@ public interface Nftables {
   Optional<TableListing> list(Table table);
 
   /** A digest of the rules, for a table whose labels could be forged. */
-TableState state(Table table);
+  TableState state(Table table);
 
-/** The elements of the chosen sets; none without the table. */
+  /** The elements of the chosen sets; none without the table. */
   Set<SetElement> elements(Table table, Predicate<String> sets);
 
   /** The drift since the last call for this table. */
   Drift takeDrift(Table table);
 
-/** Stops tracking the drift of a table that will not be used again. */
-void forget(Table table);
+  /** Stops tracking the drift of a table that will not be used again. */
+  void forget(Table table);
 }

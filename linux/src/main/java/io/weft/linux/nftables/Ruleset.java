@@ -125,14 +125,15 @@ public final class Ruleset extends RuleSink {
   }
 
   /** Replaces the rules of these chains, which must exist, and leaves the rest of the table. */
-public void replaceChains(TableEditor editor) {
-chains.forEach((name, chain) -> {
-editor.flush(name);
-chain.rules().forEach(rule -> editor.append(name, rule));
-});
-}
+  public void replaceChains(TableEditor editor) {
+    chains.forEach(
+        (name, chain) -> {
+          editor.flush(name);
+          chain.rules().forEach(rule -> editor.append(name, rule));
+        });
+  }
 
-/** How the kernel lists it, once installed. */
+  /** How the kernel lists it, once installed. */
   public TableListing listing() {
     Map<String, TableListing.Chain> listed = new HashMap<>();
     chains.forEach(

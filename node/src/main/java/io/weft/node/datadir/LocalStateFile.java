@@ -1,8 +1,5 @@
 package io.weft.node.datadir;
 
-import io.weft.vxlan.desired.HostPort;
-import java.util.Objects;
-import io.weft.vxlan.desired.PortMapping;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -23,6 +20,8 @@ import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.registry.leases.LeaseCommands.ReturnRange;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.desired.HostPort;
+import io.weft.vxlan.desired.PortMapping;
 import io.weft.vxlan.desired.PortRange;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -30,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
@@ -128,10 +128,14 @@ final class LocalStateFile {
         .put("dns", endpoint.options().dns())
         .put("defaultRoute", endpoint.options().defaultRoute());
     for (PortMapping mapping : endpoint.options().portMappings()) {
-node.withArrayProperty("portMappings").addObject().put("protocol", mapping.protocol().name())
-.put("hostIp", Objects.toString(mapping.host().address(), "")).put("hostPort", mapping.host().port()).put("port", mapping.port());
-}
-Owner owner = endpoint.owner();
+      node.withArrayProperty("portMappings")
+          .addObject()
+          .put("protocol", mapping.protocol().name())
+          .put("hostIp", Objects.toString(mapping.host().address(), ""))
+          .put("hostPort", mapping.host().port())
+          .put("port", mapping.port());
+    }
+    Owner owner = endpoint.owner();
     node.putObject("owner")
         .put("runtime", owner.runtime().name())
         .put("id", owner.id())
@@ -276,14 +280,17 @@ Owner owner = endpoint.owner();
         new EndpointOptions(
             node.path("dns").asBoolean(),
             node.path("defaultRoute").asBoolean(),
-            record.allowedAddresses(), node.path("portMappings").valueStream().map(LocalStateFile::portMapping).toList()));
-}
+            record.allowedAddresses(),
+            node.path("portMappings").valueStream().map(LocalStateFile::portMapping).toList()));
+  }
 
-private static PortMapping portMapping(JsonNode node) {
-String ip = node.path("hostIp").asText();
-return new PortMapping(PortRange.Protocol.valueOf(node.path("protocol").asText()),
-new HostPort(ip.isEmpty() ? null : IpAddress.parse(ip), node.path("hostPort").asInt()), node.path("port").asInt());
-}
+  private static PortMapping portMapping(JsonNode node) {
+    String ip = node.path("hostIp").asText();
+    return new PortMapping(
+        PortRange.Protocol.valueOf(node.path("protocol").asText()),
+        new HostPort(ip.isEmpty() ? null : IpAddress.parse(ip), node.path("hostPort").asInt()),
+        node.path("port").asInt());
+  }
 
   /** Ignores whitespace, so the file may be reformatted. */
   static long checksum(JsonNode content) throws IOException {

@@ -1,11 +1,9 @@
 package io.weft.node.dataplane;
 
-import io.weft.hostnet.managers.ManagerChain;
-import io.weft.vxlan.attach.NeighbourLimits;
-import io.weft.vxlan.attach.EndpointMtus;
 import io.weft.hostnet.gateway.BridgeSysctls;
 import io.weft.hostnet.gateway.HostIsolation;
 import io.weft.hostnet.gateway.LinuxForwardingState;
+import io.weft.hostnet.managers.ManagerChain;
 import io.weft.hostnet.policy.BrNetfilterModule;
 import io.weft.hostnet.policy.PolicyEnforcer;
 import io.weft.hostnet.service.ServiceManager;
@@ -14,7 +12,9 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.input.InputText;
+import io.weft.vxlan.attach.EndpointMtus;
 import io.weft.vxlan.attach.EndpointRoutes;
+import io.weft.vxlan.attach.NeighbourLimits;
 import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.driver.DataPlane;
 import io.weft.vxlan.driver.DriverManager;
@@ -39,22 +39,26 @@ public final class HostManagers implements AutoCloseable {
       Consumer<HostInput> inputs) {
     PolicyManager policy = new PolicyManager(enforcer, inputs);
     forwarding = new LinuxForwardingState(Path.of(settings.socket() + ".forwarding"));
-    ManagerChain chain = new ManagerChain(kernel, settings.vxlan().port(), settings.vxlan().floodLimit(), forwarding);
-ports = new VethWirer(new PortWiring(kernel), policy, chain.access(), chain.published());
+    ManagerChain chain =
+        new ManagerChain(
+            kernel, settings.vxlan().port(), settings.vxlan().floodLimit(), forwarding);
+    ports = new VethWirer(new PortWiring(kernel), policy, chain.access(), chain.published());
     sampler = new TrafficSampler(inputs);
     managers =
-        chain.with(id -> inputs.accept(new HostInput.Vanished(id)), policy, new DriverManager(plane), List.of(new ServiceManager(kernel, BrNetfilterModule.onDemand()), sampler));
+        chain.with(
+            id -> inputs.accept(new HostInput.Vanished(id)),
+            policy,
+            new DriverManager(plane),
+            List.of(new ServiceManager(kernel, BrNetfilterModule.onDemand()), sampler));
   }
 
   /** Reports the failures that do not fail a plan. Thread-safe. */
   public void problems(Consumer<Problem> report) {
-    managers
-        .degraded()
-        .forEach((name, cause) -> report.accept(problem(name, cause)));
+    managers.degraded().forEach((name, cause) -> report.accept(problem(name, cause)));
   }
 
   private static Problem problem(String manager, String failure) {
-String cause = InputText.excerpt(failure);
+    String cause = InputText.excerpt(failure);
     String retrying = "remove the cause; the agent keeps retrying";
     return switch (manager) {
       case HostIsolation.NAME ->
@@ -73,12 +77,21 @@ String cause = InputText.excerpt(failure);
               "endpoint-routes",
               "cannot update the routes of " + cause,
               "attach it again if this persists");
-      case EndpointMtus.NAME -> Problem.warn("endpoint-mtu", "cannot check or lower the MTU of " + cause + ": the interface is down or its namespace path is gone", "attach them again");
-case NeighbourLimits.NAME -> {
-String[] parts = failure.split(NeighbourLimits.REMEDY, 2);
-yield parts.length == 2 ? Problem.warn("neighbour-table", parts[0], parts[1]) : Problem.warn("host-check-failed", "cannot read the neighbour tables: " + cause, retrying);
-}
-case ServiceManager.NAME, TrafficSampler.NAME ->
+      case EndpointMtus.NAME ->
+          Problem.warn(
+              "endpoint-mtu",
+              "cannot check or lower the MTU of "
+                  + cause
+                  + ": the interface is down or its namespace path is gone",
+              "attach them again");
+      case NeighbourLimits.NAME -> {
+        String[] parts = failure.split(NeighbourLimits.REMEDY, 2);
+        yield parts.length == 2
+            ? Problem.warn("neighbour-table", parts[0], parts[1])
+            : Problem.warn(
+                "host-check-failed", "cannot read the neighbour tables: " + cause, retrying);
+      }
+      case ServiceManager.NAME, TrafficSampler.NAME ->
           Problem.fail("services-incomplete", "services cannot be updated: " + cause, retrying);
       default -> Problem.fail("dataplane-incomplete", cause, retrying);
     };

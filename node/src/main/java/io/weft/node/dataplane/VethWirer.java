@@ -15,13 +15,13 @@ public final class VethWirer implements PortWirer {
   private final PortWiring wiring;
   private final PolicyManager policy;
   private final HostAccess access;
-private final PublishedPorts published;
+  private final PublishedPorts published;
 
   VethWirer(PortWiring wiring, PolicyManager policy, HostAccess access, PublishedPorts published) {
     this.wiring = wiring;
     this.policy = policy;
     this.access = access;
-this.published = published;
+    this.published = published;
   }
 
   @Override

@@ -50,9 +50,7 @@ public final class HostMonitor implements AutoCloseable {
             List.of(
                 new FloodTask(settings.vxlan().floodLimit()),
                 new LinkMtuTask(settings, local, plane, inputs),
-                
                 new AdvertisedLinkTask(core),
-                
                 new RouteTask()));
   }
 
@@ -125,7 +123,6 @@ public final class HostMonitor implements AutoCloseable {
   private static HostTask.Snapshot snapshot(HostCore core) {
     MtuController mtu = core.controller(MtuController.class);
     return new HostTask.Snapshot(
-        
         core.localEndpoints(),
         List.copyOf(core.registry().networks()),
         mtu.linkMtu(),

@@ -14,11 +14,7 @@ public interface HostTask {
    * @param networks all networks of the cluster
    */
   record Snapshot(
-      
-      List<LocalEndpoint> endpoints,
-      List<Network> networks,
-      int linkMtu,
-      int tunnelMtu) {}
+      List<LocalEndpoint> endpoints, List<Network> networks, int linkMtu, int tunnelMtu) {}
 
   /** Returns what is wrong now. */
   List<Problem> run(Snapshot state);

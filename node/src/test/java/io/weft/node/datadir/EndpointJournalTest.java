@@ -1,9 +1,5 @@
 package io.weft.node.datadir;
 
-import io.weft.vxlan.desired.HostPort;
-import io.weft.vxlan.desired.PortRange;
-import io.weft.overlay.endpoint.EndpointOptions;
-import io.weft.vxlan.desired.PortMapping;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,11 +7,15 @@ import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.endpoint.AddressClaim;
 import io.weft.overlay.endpoint.Claimant;
+import io.weft.overlay.endpoint.EndpointOptions;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.desired.HostPort;
+import io.weft.vxlan.desired.PortMapping;
+import io.weft.vxlan.desired.PortRange;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -120,12 +120,23 @@ class EndpointJournalTest {
     assertThat(EndpointJournal.read(Files.readAllBytes(file())).endpoints()).hasSize(2);
   }
 
-@Test
-void portMappingsAreStored() throws IOException {
-LocalEndpoint e = state(IntStream.of(1)).endpoints().getFirst();
-var options = new EndpointOptions(false, true, List.of(), List.of(new PortMapping(PortRange.Protocol.TCP, new HostPort(null, 8080), 80),
-new PortMapping(PortRange.Protocol.UDP, new HostPort(IpAddress.parse("::"), 5353), 53)));
-LocalState state = LocalState.NONE.with(List.of(new LocalEndpoint(e.record(), "net", e.netns(), "eth0", e.stage(), e.owner(), options)));
-assertThat(LocalStateFile.read(LocalStateFile.write(state))).isEqualTo(state);
-}
+  @Test
+  void portMappingsAreStored() throws IOException {
+    LocalEndpoint e = state(IntStream.of(1)).endpoints().getFirst();
+    var options =
+        new EndpointOptions(
+            false,
+            true,
+            List.of(),
+            List.of(
+                new PortMapping(PortRange.Protocol.TCP, new HostPort(null, 8080), 80),
+                new PortMapping(
+                    PortRange.Protocol.UDP, new HostPort(IpAddress.parse("::"), 5353), 53)));
+    LocalState state =
+        LocalState.NONE.with(
+            List.of(
+                new LocalEndpoint(
+                    e.record(), "net", e.netns(), "eth0", e.stage(), e.owner(), options)));
+    assertThat(LocalStateFile.read(LocalStateFile.write(state))).isEqualTo(state);
+  }
 }

@@ -1,9 +1,9 @@
 package io.weft.overlay.endpoint;
 
-import io.weft.vxlan.desired.PublishedEndpoint;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.request.Reply;
 import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.desired.PublishedEndpoint;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -182,8 +182,10 @@ public final class EndpointController {
     return table.published();
   }
 
-/** The published endpoints that have port mappings, by ID. */
-public PersistentMap<String, PublishedEndpoint> portMappings() { return table.portMappings(); }
+  /** The published endpoints that have port mappings, by ID. */
+  public PersistentMap<String, PublishedEndpoint> portMappings() {
+    return table.portMappings();
+  }
 
   /** The owner's endpoint, in any stage. */
   public Optional<LocalEndpoint> of(Owner owner) {

@@ -1,7 +1,7 @@
 package io.weft.overlay.endpoint;
 
-import io.weft.vxlan.desired.PortMapping;
 import io.weft.linux.ip.IpPrefix;
+import io.weft.vxlan.desired.PortMapping;
 import java.util.List;
 
 /**
@@ -12,7 +12,11 @@ import java.util.List;
  * @param allowedAddresses further addresses that it may use
  * @param portMappings ports of the host that are forwarded to it
  */
-public record EndpointOptions(boolean dns, boolean defaultRoute, List<IpPrefix> allowedAddresses, List<PortMapping> portMappings) {
+public record EndpointOptions(
+    boolean dns,
+    boolean defaultRoute,
+    List<IpPrefix> allowedAddresses,
+    List<PortMapping> portMappings) {
   /** The interface alone. */
   public static final EndpointOptions NONE = new EndpointOptions(false, false);
 
@@ -21,8 +25,8 @@ public record EndpointOptions(boolean dns, boolean defaultRoute, List<IpPrefix> 
     this(dns, defaultRoute, List.of());
   }
 
-/** Options without port mappings. */
-public EndpointOptions(boolean dns, boolean defaultRoute, List<IpPrefix> allowedAddresses) {
-this(dns, defaultRoute, allowedAddresses, List.of());
-}
+  /** Options without port mappings. */
+  public EndpointOptions(boolean dns, boolean defaultRoute, List<IpPrefix> allowedAddresses) {
+    this(dns, defaultRoute, allowedAddresses, List.of());
+  }
 }

@@ -1,7 +1,5 @@
 package io.weft.overlay.endpoint;
 
-import io.weft.vxlan.desired.PortMapping;
-import io.weft.vxlan.desired.PublishedEndpoint;
 import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
@@ -10,6 +8,8 @@ import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.PortMapping;
+import io.weft.vxlan.desired.PublishedEndpoint;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,7 +39,7 @@ final class EndpointTable {
   private PersistentMap<String, LocalEndpoint> published = PersistentMap.empty();
   private PersistentMap<String, EndpointRecord> records = PersistentMap.empty();
   private PersistentMap<String, PublishedEndpoint> portMappings = PersistentMap.empty();
-private boolean releaseAsked;
+  private boolean releaseAsked;
   private List<ReturnRange> returns;
 
   EndpointTable(EndpointHost host, LocalState stored, AddressRing ring, Detachments detachments) {
@@ -106,13 +106,15 @@ private boolean releaseAsked;
     byId = byId.with(id, now);
     published = published.with(id, visible);
     records = records.with(id, visible == null ? null : visible.record());
-portMappings = portMappings.with(id, visible == null ? null : mappingsOf(visible));
-}
+    portMappings = portMappings.with(id, visible == null ? null : mappingsOf(visible));
+  }
 
-private static @Nullable PublishedEndpoint mappingsOf(LocalEndpoint endpoint) {
-List<PortMapping> mappings = endpoint.options().portMappings();
-return mappings.isEmpty() ? null : new PublishedEndpoint(endpoint.record().vni(), endpoint.record().ips(), mappings);
-}
+  private static @Nullable PublishedEndpoint mappingsOf(LocalEndpoint endpoint) {
+    List<PortMapping> mappings = endpoint.options().portMappings();
+    return mappings.isEmpty()
+        ? null
+        : new PublishedEndpoint(endpoint.record().vni(), endpoint.record().ips(), mappings);
+  }
 
   private void index(LocalEndpoint endpoint) {
     EndpointRecord record = endpoint.record();
@@ -149,7 +151,9 @@ return mappings.isEmpty() ? null : new PublishedEndpoint(endpoint.record().vni()
     return records;
   }
 
-PersistentMap<String, PublishedEndpoint> portMappings() { return portMappings; }
+  PersistentMap<String, PublishedEndpoint> portMappings() {
+    return portMappings;
+  }
 
   /** Includes released endpoints whose interfaces may still exist (INV-IPAM-1). */
   List<EndpointRecord> inUse() {

@@ -108,7 +108,8 @@ record CniPlugin(
             ips(),
             config.at("/runtimeConfig/mac").asText(call.arg("MAC")),
             enabled("resolver"),
-            enabled("defaultRoute"), List.of());
+            enabled("defaultRoute"),
+            List.of());
     return result.with(request, containers.attach(request));
   }
 

@@ -1,6 +1,5 @@
 package io.weft.runtimes.cni;
 
-import io.weft.vxlan.desired.PortMapping;
 import io.weft.linux.ffi.Errno;
 import io.weft.linux.ffi.LibcException;
 import io.weft.linux.ip.IpAddress;
@@ -25,6 +24,7 @@ import io.weft.overlay.records.EndpointMac;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
+import io.weft.vxlan.desired.PortMapping;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
 import java.net.InetAddress;
@@ -47,7 +47,8 @@ record Containers(CoreClient calls, DnsService dns) {
       List<String> ips,
       String mac,
       boolean resolver,
-      boolean defaultRoute, List<PortMapping> ports) {}
+      boolean defaultRoute,
+      List<PortMapping> ports) {}
 
   /** An attached container, and the next hops of its default routes. */
   record Attached(EndpointRecord record, List<IpPrefix> addresses, List<InetAddress> routers) {
@@ -112,7 +113,8 @@ record Containers(CoreClient calls, DnsService dns) {
             fitted.aliases(),
             owner,
             // As with podman's bridge driver, an internal network publishes nothing.
-new EndpointOptions(request.resolver(), routed, List.of(), routed ? request.ports() : List.of()),
+            new EndpointOptions(
+                request.resolver(), routed, List.of(), routed ? request.ports() : List.of()),
             ips.size() > 1 ? ips.getLast() : null);
     EndpointRecord record =
         calls.<LocalEndpoint>await(reply -> new HostInput.Attach(order, reply)).record();

@@ -1,7 +1,5 @@
 package io.weft.runtimes.cni;
 
-import io.weft.vxlan.desired.HostPort;
-import io.weft.vxlan.desired.PortMapping;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -15,6 +13,8 @@ import io.weft.overlay.input.InputText;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.HostPort;
+import io.weft.vxlan.desired.PortMapping;
 import io.weft.vxlan.desired.PortRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,7 +142,8 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
                 PluginCall.texts(options.path("static_ips")),
                 options.path("static_mac").asText(""),
                 resolver,
-                !input.at("/network/internal").asBoolean(), ports()));
+                !input.at("/network/internal").asBoolean(),
+                ports()));
     ObjectNode status = PluginCall.JSON.createObjectNode();
     if (resolver && !ownDns) { // given a name server, podman drops the user's
       status.putArray("dns_server_ips").add(Containers.NAMESERVER);
@@ -177,7 +178,8 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
             PortRange inner =
                 PortRange.parse(protocol + "/" + (given.path("container_port").asInt() + i));
             ports.add(
-                new PortMapping(outer.protocol(), new HostPort(address, outer.first()), inner.first()));
+                new PortMapping(
+                    outer.protocol(), new HostPort(address, outer.first()), inner.first()));
           }
         }
       }

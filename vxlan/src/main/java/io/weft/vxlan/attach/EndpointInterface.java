@@ -44,7 +44,7 @@ public final class EndpointInterface {
    * @return false if the interface is missing or down, so that the update must be repeated
    */
   static boolean update(Kernel host, String netns, MacAddress mac, int mtu, boolean mayRaise) {
-try (Kernel inside = host.enter(netns)) {
+    try (Kernel inside = host.enter(netns)) {
       LinkState link = find(inside, mac).orElse(null);
       if (link == null) {
         return false;
@@ -108,7 +108,9 @@ try (Kernel inside = host.enter(netns)) {
 
   /** Adds what LAN discovery needs, except in the host's namespace, which has a LAN of its own. */
   static void enableDiscovery(Kernel host, String netns, Kernel inside, LinkState link) {
-if (host.namespaceId(netns).equals(host.namespaceId(Kernel.OWN_NAMESPACE))) { return; }
+    if (host.namespaceId(netns).equals(host.namespaceId(Kernel.OWN_NAMESPACE))) {
+      return;
+    }
     if (!hasLanInterface(inside)) {
       for (IpPrefix destination : DISCOVERY_ROUTES) {
         inside.change(

@@ -1,116 +1,148 @@
 package io.weft.vxlan.attach;
 
-import io.weft.vxlan.driver.Manager;
+import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.desired.DesiredNetwork;
+import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.driver.ApplyFailure;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.driver.Manager;
+import io.weft.vxlan.driver.Managers;
+import io.weft.vxlan.driver.Scope;
+import io.weft.vxlan.kernel.Kernel;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import java.util.List;
-import io.weft.vxlan.collect.PersistentMap;
-import org.slf4j.LoggerFactory;
-import io.weft.vxlan.desired.DesiredNetwork;
-import io.weft.vxlan.driver.Managers;
-import io.weft.vxlan.driver.ApplyReport;
-import io.weft.vxlan.desired.DesiredState;
-import io.weft.vxlan.driver.ApplyFailure;
-import io.weft.vxlan.driver.Scope;
 import org.slf4j.Logger;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import io.weft.vxlan.kernel.Kernel;
+import org.slf4j.LoggerFactory;
+
 /**
- * Gives running endpoints their network's MTU, and what LAN discovery needs. It enters a namespace only after a change,
- * and only in drift checks, which an attach does not wait for.
+ * Gives running endpoints their network's MTU, and what LAN discovery needs. It enters a namespace
+ * only after a change, and only in drift checks, which an attach does not wait for.
  */
 public final class EndpointMtus implements Manager {
-public static final String NAME = "endpoint-mtu";
+  public static final String NAME = "endpoint-mtu";
 
-private static final Logger LOG = LoggerFactory.getLogger(EndpointMtus.class);
-private static final int UPDATES_PER_PASS = 64;
+  private static final Logger LOG = LoggerFactory.getLogger(EndpointMtus.class);
+  private static final int UPDATES_PER_PASS = 64;
 
-private record Target(int mtu, boolean mayRaise) {}
+  private record Target(int mtu, boolean mayRaise) {}
 
-private record Network(Target target, PersistentMap<String, FilterNetwork.Port> ports) {}
+  private record Network(Target target, PersistentMap<String, FilterNetwork.Port> ports) {}
 
-private record Update(FilterNetwork.Port port, Target target, int failures) {}
+  private record Update(FilterNetwork.Port port, Target target, int failures) {}
 
-private final Kernel host;
-private final LinkedHashMap<String, Update> queue = new LinkedHashMap<>();
+  private final Kernel host;
+  private final LinkedHashMap<String, Update> queue = new LinkedHashMap<>();
 
-/** Out of prompt retries, and left to the resync. */
-private final Map<String, Update> failed = new TreeMap<>();
+  /** Out of prompt retries, and left to the resync. */
+  private final Map<String, Update> failed = new TreeMap<>();
 
-private final Map<String, Integer> applied = new TreeMap<>();
-private Map<Integer, Network> networks = new TreeMap<>();
+  private final Map<String, Integer> applied = new TreeMap<>();
+  private Map<Integer, Network> networks = new TreeMap<>();
 
-public EndpointMtus(Kernel host) { this.host = host; }
+  public EndpointMtus(Kernel host) {
+    this.host = host;
+  }
 
-@Override
-public String name() { return NAME; }
+  @Override
+  public String name() {
+    return NAME;
+  }
 
-@Override
-public boolean critical() { return false; }
+  @Override
+  public boolean critical() {
+    return false;
+  }
 
-@Override
-public boolean needsPolling() { return !queue.isEmpty(); }
+  @Override
+  public boolean needsPolling() {
+    return !queue.isEmpty();
+  }
 
-@Override
-public ApplyReport apply(DesiredState desired, Scope scope) {
-track(desired);
-if (scope == Scope.RESYNC) { queue.putAll(failed); }
-int updates = scope == Scope.CHANGES ? 0 : Math.min(queue.size(), UPDATES_PER_PASS);
-for (int i = 0; i < updates; i++) {
-var next = queue.pollFirstEntry();
-attempt(next.getKey(), next.getValue());
-}
-// An MTU that stays too low loses no packets.
-List<String> stale = failed.entrySet().stream()
-.filter(e -> applied.getOrDefault(e.getKey(), Integer.MAX_VALUE) > e.getValue().target.mtu).map(Map.Entry::getKey).toList();
-return stale.isEmpty() ? ApplyReport.UNCHANGED : ApplyReport.UNCHANGED.and(List.of(new ApplyFailure(null, stale.size() + " endpoints, such as " + stale.getFirst())));
-}
+  @Override
+  public ApplyReport apply(DesiredState desired, Scope scope) {
+    track(desired);
+    if (scope == Scope.RESYNC) {
+      queue.putAll(failed);
+    }
+    int updates = scope == Scope.CHANGES ? 0 : Math.min(queue.size(), UPDATES_PER_PASS);
+    for (int i = 0; i < updates; i++) {
+      var next = queue.pollFirstEntry();
+      attempt(next.getKey(), next.getValue());
+    }
+    // An MTU that stays too low loses no packets.
+    List<String> stale =
+        failed.entrySet().stream()
+            .filter(
+                e -> applied.getOrDefault(e.getKey(), Integer.MAX_VALUE) > e.getValue().target.mtu)
+            .map(Map.Entry::getKey)
+            .toList();
+    return stale.isEmpty()
+        ? ApplyReport.UNCHANGED
+        : ApplyReport.UNCHANGED.and(
+            List.of(
+                new ApplyFailure(null, stale.size() + " endpoints, such as " + stale.getFirst())));
+  }
 
-private void track(DesiredState desired) {
-Map<Integer, PersistentMap<String, FilterNetwork.Port>> byVni = new TreeMap<>();
-desired.policy().networks().forEach(network -> byVni.put(network.vni(), network.ports()));
-Map<Integer, Network> gone = networks;
-networks = new TreeMap<>();
-for (DesiredNetwork network : desired.networks()) {
-Network old = gone.remove(network.vni());
-// Right after a restart, the plan may lack the peer that keeps the MTU low.
-boolean mayRaise = desired.settled().byDefault() || (old != null && (old.target.mayRaise || old.target.mtu != network.mtu()));
-Target target = new Target(network.mtu(), mayRaise);
-var ports = byVni.getOrDefault(network.vni(), PersistentMap.empty());
-networks.put(network.vni(), new Network(target, ports));
-if (old != null) {
-ports.diff(old.ports, (id, before, port) -> {
-if (before == null || port == null || !before.netns().equals(port.netns())) { schedule(id, port, target); }
-});
-}
-if (old == null || !old.target.equals(target)) { ports.forEach((id, port) -> schedule(id, port, target)); }
-}
-gone.values().forEach(old -> old.ports.keySet().forEach(id -> schedule(id, null, old.target)));
-}
+  private void track(DesiredState desired) {
+    Map<Integer, PersistentMap<String, FilterNetwork.Port>> byVni = new TreeMap<>();
+    desired.policy().networks().forEach(network -> byVni.put(network.vni(), network.ports()));
+    Map<Integer, Network> gone = networks;
+    networks = new TreeMap<>();
+    for (DesiredNetwork network : desired.networks()) {
+      Network old = gone.remove(network.vni());
+      // Right after a restart, the plan may lack the peer that keeps the MTU low.
+      boolean mayRaise =
+          desired.settled().byDefault()
+              || (old != null && (old.target.mayRaise || old.target.mtu != network.mtu()));
+      Target target = new Target(network.mtu(), mayRaise);
+      var ports = byVni.getOrDefault(network.vni(), PersistentMap.empty());
+      networks.put(network.vni(), new Network(target, ports));
+      if (old != null) {
+        ports.diff(
+            old.ports,
+            (id, before, port) -> {
+              if (before == null || port == null || !before.netns().equals(port.netns())) {
+                schedule(id, port, target);
+              }
+            });
+      }
+      if (old == null || !old.target.equals(target)) {
+        ports.forEach((id, port) -> schedule(id, port, target));
+      }
+    }
+    gone.values().forEach(old -> old.ports.keySet().forEach(id -> schedule(id, null, old.target)));
+  }
 
-private void schedule(String id, FilterNetwork.@Nullable Port port, Target target) {
-failed.remove(id);
-if (port == null || port.netns().isEmpty()) {
-queue.remove(id);
-applied.remove(id);
-} else {
-queue.put(id, new Update(port, target, 0));
-}
-}
+  private void schedule(String id, FilterNetwork.@Nullable Port port, Target target) {
+    failed.remove(id);
+    if (port == null || port.netns().isEmpty()) {
+      queue.remove(id);
+      applied.remove(id);
+    } else {
+      queue.put(id, new Update(port, target, 0));
+    }
+  }
 
-private void attempt(String id, Update update) {
-try {
-if (EndpointInterface.update(host, update.port.netns(), update.port.port().mac(), update.target.mtu, update.target.mayRaise)) {
-applied.put(id, update.target.mtu);
-failed.remove(id);
-return;
-}
-} catch (RuntimeException e) {
-LOG.debug("event=endpoint-update-failed endpoint={} cause=\"{}\"", id, e.getMessage());
-}
-Update retry = new Update(update.port, update.target, update.failures + 1);
-(retry.failures < Managers.PROMPT_RETRIES ? queue : failed).put(id, retry);
-}
+  private void attempt(String id, Update update) {
+    try {
+      if (EndpointInterface.update(
+          host,
+          update.port.netns(),
+          update.port.port().mac(),
+          update.target.mtu,
+          update.target.mayRaise)) {
+        applied.put(id, update.target.mtu);
+        failed.remove(id);
+        return;
+      }
+    } catch (RuntimeException e) {
+      LOG.debug("event=endpoint-update-failed endpoint={} cause=\"{}\"", id, e.getMessage());
+    }
+    Update retry = new Update(update.port, update.target, update.failures + 1);
+    (retry.failures < Managers.PROMPT_RETRIES ? queue : failed).put(id, retry);
+  }
 }

@@ -31,7 +31,8 @@ public record DesiredState(
     DesiredPolicy policy,
     boolean formerKeys,
     DesiredForwarding forwarding,
-    Optional<List<ServiceNetwork>> services, PersistentMap<String, PublishedEndpoint> published) {
+    Optional<List<ServiceNetwork>> services,
+    PersistentMap<String, PublishedEndpoint> published) {
   /** One that has no policy, and lets former keys serve. */
   public DesiredState(
       InetAddress localVtep,
@@ -46,7 +47,8 @@ public record DesiredState(
         DesiredPolicy.NONE,
         true,
         DesiredForwarding.NONE,
-        Optional.of(List.of()), PersistentMap.empty());
+        Optional.of(List.of()),
+        PersistentMap.empty());
   }
 
   /** One that is complete. */
@@ -73,7 +75,15 @@ public record DesiredState(
     return hosts.equals(settled)
         ? this
         : new DesiredState(
-            localVtep, networks, tunnels, hosts, policy, formerKeys, forwarding, services, published);
+            localVtep,
+            networks,
+            tunnels,
+            hosts,
+            policy,
+            formerKeys,
+            forwarding,
+            services,
+            published);
   }
 
   public DesiredState withServices(Optional<List<ServiceNetwork>> next) {
@@ -82,10 +92,11 @@ public record DesiredState(
   }
 
   public DesiredState withPublished(PersistentMap<String, PublishedEndpoint> next) {
-return new DesiredState(localVtep, networks, tunnels, settled, policy, formerKeys, forwarding, services, next);
-}
+    return new DesiredState(
+        localVtep, networks, tunnels, settled, policy, formerKeys, forwarding, services, next);
+  }
 
-public DesiredState withNetworks(List<DesiredNetwork> next) {
+  public DesiredState withNetworks(List<DesiredNetwork> next) {
     return new DesiredState(
         localVtep, next, tunnels, settled, policy, formerKeys, forwarding, services, published);
   }

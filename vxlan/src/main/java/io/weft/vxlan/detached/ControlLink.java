@@ -131,7 +131,8 @@ final class ControlLink implements AutoCloseable {
         DesiredPolicy.NONE,
         in.readBoolean(),
         readForwarding(),
-        Optional.empty(), PersistentMap.empty());
+        Optional.empty(),
+        PersistentMap.empty());
   }
 
   void writeHandover(HandoverState state) throws IOException {

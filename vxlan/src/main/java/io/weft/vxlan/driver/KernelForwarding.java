@@ -1,7 +1,5 @@
 package io.weft.vxlan.driver;
 
-import io.weft.vxlan.kernel.LinuxKernel;
-import io.weft.vxlan.kernel.Kernel;
 import io.weft.linux.ffi.LibcException;
 import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.netns.NetworkNamespace;
@@ -10,7 +8,9 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.TunnelPath;
 import io.weft.vxlan.hold.KernelHold;
+import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelException;
+import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.path.KernelPaths;
 import io.weft.vxlan.path.RawEspPort;
 import io.weft.vxlan.relay.SidebandMessage;
@@ -58,7 +58,8 @@ final class KernelForwarding implements AutoCloseable {
 
   private static KernelPaths newPaths(
       Kernel kernel, DataPlaneConfig config, Consumer<SidebandMessage> agent) {
-    return new KernelPaths(kernel,
+    return new KernelPaths(
+        kernel,
         new InetSocketAddress(config.local(), config.espUdpPort()),
         config.vxlanPort(),
         agent);

@@ -29,6 +29,7 @@ final class Setting {
         desired.policy(),
         desired.formerKeys(),
         desired.forwarding(),
-        desired.services(), desired.published());
+        desired.services(),
+        desired.published());
   }
 }

@@ -160,10 +160,12 @@ public final class CachedKernel implements Kernel {
   }
 
   @Override
-  public List<NeighbourTable> neighbourTables() { return kernel.neighbourTables(); }
+  public List<NeighbourTable> neighbourTables() {
+    return kernel.neighbourTables();
+  }
 
-@Override
-public OptionalLong namespaceId(String path) {
+  @Override
+  public OptionalLong namespaceId(String path) {
     return kernel.namespaceId(path);
   }
 

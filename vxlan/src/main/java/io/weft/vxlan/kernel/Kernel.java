@@ -58,9 +58,9 @@ public interface Kernel extends AutoCloseable {
   Map<InetAddress, MacAddress> neighbours(LinkState link);
 
   /** The ARP and NDP tables, which all namespaces share. */
-List<NeighbourTable> neighbourTables();
+  List<NeighbourTable> neighbourTables();
 
-/** Empty if the device or the kernel lacks the setting. */
+  /** Empty if the device or the kernel lacks the setting. */
   OptionalInt sysctl(Sysctl sysctl);
 
   /** Identifies the network namespace at a path; empty if there is none. */

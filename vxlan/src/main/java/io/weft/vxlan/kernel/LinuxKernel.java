@@ -42,7 +42,7 @@ public final class LinuxKernel implements Kernel {
   private final LinuxConntrack conntrack;
 
   private LinuxKernel(boolean watching) {
-socket = attempt("open a netlink socket", () -> NetlinkSocket.open(Netlink.PROTOCOL_ROUTE));
+    socket = attempt("open a netlink socket", () -> NetlinkSocket.open(Netlink.PROTOCOL_ROUTE));
     conntrack = new LinuxConntrack(socket::runInNamespace);
     nftables = new LinuxNftables(socket::runInNamespace, watching);
   }
@@ -213,10 +213,12 @@ socket = attempt("open a netlink socket", () -> NetlinkSocket.open(Netlink.PROTO
   }
 
   @Override
-  public List<NeighbourTable> neighbourTables() { return NeighbourTable.read(); }
+  public List<NeighbourTable> neighbourTables() {
+    return NeighbourTable.read();
+  }
 
-@Override
-public OptionalLong namespaceId(String path) {
+  @Override
+  public OptionalLong namespaceId(String path) {
     try {
       return OptionalLong.of((Long) Files.getAttribute(Path.of(path), "unix:ino"));
     } catch (IOException | InvalidPathException _) {

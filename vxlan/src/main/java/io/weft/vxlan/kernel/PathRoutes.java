@@ -21,12 +21,12 @@ public final class PathRoutes {
   private static final int LOOPBACK_INDEX = 1;
 
   private final Kernel kernel;
-private final IpPrefix anywhere;
+  private final IpPrefix anywhere;
   private final int vxlanPort;
   private boolean clean;
 
   public PathRoutes(Kernel kernel, InetAddress local, int vxlanPort) {
-this.kernel = kernel;
+    this.kernel = kernel;
     anywhere = Route.anywhere(local instanceof Inet6Address);
     this.vxlanPort = vxlanPort;
   }
@@ -38,19 +38,20 @@ this.kernel = kernel;
       return;
     }
     clean = false;
-    
-      RouteReconciler routes = new RouteReconciler();
-      if (!none) {
-        kernel
-            .links().stream().filter(link -> link.index() == device).findFirst().map(LinkState::name)
-            .map(name -> new Route(anywhere, null, name, PRIORITY).in(TABLE, Route.PROTECTED))
-            .ifPresent(routes::add);
-        peers.forEach(
-            peer ->
-                routes.add(RoutingRule.udp(PRIORITY, TABLE, IpPrefix.host(peer), 0, vxlanPort)));
-      }
-      routes.apply(kernel, TABLE);
-clean = none;
+
+    RouteReconciler routes = new RouteReconciler();
+    if (!none) {
+      kernel.links().stream()
+          .filter(link -> link.index() == device)
+          .findFirst()
+          .map(LinkState::name)
+          .map(name -> new Route(anywhere, null, name, PRIORITY).in(TABLE, Route.PROTECTED))
+          .ifPresent(routes::add);
+      peers.forEach(
+          peer -> routes.add(RoutingRule.udp(PRIORITY, TABLE, IpPrefix.host(peer), 0, vxlanPort)));
+    }
+    routes.apply(kernel, TABLE);
+    clean = none;
   }
 
   public void remove() {

@@ -9,10 +9,12 @@ import java.util.OptionalInt;
 
 /** A per-interface setting; the device may be {@code all} or {@code default}. */
 public record Sysctl(boolean ipv6, String device, String name) {
-private static final String THRESHOLD = "gc_thresh";
+  private static final String THRESHOLD = "gc_thresh";
 
-/** Threshold 1, 2 or 3 of a {@link NeighbourTable}. */
-public static Sysctl neighbourThreshold(boolean ipv6, int number) { return new Sysctl(ipv6, "default", THRESHOLD + number); }
+  /** Threshold 1, 2 or 3 of a {@link NeighbourTable}. */
+  public static Sysctl neighbourThreshold(boolean ipv6, int number) {
+    return new Sysctl(ipv6, "default", THRESHOLD + number);
+  }
 
   /** Reads it in the calling thread's network namespace; empty if it does not exist. */
   public OptionalInt read() {
@@ -40,6 +42,6 @@ public static Sysctl neighbourThreshold(boolean ipv6, int number) { return new S
 
   private Path path() {
     String group = name.startsWith(THRESHOLD) ? "neigh" : "conf";
-return Path.of("/proc/sys/net", ipv6 ? "ipv6" : "ipv4", group, device, name);
+    return Path.of("/proc/sys/net", ipv6 ? "ipv6" : "ipv4", group, device, name);
   }
 }

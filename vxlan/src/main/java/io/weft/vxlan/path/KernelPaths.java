@@ -1,12 +1,12 @@
 package io.weft.vxlan.path;
 
-import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.desired.DesiredForwarding;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.RelayEntry;
 import io.weft.vxlan.desired.TunnelPath;
 import io.weft.vxlan.desired.TunnelPath.Hop;
+import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.PathRoutes;
 import io.weft.vxlan.relay.RelayTable;
 import io.weft.vxlan.relay.SidebandMessage;

@@ -42,7 +42,9 @@ final class ModelConntrack implements Conntrack {
     }
   }
 
-/** The model has only the tuples, which such a copy keeps. */
-@Override
-public void copyWithoutNat(Stream<ConntrackEntry> entries, int zone) { copy(entries.toList(), zone); }
+  /** The model has only the tuples, which such a copy keeps. */
+  @Override
+  public void copyWithoutNat(Stream<ConntrackEntry> entries, int zone) {
+    copy(entries.toList(), zone);
+  }
 }

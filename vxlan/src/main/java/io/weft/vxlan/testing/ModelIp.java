@@ -21,7 +21,8 @@ final class ModelIp {
   final Set<InterfaceAddress> addresses = new LinkedHashSet<>();
   final Map<Object, Route> routes = new LinkedHashMap<>();
   final Set<RoutingRule> rules = new LinkedHashSet<>();
-  private final Map<Sysctl, Integer> sysctls = new LinkedHashMap<>(Map.of(Sysctl.neighbourThreshold(false, 3), 1024));
+  private final Map<Sysctl, Integer> sysctls =
+      new LinkedHashMap<>(Map.of(Sysctl.neighbourThreshold(false, 3), 1024));
 
   int get(Sysctl sysctl) {
     return sysctls.getOrDefault(sysctl, ON_BY_DEFAULT.contains(sysctl.name()) ? 1 : 0);

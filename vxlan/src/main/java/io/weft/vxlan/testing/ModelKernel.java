@@ -1,7 +1,5 @@
 package io.weft.vxlan.testing;
 
-import java.util.function.Consumer;
-import io.weft.vxlan.kernel.NeighbourTable;
 import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.ip.MacAddress;
 import io.weft.vxlan.collect.PersistentMap;
@@ -20,6 +18,7 @@ import io.weft.vxlan.kernel.KernelSnapshot;
 import io.weft.vxlan.kernel.KernelState;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.Neighbour;
+import io.weft.vxlan.kernel.NeighbourTable;
 import io.weft.vxlan.kernel.PortSettings;
 import io.weft.vxlan.kernel.Route;
 import io.weft.vxlan.kernel.RoutingRule;
@@ -34,6 +33,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +55,7 @@ public final class ModelKernel implements Kernel {
   private final Map<String, Integer> paths = new TreeMap<>();
   private final Map<Integer, ModelKernel> namespaces = new TreeMap<>();
   private final ModelNftables nftables = new ModelNftables();
-private Consumer<KernelChange> observer = _ -> {};
+  private Consumer<KernelChange> observer = _ -> {};
   private final Conntrack conntrack = new ModelConntrack();
   private int lastIndex = 1;
 
@@ -136,15 +136,18 @@ private Consumer<KernelChange> observer = _ -> {};
 
   @Override
   public OptionalInt sysctl(Sysctl sysctl) {
-    boolean exists = List.of("all", "default").contains(sysctl.device()) || links.containsKey(sysctl.device());
+    boolean exists =
+        List.of("all", "default").contains(sysctl.device()) || links.containsKey(sysctl.device());
     return exists ? OptionalInt.of(ip.get(sysctl)) : OptionalInt.empty();
   }
 
   @Override
-  public List<NeighbourTable> neighbourTables() { return List.of(new NeighbourTable(false, ip.get(Sysctl.neighbourThreshold(false, 3)), 0)); }
+  public List<NeighbourTable> neighbourTables() {
+    return List.of(new NeighbourTable(false, ip.get(Sysctl.neighbourThreshold(false, 3)), 0));
+  }
 
-@Override
-public OptionalLong namespaceId(String path) {
+  @Override
+  public OptionalLong namespaceId(String path) {
     Integer fd = paths.get(path);
     return fd == null ? OptionalLong.empty() : OptionalLong.of(fd);
   }
@@ -160,7 +163,7 @@ public OptionalLong namespaceId(String path) {
     for (KernelChange change : changes) {
       try {
         applyOne(change);
-observer.accept(change);
+        observer.accept(change);
       } catch (KernelException refused) {
         failures.add(new ChangeFailure(change, refused));
       }
@@ -187,14 +190,18 @@ observer.accept(change);
   public void close() {}
 
   /** Runs a task, and returns the changes that it applied to this namespace. */
-public List<KernelChange> changesDuring(Runnable task) {
-List<KernelChange> changes = new ArrayList<>();
-observer = changes::add;
-try { task.run(); } finally { observer = _ -> {}; }
-return changes;
-}
+  public List<KernelChange> changesDuring(Runnable task) {
+    List<KernelChange> changes = new ArrayList<>();
+    observer = changes::add;
+    try {
+      task.run();
+    } finally {
+      observer = _ -> {};
+    }
+    return changes;
+  }
 
-private void applyOne(KernelChange change) {
+  private void applyOne(KernelChange change) {
     String device = change.device();
     switch (change) {
       case KernelChange.CreateBridge c ->

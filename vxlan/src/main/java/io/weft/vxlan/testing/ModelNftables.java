@@ -1,6 +1,5 @@
 package io.weft.vxlan.testing;
 
-import io.weft.linux.nftables.TableState;
 import io.weft.linux.ffi.Errno;
 import io.weft.linux.ffi.LibcException;
 import io.weft.linux.nftables.NamedSet;
@@ -10,6 +9,7 @@ import io.weft.linux.nftables.SetElement;
 import io.weft.linux.nftables.Table;
 import io.weft.linux.nftables.TableEditor;
 import io.weft.linux.nftables.TableListing;
+import io.weft.linux.nftables.TableState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -94,12 +94,16 @@ public final class ModelNftables implements Nftables {
 
   @Override
   public TableState state(Table table) {
-List<String> labels = list(table).stream().flatMap(found -> found.chains().values().stream()).flatMap(chain -> chain.labels().stream()).toList();
-return labels.isEmpty() ? TableState.NONE : new TableState(labels.toString(), labels);
-}
+    List<String> labels =
+        list(table).stream()
+            .flatMap(found -> found.chains().values().stream())
+            .flatMap(chain -> chain.labels().stream())
+            .toList();
+    return labels.isEmpty() ? TableState.NONE : new TableState(labels.toString(), labels);
+  }
 
-@Override
-public Set<SetElement> elements(Table table, Predicate<String> sets) {
+  @Override
+  public Set<SetElement> elements(Table table, Predicate<String> sets) {
     return Optional.ofNullable(tables.get(table)).stream()
         .flatMap(stored -> stored.sets.entrySet().stream())
         .filter(set -> sets.test(set.getKey()))
@@ -113,9 +117,11 @@ public Set<SetElement> elements(Table table, Predicate<String> sets) {
   }
 
   @Override
-public void forget(Table table) { drift.remove(table); }
+  public void forget(Table table) {
+    drift.remove(table);
+  }
 
-/** An edit of a missing object is a bug in the caller. */
+  /** An edit of a missing object is a bug in the caller. */
   private static <T> T existing(@Nullable T object) {
     return Objects.requireNonNull(object, "no such nftables object");
   }

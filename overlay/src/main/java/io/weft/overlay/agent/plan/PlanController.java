@@ -181,7 +181,8 @@ public final class PlanController implements Controller {
     DesiredState desired =
         takeover
             .addedTo(policies.addTo(plan, replica.view(), local::netnsOf))
-            .withPublished(local.portMappings()).onDemand(topology.isSparse());
+            .withPublished(local.portMappings())
+            .onDemand(topology.isSparse());
     publish(paths.addedTo(desired), hostsChanged);
     moves.planned(plan.networks());
   }

@@ -1,8 +1,8 @@
 package io.weft.simulator.fleet.model;
 
-import io.weft.hostnet.managers.ManagerChain;
 import io.weft.hostnet.gateway.ForwardingState;
 import io.weft.hostnet.gateway.ModelForwardingState;
+import io.weft.hostnet.managers.ManagerChain;
 import io.weft.hostnet.service.ServiceManager;
 import io.weft.linux.ip.AddressOrder;
 import io.weft.linux.ip.IpPrefix;
@@ -51,7 +51,7 @@ public final class HostKernel {
   static final int ESP_PORT = 7942;
   private static final String ALIAS = "weft endpoint ";
   private static final int GUARDS = 4;
-private static final int PLANS_PER_RESYNC = 16;
+  private static final int PLANS_PER_RESYNC = 16;
 
   /** An endpoint's interfaces. */
   public record Port(String endpointId, int namespace, ModelKernel inside, WireOrder order) {
@@ -78,8 +78,8 @@ private static final int PLANS_PER_RESYNC = 16;
   private final SortedMap<String, Port> ports = new TreeMap<>();
   private int nextNamespace = 1;
   private long version;
-private long plans;
-private boolean resyncing;
+  private long plans;
+  private boolean resyncing;
   private boolean audited = true;
   private boolean filtered;
   private FeatureTables features = new FeatureTables(kernel);
@@ -134,7 +134,13 @@ private boolean resyncing;
     paths.agentStarted();
     features.agentStarted();
     networks = incremental();
-    managers = new ManagerChain(kernel, VXLAN_PORT, 0, uplinks).with(_ -> {}, new Filter(), new Driver(), List.of(new ServiceManager(kernel, () -> true)));
+    managers =
+        new ManagerChain(kernel, VXLAN_PORT, 0, uplinks)
+            .with(
+                _ -> {},
+                new Filter(),
+                new Driver(),
+                List.of(new ServiceManager(kernel, () -> true)));
     XfrmReconciler made = new XfrmReconciler(xfrm, address, VXLAN_PORT, ESP_PORT);
     associations = made;
     if (kernel.links().stream().anyMatch(l -> DeviceNames.vniOfVxlan(l.name()).isPresent())) {
@@ -159,38 +165,46 @@ private boolean resyncing;
   /** Says what failed. */
   List<PlanFailure> apply(DesiredState desired) {
     features.route(desired);
-ApplyReport report = pass(desired, Scope.CHANGES);
-if (audited && report.complete() && ++plans % PLANS_PER_RESYNC == 0) { checkResync(desired); }
-return report.failures().stream().map(f -> new PlanFailure(f.device(), f.text())).toList();
-}
+    ApplyReport report = pass(desired, Scope.CHANGES);
+    if (audited && report.complete() && ++plans % PLANS_PER_RESYNC == 0) {
+      checkResync(desired);
+    }
+    return report.failures().stream().map(f -> new PlanFailure(f.device(), f.text())).toList();
+  }
 
-private ApplyReport pass(DesiredState desired, Scope scope) {
-ApplyReport report = managers.apply(desired, scope);
-managers.degraded().forEach((name, cause) -> watch.broken("INV-NET-3", name + ": " + cause));
-return report;
-}
+  private ApplyReport pass(DesiredState desired, Scope scope) {
+    ApplyReport report = managers.apply(desired, scope);
+    managers.degraded().forEach((name, cause) -> watch.broken("INV-NET-3", name + ": " + cause));
+    return report;
+  }
 
-/** INV-NET-3: after the drift check that follows a plan, a resync has nothing to repair. */
-private void checkResync(DesiredState desired) {
-resyncing = true;
-List<Object> found = new ArrayList<>(pass(desired, Scope.DRIFT).damage());
-long generation = kernel.nftables().generation();
-found.addAll(kernel.changesDuring(() -> found.addAll(pass(desired, Scope.RESYNC).failures())));
-if (kernel.nftables().generation() != generation) { found.add("an nftables table that differs"); }
-resyncing = false;
-version++;
-if (!found.isEmpty()) { watch.broken("INV-NET-3", "a resync found " + found); }
-}
+  /** INV-NET-3: after the drift check that follows a plan, a resync has nothing to repair. */
+  private void checkResync(DesiredState desired) {
+    resyncing = true;
+    List<Object> found = new ArrayList<>(pass(desired, Scope.DRIFT).damage());
+    long generation = kernel.nftables().generation();
+    found.addAll(kernel.changesDuring(() -> found.addAll(pass(desired, Scope.RESYNC).failures())));
+    if (kernel.nftables().generation() != generation) {
+      found.add("an nftables table that differs");
+    }
+    resyncing = false;
+    version++;
+    if (!found.isEmpty()) {
+      watch.broken("INV-NET-3", "a resync found " + found);
+    }
+  }
 
-private final class Filter implements Manager {
-@Override
-public String name() { return "policy"; }
+  private final class Filter implements Manager {
+    @Override
+    public String name() {
+      return "policy";
+    }
 
-@Override
-public ApplyReport apply(DesiredState desired, Scope scope) {
-return filtered ? features.filter().apply(desired) : ApplyReport.UNCHANGED;
-}
-}
+    @Override
+    public ApplyReport apply(DesiredState desired, Scope scope) {
+      return filtered ? features.filter().apply(desired) : ApplyReport.UNCHANGED;
+    }
+  }
 
   private final class Driver implements Manager {
     @Override
@@ -200,8 +214,11 @@ return filtered ? features.filter().apply(desired) : ApplyReport.UNCHANGED;
 
     @Override
     public ApplyReport apply(DesiredState desired, Scope scope) {
-      // Keys and paths advance only with plans, so that auditing a host does not change its tunnels.
-return resyncing ? ApplyReport.of(networks.reconcile(desired)) : ApplyReport.UNCHANGED.and(reconcile(desired));
+      // Keys and paths advance only with plans, so that auditing a host does not change its
+      // tunnels.
+      return resyncing
+          ? ApplyReport.of(networks.reconcile(desired))
+          : ApplyReport.UNCHANGED.and(reconcile(desired));
     }
   }
 

@@ -1,12 +1,12 @@
 package io.weft.simulator.fleet.run;
 
-import org.junit.jupiter.api.Test;
-import io.weft.linux.nftables.TableReconciler;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.nftables.TableReconciler;
 import io.weft.testing.Mutant;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -78,9 +78,12 @@ final class FeatureMutantsTest {
         .isPositive();
   }
 
-@Test
-void aResyncThatRewritesAnIntactTableIsCaught() throws Exception {
-Mutant mutant = Mutant.of("no table matches its dump", new Mutant.DoesNothing(TableReconciler.class.getName(), "isInstalled"));
-theInvariantAloneCatchesIt(mutant, "INV-NET-3", "route-failover");
-}
+  @Test
+  void aResyncThatRewritesAnIntactTableIsCaught() throws Exception {
+    Mutant mutant =
+        Mutant.of(
+            "no table matches its dump",
+            new Mutant.DoesNothing(TableReconciler.class.getName(), "isInstalled"));
+    theInvariantAloneCatchesIt(mutant, "INV-NET-3", "route-failover");
+  }
 }
