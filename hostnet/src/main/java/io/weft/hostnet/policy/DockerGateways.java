@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -48,6 +49,7 @@ final class DockerGateways implements AutoCloseable {
   private @Nullable NetlinkNews notifications;
   private boolean stale = true;
   private volatile Map<String, String> ports = Map.of();
+  private volatile List<String> unpinned = List.of();
   private DesiredPolicy planned = DesiredPolicy.NONE;
   private List<SetElement> elements = List.of();
 
@@ -60,9 +62,10 @@ final class DockerGateways implements AutoCloseable {
     LinkState bridge = layout.stateful() ? host.link(BRIDGE).orElse(null) : null;
     if (bridge == null) {
       close();
+      unpinned = List.of();
       return List.of();
     }
-    if (refresh() || !localPart(desired).equals(localPart(planned))) {
+    if (refresh() || !unpinned.isEmpty() || !localPart(desired).equals(localPart(planned))) {
       elements = classify(desired, bridge.index());
     }
     planned = desired;
@@ -74,6 +77,17 @@ final class DockerGateways implements AutoCloseable {
    */
   String portOf(String device) {
     return ports.getOrDefault(device, device);
+  }
+
+  /** Thread-safe. */
+  Optional<KernelSupport.Weakness> weakness() {
+    return unpinned.stream()
+        .findFirst()
+        .map(
+            cause ->
+                new KernelSupport.Weakness(
+                    "source addresses are not checked on " + BRIDGE + " port " + cause,
+                    "give the agent access to Docker's network namespaces"));
   }
 
   private static List<Object> localPart(DesiredPolicy policy) {
@@ -134,6 +148,7 @@ final class DockerGateways implements AutoCloseable {
         unplanned.put(link.name(), link.namespace());
       }
     }
+    List<String> failures = new ArrayList<>();
     List<SetElement> found = new ArrayList<>();
     for (FilterNetwork network : desired.networks()) {
       for (FilterNetwork.Port port : network.ports().values()) {
@@ -145,7 +160,9 @@ final class DockerGateways implements AutoCloseable {
           if (!network.selecting(port, PolicyDirection.INGRESS).isEmpty()) {
             found.add(SetElement.of(SetNames.ISOLATED_GATEWAYS, SetElement.device(gateway)));
           }
-          sources.pin(gateway, peers.getOrDefault(gateway, 0), port.netns());
+          sources
+              .pin(gateway, peers.getOrDefault(gateway, 0), port.netns())
+              .ifPresent(failures::add);
           owners.put(gateway, port.port().deviceName());
         }
       }
@@ -156,6 +173,7 @@ final class DockerGateways implements AutoCloseable {
         .forEach(device -> found.add(SetElement.of(SetNames.GATEWAYS, SetElement.device(device))));
     found.addAll(sources.retain(peers.keySet()));
     ports = owners;
+    unpinned = failures;
     return found;
   }
 

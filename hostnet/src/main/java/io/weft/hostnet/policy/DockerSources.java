@@ -17,18 +17,16 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Source checks on Docker's gateway bridge. Docker does not report a container's addresses there,
  * so a port is pinned to those that its peer has when first seen up. Pins outlive the agent.
  */
 final class DockerSources {
-  private static final Logger LOG = LoggerFactory.getLogger(DockerSources.class);
   private static final String PREFIX = "docker-";
   private static final NamedSet PINNED = NamedSet.of(PREFIX + "ports", Field.IIFNAME);
   private static final NamedSet MACS =
@@ -73,10 +71,13 @@ final class DockerSources {
     return NamedSet.of(SetNames.family(PREFIX + "ips", ipv6), Field.IIFNAME, address);
   }
 
-  /** Pins a port, unless it is pinned or Docker has not configured its peer yet. */
-  void pin(String device, int peerIndex, String netns) {
+  /**
+   * Pins a port, unless it is pinned or Docker has not configured its peer yet. Returns any
+   * failure.
+   */
+  Optional<String> pin(String device, int peerIndex, String netns) {
     if (byDevice.containsKey(device) || netns.isEmpty()) {
-      return;
+      return Optional.empty();
     }
     try (Kernel inside = host.enter(netns)) {
       for (LinkState peer : inside.links()) {
@@ -91,8 +92,9 @@ final class DockerSources {
         }
       }
     } catch (LibcException | KernelException e) {
-      LOG.debug("event=gateway-not-pinned device={} cause=\"{}\"", device, e.getMessage());
+      return Optional.of(device + ": " + e.getMessage());
     }
+    return Optional.empty();
   }
 
   private static List<SetElement> pins(byte[] device, MacAddress mac, List<InetAddress> addresses) {

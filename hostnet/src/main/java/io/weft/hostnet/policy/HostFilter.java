@@ -13,6 +13,7 @@ import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
@@ -58,6 +59,10 @@ public final class HostFilter implements AutoCloseable {
   /** Whether older rules still decide after these were applied. */
   boolean isStale(DesiredPolicy desired) {
     return refuses(desired) || !elements.contents().of(SetNames.MIGRATING).isEmpty();
+  }
+
+  Optional<KernelSupport.Weakness> weakness() {
+    return gateways.weakness();
   }
 
   String portOf(String device) {

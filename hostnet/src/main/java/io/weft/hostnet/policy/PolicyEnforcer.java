@@ -132,7 +132,7 @@ public final class PolicyEnforcer implements AutoCloseable {
   /** What enforcement cannot guarantee now. Thread-safe. */
   public Optional<KernelSupport.Weakness> weakness() {
     return active
-        ? kernel.weakness()
+        ? kernel.weakness().or(() -> Optional.ofNullable(onHost).flatMap(HostFilter::weakness))
         : Optional.of(
             new KernelSupport.Weakness(
                 "until feature level 2, policy is enforced inside each endpoint, without source checks or flows",

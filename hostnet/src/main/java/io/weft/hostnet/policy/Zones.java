@@ -2,6 +2,7 @@ package io.weft.hostnet.policy;
 
 import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.conntrack.ConntrackEntry;
+import io.weft.linux.ffi.LibcException;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.netlink.NetlinkException;
@@ -91,18 +92,18 @@ final class Zones {
   boolean switchTo(Layout layout, Set<InetAddress> released, BooleanSupplier install) {
     List<Move> moves = moves(layout);
     try {
-      moves.forEach(move -> copy(move, false));
-      holdUntracked(moves);
+      moves.forEach(move -> attempt("move", () -> copy(move, false)));
+      attempt("move", () -> holdUntracked(moves));
       boolean result = install.getAsBoolean();
-      moves.forEach(move -> copy(move, true));
+      moves.forEach(move -> attempt("move", () -> copy(move, true)));
       if (layout.kernel().hostSide() && !released.isEmpty()) {
-        delete(released, layout);
+        attempt("cleanup", () -> delete(released, layout));
       }
       released.clear();
       applied = layout;
       return result;
     } finally {
-      hold.remove();
+      attempt("move", hold::remove);
     }
   }
 
@@ -162,7 +163,6 @@ final class Zones {
     List<InetAddress> own = host.addresses().stream().map(a -> a.prefix().address()).toList();
     List<ConntrackEntry> entries =
         find(
-            "move",
             entry ->
                 entry.zone() == move.from()
                     && entry.destination().port() != 0
@@ -186,20 +186,22 @@ final class Zones {
     host.conntrack()
         .delete(
             find(
-                "cleanup",
                 entry ->
                     zones.contains(entry.zone())
                         && (addresses.contains(entry.source().ip())
                             || addresses.contains(entry.destination().ip()))));
   }
 
-  /** A table that is too large to dump must not hold up policy. */
-  private List<ConntrackEntry> find(String purpose, Predicate<ConntrackEntry> wanted) {
+  private List<ConntrackEntry> find(Predicate<ConntrackEntry> wanted) {
+    return host.conntrack().dump(Conntrack.Filter.ALL).filter(wanted).toList();
+  }
+
+  /** Conntrack, which may be too large to dump, must not hold up policy. */
+  private static void attempt(String purpose, Runnable step) {
     try {
-      return host.conntrack().dump(Conntrack.Filter.ALL).filter(wanted).toList();
-    } catch (NetlinkException e) {
+      step.run();
+    } catch (NetlinkException | LibcException e) {
       LOG.warn("event=conntrack-{}-failed cause=\"{}\"", purpose, e.getMessage());
-      return List.of();
     }
   }
 }

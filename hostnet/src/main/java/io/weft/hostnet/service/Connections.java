@@ -2,14 +2,18 @@ package io.weft.hostnet.service;
 
 import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.conntrack.ConntrackEntry;
+import io.weft.linux.ffi.LibcException;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPort;
+import io.weft.linux.netlink.NetlinkException;
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.desired.ServiceNetwork;
+import io.weft.vxlan.driver.ApplyFailure;
+import io.weft.vxlan.driver.Scope;
 import io.weft.vxlan.kernel.Kernel;
 import java.net.InetAddress;
 import java.util.HashMap;
@@ -41,6 +45,7 @@ final class Connections {
 
   private final Kernel host;
   private List<ServiceNetwork> applied = List.of();
+  private List<ApplyFailure> failures = List.of();
   private Map<IpPort, Set<IpPort>> udpBackends = Map.of();
 
   Connections(Kernel host) {
@@ -52,11 +57,18 @@ final class Connections {
     udpBackends = Map.of();
   }
 
-  void update(List<ServiceNetwork> networks) {
+  /** Returns why some entries remain. A failed dump is costly, so only a resync repeats it. */
+  List<ApplyFailure> update(List<ServiceNetwork> networks, Scope scope) {
+    if (scope == Scope.RESYNC && !failures.isEmpty()) {
+      failures = List.of();
+      applied = List.of();
+      udpBackends = Map.of();
+    }
+    clearDenied(networks);
     clearUdp(networks);
     clearUnanswered(networks);
-    clearDenied(networks);
     applied = networks;
+    return failures;
   }
 
   /** A busy UDP flow never expires, so it would stay with a former backend, or with none. */
@@ -121,6 +133,11 @@ final class Connections {
   }
 
   private void delete(Conntrack.Filter filter, Predicate<ConntrackEntry> stale) {
-    host.conntrack().delete(host.conntrack().dump(filter).filter(stale).toList());
+    try {
+      host.conntrack().delete(host.conntrack().dump(filter).filter(stale).toList());
+    } catch (NetlinkException | LibcException e) {
+      failures =
+          List.of(new ApplyFailure(null, "cannot delete stale connections: " + e.getMessage()));
+    }
   }
 }

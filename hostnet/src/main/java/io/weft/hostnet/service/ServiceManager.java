@@ -4,6 +4,7 @@ import io.weft.vxlan.desired.ConntrackZones;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.ServiceNetwork;
+import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.Manager;
 import io.weft.vxlan.driver.Scope;
@@ -77,14 +78,15 @@ public final class ServiceManager implements Manager {
     if (repaired) {
       connections.tablesRepaired();
     }
+    List<ApplyFailure> failures = List.of();
     if (dirty || repaired) {
       onBridges(networks, bridges::announce);
-      connections.update(networks);
+      failures = connections.update(networks, scope);
     }
     idle = networks.isEmpty();
-    return repaired
-        ? ApplyReport.repaired(List.of("the table weft-services was modified or deleted"))
-        : ApplyReport.UNCHANGED;
+    return ApplyReport.repaired(
+            repaired ? List.of("the table weft-services was modified or deleted") : List.of())
+        .and(failures);
   }
 
   private void requireBrNetfilter(List<ServiceNetwork> networks) {

@@ -95,6 +95,29 @@ class ServiceManagerTest {
     assertThat(kernel.nftables().list(Table.inet("weft-zone-move"))).isEmpty();
   }
 
+  @Test
+  void aFailedCleanupIsReportedUntilAResyncRepeatsIt() {
+    kernel.conntrack().reject(true);
+    apply(plan(B));
+    kernel.conntrack().reject(false);
+    apply(plan(B));
+    assertThat(managers.degraded()).containsOnlyKeys("services");
+    assertThat(zones()).containsExactly(ZONE);
+    managers.apply(plan(B), Scope.RESYNC);
+    assertThat(managers.degraded()).isEmpty();
+    assertThat(zones()).isEmpty();
+  }
+
+  @Test
+  void aFailedZoneMoveDoesNotBlockPolicy() {
+    kernel.change(new KernelChange.PutAddress("wfb7", IpPrefix.parse("10.0.1.1/16")));
+    kernel.nftables().tamper(Table.bridge("weft-policy"), TableEditor::delete);
+    restart();
+    kernel.conntrack().reject(true);
+    filter.apply(plan(A));
+    assertThat(kernel.nftables().list(Table.bridge("weft-policy"))).isPresent();
+  }
+
   private void restart() {
     filter =
         new HostFilter(

@@ -2,16 +2,30 @@ package io.weft.vxlan.testing;
 
 import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.conntrack.ConntrackEntry;
+import io.weft.linux.ffi.Errno;
+import io.weft.linux.netlink.NetlinkException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /** Conntrack in memory. No packet creates an entry; {@link #copy} does. */
-final class ModelConntrack implements Conntrack {
+public final class ModelConntrack implements Conntrack {
   private record Key(int zone, ConntrackEntry.Flow flow) {}
 
   private final Map<Key, ConntrackEntry> table = new LinkedHashMap<>();
+  private boolean rejecting;
+
+  /** Makes changes fail. */
+  public void reject(boolean all) {
+    rejecting = all;
+  }
+
+  private void requireWritable() {
+    if (rejecting) {
+      throw new NetlinkException(Errno.ENOBUFS, "conntrack");
+    }
+  }
 
   @Override
   public Stream<ConntrackEntry> dump(Filter filter) {
@@ -20,11 +34,13 @@ final class ModelConntrack implements Conntrack {
 
   @Override
   public void delete(List<ConntrackEntry> entries) {
+    requireWritable();
     entries.forEach(entry -> table.remove(new Key(entry.zone(), entry.flow())));
   }
 
   @Override
   public void copy(List<ConntrackEntry> entries, int zone) {
+    requireWritable();
     for (ConntrackEntry e : entries) {
       table.put(
           new Key(zone, e.flow()),

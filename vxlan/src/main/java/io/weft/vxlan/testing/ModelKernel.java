@@ -1,6 +1,5 @@
 package io.weft.vxlan.testing;
 
-import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.ip.MacAddress;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DeviceNames;
@@ -56,7 +55,7 @@ public final class ModelKernel implements Kernel {
   private final Map<Integer, ModelKernel> namespaces = new TreeMap<>();
   private final ModelNftables nftables = new ModelNftables();
   private Consumer<KernelChange> observer = _ -> {};
-  private final Conntrack conntrack = new ModelConntrack();
+  private final ModelConntrack conntrack = new ModelConntrack();
   private int lastIndex = 1;
 
   /** The far end of a veth pair. */
@@ -172,7 +171,7 @@ public final class ModelKernel implements Kernel {
   }
 
   @Override
-  public Conntrack conntrack() {
+  public ModelConntrack conntrack() {
     return conntrack;
   }
 

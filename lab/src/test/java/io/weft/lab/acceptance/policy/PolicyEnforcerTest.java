@@ -25,6 +25,8 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,6 +35,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class PolicyEnforcerTest {
   private static final String DB =
@@ -247,6 +250,35 @@ class PolicyEnforcerTest {
       other.sh(forged);
       assertThat(spoofed()).as(forged).isGreaterThan(before);
     }
+  }
+
+  @Test
+  void aPortThatCannotBePinnedIsReportedAndRetried(@TempDir Path directory) throws IOException {
+    joinDockersBridge();
+    rig.store(DB);
+    Path netns = directory.resolve("netns");
+    FilterNetwork n = host.plan(rig.pods).networks().getFirst();
+    FilterNetwork.Port port = n.ports().get(db.record().id());
+    var ports =
+        n.ports()
+            .with(
+                db.record().id(),
+                new FilterNetwork.Port(port.port(), netns.toString(), port.identity()));
+    var plan =
+        new DesiredPolicy(
+            1,
+            List.of(
+                new FilterNetwork(
+                    n.vni(), true, n.policies(), ports, n.addresses(), n.gateway(), n.preserved())),
+            false,
+            false);
+    host.apply(plan, true);
+    host.apply(plan, true); // consumes the first pass's link notifications
+    assertThat(host.enforcer.weakness().orElseThrow().detail()).contains("veth1");
+    Files.createSymbolicLink(netns, db.netns());
+    host.apply(plan, true);
+    assertThat(host.enforcer.weakness()).isEmpty();
+    assertThat(host.sh("nft list set bridge weft-policy docker-ports")).contains("veth1");
   }
 
   private long spoofed() {
