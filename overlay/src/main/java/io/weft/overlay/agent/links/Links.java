@@ -222,7 +222,7 @@ public final class Links {
     boolean allowed =
         peer == null
             ? context.options.seeds().contains(to) || routing.seedAllowed(to)
-            : routing.directAllowed(peer);
+            : routing.mayDial(peer);
     return allowed ? null : CONFINED;
   }
 

@@ -41,6 +41,9 @@ public final class Routing {
   /** Round-trip times change without an event. */
   private static final long CACHE_MILLIS = 30_000;
 
+  /** How long after the first link a neighbour without a region may just lack its labels. */
+  private static final long LABELS_MILLIS = 1_000;
+
   // Edge costs, in milliseconds of round-trip time.
   private static final double HOP_COST = 20;
   private static final double UNMEASURED_COST = 20;
@@ -59,6 +62,7 @@ public final class Routing {
   private long cacheExpiresNanos = Long.MIN_VALUE;
   private long revision;
   private int reportedLevel;
+  private long labelsDueNanos = Long.MAX_VALUE;
 
   public Routing(HostContext context, GossipCore gossip, RegistryReplica replica) {
     this.context = context;
@@ -105,6 +109,18 @@ public final class Routing {
   /** Whether region confinement lets this host contact the peer directly. */
   public boolean directAllowed(NodeId peer) {
     return directAllowed(context.self, peer);
+  }
+
+  /**
+   * Whether to open a link to the peer now. A starting host learns of members before their labels,
+   * and so before it can tell that it is confined.
+   */
+  public boolean mayDial(NodeId peer) {
+    boolean labelsPending =
+        context.now() < labelsDueNanos
+            && !region(context.self).isEmpty()
+            && neighbours.stream().anyMatch(id -> region(id).isEmpty());
+    return !labelsPending && directAllowed(peer);
   }
 
   public boolean directAllowed(NodeId a, NodeId b) {
@@ -182,6 +198,7 @@ public final class Routing {
   /** Records whether this host has a working direct link to the peer. */
   public void setNeighbour(NodeId peer, boolean linked) {
     if (linked ? neighbours.add(peer) : neighbours.remove(peer)) {
+      labelsDueNanos = Math.min(labelsDueNanos, context.inMillis(LABELS_MILLIS));
       changed();
     }
   }
