@@ -20,7 +20,7 @@
   <dependencies>
     <dependency>
       <groupId>io.weft</groupId>
-      <artifactId>weft-runtimes</artifactId>
+      <artifactId>weft-lab</artifactId>
       <version>${project.version}</version>
       <scope>runtime</scope>
     </dependency>
