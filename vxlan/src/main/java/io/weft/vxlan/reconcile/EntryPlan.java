@@ -2,6 +2,8 @@ package io.weft.vxlan.reconcile;
 
 import io.weft.linux.ip.MacAddress;
 import io.weft.vxlan.desired.DesiredNetwork;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.Settled;
 import io.weft.vxlan.kernel.DeviceEntries;
@@ -24,6 +26,7 @@ final class EntryPlan {
   private final boolean learning;
   private final DeviceEntries actual;
   private final Settled settled;
+  private final List<DesiredTunnel> tunnels;
   private final DirtySet unresolved;
   private final List<KernelChange> changes = new ArrayList<>();
   private @Nullable Set<MacAddress> localMacs;
@@ -33,13 +36,14 @@ final class EntryPlan {
       DesiredNetwork network,
       boolean learning,
       DeviceEntries actual,
-      Settled settled,
+      DesiredState desired,
       DirtySet unresolved) {
     this.network = network;
     this.learning = learning;
     this.device = network.vxlanName();
     this.actual = actual;
-    this.settled = settled;
+    this.settled = desired.settled();
+    this.tunnels = desired.tunnels();
     this.unresolved = unresolved;
   }
 
@@ -72,11 +76,28 @@ final class EntryPlan {
 
   private void putFdb(MacAddress mac) {
     for (InetAddress vtep : except(wanted(mac), actual.destinations(mac))) {
-      changes.add(new KernelChange.PutFdb(new FdbEntry(device, mac, vtep)));
+      if (!mac.equals(MacAddress.ZERO)
+          && actual.destinations(mac).stream().anyMatch(from -> isUnconfirmedMove(from, vtep))) {
+        unresolved.macs(device).add(mac);
+      } else {
+        changes.add(new KernelChange.PutFdb(new FdbEntry(device, mac, vtep)));
+      }
     }
     if (network.fdb().containsKey(mac) && !actual.bridgeFdb().getOrDefault(mac, false)) {
       changes.add(new KernelChange.PutBridgeFdb(device, mac));
     }
+  }
+
+  /**
+   * Whether a peer appears at a new address that no key exchange has confirmed. After a restart,
+   * gossip may deliver an older address than the one that the kernel has (INV-NET-4).
+   */
+  private boolean isUnconfirmedMove(InetAddress from, InetAddress to) {
+    return !settled.contains(from)
+        && !settled.contains(to)
+        && tunnels.stream().noneMatch(tunnel -> tunnel.peer().equals(from))
+        && tunnels.stream()
+            .anyMatch(tunnel -> tunnel.peer().equals(to) && tunnel.outbound() == null);
   }
 
   private void removeFdb(MacAddress mac) {

@@ -123,7 +123,7 @@ public final class Reconciler {
           actual,
           changes,
           missing);
-      EntryPlan entries = new EntryPlan(network, learning, kept, desired.settled(), unresolved);
+      EntryPlan entries = new EntryPlan(network, learning, kept, desired, unresolved);
       changes.addAll(whole ? entries.compareAll() : entries.compare(dirty));
     }
     return new ReconcilePlan(changes, missing, conflicts);
