@@ -1,5 +1,9 @@
 import io.weft.gossip.MemberState;
 import io.weft.gossip.core.GossipInput;
+import io.weft.hostnet.policy.KernelSupport;
+import io.weft.hostnet.policy.PolicyEnforcer;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.overlay.dns.Zone;
 import io.weft.overlay.planner.PeerKeys;
 import io.weft.overlay.planner.PlannedPeer;
@@ -9,24 +13,20 @@ import io.weft.overlay.policy.PolicyPlanner;
 import io.weft.overlay.records.*;
 import io.weft.overlay.registry.*;
 import io.weft.overlay.registry.cluster.ClusterCommands;
-import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.overlay.registry.hosts.HostCommands;
 import io.weft.overlay.registry.leases.LeaseCommands;
+import io.weft.overlay.registry.machine.RegistryCodec;
+import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.policies.PolicyCommands;
-import io.weft.overlay.registry.machine.RegistryCodec;
+import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.overlay.registry.state.RegistryCommand;
-import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.driver.Scope;
-import io.weft.linux.ip.IpPrefix;
 import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.VxlanFactory;
-import io.weft.linux.netns.NetworkNamespace;
-import io.weft.hostnet.policy.KernelSupport;
-import io.weft.hostnet.policy.PolicyEnforcer;
 import io.weft.vxlan.reconcile.IncrementalReconciler;
 import io.weft.vxlan.reconcile.Reconciler;
 import java.lang.management.ManagementFactory;
@@ -74,7 +74,7 @@ final class RemoteChange implements AutoCloseable {
     planner =
         new Planner(
             new PlannerInput(
-                id(0), vtep(0), DriverKind.KERNEL, UdpWish.NONE, 1400, registry, peers));
+                id(0), vtep(0), DriverKind.KERNEL, UdpPeers.NONE, 1400, registry, peers));
     EndpointRecord own = endpoint(0, 0);
     new PortWiring(kernel).create("eth0", own.id(), own.mac(), 1400);
     apply();
@@ -90,7 +90,7 @@ final class RemoteChange implements AutoCloseable {
       }
     }
     var keys = HostRecord.HeldKeys.UNKNOWN;
-    var record = new HostRecord(vtep(host), 7942, DriverKind.KERNEL, UdpWish.NONE, 0, "", 0, keys);
+    var record = new HostRecord(vtep(host), 7942, DriverKind.KERNEL, UdpPeers.NONE, 0, "", 0, keys);
     return new PlannedPeer(id(host), MemberState.ALIVE, 1, record, PeerKeys.NONE);
   }
 

@@ -3,7 +3,7 @@ package io.weft.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.chaos.run.Hold;
-import io.weft.chaos.run.RunFolder;
+import io.weft.chaos.run.RunDirectory;
 import io.weft.chaos.run.RunPlan;
 import io.weft.node.cli.WeftMain;
 import java.io.IOException;
@@ -109,7 +109,7 @@ class ChaosCommandTest {
   @Test
   void aCountOfRoundsThatCannotBeLeavesThePlanAlone() throws IOException {
     RunPlan plan = new RunPlan("lab", "names", "kill", 3, 9, 40, 7, Hold.SHORT, 0);
-    RunFolder run = RunFolder.create(dir.resolve("run"), plan);
+    RunDirectory run = RunDirectory.create(dir.resolve("run"), plan);
 
     assertThat(weft("chaos", "run", "--resume=" + run.path(), "--rounds=-1")).isEqualTo(2);
     assertThat(weft("chaos", "matrix", "--dir=" + dir.resolve("all"), "--rounds=2000000"))
@@ -204,8 +204,8 @@ class ChaosCommandTest {
 
   @Test
   void aRunThatWasStuckDoesNotHoldWhenItIsJudgedAgain() throws IOException {
-    RunFolder run =
-        RunFolder.create(
+    RunDirectory run =
+        RunDirectory.create(
             dir.resolve("stuck"), new RunPlan("lab", "names", "kill", 3, 9, 40, 7, Hold.SHORT, 0));
     Files.writeString(
         dir.resolve("stuck/rounds.jsonl"),

@@ -3,17 +3,17 @@ package io.weft.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.weft.chaos.cluster.ClusterSpec;
 import io.weft.chaos.cluster.LabCluster;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.cluster.Outfit;
-import io.weft.chaos.nemesis.Aim;
 import io.weft.chaos.nemesis.Disturbance;
-import io.weft.chaos.nemesis.Insistence;
 import io.weft.chaos.nemesis.Nemeses;
+import io.weft.chaos.nemesis.Retry;
+import io.weft.chaos.nemesis.TargetedNemesis;
 import io.weft.chaos.run.ChaosRun;
 import io.weft.chaos.run.Hold;
 import io.weft.chaos.run.RoundResult;
-import io.weft.chaos.run.RunFolder;
+import io.weft.chaos.run.RunDirectory;
 import io.weft.chaos.run.RunPlan;
 import io.weft.lab.Lab;
 import io.weft.simulator.checker.Verdict;
@@ -49,8 +49,10 @@ final class LabChaosTest {
   @BeforeAll
   static void build() {
     Needs.netns();
-    Outfit clocks = Lab.canHaveClocks() ? Outfit.of(Outfit.Part.CLOCKS) : Outfit.PLAIN;
-    Outfit disks = Needs.hasDisks() ? Outfit.of(Outfit.Part.DISKS) : Outfit.PLAIN;
+    ClusterSpec clocks =
+        Lab.canHaveClocks() ? ClusterSpec.of(ClusterSpec.Part.CLOCKS) : ClusterSpec.PLAIN;
+    ClusterSpec disks =
+        Needs.hasDisks() ? ClusterSpec.of(ClusterSpec.Part.DISKS) : ClusterSpec.PLAIN;
     cluster = LabCluster.up(NAME, HOSTS, clocks.and(disks));
   }
 
@@ -101,7 +103,7 @@ final class LabChaosTest {
   @Test
   void aLossOutlastsAPartitionThatIsLiftedBeforeIt() {
     SplittableRandom random = new SplittableRandom(1);
-    List<Aim> aims = Nemeses.named("loss:one+partition:one").getFirst();
+    List<TargetedNemesis> aims = Nemeses.named("loss:one+partition:one").getFirst();
     Disturbance loss = aims.getFirst().draw(cluster, random);
     Disturbance cut = aims.getLast().draw(cluster, random);
     loss.strike();
@@ -129,14 +131,14 @@ final class LabChaosTest {
     CompletableFuture<Void> crash =
         CompletableFuture.runAsync(
             () -> {
-              Insistence.until(before + " has ended", () -> !Files.exists(program));
+              Retry.until(before + " has ended", () -> !Files.exists(program));
               cluster.kill("host3", bystander);
             });
     RunPlan plan =
         new RunPlan("lab", "names", nemesis, HOSTS, 1, 5, 1, new Hold(holdMillis, holdMillis), 0);
     List<RoundResult> results = new ArrayList<>();
 
-    new ChaosRun(cluster, RunFolder.create(dir.resolve("run"), plan))
+    new ChaosRun(cluster, RunDirectory.create(dir.resolve("run"), plan))
         .run(System.nanoTime() + Long.MAX_VALUE / 2, results::add);
 
     crash.join();

@@ -3,7 +3,7 @@ package io.weft.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.chaos.run.Hold;
-import io.weft.chaos.run.RunFolder;
+import io.weft.chaos.run.RunDirectory;
 import io.weft.chaos.run.RunPlan;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ class LauncherNamespaceTest {
 
   private Path begun(String backend) throws IOException {
     RunPlan plan = new RunPlan(backend, "names", "none", 3, 1, 10, 7, Hold.SHORT, 0);
-    return RunFolder.create(dir.resolve(backend), plan).path();
+    return RunDirectory.create(dir.resolve(backend), plan).path();
   }
 
   @Test

@@ -3,8 +3,8 @@ package io.weft.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.chaos.image.Checkout;
-import io.weft.chaos.nemesis.Insistence;
 import io.weft.chaos.nemesis.Pause;
+import io.weft.chaos.nemesis.Retry;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,7 +88,7 @@ final class LeavesNothingTest {
     assertThat(new ProcessBuilder("bash", "-c", blow).start().waitFor()).isZero();
     int code = run.waitFor();
 
-    Insistence.until(
+    Retry.until(
         "all is gone",
         () ->
             named(lab).isEmpty()
@@ -127,7 +127,7 @@ final class LeavesNothingTest {
     assertThat(new ProcessBuilder("bash", "-c", blow).start().waitFor()).isZero();
     int code = run.waitFor();
 
-    Insistence.until(
+    Retry.until(
         "all is gone",
         () ->
             ContainersChaosTest.left(name).isEmpty()

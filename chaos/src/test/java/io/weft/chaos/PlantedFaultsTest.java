@@ -2,7 +2,7 @@ package io.weft.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.chaos.cluster.Outfit;
+import io.weft.chaos.cluster.ClusterSpec;
 import io.weft.chaos.nemesis.Nemeses;
 import io.weft.testing.Mutant;
 import io.weft.testing.Mutant.CallAnswers;
@@ -288,11 +288,11 @@ final class PlantedFaultsTest {
   /** With the classes in the directory's "planted", if there are any. */
   private static Outcome run(Plant plant, Path directory, int seed)
       throws IOException, InterruptedException {
-    Set<Outfit.Part> needed = Nemeses.needs(plant.nemesis()).parts();
-    if (needed.contains(Outfit.Part.DISKS)) {
+    Set<ClusterSpec.Part> needed = Nemeses.needs(plant.nemesis()).parts();
+    if (needed.contains(ClusterSpec.Part.DISKS)) {
       Needs.disks();
     }
-    if (needed.contains(Outfit.Part.IPTABLES)) {
+    if (needed.contains(ClusterSpec.Part.IPTABLES)) {
       Needs.bridgeFirewall();
     }
     Path log = directory.resolve("run-" + seed + ".log");
@@ -309,7 +309,8 @@ final class PlantedFaultsTest {
             "--seed=" + seed,
             "--dir=" + directory.resolve("run-" + seed)));
     command.addAll(List.of(plant.options().split(" ", -1)));
-    if (needed.contains(Outfit.Part.KERNEL_DRIVER) && System.getenv("WEFT_UML_KERNEL") != null) {
+    if (needed.contains(ClusterSpec.Part.KERNEL_DRIVER)
+        && System.getenv("WEFT_UML_KERNEL") != null) {
       command.addFirst("../testing/uml/run");
     }
     Process run =

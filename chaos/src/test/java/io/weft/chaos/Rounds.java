@@ -6,7 +6,7 @@ import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.run.ChaosRun;
 import io.weft.chaos.run.Hold;
 import io.weft.chaos.run.RoundResult;
-import io.weft.chaos.run.RunFolder;
+import io.weft.chaos.run.RunDirectory;
 import io.weft.chaos.run.RunPlan;
 import io.weft.node.cli.WeftMain;
 import java.io.IOException;
@@ -41,8 +41,8 @@ final class Rounds {
       throws IOException {
     Path report = Path.of("target", "chaos", name + "-" + seed);
     int hosts = cluster.hosts().size();
-    RunFolder folder =
-        RunFolder.create(
+    RunDirectory folder =
+        RunDirectory.create(
             report,
             new RunPlan(backend, workload, nemesis, hosts, rounds, 40, seed, Hold.SHORT, 0));
     List<RoundResult> results = new ArrayList<>();

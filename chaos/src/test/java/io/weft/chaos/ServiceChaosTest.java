@@ -3,13 +3,13 @@ package io.weft.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.chaos.cluster.Access;
+import io.weft.chaos.cluster.ClusterSpec;
 import io.weft.chaos.cluster.LabCluster;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.cluster.Outfit;
-import io.weft.chaos.nemesis.Insistence;
 import io.weft.chaos.nemesis.Pause;
+import io.weft.chaos.nemesis.Retry;
 import io.weft.chaos.run.Hold;
-import io.weft.chaos.run.RunFolder;
+import io.weft.chaos.run.RunDirectory;
 import io.weft.chaos.run.RunPlan;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.view.CreateNetworkRequest;
@@ -55,7 +55,7 @@ final class ServiceChaosTest {
   @BeforeAll
   static void build() {
     Needs.netns();
-    lab = LabCluster.up(NAME, 3, Outfit.PLAIN);
+    lab = LabCluster.up(NAME, 3, ClusterSpec.PLAIN);
     // A name and addresses that a run in a lab takes for its own.
     first()
         .createNetwork(
@@ -72,7 +72,7 @@ final class ServiceChaosTest {
 
   @BeforeEach
   void allVote() {
-    Insistence.until(
+    Retry.until(
         "three hosts vote", () -> lab.hosts().stream().allMatch(ServiceChaosTest::knowsAllVoters));
   }
 
@@ -143,8 +143,8 @@ final class ServiceChaosTest {
       Files.createFile(killed);
     }
 
-    Insistence.until("the agent is started after it was stopped", () -> Files.exists(started));
-    Insistence.until("the networks are gone", () -> first().networks().networks().equals(theirs));
+    Retry.until("the agent is started after it was stopped", () -> Files.exists(started));
+    Retry.until("the networks are gone", () -> first().networks().networks().equals(theirs));
   }
 
   @Test
@@ -211,7 +211,7 @@ final class ServiceChaosTest {
   @Test
   void aRunDoesNotGoOnWithOtherHosts() throws IOException {
     List<String> sockets = lab.hosts().stream().map(host -> lab.socket(host).toString()).toList();
-    RunFolder.create(
+    RunDirectory.create(
         dir.resolve("run"),
         new RunPlan("service", "names", "none", 3, 1, 10, 7, Hold.SHORT, 0)
             .on(new Access(sockets, List.of("a", "b", "c"), "198.18.0.0/16", null)));

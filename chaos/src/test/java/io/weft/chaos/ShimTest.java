@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.HostNetwork;
-import io.weft.chaos.underlay.Mischief;
+import io.weft.chaos.underlay.Impairment;
 import io.weft.chaos.underlay.Shim;
 import io.weft.linux.netns.NetworkNamespace;
 import java.io.IOException;
@@ -36,7 +36,7 @@ final class ShimTest {
   /** A soak lost two datagrams as a shim was lifted: no replay window waits for ever. */
   @Test
   void whatItHoldsWhenItIsLiftedIsNotOvertaken() throws Exception {
-    inOrderWhenLifted(Mischief.DELAY, new SplittableRandom(1), () -> {});
+    inOrderWhenLifted(Impairment.DELAY, new SplittableRandom(1), () -> {});
   }
 
   /** As in that soak: it only copies, but has had no processor, and the kernel holds the rest. */
@@ -44,7 +44,7 @@ final class ShimTest {
   void norIsWhatItHasNotYetTaken() throws Exception {
     CompletableFuture<Long> drawn = new CompletableFuture<>();
     // Its first draw keeps it waiting; this one doubles nothing.
-    inOrderWhenLifted(Mischief.DUPLICATE, drawn::join, () -> drawn.complete(2L << 32));
+    inOrderWhenLifted(Impairment.DUPLICATE, drawn::join, () -> drawn.complete(2L << 32));
   }
 
   @Test
@@ -54,7 +54,7 @@ final class ShimTest {
       List<HostNetwork> networks = List.of(network(one), network(other));
       List<Shim> shims =
           networks.stream()
-              .map(n -> new Shim(n, Mischief.DELAY, 1, new SplittableRandom(1)))
+              .map(n -> new Shim(n, Impairment.DELAY, 1, new SplittableRandom(1)))
               .toList();
       assertThat(networks.getFirst().run("iptables -w -t mangle -F")).isTrue();
 
@@ -71,13 +71,13 @@ final class ShimTest {
   }
 
   /** Sends before, while and after a shim is lifted; {@code late} comes when some have been. */
-  private static void inOrderWhenLifted(Mischief mischief, RandomGenerator random, Runnable late)
-      throws Exception {
+  private static void inOrderWhenLifted(
+      Impairment impairment, RandomGenerator random, Runnable late) throws Exception {
     try (NetworkNamespace host = NetworkNamespace.createPrivate()) {
       HostNetwork network = network(host);
       try (DatagramSocket socket =
           host.call(() -> new DatagramSocket(0, InetAddress.ofLiteral("127.0.0.1")))) {
-        Shim shim = new Shim(network, mischief, DELAY_MILLIS, random);
+        Shim shim = new Shim(network, impairment, DELAY_MILLIS, random);
         for (int number = 0; number < HELD; number++) {
           send(socket, number);
         }

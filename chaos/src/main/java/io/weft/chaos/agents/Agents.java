@@ -14,10 +14,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
-/**
- * The agents of a cluster, one on each host: made a cluster by {@code init}, {@code token create}
- * and {@code join}, run by {@code agent}, and asked by the commands that anybody can call.
- */
+/** Forms a cluster with one agent per host, and controls it through the CLI. */
 public final class Agents {
   private static final int GOSSIP_PORT = 7940;
   private static final String CONFIG = "/etc/weft/weft.yaml";

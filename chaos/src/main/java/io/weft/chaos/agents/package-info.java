@@ -1,4 +1,4 @@
-/** Runs agents on a cluster's hosts as a user would: by the command line, and by nothing else. */
+/** Runs agents on a cluster's hosts, using only the CLI. */
 @NullMarked
 package io.weft.chaos.agents;
 

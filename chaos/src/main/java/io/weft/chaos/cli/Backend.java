@@ -1,8 +1,8 @@
 package io.weft.chaos.cli;
 
+import io.weft.chaos.cluster.ClusterSpec;
 import io.weft.chaos.cluster.LabCluster;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.cluster.Outfit;
 import io.weft.chaos.containers.LiveContainers;
 
 /** Where agents run. */
@@ -13,7 +13,7 @@ enum Backend {
   containers;
 
   /** Brings a cluster up. */
-  LiveCluster up(String name, int hosts, Outfit outfit) {
+  LiveCluster up(String name, int hosts, ClusterSpec outfit) {
     return switch (this) {
       case lab -> LabCluster.up(name, hosts, outfit);
       case containers -> LiveContainers.up(name, hosts);
@@ -21,7 +21,7 @@ enum Backend {
   }
 
   /** Refuses what cannot come up, before a folder is made for it. */
-  void check(int hosts, Outfit outfit) {
+  void check(int hosts, ClusterSpec outfit) {
     switch (this) {
       case lab -> LabCluster.check(hosts);
       case containers -> {

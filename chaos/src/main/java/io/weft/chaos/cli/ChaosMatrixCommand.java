@@ -1,11 +1,11 @@
 package io.weft.chaos.cli;
 
-import io.weft.chaos.cluster.Outfit;
-import io.weft.chaos.nemesis.Aim;
+import io.weft.chaos.cluster.ClusterSpec;
 import io.weft.chaos.nemesis.Nemeses;
 import io.weft.chaos.nemesis.Nemesis;
+import io.weft.chaos.nemesis.TargetedNemesis;
 import io.weft.chaos.run.Hold;
-import io.weft.chaos.run.RunFolder;
+import io.weft.chaos.run.RunDirectory;
 import io.weft.chaos.run.RunPlan;
 import io.weft.chaos.run.RunSummary;
 import io.weft.chaos.workload.Workload;
@@ -103,7 +103,7 @@ final class ChaosMatrixCommand implements Callable<Integer> {
   private Path directory = Path.of("");
 
   /** One workload with one aim. */
-  private record Cell(Workload workload, Aim aim) {}
+  private record Cell(Workload workload, TargetedNemesis aim) {}
 
   @Override
   public Integer call() throws IOException {
@@ -115,8 +115,8 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     ChaosRunCommand.checkRate(rate);
     List<Cell> cells = cells();
     backend.check(hosts, outfit());
-    MatrixFolder matrix = new MatrixFolder(directory);
-    List<RunFolder> folders = matrix.begin(cells.stream().map(this::plan).toList());
+    MatrixDirectory matrix = new MatrixDirectory(directory);
+    List<RunDirectory> folders = matrix.begin(cells.stream().map(this::plan).toList());
     MatrixView before = MatrixView.of(folders, List.of());
     if (output.format() == OutputFormat.table) {
       output.out().printf("%d combinations, %d rounds left%n", cells.size(), before.left());
@@ -126,7 +126,7 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     List<String> errors = new ArrayList<>();
     boolean shared = false;
     try (Stages stages = new Stages()) {
-      for (RunFolder folder : folders) {
+      for (RunDirectory folder : folders) {
         try (Closeable claim = folder.claim()) {
           if (claim == null) {
             shared = true;
@@ -145,7 +145,7 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     return all.exitCode();
   }
 
-  private void goOn(RunFolder folder, Stages stages, List<String> errors) throws IOException {
+  private void goOn(RunDirectory folder, Stages stages, List<String> errors) throws IOException {
     RunSummary sofar = folder.summary();
     if (!sofar.ok() || sofar.rounds() >= rounds) {
       return;
@@ -162,7 +162,8 @@ final class ChaosMatrixCommand implements Callable<Integer> {
       output.err().println("weft: " + errors.getLast());
       stages.end();
     }
-    // What is broken there may stay so; and each upgrade begins at the other build.
+    // A failed round may leave the cluster broken, and an upgrade must start from the other
+    // build.
     if (!folder.summary().ok() || Nemeses.needs(sofar.nemesis()).otherBuild() != null) {
       stages.end();
     }
@@ -170,27 +171,25 @@ final class ChaosMatrixCommand implements Callable<Integer> {
 
   /** One cluster after the other, each made when it is asked for. */
   private final class Stages implements AutoCloseable {
-    private @Nullable Stage stage;
-    private Outfit built = Outfit.PLAIN;
+    private @Nullable Testbed stage;
+    private ClusterSpec built = ClusterSpec.PLAIN;
 
-    /**
-     * With no more than is needed: another cell's build or driver is not what this one is about.
-     */
-    Stage now(Outfit needed) {
+    /** Uses only what this cell needs, and not another cell's build or driver. */
+    Testbed now(ClusterSpec needed) {
       if (!needed.equals(built)) {
         end();
         built = needed;
       }
-      Stage present = stage;
+      Testbed present = stage;
       if (present == null) {
-        present = new Stage(backend, hosts, needed);
+        present = new Testbed(backend, hosts, needed);
         stage = present;
       }
       return present;
     }
 
     void end() {
-      Stage ending = stage;
+      Testbed ending = stage;
       stage = null;
       if (ending != null) {
         ending.close();
@@ -203,8 +202,8 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     }
   }
 
-  private Outfit outfit() {
-    return nemeses.stream().map(Nemeses::needs).reduce(Outfit.PLAIN, Outfit::and);
+  private ClusterSpec outfit() {
+    return nemeses.stream().map(Nemeses::needs).reduce(ClusterSpec.PLAIN, ClusterSpec::and);
   }
 
   private List<Cell> cells() {
@@ -212,16 +211,16 @@ final class ChaosMatrixCommand implements Callable<Integer> {
         workloads.isEmpty()
             ? Workloads.all().stream().filter(one -> !one.takesTheMachine()).toList()
             : workloads.stream().map(Workloads::named).toList();
-    List<Aim> aims =
+    List<TargetedNemesis> aims =
         nemeses.isEmpty()
             ? Nemeses.all().stream()
                 .filter(nemesis -> !nemesis.name().equals("none") && nemesis.worksAnywhere())
-                .map(nemesis -> new Aim(nemesis, null))
+                .map(nemesis -> new TargetedNemesis(nemesis, null))
                 .toList()
             : nemeses.stream().map(ChaosMatrixCommand::alone).toList();
     List<Cell> cells = new ArrayList<>();
     for (Workload workload : chosen) {
-      for (Aim aim : aims) {
+      for (TargetedNemesis aim : aims) {
         Nemesis nemesis = aim.nemesis();
         if (nemesis.fits(workload.hasEndpoints())) {
           aim.each(hosts).forEach(one -> cells.add(new Cell(workload, one)));
@@ -235,8 +234,8 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     return cells.stream().distinct().toList();
   }
 
-  private static Aim alone(String name) {
-    List<Aim> round = Nemeses.named(name).getFirst();
+  private static TargetedNemesis alone(String name) {
+    List<TargetedNemesis> round = Nemeses.named(name).getFirst();
     if (round.size() > 1) {
       throw new ApiException(
           ErrorKind.USAGE,
@@ -250,7 +249,7 @@ final class ChaosMatrixCommand implements Callable<Integer> {
   private RunPlan plan(Cell cell) {
     String workload = cell.workload().name();
     String nemesis = cell.aim().name();
-    // Each draws for itself, and the same in each part.
+    // Each cell has its own seed, which is the same in every part.
     long own = seed + Integer.toUnsignedLong((workload + " " + nemesis).hashCode());
     return new RunPlan(
         backend.name(),

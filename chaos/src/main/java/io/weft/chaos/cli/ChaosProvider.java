@@ -3,7 +3,7 @@ package io.weft.chaos.cli;
 import io.weft.node.cli.CommandProvider;
 import java.util.List;
 
-/** Brings {@code weft chaos} to the command line. */
+/** Registers {@code weft chaos}. */
 public final class ChaosProvider implements CommandProvider {
   /** For the service loader. */
   public ChaosProvider() {}

@@ -1,7 +1,7 @@
 package io.weft.chaos.cli;
 
-import io.weft.chaos.run.Judgement;
-import io.weft.chaos.run.RunFolder;
+import io.weft.chaos.run.CheckResult;
+import io.weft.chaos.run.RunDirectory;
 import io.weft.chaos.run.RunSummary;
 import io.weft.chaos.scenario.Comparison;
 import io.weft.node.api.ApiException;
@@ -45,7 +45,7 @@ final class ChaosReportCommand implements Callable<Integer> {
   private boolean check;
 
   /** What {@code --check} prints. */
-  record Checked(Verdict.Outcome outcome, List<Judgement> judgements) {}
+  record Checked(Verdict.Outcome outcome, List<CheckResult> judgements) {}
 
   @Override
   public Integer call() throws IOException {
@@ -58,15 +58,15 @@ final class ChaosReportCommand implements Callable<Integer> {
       output.print(comparison, () -> ComparisonText.of(comparison));
       return Exit.of(List.of(comparison.outcome()));
     }
-    MatrixFolder matrix = new MatrixFolder(folder);
+    MatrixDirectory matrix = new MatrixDirectory(folder);
     boolean many = matrix.holdsOne();
-    List<RunFolder> runs = many ? matrix.runs() : List.of(RunFolder.open(folder));
+    List<RunDirectory> runs = many ? matrix.runs() : List.of(RunDirectory.open(folder));
     if (check) {
-      List<Judgement> all = new ArrayList<>();
-      for (RunFolder run : runs) {
-        all.addAll(Judgement.again(run));
+      List<CheckResult> all = new ArrayList<>();
+      for (RunDirectory run : runs) {
+        all.addAll(CheckResult.again(run));
       }
-      List<Verdict.Outcome> outcomes = all.stream().map(Judgement::outcome).toList();
+      List<Verdict.Outcome> outcomes = all.stream().map(CheckResult::outcome).toList();
       Checked checked = new Checked(Exit.together(outcomes), all);
       output.print(checked, () -> text(all, many) + RunText.word(checked.outcome()) + "\n");
       return Exit.of(outcomes);
@@ -87,9 +87,9 @@ final class ChaosReportCommand implements Callable<Integer> {
     return Exit.of(List.of(summary.outcome()));
   }
 
-  private static String text(List<Judgement> all, boolean many) {
+  private static String text(List<CheckResult> all, boolean many) {
     StringBuilder text = new StringBuilder(all.isEmpty() ? "there is nothing to check\n" : "");
-    for (Judgement judged : all) {
+    for (CheckResult judged : all) {
       text.append(many ? judged.run() + "  " : "");
       text.append(
           "part %d  %-14s %-8s %d responses, views or packets checked%n"

@@ -1,17 +1,17 @@
 package io.weft.chaos.cli;
 
 import io.weft.chaos.cluster.Access;
-import io.weft.chaos.nemesis.Aim;
 import io.weft.chaos.nemesis.Nemeses;
+import io.weft.chaos.nemesis.TargetedNemesis;
 import io.weft.chaos.run.Hold;
 import io.weft.chaos.run.RoundResult;
-import io.weft.chaos.run.RunFolder;
+import io.weft.chaos.run.RunDirectory;
 import io.weft.chaos.run.RunPlan;
 import io.weft.chaos.run.RunSummary;
 import io.weft.chaos.scenario.Comparison;
 import io.weft.chaos.scenario.LabPlan;
 import io.weft.chaos.scenario.ScenarioRun;
-import io.weft.chaos.service.Reached;
+import io.weft.chaos.service.AgentClients;
 import io.weft.chaos.service.ServiceCluster;
 import io.weft.chaos.workload.Workload;
 import io.weft.chaos.workload.Workloads;
@@ -141,7 +141,7 @@ final class ChaosRunCommand implements Callable<Integer> {
     if (scenario != null) {
       return compare(scenario);
     }
-    RunFolder folder = resumed == null ? begin() : resume(resumed);
+    RunDirectory folder = resumed == null ? begin() : resume(resumed);
     try (Closeable claim = folder.claim()) {
       if (claim == null) {
         throw new ApiException(
@@ -183,17 +183,17 @@ final class ChaosRunCommand implements Callable<Integer> {
                 chosenSeed,
                 plan.scenario().hosts().size(),
                 plan.scenario().endMillis() / 1000,
-                Stage.name(),
+                Testbed.name(),
                 path));
-    Comparison result = new ScenarioRun(plan).run(Stage.name(), path);
+    Comparison result = new ScenarioRun(plan).run(Testbed.name(), path);
     output.print(result, () -> ComparisonText.of(result));
     return Exit.of(List.of(result.outcome()));
   }
 
-  private int run(RunFolder folder) throws IOException {
+  private int run(RunDirectory folder) throws IOException {
     RunPlan plan = folder.plan();
     int before = folder.summary().rounds();
-    try (Stage stage = stage(plan, folder)) {
+    try (Testbed stage = stage(plan, folder)) {
       stage.run(folder, timeLimit.untilNanos(), this::show);
     }
     RunSummary summary = folder.summary();
@@ -204,27 +204,28 @@ final class ChaosRunCommand implements Callable<Integer> {
     return Exit.of(List.of(summary.outcome()));
   }
 
-  private Stage stage(RunPlan plan, RunFolder folder) {
+  private Testbed stage(RunPlan plan, RunDirectory folder) {
     Access access = plan.access();
     if (access != null) {
-      Reached reached = ServiceOptions.reach(plan, access); // again: the run may be an old one
+      AgentClients reached = ServiceOptions.reach(plan, access); // again: the run may be an old one
       tell("live cluster of %d hosts; report: %s%n".formatted(plan.hosts(), folder.path()));
-      return new Stage(
+      return new Testbed(
           ServiceCluster.enter(access, reached, plan.seed(), folder.commandsLog(), this::note));
     }
     tell(
         "%s %s: starting %d hosts; report: %s%n"
-            .formatted(plan.backend(), Stage.name(), plan.hosts(), folder.path()));
-    return new Stage(Backend.valueOf(plan.backend()), plan.hosts(), Nemeses.needs(plan.nemesis()));
+            .formatted(plan.backend(), Testbed.name(), plan.hosts(), folder.path()));
+    return new Testbed(
+        Backend.valueOf(plan.backend()), plan.hosts(), Nemeses.needs(plan.nemesis()));
   }
 
-  private RunFolder begin() throws IOException {
+  private RunDirectory begin() throws IOException {
     RunPlan plan = plan();
-    return RunFolder.create(
+    return RunDirectory.create(
         directory == null ? unused(Path.of("chaos-" + plan.seed())) : directory, plan);
   }
 
-  /** That, or one with a number behind it: the command that repeats a run names no folder. */
+  /** Adds a numeric suffix if needed, since the command that repeats a run names no directory. */
   static Path unused(Path wanted) {
     Path path = wanted;
     for (int number = 2; Files.exists(path); number++) {
@@ -265,7 +266,7 @@ final class ChaosRunCommand implements Callable<Integer> {
     if (access != null) {
       return plan.on(access.to(ServiceOptions.reach(plan, access).nodes()));
     }
-    for (List<Aim> round : Nemeses.named(plan.nemesis())) {
+    for (List<TargetedNemesis> round : Nemeses.named(plan.nemesis())) {
       round.forEach(aim -> fit(aim, clients));
       round.forEach(aim -> aim.check(plan.hosts()));
     }
@@ -291,7 +292,7 @@ final class ChaosRunCommand implements Callable<Integer> {
   }
 
   /** Refuses a nemesis that would have nothing to disturb. */
-  private static void fit(Aim aim, Workload clients) {
+  private static void fit(TargetedNemesis aim, Workload clients) {
     if (!aim.nemesis().fits(clients.hasEndpoints())) {
       throw new ApiException(
           ErrorKind.USAGE,
@@ -300,7 +301,7 @@ final class ChaosRunCommand implements Callable<Integer> {
     }
   }
 
-  private RunFolder resume(Path path) {
+  private RunDirectory resume(Path path) {
     if (calm.isGiven()
         || service.isGiven()
         || Stream.of(backend, workload, nemesis, hosts, rate, hold, seed, directory)
@@ -312,7 +313,7 @@ final class ChaosRunCommand implements Callable<Integer> {
     if (rounds != null) {
       checkRounds(rounds);
     }
-    return RunFolder.open(path);
+    return RunDirectory.open(path);
   }
 
   private void show(RoundResult round) {

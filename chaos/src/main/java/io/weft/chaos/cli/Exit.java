@@ -14,7 +14,7 @@ final class Exit {
 
   private Exit() {}
 
-  /** What could not be judged is no pass, and neither is nothing at all. */
+  /** An unknown or empty result is not a pass. */
   static Verdict.Outcome together(List<Verdict.Outcome> outcomes) {
     if (outcomes.contains(Verdict.Outcome.INVALID)) {
       return Verdict.Outcome.INVALID;

@@ -1,6 +1,6 @@
 package io.weft.chaos.cli;
 
-import io.weft.chaos.run.RunFolder;
+import io.weft.chaos.run.RunDirectory;
 import io.weft.chaos.run.RunSummary;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.table.Table;
@@ -14,11 +14,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * What the whole came to so far.
+ * A matrix's results so far.
  *
- * @param left how many rounds are still to be done; where one did not hold, none are
- * @param errors what could not be done this time, and is tried again the next
- * @param totals by workload, and last of all together
+ * @param left the remaining rounds; a failed run has none
+ * @param errors the failures that the next invocation retries
+ * @param totals by workload, then overall
  */
 record MatrixView(
     int done,
@@ -31,11 +31,11 @@ record MatrixView(
     List<Total> totals,
     List<RunSummary> runs) {
   /**
-   * What some runs come to.
+   * Totals over several runs.
    *
-   * @param runs those that have done a round
-   * @param errors of the run itself, also those whose round was done again since
-   * @param seconds that their rounds took; of labs side by side each counts
+   * @param runs those that completed a round
+   * @param errors harness errors, including those whose round was repeated
+   * @param seconds the rounds' duration, summed over parallel labs
    */
   record Total(
       String workload,
@@ -69,9 +69,9 @@ record MatrixView(
     }
   }
 
-  static MatrixView of(List<RunFolder> folders, List<String> errors) throws IOException {
+  static MatrixView of(List<RunDirectory> folders, List<String> errors) throws IOException {
     List<RunSummary> runs = new ArrayList<>();
-    for (RunFolder folder : folders) {
+    for (RunDirectory folder : folders) {
       runs.add(folder.summary());
     }
     List<Total> totals = new ArrayList<>();

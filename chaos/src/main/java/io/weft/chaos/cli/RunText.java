@@ -7,7 +7,7 @@ import io.weft.simulator.checker.Verdict;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Rounds and runs for people. */
+/** Formats rounds and runs for the terminal. */
 final class RunText {
   private RunText() {}
 

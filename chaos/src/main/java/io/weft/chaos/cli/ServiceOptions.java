@@ -1,10 +1,10 @@
 package io.weft.chaos.cli;
 
 import io.weft.chaos.cluster.Access;
-import io.weft.chaos.nemesis.Aim;
 import io.weft.chaos.nemesis.Nemeses;
+import io.weft.chaos.nemesis.TargetedNemesis;
 import io.weft.chaos.run.RunPlan;
-import io.weft.chaos.service.Reached;
+import io.weft.chaos.service.AgentClients;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import java.nio.file.Path;
@@ -15,9 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/**
- * How a run is pointed at a cluster in service, and what it may do there (docs/internals/chaos.md).
- */
+/** Options for running against an existing cluster (docs/internals/chaos.md). */
 final class ServiceOptions {
   /** What a plan has in place of a backend's name. */
   static final String BACKEND = "service";
@@ -104,9 +102,9 @@ final class ServiceOptions {
    *
    * @throws ApiException when not
    */
-  static Reached reach(RunPlan plan, Access access) {
+  static AgentClients reach(RunPlan plan, Access access) {
     check(plan, access);
-    Reached reached = Reached.of(access.sockets());
+    AgentClients reached = AgentClients.of(access.sockets());
     if (!access.nodes().isEmpty() && !access.nodes().equals(reached.nodes())) {
       throw usage(
           "the sockets belong to different hosts than when this run started: start a new run");
@@ -123,7 +121,7 @@ final class ServiceOptions {
           "a live cluster supports only the workloads names and watch; '%s' needs a lab"
               .formatted(plan.workload()));
     }
-    for (List<Aim> round : Nemeses.named(plan.nemesis())) {
+    for (List<TargetedNemesis> round : Nemeses.named(plan.nemesis())) {
       String name = round.getFirst().name();
       if (round.size() > 1 || !(OUTAGES.contains(name) || name.startsWith("none"))) {
         throw usage(

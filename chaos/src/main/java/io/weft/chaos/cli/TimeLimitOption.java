@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How long a command may begin rounds; counted from when it began itself. */
+/** The time after a command's start in which it may begin rounds. */
 final class TimeLimitOption {
   private final long beganNanos = System.nanoTime();
 
@@ -17,7 +17,7 @@ final class TimeLimitOption {
           "Start no new round after this time, for example 20m. Includes cluster startup.")
   private @Nullable Duration limit;
 
-  /** What is wrong where it let no round begin. */
+  /** The error if the limit allowed no round. */
   static final String TOO_SHORT =
       "no round started within --time-limit, which includes cluster startup: increase it";
 

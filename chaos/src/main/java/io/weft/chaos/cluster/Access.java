@@ -4,12 +4,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an operator gives a run of a cluster in service (docs/internals/chaos.md).
+ * A run's access to an existing cluster (docs/internals/chaos.md).
  *
- * @param sockets absolute paths, one for each agent that is to be asked
- * @param nodes the identities that they led to when the run was begun; none until then
- * @param subnet a /16 of IPv4 that the cluster does not use
- * @param commands null where no agent may be stopped
+ * @param sockets absolute paths, one per agent
+ * @param nodes their identities at the start of the run; empty until then
+ * @param subnet an IPv4 /16 that the cluster does not use
+ * @param commands null if no agent may be stopped
  */
 public record Access(
     List<String> sockets, List<String> nodes, String subnet, @Nullable Commands commands) {

@@ -19,7 +19,7 @@ public record Ballast(Path disk) {
   /** More than ext4 keeps back from fallocate(2) on a lab's disk. */
   private static final int MOST_BLOCKS = 16_384;
 
-  /** Java tells of ENOSPC only by the C library's words for it. */
+  /** Java reports ENOSPC only as the C library's message. */
   private static final String NO_SPACE = "No space left on device";
 
   /**
@@ -84,7 +84,7 @@ public record Ballast(Path disk) {
     return message.endsWith(NO_SPACE) || message.endsWith(noSpaceInThisLocale());
   }
 
-  /** The library may speak another language; each write to full(4) has it say those words. */
+  /** The message may be localized, so get it from a write to full(4). */
   private static String noSpaceInThisLocale() {
     try {
       Files.write(Path.of("/dev/full"), new byte[1], StandardOpenOption.WRITE);

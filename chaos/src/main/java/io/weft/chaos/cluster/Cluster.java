@@ -3,8 +3,8 @@ package io.weft.chaos.cluster;
 import java.util.List;
 
 /**
- * Hosts on which agents run as a user would run them. What a host does is seen only through
- * commands run on it; faults are put in place from outside, by what a backend knows of its hosts.
+ * Hosts that run agents. They are observed only through commands; the backend injects faults from
+ * outside.
  */
 public interface Cluster extends AutoCloseable {
 

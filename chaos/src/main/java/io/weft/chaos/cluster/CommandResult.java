@@ -8,7 +8,7 @@ package io.weft.chaos.cluster;
  * @param errors what it wrote to standard error
  */
 public record CommandResult(int exitCode, String output, String errors) {
-  /** Whether the command ended with 0. */
+  /** Whether the command exited 0. */
   public boolean ok() {
     return exitCode == 0;
   }

@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * What a process takes of its machine.
+ * A process's resource usage.
  *
- * @param residentBytes of memory (VmRSS in proc(5))
- * @param openFiles sockets and pipes among them
+ * @param residentBytes VmRSS in proc(5)
+ * @param openFiles including sockets and pipes
  */
 public record Footprint(long residentBytes, long openFiles) {
   private static final String RESIDENT = "VmRSS:";

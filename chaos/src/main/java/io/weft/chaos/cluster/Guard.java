@@ -9,10 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * A shell that outlives this process, in a session of its own. It reads from a pipe that only this
- * process writes to: when that ends without a word, however we ended, it takes down what we made.
- */
+/** A detached shell that cleans up after this process, if their pipe closes without a message. */
 public final class Guard implements AutoCloseable {
   private static final String SCRIPT =
       "trap '' INT TERM HUP; read -r word; [ \"$word\" = done ] || exec \"$@\"";

@@ -4,18 +4,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A host's network as this machine sees it: programs of this machine run in its namespace, whether
- * the host has any of its own or not.
+ * Runs this machine's programs in a host's network namespace.
  *
- * @param path of the network namespace
+ * @param path the namespace
  */
 public record HostNetwork(String path) {
   private static final String GOSSIP_PORT = "7940";
 
-  /** What timeout(1) ends with when time was up. */
+  /** The exit code of timeout(1) on expiry. */
   private static final int TIMED_OUT = 124;
 
-  /** What the knocking with datagrams ends with when one was refused. */
+  /** The exit code of the UDP probe when it is refused. */
   private static final int REFUSED = 9;
 
   /** Runs a shell's command in there; whether it ended with 0. */
@@ -36,8 +35,8 @@ public record HostNetwork(String path) {
    */
   public boolean reaches(String address, String protocol) {
     boolean datagrams = protocol.equals("udp");
-    // A refusal has come all the way back too: the agent there may be dead. Of datagrams nothing
-    // else ever does: the second one is refused here, once the word of the first has come.
+    // A refusal also proves the round trip, even if the agent is dead. For UDP it is the only
+    // response: the ICMP error for the first datagram fails the second send.
     String knock =
         datagrams
             ? "exec 3<>/dev/udp/%s/9; for i in 1 2 3 4; do echo >&3 || exit 9; sleep 0.1; done"

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lab, ruled by {@code weft lab} alone: the same command line, run in this process, so that a
- * fault does not wait for a Java of its own to start.
+ * A lab controlled through {@code weft lab}, run in-process so that faults do not wait for a JVM to
+ * start.
  */
 public final class LabCluster implements LiveCluster {
   private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -43,7 +43,7 @@ public final class LabCluster implements LiveCluster {
   private final Map<String, Double> lossPercents = new TreeMap<>();
   private final String lab;
   private final Guard guard;
-  private final KeptLogs logs = new KeptLogs();
+  private final LogCollector logs = new LogCollector();
 
   /** By host: what tells the lab its build. */
   private final Map<String, List<String>> builds = new ConcurrentHashMap<>();
@@ -76,12 +76,12 @@ public final class LabCluster implements LiveCluster {
    *
    * @param name tells labs beside each other apart
    */
-  public static LabCluster up(String name, int hosts, Outfit outfit) {
+  public static LabCluster up(String name, int hosts, ClusterSpec outfit) {
     return up(name, hosts, outfit, List.of());
   }
 
   /** The same, with more options for {@code weft lab up}. */
-  public static LabCluster up(String name, int hosts, Outfit outfit, List<String> options) {
+  public static LabCluster up(String name, int hosts, ClusterSpec outfit, List<String> options) {
     LabCluster cluster =
         new LabCluster(name, Guard.runs(WeftMain.class, "lab", "down", "--name", name));
     try {
@@ -269,7 +269,7 @@ public final class LabCluster implements LiveCluster {
 
   @Override
   public void fillDisk(String host, boolean full) {
-    new FileRoom(process(host).getFileName().toString(), List.of()).set(full);
+    new FileSizeLimit(process(host).getFileName().toString(), List.of()).set(full);
   }
 
   @Override

@@ -14,11 +14,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of real agents: asked through their sockets, hurt from outside. One implementation a
- * backend. Each method returns once what was asked for is seen to be so.
- *
- * <p>Every method throws {@link io.weft.node.api.ApiException}, with a line for the user, when it
- * cannot be done.
+ * A cluster of real agents, with one implementation per backend. Each method returns once its
+ * effect is verified, or throws {@link io.weft.node.api.ApiException}.
  */
 public interface LiveCluster extends AutoCloseable {
   /** How a host's agent is doing. */
@@ -45,8 +42,8 @@ public interface LiveCluster extends AutoCloseable {
   }
 
   /**
-   * Says how many hosts are to vote, and has it so in time. Of five or more five do: a minority of
-   * two is one of the voters, too.
+   * Configures and returns the number of voters: five if there are that many hosts, so that losing
+   * two keeps the quorum.
    */
   default int chooseVoters() {
     int most = 5;
@@ -76,13 +73,13 @@ public interface LiveCluster extends AutoCloseable {
   /** Makes a network namespace for endpoints of a host. */
   Namespace newNamespace(String host);
 
-  /** Ends these agents at once, as nothing that a process may see coming. */
+  /** Sends SIGKILL to these agents. */
   void kill(List<String> hosts);
 
   /** The same with another process of a host, such as its {@link #encryptor}. */
   void kill(String host, Path process);
 
-  /** Has these agents end in order, as a service manager does. */
+  /** Stops these agents gracefully. */
   void terminate(List<String> hosts);
 
   /** A round has failed, and its faults are about to be lifted: some strike further hosts then. */
@@ -91,7 +88,7 @@ public interface LiveCluster extends AutoCloseable {
   /** Starts these agents again and waits until they answer. */
   void start(List<String> hosts);
 
-  /** Stops these agents in the midst of whatever they do. */
+  /** Sends SIGSTOP to these agents. */
   void freeze(List<String> hosts);
 
   /** Lets frozen agents go on. */
@@ -174,7 +171,7 @@ public interface LiveCluster extends AutoCloseable {
     return natAddress(host).isPresent();
   }
 
-  /** Where a host's agent keeps what it knows. */
+  /** A host's data directory. */
   Path data(String host);
 
   /** Runs a shell's command in a host's network namespace; whether it ended with 0. */
@@ -220,19 +217,19 @@ public interface LiveCluster extends AutoCloseable {
     return false;
   }
 
-  /** Listens on the wires between the hosts. */
+  /** A packet capture on the underlay. */
   interface Wire {
     /** Ends it. */
     Heard end();
   }
 
   /**
-   * How many packets on the wires were ESP, were VXLAN in clear, and held the text in clear, by
-   * kind; and how many frames were not heard.
+   * Counts of ESP packets, plaintext VXLAN packets, packets with the text by kind, and missed
+   * frames.
    */
   record Heard(long tunnelPackets, long vxlanPackets, SortedMap<String, Long> found, long missed) {}
 
-  /** Begins to look for a text in clear on the wires between the hosts. */
+  /** Starts searching the underlay for a plaintext marker. */
   Wire listen(String text);
 
   /** Adds what the agents wrote since the last time to a directory, one file a host. */

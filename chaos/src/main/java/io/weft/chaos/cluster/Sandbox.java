@@ -4,10 +4,10 @@ import java.net.Inet4Address;
 import java.nio.ByteBuffer;
 
 /**
- * The names and addresses of networks that are a run's own: only those may it make or remove.
+ * The networks that a run may create and remove.
  *
- * @param prefix with which each of their names begins
- * @param range IPv4 CIDR in which their subnets lie, a /16 or larger
+ * @param prefix of their names
+ * @param range an IPv4 CIDR, /16 or larger, that contains their subnets
  */
 public record Sandbox(String prefix, String range) {
   /** Of a cluster that the run has made: every network is its own. */

@@ -5,11 +5,11 @@ import io.weft.node.api.ErrorKind;
 import java.io.IOException;
 import java.util.List;
 
-/** Runs a command of the machine's that ends by itself. */
+/** Runs a short-lived local command. */
 final class ShortCommand {
   private ShortCommand() {}
 
-  /** How it ended; what it prints is lost. */
+  /** Returns the exit code and discards the output. */
   static int exitCode(List<String> command) {
     try {
       Process process =

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** The containers' addresses. The engine knows only the first ones: they change behind its back. */
+/** The containers' current addresses. The engine knows only the initial ones. */
 final class Addresses {
-  /** Gives the address $old up and takes $next; the way out goes with that, and is set anew. */
+  /** Replaces the address $old with $next, and restores the default route. */
   private static final String RENUMBER =
       """
       length=$(ip -4 -o addr show dev eth0 | awk '{split($4, a, "/"); print a[2]; exit}')

@@ -2,14 +2,14 @@ package io.weft.chaos.containers;
 
 import io.weft.chaos.agents.Agents;
 import io.weft.chaos.cluster.ClusterException;
+import io.weft.chaos.cluster.ClusterSpec;
 import io.weft.chaos.cluster.ContainerCluster;
-import io.weft.chaos.cluster.FileRoom;
+import io.weft.chaos.cluster.FileSizeLimit;
 import io.weft.chaos.cluster.Guard;
 import io.weft.chaos.cluster.HostNetwork;
-import io.weft.chaos.cluster.KeptLogs;
 import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.cluster.LogCollector;
 import io.weft.chaos.cluster.Namespace;
-import io.weft.chaos.cluster.Outfit;
 import io.weft.chaos.cluster.Sweeper;
 import io.weft.chaos.image.AgentImage;
 import io.weft.node.api.ApiException;
@@ -25,23 +25,22 @@ import org.jspecify.annotations.Nullable;
 import org.testcontainers.DockerClientFactory;
 
 /**
- * Agents in containers, made a cluster by the commands that a user has. What each keeps, its log
- * and its socket lie in a folder of this machine, and faults are put into the containers' network
- * namespaces from outside.
+ * Agents in containers. Their data, logs and sockets are in a local directory, and faults are
+ * injected into their network namespaces from outside.
  */
 public final class LiveContainers implements LiveCluster {
   /** An agent ends in order within this time, or it never does. */
   private static final long LIMIT_MILLIS = 60_000;
 
-  private static final String DEVICE = Losses.DEVICE;
+  private static final String DEVICE = DropRules.DEVICE;
 
   private final SharedFiles files;
-  private final KeptLogs logs = new KeptLogs();
+  private final LogCollector logs = new LogCollector();
   private final Guard guard;
   private final ContainerCluster cluster;
   private final Agents agents;
   private final Addresses addresses;
-  private final Losses losses;
+  private final DropRules losses;
   private boolean closed;
 
   private LiveContainers(SharedFiles files, Guard guard, ContainerCluster cluster, String name) {
@@ -56,7 +55,7 @@ public final class LiveContainers implements LiveCluster {
       networks.put(host, network(host));
       macs.put(host, device(host, "address"));
     }
-    this.losses = new Losses(networks, macs);
+    this.losses = new DropRules(networks, macs);
   }
 
   /**
@@ -192,7 +191,8 @@ public final class LiveContainers implements LiveCluster {
   @Override
   public void fillDisk(String host, boolean full) {
     String there = cluster.networkNamespace(host).replace("/ns/net", "/ns/pid");
-    new FileRoom(String.valueOf(agents.pid(host)), List.of("nsenter", "--pid=" + there)).set(full);
+    new FileSizeLimit(String.valueOf(agents.pid(host)), List.of("nsenter", "--pid=" + there))
+        .set(full);
   }
 
   @Override
@@ -275,17 +275,17 @@ public final class LiveContainers implements LiveCluster {
 
   @Override
   public void cutPower(List<String> hosts) {
-    Outfit.of(Outfit.Part.DISKS).checkContainers();
+    ClusterSpec.of(ClusterSpec.Part.DISKS).checkContainers();
   }
 
   @Override
   public void stallDisks(List<String> hosts, int millis) {
-    Outfit.of(Outfit.Part.DISKS).checkContainers();
+    ClusterSpec.of(ClusterSpec.Part.DISKS).checkContainers();
   }
 
   @Override
   public void install(String host, @Nullable Path launcher) {
-    new Outfit(Set.of(), launcher).checkContainers();
+    new ClusterSpec(Set.of(), launcher).checkContainers();
   }
 
   @Override
@@ -344,7 +344,7 @@ public final class LiveContainers implements LiveCluster {
 
   @Override
   public Wire listen(String text) {
-    return new Wires(
+    return new ContainerCapture(
         text,
         hosts().stream()
             .collect(

@@ -11,10 +11,9 @@ import java.util.stream.Stream;
 import org.apache.commons.io.FileUtils;
 
 /**
- * What this machine and the containers both see: of each agent its socket, what it keeps, and its
- * log.
+ * The agents' sockets, data and logs, shared with the containers.
  *
- * @param folder has a folder for each host
+ * @param folder has a subdirectory per host
  */
 record SharedFiles(Path folder) {
   private static final String SOCKETS = "run";

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** The project's sources with what was built from them: where an image's jars are taken from. */
+/** The source tree and its build output, which supplies an image's jars. */
 public final class Checkout {
   private final Path root;
 

@@ -1,6 +1,6 @@
 package io.weft.chaos.image;
 
-/** The image cannot be made; the message says what is missing and how to mend it. */
+/** The image cannot be built. The message names the cause and the remedy. */
 public final class ImageException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -1,7 +1,7 @@
 package io.weft.chaos.nemesis;
 
+import io.weft.chaos.cluster.ClusterSpec;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.cluster.Outfit;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Sets wall clocks wrong.
+ * Skews wall clocks.
  *
- * @param strobes to and fro some times first
+ * @param strobes whether they first jump back and forth
  */
 record ClockNemesis(boolean strobes) implements HostsNemesis {
   private static final int LEAST_SECONDS = 5;
@@ -39,8 +39,8 @@ record ClockNemesis(boolean strobes) implements HostsNemesis {
   }
 
   @Override
-  public Outfit needs() {
-    return Outfit.of(Outfit.Part.CLOCKS);
+  public ClusterSpec needs() {
+    return ClusterSpec.of(ClusterSpec.Part.CLOCKS);
   }
 
   @Override
@@ -60,13 +60,13 @@ record ClockNemesis(boolean strobes) implements HostsNemesis {
     }
 
     @Override
-    public Act act() {
-      return Act.on("clock-wrong", hosts).with("seconds", (int) seconds);
+    public FaultAction act() {
+      return FaultAction.on("clock-wrong", hosts).with("seconds", (int) seconds);
     }
 
     @Override
-    public Act end() {
-      return Act.on("clock-right", hosts);
+    public FaultAction end() {
+      return FaultAction.on("clock-right", hosts);
     }
 
     /** Nobody counts on another's wall clock. */
@@ -96,7 +96,7 @@ record ClockNemesis(boolean strobes) implements HostsNemesis {
       try {
         expect(off, running);
       } catch (StuckException e) {
-        // Who does not answer at all has hung of the jump, and that is the cluster's failure.
+        // An agent that does not respond has hung on the jump, which is a violation.
         StuckException.unlessDone(() -> running.forEach(host -> secondsOff(cluster.client(host))));
         throw new ApiException(
             ErrorKind.REFUSED, "the fault did not take effect: " + e.getMessage(), e);
@@ -119,7 +119,7 @@ record ClockNemesis(boolean strobes) implements HostsNemesis {
 
     private void expect(long off, List<String> shown) {
       for (String host : shown) {
-        Insistence.until(
+        Retry.until(
             "the clock of %s is %d s off".formatted(host, off),
             () -> Math.abs(secondsOff(cluster.client(host)) - off) <= TOLERANCE_SECONDS);
       }

@@ -10,8 +10,8 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * Damages what voters' registries have on disk, while their agents are dead. Of a minority at most:
- * what a majority has lost nobody can give back.
+ * Corrupts the registry files of stopped voters. It targets at most a minority, since data that a
+ * quorum loses is unrecoverable.
  */
 record DamageNemesis(FileDamage damage) implements Nemesis {
   @Override
@@ -38,7 +38,7 @@ record DamageNemesis(FileDamage damage) implements Nemesis {
 
   @Override
   public Disturbance draw(LiveCluster cluster, String target, RandomGenerator random) {
-    // Only who votes has files to lose, and the leader says who that is.
+    // Only voters have these files, and the leader knows the voters.
     String leader = Victims.leader(cluster);
     int voters = reachable(cluster, leader);
     Victims victims = Victims.named(target);
@@ -65,13 +65,13 @@ record DamageNemesis(FileDamage damage) implements Nemesis {
     }
 
     @Override
-    public Act act() {
-      return Act.on(damage.word(), hosts);
+    public FaultAction act() {
+      return FaultAction.on(damage.word(), hosts);
     }
 
     @Override
-    public Act end() {
-      return Act.of(new Fault.Restart(hosts));
+    public FaultAction end() {
+      return FaultAction.of(new Fault.Restart(hosts));
     }
 
     @Override
@@ -89,7 +89,7 @@ record DamageNemesis(FileDamage damage) implements Nemesis {
       cluster.kill(hosts);
     }
 
-    /** The damage is done only now: that another write takes its place cannot be. */
+    /** Corrupt the file only now, when no write can replace it. */
     @Override
     public void prove() {
       try {
@@ -107,11 +107,11 @@ record DamageNemesis(FileDamage damage) implements Nemesis {
       cluster.start(hosts);
     }
 
-    /** They join the voters anew: until then no other may be lost. */
+    /** No other voter may be lost until these have rejoined. */
     @Override
     public void awaitMended() {
       for (String host : hosts) {
-        Insistence.until(
+        Retry.until(
             "all hosts are voters again after a file was damaged on " + host,
             () -> Victims.isVoter(cluster, host) && reachable(cluster, host) >= voters);
       }

@@ -3,18 +3,18 @@ package io.weft.chaos.nemesis;
 import java.util.List;
 import java.util.Optional;
 
-/** One fault, drawn but not yet in place. */
+/** A generated fault that has not been injected yet. */
 public interface Disturbance {
   /** What sort it is, such as "leader": faults of one kind are measured together. */
   String kind();
 
   /** How the history names it. */
-  Act act();
+  FaultAction act();
 
   /** How the history names its end. */
-  Act end();
+  FaultAction end();
 
-  /** Whether a majority of the voters runs on and can be reached, so that writes must go on. */
+  /** Whether a quorum stays reachable, so that writes must continue. */
   boolean leavesMajority();
 
   /** The hosts that leave or are removed by it, and may come back without their endpoints. */
@@ -27,13 +27,13 @@ public interface Disturbance {
     return List.of();
   }
 
-  /** Puts it in place, and returns as soon as it is. */
+  /** Injects the fault. */
   void strike();
 
   /**
-   * Sees that it holds.
+   * Verifies that the fault is active.
    *
-   * @throws RuntimeException when it does not: an error of the run
+   * @throws RuntimeException if not, which is a harness error
    */
   void prove();
 
@@ -46,20 +46,16 @@ public interface Disturbance {
   void lift();
 
   /**
-   * Waits until the cluster has mended what no one else can. All faults of the round are lifted by
-   * then: another may have kept it from that.
+   * Waits for the cluster to repair itself, after all of the round's faults are removed.
    *
-   * @throws io.weft.node.api.ApiException when it does not
+   * @throws io.weft.node.api.ApiException if it does not
    */
   default void awaitMended() {}
 
-  /** Takes away what the cluster has had to live with until the end of the round. */
+  /** Removes what had to stay until the end of the round. */
   default void tidy() {}
 
-  /**
-   * What went wrong in the cluster on the way, and was made up for: nothing but another fault
-   * excuses that.
-   */
+  /** Failures that the cluster recovered from. Only another fault excuses them. */
   default Optional<String> setback() {
     return Optional.empty();
   }

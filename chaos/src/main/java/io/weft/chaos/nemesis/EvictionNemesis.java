@@ -1,9 +1,9 @@
 package io.weft.chaos.nemesis;
 
+import io.weft.chaos.cluster.ClusterSpec;
 import io.weft.chaos.cluster.HostNetwork;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.cluster.Namespace;
-import io.weft.chaos.cluster.Outfit;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -14,9 +14,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * What fences are for (docs/internals/registry.md): a host freezes, an operator says that it will
- * not come back, another is given its block, and it comes back. It must give up its endpoint in
- * there.
+ * Tests fencing (docs/internals/registry.md): a frozen host is evicted, its block is reassigned,
+ * and it resumes. It must then release its endpoint in that block.
  */
 final class EvictionNemesis implements HostsNemesis {
   /** Of the network and of its only block: who wants an address needs that one. */
@@ -38,8 +37,8 @@ final class EvictionNemesis implements HostsNemesis {
   }
 
   @Override
-  public Outfit needs() {
-    return Outfit.of(Outfit.Part.SHORT_QUARANTINE);
+  public ClusterSpec needs() {
+    return ClusterSpec.of(ClusterSpec.Part.SHORT_QUARANTINE);
   }
 
   @Override
@@ -59,7 +58,8 @@ final class EvictionNemesis implements HostsNemesis {
     List<String> others =
         Victims.voters(cluster).stream().filter(one -> !one.equals(host)).toList();
     String heir = Victims.some(others, 1, random).getFirst();
-    // Of the range for tests (RFC 2544), which no workload has; the last one may still rest.
+    // From the RFC 2544 range, which no workload uses. The previous one may still be
+    // quarantined.
     int number = random.nextInt(1 << 12);
     String subnet = "198.18.%d.%d/%d".formatted(number / 16, number % 16 * 16, PREFIX);
     String network = "evict" + number;
@@ -89,8 +89,8 @@ final class EvictionNemesis implements HostsNemesis {
     }
 
     @Override
-    public Act act() {
-      return Act.on("evict", List.of(host))
+    public FaultAction act() {
+      return FaultAction.on("evict", List.of(host))
           .with("heir", heir)
           .with("ip", stale.ip())
           .parting(List.of(stale.host()));
@@ -102,8 +102,8 @@ final class EvictionNemesis implements HostsNemesis {
     }
 
     @Override
-    public Act end() {
-      return Act.on("comes-back", List.of(host));
+    public FaultAction end() {
+      return FaultAction.on("comes-back", List.of(host));
     }
 
     @Override
@@ -115,9 +115,9 @@ final class EvictionNemesis implements HostsNemesis {
     public void strike() {
       cluster.freeze(List.of(host));
       ApiClient agent = cluster.client(heir);
-      Insistence.on(host + " is removed", () -> agent.removeNode(stale.host()));
+      Retry.on(host + " is removed", () -> agent.removeNode(stale.host()));
       AttachRequest request = request(cluster.newNamespace(heir), stale.network());
-      Insistence.on(heir + " is given the block of " + host, () -> agent.attach(request));
+      Retry.on(heir + " is given the block of " + host, () -> agent.attach(request));
     }
 
     @Override
@@ -135,12 +135,12 @@ final class EvictionNemesis implements HostsNemesis {
 
     @Override
     public void awaitMended() {
-      Insistence.until(
+      Retry.until(
           "%s gives up %s, which %s has now (INV-IPAM-1)".formatted(host, stale.ip(), heir),
           () -> shown(host).stream().noneMatch(e -> e.id().equals(stale.id())) && !hasAddress());
-      Reunion.await(cluster, kind());
+      Reconvergence.await(cluster, kind());
       ApiClient agent = cluster.client(heir);
-      Insistence.on(
+      Retry.on(
           "the network " + stale.network() + " is removed",
           () -> {
             shown(heir).forEach(endpoint -> agent.detach(endpoint.id()));

@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** What a bad disk does to a file. */
+/** Kinds of file corruption. */
 enum FileDamage {
   /** One bit is flipped. */
   BITROT,
@@ -53,7 +53,7 @@ enum FileDamage {
     }
   }
 
-  /** A log ends in zeros that wait for entries: nobody would miss those. */
+  /** A log ends in preallocated zeros, where corruption would have no effect. */
   private static int written(byte[] bytes) {
     int length = bytes.length;
     while (length > 1 && bytes[length - 1] == 0) {

@@ -1,8 +1,8 @@
 package io.weft.chaos.nemesis;
 
 import io.weft.chaos.cluster.ClusterException;
+import io.weft.chaos.cluster.ClusterSpec;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.cluster.Outfit;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import java.util.List;
@@ -34,8 +34,8 @@ final class FirewallNemesis implements HostsNemesis {
   }
 
   @Override
-  public Outfit needs() {
-    return Outfit.of(Outfit.Part.IPTABLES);
+  public ClusterSpec needs() {
+    return ClusterSpec.of(ClusterSpec.Part.IPTABLES);
   }
 
   @Override
@@ -57,7 +57,7 @@ final class FirewallNemesis implements HostsNemesis {
             ErrorKind.REFUSED,
             "bridged frames bypass the firewall: install iptables, and load br_netfilter");
       }
-      Insistence.until(host + " has a network", () -> KernelTable.SABOTAGE.hasAny(cluster, host));
+      Retry.until(host + " has a network", () -> KernelTable.SABOTAGE.hasAny(cluster, host));
     }
     return new Flush(
         cluster, victims, hosts, hosts.stream().filter(h -> cluster.run(h, HAS_GUARD)).toList());
@@ -72,13 +72,13 @@ final class FirewallNemesis implements HostsNemesis {
     }
 
     @Override
-    public Act act() {
-      return Act.on("sabotage", hosts).with("of", "firewall");
+    public FaultAction act() {
+      return FaultAction.on("sabotage", hosts).with("of", "firewall");
     }
 
     @Override
-    public Act end() {
-      return Act.on("mended", hosts);
+    public FaultAction end() {
+      return FaultAction.on("mended", hosts);
     }
 
     @Override
@@ -116,7 +116,7 @@ final class FirewallNemesis implements HostsNemesis {
     private void awaitRules() {
       for (String host : hosts) {
         String check = guarded.contains(host) ? HAS_RULE + " && " + HAS_GUARD : HAS_RULE;
-        Insistence.until(
+        Retry.until(
             host + " has its rules in the firewall (INV-NET-2)", () -> cluster.run(host, check));
       }
     }

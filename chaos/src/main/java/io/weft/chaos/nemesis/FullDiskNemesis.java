@@ -1,7 +1,7 @@
 package io.weft.chaos.nemesis;
 
+import io.weft.chaos.cluster.ClusterSpec;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.cluster.Outfit;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import java.util.List;
@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** Makes writes fail, as a full disk does. Agents must keep running and recover unaided. */
-record FullDiskNemesis(Shortage shortage) implements HostsNemesis {
+record FullDiskNemesis(DiskExhaustion shortage) implements HostsNemesis {
   private static final Set<String> PROBLEMS = Set.of("disk-write-failed", "raft-log-failed");
 
   @Override
@@ -28,7 +28,7 @@ record FullDiskNemesis(Shortage shortage) implements HostsNemesis {
   }
 
   @Override
-  public Outfit needs() {
+  public ClusterSpec needs() {
     return shortage.needs;
   }
 
@@ -39,7 +39,7 @@ record FullDiskNemesis(Shortage shortage) implements HostsNemesis {
   }
 
   record Full(
-      Shortage shortage,
+      DiskExhaustion shortage,
       LiveCluster cluster,
       Victims victims,
       List<String> hosts,
@@ -51,13 +51,13 @@ record FullDiskNemesis(Shortage shortage) implements HostsNemesis {
     }
 
     @Override
-    public Act act() {
-      return Act.on("disk-full", hosts);
+    public FaultAction act() {
+      return FaultAction.on("disk-full", hosts);
     }
 
     @Override
-    public Act end() {
-      return Act.on("disk-has-room", hosts);
+    public FaultAction end() {
+      return FaultAction.on("disk-has-room", hosts);
     }
 
     @Override
@@ -77,7 +77,7 @@ record FullDiskNemesis(Shortage shortage) implements HostsNemesis {
     @Override
     public void prove() {
       for (String host : cluster.alive(hosts)) {
-        if (!shortage.holds(cluster, host) && Shortage.runs(cluster, host)) {
+        if (!shortage.holds(cluster, host) && DiskExhaustion.runs(cluster, host)) {
           throw new ApiException(ErrorKind.REFUSED, "the agent of " + host + " can still write");
         }
       }
@@ -90,7 +90,7 @@ record FullDiskNemesis(Shortage shortage) implements HostsNemesis {
 
     @Override
     public void awaitMended() {
-      Insistence.until(
+      Retry.until(
           "all agents recover after disk space is freed",
           () ->
               hosts.stream()

@@ -4,7 +4,7 @@ import io.weft.chaos.cluster.LiveCluster;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** One whose targets are hosts. */
+/** A nemesis that targets hosts. */
 interface HostsNemesis extends Nemesis {
   /** For a description: whom it strikes unless it says otherwise. */
   String ANY = "one host, the leader, a minority, a majority or all";
@@ -14,7 +14,7 @@ interface HostsNemesis extends Nemesis {
     return List.of(Victims.values());
   }
 
-  /** Draws a fault of these hosts. */
+  /** Generates a fault on these hosts. */
   Disturbance draw(
       LiveCluster cluster, Victims victims, List<String> hosts, RandomGenerator random);
 

@@ -2,18 +2,18 @@ package io.weft.chaos.nemesis;
 
 import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.underlay.Volley;
+import io.weft.chaos.underlay.ProbeBurst;
 import io.weft.simulator.history.Fault;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Loses a share of all packets of some hosts. */
+/** Drops a fraction of some hosts' packets. */
 final class LossNemesis implements HostsNemesis {
   private static final int LEAST_PERCENT = 10;
   private static final int MOST_PERCENT = 40;
 
-  /** In so many one datagram is lost for sure, as good as. */
-  private static final int VOLLEYS = 10;
+  /** Enough that at least one datagram is almost certainly lost. */
+  private static final int BURSTS = 10;
 
   private static final int LISTEN_MILLIS = 500;
 
@@ -49,15 +49,15 @@ final class LossNemesis implements HostsNemesis {
     }
 
     @Override
-    public Act act() {
-      return Act.on("loss", hosts)
+    public FaultAction act() {
+      return FaultAction.on("loss", hosts)
           .with("percent", percent)
           .with("means", "statistic matches of the firewall");
     }
 
     @Override
-    public Act end() {
-      return Act.of(new Fault.Heal());
+    public FaultAction end() {
+      return FaultAction.of(new Fault.Heal());
     }
 
     @Override
@@ -83,9 +83,10 @@ final class LossNemesis implements HostsNemesis {
     private void expect(String victim, boolean lossy) {
       String other =
           cluster.hosts().stream().filter(host -> !host.equals(victim)).findFirst().orElseThrow();
-      for (int i = 0; i < VOLLEYS; i++) {
-        Volley volley = Volley.between(cluster, other, victim, LISTEN_MILLIS, Volley::isWhole);
-        if (!volley.arrivals().isEmpty() && volley.isWhole() != lossy) {
+      for (int i = 0; i < BURSTS; i++) {
+        ProbeBurst burst =
+            ProbeBurst.between(cluster, other, victim, LISTEN_MILLIS, ProbeBurst::isWhole);
+        if (!burst.arrivals().isEmpty() && burst.isWhole() != lossy) {
           return;
         }
       }

@@ -7,7 +7,7 @@ import io.weft.node.api.ErrorKind;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Has hosts send no packet above the least size: their way leads through a tunnel now. */
+/** Lowers some hosts' path MTU to the minimum. */
 final class MtuNemesis implements HostsNemesis {
   /** The least that IPv6 may count on (RFC 8200, section 5). */
   private static final int NARROW = 1_280;
@@ -53,16 +53,16 @@ final class MtuNemesis implements HostsNemesis {
     }
 
     @Override
-    public Act act() {
-      return Act.on("mtu-narrow", hosts);
+    public FaultAction act() {
+      return FaultAction.on("mtu-narrow", hosts);
     }
 
     @Override
-    public Act end() {
-      return Act.on("mtu-wide", hosts);
+    public FaultAction end() {
+      return FaultAction.on("mtu-wide", hosts);
     }
 
-    /** What Raft says is short. */
+    /** Raft messages are small. */
     @Override
     public boolean leavesMajority() {
       return true;

@@ -1,9 +1,9 @@
 package io.weft.chaos.nemesis;
 
 import io.weft.chaos.cluster.ClusterException;
+import io.weft.chaos.cluster.ClusterSpec;
 import io.weft.chaos.cluster.LabCluster;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.cluster.Outfit;
 import io.weft.simulator.history.FaultSpan;
 import java.util.Collections;
 import java.util.List;
@@ -22,8 +22,8 @@ final class NatNemesis implements Nemesis {
   }
 
   @Override
-  public Outfit needs() {
-    return Outfit.of(Outfit.Part.NATS);
+  public ClusterSpec needs() {
+    return ClusterSpec.of(ClusterSpec.Part.NATS);
   }
 
   @Override
@@ -45,13 +45,13 @@ final class NatNemesis implements Nemesis {
   private record Rebinding(LabCluster cluster, String kind, List<String> hosts, List<String> former)
       implements Disturbance {
     @Override
-    public Act act() {
-      return Act.on("rebind", hosts).flagged(FaultSpan.DETOURS);
+    public FaultAction act() {
+      return FaultAction.on("rebind", hosts).flagged(FaultSpan.DETOURS);
     }
 
     @Override
-    public Act end() {
-      return Act.on("renumbered", hosts);
+    public FaultAction end() {
+      return FaultAction.on("renumbered", hosts);
     }
 
     @Override
@@ -77,7 +77,7 @@ final class NatNemesis implements Nemesis {
 
     @Override
     public void awaitMended() {
-      Reunion.await(cluster, kind);
+      Reconvergence.await(cluster, kind);
     }
   }
 }

@@ -1,8 +1,8 @@
 package io.weft.chaos.nemesis;
 
+import io.weft.chaos.cluster.ClusterSpec;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.cluster.Outfit;
-import io.weft.chaos.underlay.Mischief;
+import io.weft.chaos.underlay.Impairment;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.simulator.history.Fault;
@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** The nemeses there are. */
+/** The available nemeses. */
 public final class Nemeses {
   private static final List<Nemesis> ALL =
       Stream.concat(
@@ -24,10 +24,10 @@ public final class Nemeses {
                   new UpgradeNemesis("PATH"),
                   new PartitionNemesis(),
                   new LossNemesis(),
-                  new ShimNemesis(Mischief.DELAY),
-                  new ShimNemesis(Mischief.REORDER),
-                  new ShimNemesis(Mischief.DUPLICATE),
-                  new ShimNemesis(Mischief.REPLAY),
+                  new ShimNemesis(Impairment.DELAY),
+                  new ShimNemesis(Impairment.REORDER),
+                  new ShimNemesis(Impairment.DUPLICATE),
+                  new ShimNemesis(Impairment.REPLAY),
                   new NetemNemesis(),
                   new MtuNemesis(),
                   new RenumberNemesis(),
@@ -40,8 +40,8 @@ public final class Nemeses {
                   new FirewallNemesis(),
                   new DamageNemesis(FileDamage.BITROT),
                   new DamageNemesis(FileDamage.TRUNCATE),
-                  new FullDiskNemesis(Shortage.LIMIT),
-                  new FullDiskNemesis(Shortage.BALLAST),
+                  new FullDiskNemesis(DiskExhaustion.LIMIT),
+                  new FullDiskNemesis(DiskExhaustion.BALLAST),
                   new SlowDiskNemesis(),
                   new RotationNemesis(),
                   new ReplaceNemesis(ReplaceNemesis.Parting.LEAVE),
@@ -60,14 +60,15 @@ public final class Nemeses {
   }
 
   /**
-   * Those of these names: each round has one of the list's entries, and in it all that are joined
-   * by a plus, one beside the other. Behind a colon stands at what it aims.
+   * Parses a list of nemeses. Each round uses one entry; a plus combines faults, and a colon
+   * introduces a target.
    *
    * @param names such as {@code kill,kill:leader+partition}
-   * @throws ApiException of kind USAGE when there is no such one
+   * @throws ApiException of kind USAGE for an unknown name
    */
-  public static List<List<Aim>> named(String names) {
-    List<List<Aim>> rounds = Stream.of(names.split(",", -1)).map(Nemeses::together).toList();
+  public static List<List<TargetedNemesis>> named(String names) {
+    List<List<TargetedNemesis>> rounds =
+        Stream.of(names.split(",", -1)).map(Nemeses::together).toList();
     List<String> used =
         rounds.stream().flatMap(List::stream).map(aim -> aim.nemesis().name()).toList();
     // The others verify their faults, or expect a quorum, over direct paths.
@@ -79,14 +80,14 @@ public final class Nemeses {
     return rounds;
   }
 
-  private static List<Aim> together(String entry) {
-    List<Aim> aims =
+  private static List<TargetedNemesis> together(String entry) {
+    List<TargetedNemesis> aims =
         Stream.of(entry.split("\\+", -1))
-            .map(Aim::named)
+            .map(TargetedNemesis::named)
             .sorted(Comparator.comparing(aim -> aim.nemesis().turn()))
             .toList();
     Set<String> seen = new HashSet<>();
-    for (Aim aim : aims) {
+    for (TargetedNemesis aim : aims) {
       if (aims.size() > 1 && aim.nemesis().standsAlone()) {
         throw new ApiException(
             ErrorKind.USAGE,
@@ -110,11 +111,11 @@ public final class Nemeses {
   }
 
   /** What a cluster must be built with for all that {@link #named} makes of these names. */
-  public static Outfit needs(String names) {
+  public static ClusterSpec needs(String names) {
     return named(names).stream()
         .flatMap(List::stream)
         .map(aim -> aim.nemesis().needs())
-        .reduce(Outfit.PLAIN, Outfit::and);
+        .reduce(ClusterSpec.PLAIN, ClusterSpec::and);
   }
 
   static Nemesis nemesis(String name) {
@@ -131,7 +132,7 @@ public final class Nemeses {
                         + " once)"));
   }
 
-  /** Leaves all in peace. */
+  /** Injects no fault. */
   private record None() implements Nemesis, Disturbance {
     @Override
     public String name() {
@@ -159,13 +160,13 @@ public final class Nemeses {
     }
 
     @Override
-    public Act act() {
-      return new Act("none", Act.of(new Fault.Heal()).value());
+    public FaultAction act() {
+      return new FaultAction("none", FaultAction.of(new Fault.Heal()).value());
     }
 
     @Override
-    public Act end() {
-      return Act.of(new Fault.Heal());
+    public FaultAction end() {
+      return FaultAction.of(new Fault.Heal());
     }
 
     @Override

@@ -1,27 +1,27 @@
 package io.weft.chaos.nemesis;
 
+import io.weft.chaos.cluster.ClusterSpec;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.cluster.Outfit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Draws faults of one sort. */
+/** Generates faults of one kind. */
 public interface Nemesis {
   /** Its name on the command line. */
   String name();
 
-  /** One line for people. */
+  /** A one-line description. */
   String description();
 
-  /** Whether it disturbs what is only there where endpoints are. */
+  /** Whether it needs endpoints. */
   default boolean needsEndpoints() {
     return false;
   }
 
   /** What a cluster must be built with for it. */
-  default Outfit needs() {
-    return Outfit.PLAIN;
+  default ClusterSpec needs() {
+    return ClusterSpec.PLAIN;
   }
 
   /** What the machine must have for it, beyond what it takes to build that cluster. */
@@ -39,28 +39,28 @@ public interface Nemesis {
     return List.copyOf(all);
   }
 
-  /** Whether any cluster will do, and nothing more has to be said: a matrix has it unasked. */
+  /** Whether it works on any cluster without arguments, so that a matrix includes it by default. */
   default boolean worksAnywhere() {
-    return needs().equals(Outfit.PLAIN);
+    return needs().equals(ClusterSpec.PLAIN);
   }
 
-  /** Of several at once, who strikes earlier and is lifted later. */
+  /** The injection order of concurrent faults. They are removed in reverse. */
   enum Turn {
-    /** It proves itself on a network that is whole. */
+    /** Its verification needs an intact network. */
     WIRES,
     /** It needs all agents to run. */
     AGENTS,
-    /** It needs a majority. */
+    /** It needs a quorum. */
     ORDERS,
     /** As the command line has them. */
     ANY,
-    /** It takes the room that others need to strike, and to be lifted. */
+    /** It takes the disk space that injecting and removing others needs. */
     ROOM,
     /** It must be lifted before any other can see what became of an agent. */
     LAST
   }
 
-  /** When it strikes. */
+  /** Its place in the injection order. */
   default Turn turn() {
     return Turn.ANY;
   }
@@ -75,7 +75,7 @@ public interface Nemesis {
     return false;
   }
 
-  /** Whether what some voters have acknowledged is lost by it, as far as they are concerned. */
+  /** Whether some voters lose writes that they acknowledged. */
   default boolean losesLogs() {
     return false;
   }
@@ -85,16 +85,16 @@ public interface Nemesis {
     return endpoints || !needsEndpoints();
   }
 
-  /** Whom or how it can strike, such as "leader"; at least one. */
+  /** Its targets, such as "leader"; at least one. */
   List<String> targets();
 
-  /** How many hosts it takes to aim so. */
+  /** The minimum cluster size for a target. */
   default int fewestHosts(String target) {
     return 1;
   }
 
   /**
-   * Draws a fault for a cluster of which all hosts run.
+   * Generates a fault for a cluster whose hosts are all running.
    *
    * @param target one of {@link #targets}
    */

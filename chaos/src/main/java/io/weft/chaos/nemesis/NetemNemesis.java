@@ -3,18 +3,18 @@ package io.weft.chaos.nemesis;
 import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.underlay.Netem;
-import io.weft.chaos.underlay.Volley;
+import io.weft.chaos.underlay.ProbeBurst;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Has the kernel lose, double, delay and reorder what some hosts send (docs/internals/chaos.md).
+ * Drops, duplicates, delays and reorders some hosts' packets with netem (docs/internals/chaos.md).
  */
 final class NetemNemesis implements HostsNemesis {
-  /** Each mark is in most volleys; that one is in none of so many is no chance. */
-  private static final int VOLLEYS = 20;
+  /** Most bursts show each effect, so its absence from this many is significant. */
+  private static final int BURSTS = 20;
 
   private static final int SLACK_MILLIS = 300;
 
@@ -67,7 +67,7 @@ final class NetemNemesis implements HostsNemesis {
     public void prove() {
       for (String host : hosts) {
         Set<Netem.Mark> unseen = EnumSet.allOf(Netem.Mark.class);
-        for (int i = 0; i < VOLLEYS && !unseen.isEmpty(); i++) {
+        for (int i = 0; i < BURSTS && !unseen.isEmpty(); i++) {
           unseen.removeAll(marks(host));
         }
         if (!unseen.isEmpty()) {
@@ -86,7 +86,7 @@ final class NetemNemesis implements HostsNemesis {
     public void awaitMended() {
       for (String host : hosts) {
         for (int i = 1; !Set.of(Netem.Mark.DELAY).containsAll(marks(host)); i++) {
-          if (i == VOLLEYS) {
+          if (i == BURSTS) {
             throw new ClusterException("'netem' has not ended at " + host);
           }
         }
@@ -95,7 +95,8 @@ final class NetemNemesis implements HostsNemesis {
 
     private Set<Netem.Mark> marks(String host) {
       return netem.marks(
-          Volley.between(cluster, host, partner(host), netem.millis() + SLACK_MILLIS, _ -> false));
+          ProbeBurst.between(
+              cluster, host, partner(host), netem.millis() + SLACK_MILLIS, _ -> false));
     }
   }
 }

@@ -2,7 +2,7 @@ package io.weft.chaos.nemesis;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.underlay.Survey;
+import io.weft.chaos.underlay.ConnectivityCheck;
 import io.weft.node.api.view.LabelsRequest;
 import io.weft.simulator.history.Fault;
 import io.weft.simulator.history.FaultSpan;
@@ -181,7 +181,7 @@ final class PartitionNemesis implements Nemesis {
     return hosts.stream().filter(host -> !few.contains(host)).toList();
   }
 
-  /** The same cut, lifted and put back some times before it is gone for good. */
+  /** A partition that flaps several times before it heals. */
   private record Flapping(Disturbance cut, long seed) implements Disturbance {
     private static final int TIMES = 5;
     private static final int LEAST_MILLIS = 200;
@@ -193,12 +193,12 @@ final class PartitionNemesis implements Nemesis {
     }
 
     @Override
-    public Act act() {
+    public FaultAction act() {
       return cut.act();
     }
 
     @Override
-    public Act end() {
+    public FaultAction end() {
       return cut.end();
     }
 
@@ -260,21 +260,21 @@ final class PartitionNemesis implements Nemesis {
     }
 
     @Override
-    public Act act() {
-      Act act = Act.of(new Fault.Partition(groups));
+    public FaultAction act() {
+      FaultAction act = FaultAction.of(new Fault.Partition(groups));
       if (routable) {
         act = act.flagged(FaultSpan.ROUTABLE);
       }
       if (loss != Loss.ALL && act.value() instanceof ObjectNode value) {
         // Not a partition as the checkers of membership know it.
-        return new Act(kind, value.put("lost", loss.name().toLowerCase(Locale.ROOT)));
+        return new FaultAction(kind, value.put("lost", loss.name().toLowerCase(Locale.ROOT)));
       }
       return act;
     }
 
     @Override
-    public Act end() {
-      return Act.of(new Fault.Heal());
+    public FaultAction end() {
+      return FaultAction.of(new Fault.Heal());
     }
 
     @Override
@@ -294,22 +294,23 @@ final class PartitionNemesis implements Nemesis {
 
     @Override
     public void strike() {
-      Survey.expect(cluster, _ -> true); // a path that was down before would prove nothing
+      ConnectivityCheck.expect(
+          cluster, _ -> true); // a path that was down before would prove nothing
       cluster.partition(groups, loss == Loss.SENT, loss.only());
     }
 
     @Override
     public void prove() {
-      Survey.expect(cluster, this::leavesOpen);
+      ConnectivityCheck.expect(cluster, this::leavesOpen);
     }
 
     @Override
     public void lift() {
       cluster.healCuts();
-      Survey.expect(cluster, _ -> true);
+      ConnectivityCheck.expect(cluster, _ -> true);
     }
 
-    private boolean leavesOpen(Survey.Way way) {
+    private boolean leavesOpen(ConnectivityCheck.Way way) {
       return groups.stream().anyMatch(g -> g.contains(way.from()) && g.contains(way.to()))
           || switch (loss) {
             case ALL -> false;

@@ -3,7 +3,7 @@ package io.weft.chaos.nemesis;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 
-/** Waits, and says so when it may not. */
+/** Sleeps, and throws if interrupted. */
 public final class Pause {
   private Pause() {}
 

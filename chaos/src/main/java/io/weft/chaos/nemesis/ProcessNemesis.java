@@ -1,8 +1,8 @@
 package io.weft.chaos.nemesis;
 
+import io.weft.chaos.cluster.ClusterSpec;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.cluster.LiveCluster.State;
-import io.weft.chaos.cluster.Outfit;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.simulator.history.Fault;
@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** Strikes the agents' processes: ends them, or freezes them. */
+/** Kills, stops or freezes agents. */
 final class ProcessNemesis implements HostsNemesis {
   private static final int STORM_KILLS = 3;
 
@@ -67,8 +67,8 @@ final class ProcessNemesis implements HostsNemesis {
   }
 
   @Override
-  public Outfit needs() {
-    return blow == Blow.POWERCUT ? Outfit.of(Outfit.Part.DISKS) : Outfit.PLAIN;
+  public ClusterSpec needs() {
+    return blow == Blow.POWERCUT ? ClusterSpec.of(ClusterSpec.Part.DISKS) : ClusterSpec.PLAIN;
   }
 
   @Override
@@ -83,7 +83,7 @@ final class ProcessNemesis implements HostsNemesis {
     private final List<String> hosts;
     private final List<String> voters;
 
-    /** Who is struck in the end: another fault may have ended some before. */
+    /** The actual victims, since another fault may already have killed some. */
     private List<String> struck = List.of();
 
     Strike(LiveCluster cluster, Victims victims, List<String> hosts, List<String> voters) {
@@ -99,14 +99,17 @@ final class ProcessNemesis implements HostsNemesis {
     }
 
     @Override
-    public Act act() {
-      Act act = blow.deadly ? Act.of(new Fault.Crash(hosts)) : Act.on("pause", hosts);
+    public FaultAction act() {
+      FaultAction act =
+          blow.deadly ? FaultAction.of(new Fault.Crash(hosts)) : FaultAction.on("pause", hosts);
       return blow == Blow.POWERCUT ? act.with("means", "ext4-shutdown") : act;
     }
 
     @Override
-    public Act end() {
-      return blow.deadly ? Act.of(new Fault.Restart(hosts)) : Act.on("resume", hosts);
+    public FaultAction end() {
+      return blow.deadly
+          ? FaultAction.of(new Fault.Restart(hosts))
+          : FaultAction.on("resume", hosts);
     }
 
     @Override
@@ -149,7 +152,7 @@ final class ProcessNemesis implements HostsNemesis {
       if (!others.isEmpty()) {
         cluster.kill(others);
       }
-      Insistence.until(
+      Retry.until(
           "the agents of " + String.join(", ", struck) + " exit after losing their encryptors",
           () -> cluster.alive(struck).isEmpty());
     }

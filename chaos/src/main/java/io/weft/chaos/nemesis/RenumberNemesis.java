@@ -5,7 +5,7 @@ import io.weft.chaos.cluster.LiveCluster;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Gives hosts other addresses. There is no way back: it is over when all know the new ones. */
+/** Changes hosts' addresses permanently. The fault ends when all members know the new ones. */
 final class RenumberNemesis implements HostsNemesis {
   @Override
   public String name() {
@@ -18,7 +18,7 @@ final class RenumberNemesis implements HostsNemesis {
         + " might";
   }
 
-  /** Not all: somebody must be where the others look for it. */
+  /** At least one host must keep its address, so that the others can find it. */
   @Override
   public List<Victims> victims() {
     return List.of(Victims.ONE, Victims.LEADER, Victims.MINORITY, Victims.MAJORITY);
@@ -50,13 +50,13 @@ final class RenumberNemesis implements HostsNemesis {
     }
 
     @Override
-    public Act act() {
-      return Act.on("renumber", hosts);
+    public FaultAction act() {
+      return FaultAction.on("renumber", hosts);
     }
 
     @Override
-    public Act end() {
-      return Act.on("renumbered", hosts);
+    public FaultAction end() {
+      return FaultAction.on("renumbered", hosts);
     }
 
     @Override
@@ -102,7 +102,7 @@ final class RenumberNemesis implements HostsNemesis {
     @Override
     public void awaitMended() {
       expectPaths();
-      Reunion.await(cluster, kind());
+      Reconvergence.await(cluster, kind());
     }
   }
 }

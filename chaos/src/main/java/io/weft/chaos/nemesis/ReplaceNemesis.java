@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.apache.commons.io.FileUtils;
 
-/** Takes hosts away for good; when it is lifted, new ones with empty disks join in their places. */
+/** Removes hosts permanently. On healing, replacements with empty disks join. */
 record ReplaceNemesis(Parting parting) implements HostsNemesis {
   /** How they go. */
   enum Parting {
@@ -54,7 +54,7 @@ record ReplaceNemesis(Parting parting) implements HostsNemesis {
   @Override
   public Disturbance draw(
       LiveCluster cluster, Victims victims, List<String> hosts, RandomGenerator random) {
-    // Of more hosts than vote, a minority may be most of the voters; what those lose is lost.
+    // A minority of the hosts may be a quorum of the voters, whose data would be lost.
     List<String> voters = Victims.voters(cluster);
     List<String> struck =
         Victims.leaveMajority(voters, hosts) ? hosts : hosts.subList(0, (voters.size() - 1) / 2);
@@ -64,9 +64,9 @@ record ReplaceNemesis(Parting parting) implements HostsNemesis {
   }
 
   /**
-   * Hosts that are to be others.
+   * The hosts to replace.
    *
-   * @param nodes by host, who it was
+   * @param nodes each host's former identity
    */
   private record Replacement(
       LiveCluster cluster, Parting parting, Victims victims, SortedMap<String, String> nodes)
@@ -81,8 +81,8 @@ record ReplaceNemesis(Parting parting) implements HostsNemesis {
     }
 
     @Override
-    public Act act() {
-      return Act.on(parting.nemesis, hosts()).parting(nodes.values());
+    public FaultAction act() {
+      return FaultAction.on(parting.nemesis, hosts()).parting(nodes.values());
     }
 
     @Override
@@ -91,8 +91,8 @@ record ReplaceNemesis(Parting parting) implements HostsNemesis {
     }
 
     @Override
-    public Act end() {
-      return Act.on("replaced", hosts());
+    public FaultAction end() {
+      return FaultAction.on("replaced", hosts());
     }
 
     @Override
@@ -122,8 +122,7 @@ record ReplaceNemesis(Parting parting) implements HostsNemesis {
       } catch (ApiException e) {
         throw new StuckException(host + " cannot leave a healthy cluster: " + e.line());
       }
-      Insistence.until(
-          "the agent of " + host + " exits", () -> cluster.alive(List.of(host)).isEmpty());
+      Retry.until("the agent of " + host + " exits", () -> cluster.alive(List.of(host)).isEmpty());
     }
 
     private static void empty(Path directory) {
@@ -149,19 +148,19 @@ record ReplaceNemesis(Parting parting) implements HostsNemesis {
     public void lift() {
       String other =
           cluster.hosts().stream().filter(h -> !nodes.containsKey(h)).findFirst().orElseThrow();
-      Insistence.until(
+      Retry.until(
           "the registry has a leader again", () -> !cluster.client(other).networks().stale());
       if (parting == Parting.WIPE) {
         nodes.forEach(
             (host, node) ->
-                Insistence.on(host + " is removed", () -> cluster.client(other).removeNode(node)));
+                Retry.on(host + " is removed", () -> cluster.client(other).removeNode(node)));
       }
       cluster.join(hosts());
     }
 
     @Override
     public void awaitMended() {
-      Reunion.await(cluster, kind());
+      Reconvergence.await(cluster, kind());
     }
   }
 }

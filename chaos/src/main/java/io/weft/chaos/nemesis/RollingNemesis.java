@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** Ends one agent after the other in order, and starts it again before the next: an upgrade. */
+/** A rolling restart of all agents. */
 final class RollingNemesis implements HostsNemesis {
   @Override
   public String name() {
@@ -44,13 +44,13 @@ final class RollingNemesis implements HostsNemesis {
     }
 
     @Override
-    public Act act() {
-      return Act.of(new Fault.Crash(hosts.subList(0, 1)));
+    public FaultAction act() {
+      return FaultAction.of(new Fault.Crash(hosts.subList(0, 1)));
     }
 
     @Override
-    public Act end() {
-      return Act.of(new Fault.Restart(hosts));
+    public FaultAction end() {
+      return FaultAction.of(new Fault.Restart(hosts));
     }
 
     @Override

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Has a host rotate keys, as an operator does: nobody may notice. */
+/** Rotates keys, which must not disrupt anything. */
 final class RotationNemesis implements Nemesis {
   private static final String GOSSIP = "gossip";
   private static final String TUNNELS = "tunnels";
@@ -37,8 +37,8 @@ final class RotationNemesis implements Nemesis {
   }
 
   /**
-   * What both have in common: there is nothing to lift, only to wait for. Where another fault keeps
-   * the host from it, it is asked again once that is lifted.
+   * A rotation needs no healing, only waiting. If another fault blocks it, it is requested again
+   * afterwards.
    */
   private abstract static class Rotation implements Disturbance {
     final LiveCluster cluster;
@@ -64,13 +64,13 @@ final class RotationNemesis implements Nemesis {
     }
 
     @Override
-    public Act act() {
-      return Act.on(kind, List.of(host));
+    public FaultAction act() {
+      return FaultAction.on(kind, List.of(host));
     }
 
     @Override
-    public Act end() {
-      return Act.on("rotated", List.of(host));
+    public FaultAction end() {
+      return FaultAction.on("rotated", List.of(host));
     }
 
     @Override
@@ -99,7 +99,7 @@ final class RotationNemesis implements Nemesis {
 
     @Override
     public void awaitMended() {
-      Insistence.until("only new keys are used after " + kind, this::isDone);
+      Retry.until("only new keys are used after " + kind, this::isDone);
     }
 
     @Override
@@ -121,7 +121,7 @@ final class RotationNemesis implements Nemesis {
       cluster.client(host).rotateGossipKey();
     }
 
-    /** One that was given up, as a fault kept it from all others, is begun again, as is advised. */
+    /** Restarts a rotation that was abandoned during a partition. */
     @Override
     boolean isDone() {
       List<GossipKeysView> all =
@@ -146,7 +146,7 @@ final class RotationNemesis implements Nemesis {
     OfTunnels(LiveCluster cluster, String host) {
       super(cluster, host, "rotate-tunnels");
       // A host that has just come up may still agree on its first ones.
-      Insistence.until(host + " has a tunnel whose keys can change", () -> !spis().isEmpty());
+      Retry.until(host + " has a tunnel whose keys can change", () -> !spis().isEmpty());
       this.former = spis();
     }
 

@@ -2,31 +2,31 @@ package io.weft.chaos.nemesis;
 
 import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.underlay.Mischief;
+import io.weft.chaos.underlay.Impairment;
+import io.weft.chaos.underlay.ProbeBurst;
 import io.weft.chaos.underlay.Shim;
-import io.weft.chaos.underlay.Volley;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/** Has the packets of some hosts come late, out of order, twice, or again when they are old. */
-record ShimNemesis(Mischief mischief) implements HostsNemesis {
-  /** A busy machine may spoil a volley, but not so many. */
-  private static final int VOLLEYS = 10;
+/** Delays, reorders, duplicates or replays some hosts' packets. */
+record ShimNemesis(Impairment impairment) implements HostsNemesis {
+  /** Load may spoil one burst, but not this many. */
+  private static final int BURSTS = 10;
 
-  /** What all other shims may add to a datagram's way; more with each volley, for a backlog. */
+  /** The delay that other shims may add. It grows with each burst, to allow for a backlog. */
   private static final int SLACK_MILLIS = 300;
 
   @Override
   public String name() {
-    return mischief.name().toLowerCase(Locale.ROOT);
+    return impairment.name().toLowerCase(Locale.ROOT);
   }
 
   @Override
   public String description() {
-    return switch (mischief) {
+    return switch (impairment) {
           case DELAY -> "add 50 to 150 ms of delay to all packets to";
           case REORDER -> "reorder a third of the packets to";
           case DUPLICATE -> "duplicate a third of the packets of";
@@ -50,7 +50,7 @@ record ShimNemesis(Mischief mischief) implements HostsNemesis {
   public Disturbance draw(
       LiveCluster cluster, Victims victims, List<String> hosts, RandomGenerator random) {
     int millis =
-        switch (mischief) {
+        switch (impairment) {
           case DELAY -> random.nextInt(50, 151);
           case REORDER, DUPLICATE -> random.nextInt(10, 41);
           case REPLAY -> random.nextInt(800, 1_201);
@@ -72,7 +72,7 @@ record ShimNemesis(Mischief mischief) implements HostsNemesis {
     @Override
     public void strike() {
       hosts.forEach(
-          host -> shims.add(new Shim(cluster.network(host), mischief, millis, random.split())));
+          host -> shims.add(new Shim(cluster.network(host), impairment, millis, random.split())));
     }
 
     @Override
@@ -93,13 +93,14 @@ record ShimNemesis(Mischief mischief) implements HostsNemesis {
 
     private void expect(String host, boolean disturbed) {
       String other = partner(host);
-      String from = mischief.copies() ? host : other;
-      String to = mischief.copies() ? other : host;
-      for (int i = 0; i < VOLLEYS; i++) {
+      String from = impairment.copies() ? host : other;
+      String to = impairment.copies() ? other : host;
+      for (int i = 0; i < BURSTS; i++) {
         int listenMillis = millis + SLACK_MILLIS * (1 + i * i);
-        Volley volley =
-            Volley.between(cluster, from, to, listenMillis, sofar -> sofar.shows(mischief, millis));
-        if (!volley.arrivals().isEmpty() && volley.shows(mischief, millis) == disturbed) {
+        ProbeBurst burst =
+            ProbeBurst.between(
+                cluster, from, to, listenMillis, sofar -> sofar.shows(impairment, millis));
+        if (!burst.arrivals().isEmpty() && burst.shows(impairment, millis) == disturbed) {
           return;
         }
       }

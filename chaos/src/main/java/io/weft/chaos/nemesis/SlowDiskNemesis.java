@@ -1,8 +1,8 @@
 package io.weft.chaos.nemesis;
 
 import io.weft.chaos.cluster.ClusterException;
+import io.weft.chaos.cluster.ClusterSpec;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.cluster.Outfit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Has the disks of some hosts stall again and again, with a moment between in which they work. */
+/** Stalls some hosts' disks repeatedly, with short gaps. */
 final class SlowDiskNemesis implements HostsNemesis {
   private static final int LEAST_MILLIS = 300;
   private static final int MOST_MILLIS = 2_000;
@@ -31,8 +31,8 @@ final class SlowDiskNemesis implements HostsNemesis {
   }
 
   @Override
-  public Outfit needs() {
-    return Outfit.of(Outfit.Part.DISKS);
+  public ClusterSpec needs() {
+    return ClusterSpec.of(ClusterSpec.Part.DISKS);
   }
 
   @Override
@@ -69,13 +69,13 @@ final class SlowDiskNemesis implements HostsNemesis {
     }
 
     @Override
-    public Act act() {
-      return Act.on("disk-slow", hosts).with("millis", millis).with("means", "fsfreeze");
+    public FaultAction act() {
+      return FaultAction.on("disk-slow", hosts).with("millis", millis).with("means", "fsfreeze");
     }
 
     @Override
-    public Act end() {
-      return Act.on("disk-fast", hosts);
+    public FaultAction end() {
+      return FaultAction.on("disk-fast", hosts);
     }
 
     @Override

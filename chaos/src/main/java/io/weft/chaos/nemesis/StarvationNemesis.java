@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * Lets agents run for moments only, as a quota of processor time does (docs/internals/chaos.md).
- * Unlike frozen ones they go on to speak, late, and their work piles up.
+ * Starves agents of CPU, as a quota would (docs/internals/chaos.md). Unlike frozen agents, they
+ * respond late and build a backlog.
  */
 final class StarvationNemesis implements HostsNemesis {
   private static final int LEAST_AWAKE_MILLIS = 1;
@@ -87,13 +87,13 @@ final class StarvationNemesis implements HostsNemesis {
     }
 
     @Override
-    public Act act() {
-      return Act.on("starve", hosts).with("millis", awakeMillis).with("means", "SIGSTOP");
+    public FaultAction act() {
+      return FaultAction.on("starve", hosts).with("millis", awakeMillis).with("means", "SIGSTOP");
     }
 
     @Override
-    public Act end() {
-      return Act.on("fed", hosts);
+    public FaultAction end() {
+      return FaultAction.on("fed", hosts);
     }
 
     @Override
@@ -133,7 +133,7 @@ final class StarvationNemesis implements HostsNemesis {
       }
     }
 
-    /** Whether one that has ended was allowed to is for {@link Survivors} to say. */
+    /** {@link Survivors} decides whether an exit was legitimate. */
     private static boolean runs(Path process) {
       return Files.exists(process.resolve("exe"));
     }
@@ -143,7 +143,7 @@ final class StarvationNemesis implements HostsNemesis {
       starved.forEach(Rations::expectStarved);
     }
 
-    /** It stands still most of the time, and yet gets on. */
+    /** It is stopped most of the time, but makes progress. */
     private static void expectStarved(String host, Path process) {
       for (int proof = 0; proof < PROOFS; proof++) {
         List<Look> stopped = new ArrayList<>();
@@ -176,7 +176,7 @@ final class StarvationNemesis implements HostsNemesis {
 
     @Override
     public void awaitMended() {
-      Reunion.await(cluster, hosts + " starved");
+      Reconvergence.await(cluster, hosts + " starved");
     }
   }
 }

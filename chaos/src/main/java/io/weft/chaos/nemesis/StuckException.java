@@ -2,19 +2,19 @@ package io.weft.chaos.nemesis;
 
 import io.weft.node.api.ApiException;
 
-/** The cluster does not do what it must be able to do again; the message says what. */
+/** The cluster failed to recover in time. */
 public final class StuckException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** With a message that says what does not come about, and for how long it was waited for. */
+  /** The message names the condition and the time waited. */
   public StuckException(String message) {
     super(message);
   }
 
   /**
-   * Has agents do what they owe, such as to end on SIGTERM or to start again.
+   * Runs an action that agents must complete, such as exiting on SIGTERM.
    *
-   * @throws StuckException when they do not: that is the cluster's failure, and not the run's
+   * @throws StuckException if they do not, which is a violation and not a harness error
    */
   public static void unlessDone(Runnable owed) {
     try {

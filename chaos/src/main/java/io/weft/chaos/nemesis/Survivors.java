@@ -4,7 +4,7 @@ import io.weft.chaos.cluster.LiveCluster;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An agent may end only of a fault that ends it. */
+/** Checks that agents exit only because of a fault that kills them. */
 public final class Survivors {
   private Survivors() {}
 

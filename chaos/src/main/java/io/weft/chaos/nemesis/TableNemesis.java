@@ -1,14 +1,14 @@
 package io.weft.chaos.nemesis;
 
+import io.weft.chaos.cluster.ClusterSpec;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.cluster.Outfit;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Deletes entries of the kernel's behind the agent's back; it is over once all are there again. */
+/** Deletes kernel entries. The fault ends when the agent has restored them. */
 record TableNemesis(KernelTable table) implements HostsNemesis {
   @Override
   public String name() {
@@ -26,8 +26,8 @@ record TableNemesis(KernelTable table) implements HostsNemesis {
   }
 
   @Override
-  public Outfit needs() {
-    return table.isOfIpsec() ? Outfit.of(Outfit.Part.KERNEL_DRIVER) : Outfit.PLAIN;
+  public ClusterSpec needs() {
+    return table.isOfIpsec() ? ClusterSpec.of(ClusterSpec.Part.KERNEL_DRIVER) : ClusterSpec.PLAIN;
   }
 
   @Override
@@ -35,8 +35,7 @@ record TableNemesis(KernelTable table) implements HostsNemesis {
       LiveCluster cluster, Victims victims, List<String> hosts, RandomGenerator random) {
     // The clients may not have made enough endpoints yet.
     hosts.forEach(
-        host ->
-            Insistence.until(host + " has " + table.words(), () -> table.hasAny(cluster, host)));
+        host -> Retry.until(host + " has " + table.words(), () -> table.hasAny(cluster, host)));
     return new Deletion(cluster, table, victims, hosts);
   }
 
@@ -54,13 +53,13 @@ record TableNemesis(KernelTable table) implements HostsNemesis {
     }
 
     @Override
-    public Act act() {
-      return Act.on("sabotage", hosts).with("of", table.word());
+    public FaultAction act() {
+      return FaultAction.on("sabotage", hosts).with("of", table.word());
     }
 
     @Override
-    public Act end() {
-      return Act.on("mended", hosts);
+    public FaultAction end() {
+      return FaultAction.on("mended", hosts);
     }
 
     @Override
@@ -83,7 +82,7 @@ record TableNemesis(KernelTable table) implements HostsNemesis {
           ErrorKind.REFUSED, "there are no " + table.words() + " on " + String.join(", ", left));
     }
 
-    /** The kernel has said so; an agent mends it sooner than anyone could look. */
+    /** The kernel confirmed the deletion, and the agent repairs it too fast to observe. */
     @Override
     public void prove() {}
 
@@ -95,7 +94,7 @@ record TableNemesis(KernelTable table) implements HostsNemesis {
     public void awaitMended() {
       hosts.forEach(
           host ->
-              Insistence.until(
+              Retry.until(
                   host + " has its " + table.words() + " again (INV-NET-2)",
                   () -> table.isWhole(cluster, host)));
     }

@@ -1,8 +1,8 @@
 package io.weft.chaos.nemesis;
 
 import io.weft.chaos.cluster.ClusterException;
+import io.weft.chaos.cluster.ClusterSpec;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.cluster.Outfit;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import java.io.IOException;
@@ -14,10 +14,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the hosts, one after the other, from another build to this one, and the next time back.
- * While the fault holds both builds run side by side.
+ * A rolling upgrade from another build, and a downgrade the next time. Both builds run during the
+ * fault.
  *
- * @param launcher the other build's {@code weft}, with which the cluster comes up
+ * @param launcher the other build's {@code weft}, which the cluster starts with
  */
 record UpgradeNemesis(String launcher) implements Nemesis {
   /**
@@ -53,8 +53,8 @@ record UpgradeNemesis(String launcher) implements Nemesis {
   }
 
   @Override
-  public Outfit needs() {
-    return new Outfit(Set.of(), Path.of(launcher));
+  public ClusterSpec needs() {
+    return new ClusterSpec(Set.of(), Path.of(launcher));
   }
 
   @Override
@@ -94,13 +94,13 @@ record UpgradeNemesis(String launcher) implements Nemesis {
     }
 
     @Override
-    public Act act() {
-      return Act.on(kind(), cluster.hosts()).with("first", String.join(",", early));
+    public FaultAction act() {
+      return FaultAction.on(kind(), cluster.hosts()).with("first", String.join(",", early));
     }
 
     @Override
-    public Act end() {
-      return Act.on(kind() + "d", cluster.hosts());
+    public FaultAction end() {
+      return FaultAction.on(kind() + "d", cluster.hosts());
     }
 
     @Override
@@ -126,10 +126,10 @@ record UpgradeNemesis(String launcher) implements Nemesis {
 
     @Override
     public void awaitMended() {
-      Reunion.await(cluster, "the " + kind());
+      Reconvergence.await(cluster, "the " + kind());
     }
 
-    /** It is the first to strike and the last to be lifted: no other fault keeps an agent away. */
+    /** It is injected first and removed last, so no other fault has an agent down. */
     private void change(String host) {
       Survivors.among(cluster, List.of(host));
       StuckException.unlessDone(() -> cluster.terminate(List.of(host)));

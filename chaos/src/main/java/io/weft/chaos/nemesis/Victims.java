@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.random.RandomGenerator;
 
-/** Whom a fault strikes. */
+/** The hosts that a fault targets. */
 enum Victims {
   ONE,
   LEADER,
@@ -54,7 +54,7 @@ enum Victims {
     return List.of("leader", "follower").contains(cluster.client(host).status().raftRole());
   }
 
-  /** Whether without these hosts more than half of the voters are left. */
+  /** Whether a quorum remains without these hosts. */
   static boolean leaveMajority(List<String> voters, List<String> hosts) {
     return voters.stream().filter(voter -> !hosts.contains(voter)).count() > voters.size() / 2;
   }

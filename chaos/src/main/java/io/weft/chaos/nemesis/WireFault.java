@@ -3,12 +3,12 @@ package io.weft.chaos.nemesis;
 import io.weft.chaos.cluster.LiveCluster;
 import java.util.List;
 
-/** A fault of some hosts' packets that cuts nobody off, and is proven by volleys. */
+/** A packet fault that partitions no host, verified with probe bursts. */
 abstract class WireFault implements Disturbance {
   final LiveCluster cluster;
   final List<String> hosts;
   private final Victims victims;
-  private final Act act;
+  private final FaultAction act;
 
   /**
    * One of these hosts.
@@ -27,7 +27,7 @@ abstract class WireFault implements Disturbance {
     this.cluster = cluster;
     this.hosts = hosts;
     this.victims = victims;
-    this.act = Act.on(name, hosts).with("millis", millis).with("means", means);
+    this.act = FaultAction.on(name, hosts).with("millis", millis).with("means", means);
   }
 
   @Override
@@ -36,13 +36,13 @@ abstract class WireFault implements Disturbance {
   }
 
   @Override
-  public final Act act() {
+  public final FaultAction act() {
     return act;
   }
 
   @Override
-  public final Act end() {
-    return Act.on(act.f() + "-ends", hosts);
+  public final FaultAction end() {
+    return FaultAction.on(act.f() + "-ends", hosts);
   }
 
   @Override
@@ -50,7 +50,7 @@ abstract class WireFault implements Disturbance {
     return true;
   }
 
-  /** Who is at the other end of a host's volleys. */
+  /** The other end of a host's probe bursts. */
   final String partner(String host) {
     List<String> all = cluster.hosts();
     return all.get((all.indexOf(host) + 1) % all.size());

@@ -1,4 +1,4 @@
-/** Faults put in place from outside, each of which proves that it took hold and was lifted. */
+/** Externally injected faults, each of which verifies its injection and removal. */
 @NullMarked
 package io.weft.chaos.nemesis;
 

@@ -4,14 +4,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.Footprint;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.nemesis.Act;
-import io.weft.chaos.nemesis.Aim;
 import io.weft.chaos.nemesis.Disturbance;
-import io.weft.chaos.nemesis.Insistence;
+import io.weft.chaos.nemesis.FaultAction;
 import io.weft.chaos.nemesis.Nemeses;
 import io.weft.chaos.nemesis.Pause;
+import io.weft.chaos.nemesis.Retry;
 import io.weft.chaos.nemesis.StuckException;
 import io.weft.chaos.nemesis.Survivors;
+import io.weft.chaos.nemesis.TargetedNemesis;
 import io.weft.chaos.workload.Acknowledged;
 import io.weft.chaos.workload.Load;
 import io.weft.chaos.workload.Observers;
@@ -39,10 +39,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One part of a run: round after round on one cluster. In a round clients begin to write, faults
- * strike, hold and are lifted, the clients go home, and what is there then is read and judged with
- * all that they were told. A round that does not hold is the part's last one, so that the agents'
- * logs end there.
+ * One part of a run: consecutive rounds on one cluster. A round starts the clients, injects and
+ * removes faults, stops the clients, reads the final state and checks the history. A failed round
+ * ends the part, so that the agents' logs end there.
  */
 public final class ChaosRun {
   private static final int LEAD_MILLIS = 200;
@@ -50,11 +49,11 @@ public final class ChaosRun {
   private static final int GAP_MILLIS = 300;
 
   private final LiveCluster cluster;
-  private final RunFolder folder;
+  private final RunDirectory folder;
   private final RunPlan plan;
   private final int part;
   private final Workload workload;
-  private final List<List<Aim>> nemeses;
+  private final List<List<TargetedNemesis>> nemeses;
   private final long beganNanos = System.nanoTime();
   private final HistoryRecorder recorder =
       new HistoryRecorder(() -> System.nanoTime() - beganNanos);
@@ -63,7 +62,7 @@ public final class ChaosRun {
   private volatile boolean abandoned;
 
   /** The next part of the run that the folder keeps. */
-  public ChaosRun(LiveCluster cluster, RunFolder folder) throws IOException {
+  public ChaosRun(LiveCluster cluster, RunDirectory folder) throws IOException {
     this.cluster = cluster;
     this.folder = folder;
     this.plan = folder.plan();
@@ -72,7 +71,7 @@ public final class ChaosRun {
     this.nemeses = Nemeses.named(plan.nemesis());
   }
 
-  /** Its cluster is about to be taken away: what the round comes to then says nothing of it. */
+  /** Discards the current round, because its cluster is about to be removed. */
   public void abandon() {
     abandoned = true;
   }
@@ -162,10 +161,10 @@ public final class ChaosRun {
   }
 
   private void round(int number, Judged judged) {
-    Insistence.until(voters + " voters are alive", this::hasVoters);
-    // The parts of a run draw as one run would.
+    Retry.until(voters + " voters are alive", this::hasVoters);
+    // A resumed run makes the same random choices as an uninterrupted one.
     SplittableRandom random = new SplittableRandom(plan.seed() * 1_000_003 + number);
-    List<Aim> chosen = nemeses.get(random.nextInt(nemeses.size()));
+    List<TargetedNemesis> chosen = nemeses.get(random.nextInt(nemeses.size()));
     try (Workload.Round work = workload.begin(cluster, recorder, number)) {
       disturb(work, number, chosen, random, judged);
       judged.faults.forEach(fault -> fault.parted().forEach(work::cameBack));
@@ -177,7 +176,11 @@ public final class ChaosRun {
   }
 
   private void disturb(
-      Workload.Round work, int number, List<Aim> chosen, SplittableRandom random, Judged judged) {
+      Workload.Round work,
+      int number,
+      List<TargetedNemesis> chosen,
+      SplittableRandom random,
+      Judged judged) {
     try (Load load =
         Load.begin(
             work, cluster.hosts(), recorder, "client-" + number, plan.rate(), random.split())) {
@@ -186,7 +189,7 @@ public final class ChaosRun {
       judged.faults = faults;
       disturb(number, faults, load.acknowledged(), random, judged);
       long liftedNanos = System.nanoTime();
-      Insistence.until(
+      Retry.until(
           "a write is acknowledged after all faults were healed",
           () -> load.acknowledged().firstAfter(liftedNanos).isPresent());
     }
@@ -242,8 +245,8 @@ public final class ChaosRun {
   }
 
   /**
-   * Lifts faults after a failure, and says which failure counts. To lift what did not take hold may
-   * fail for just that reason; but an agent that is gone then is the cluster's failure.
+   * Removes faults after a failure, and returns the failure to report. Removing a fault that never
+   * took effect may fail too, but a missing agent is always a violation.
    */
   private RuntimeException liftedAfter(RuntimeException first, List<Disturbance> placed) {
     cluster.spare();
@@ -263,7 +266,7 @@ public final class ChaosRun {
   /** Waits for a write that is asked for from now on, and says when it was acknowledged. */
   private static long nextWrite(Acknowledged writes) {
     long nowNanos = System.nanoTime();
-    Insistence.until(
+    Retry.until(
         "a write is acknowledged while a quorum is running and connected",
         () -> writes.firstAfter(nowNanos).isPresent());
     return writes.firstAfter(nowNanos).orElseThrow();
@@ -281,7 +284,7 @@ public final class ChaosRun {
       }
     }
     if (!failures.isEmpty()) {
-      // What the cluster has failed in counts before what the run has.
+      // A violation takes precedence over a harness error.
       throw failures.stream()
           .filter(StuckException.class::isInstance)
           .findFirst()
@@ -290,13 +293,13 @@ public final class ChaosRun {
     placed.forEach(fault -> StuckException.unlessDone(fault::awaitMended));
   }
 
-  private static Act named(Act act, String key, Disturbance fault) {
+  private static FaultAction named(FaultAction act, String key, Disturbance fault) {
     ObjectNode value = act.value().deepCopy();
-    return new Act(act.f(), value.put(key, fault.kind()));
+    return new FaultAction(act.f(), value.put(key, fault.kind()));
   }
 
-  /** An act that goes wrong may have been done all the same, or in part: nobody knows. */
-  static void record(HistoryRecorder recorder, Act act, Runnable doing) {
+  /** A failed action may still have taken effect, fully or partly. */
+  static void record(HistoryRecorder recorder, FaultAction act, Runnable doing) {
     recorder.invoke(Operation.NEMESIS, act.f(), act.value());
     try {
       doing.run();
@@ -313,7 +316,7 @@ public final class ChaosRun {
     private final List<String> gaps = new ArrayList<>();
     private final SortedMap<String, RoundResult.Said> verdicts = new TreeMap<>();
     private final SortedMap<String, Long> figures = new TreeMap<>();
-    private final ProcessorWait before = ProcessorWait.of(cluster);
+    private final CpuWait before = CpuWait.of(cluster);
     private List<Disturbance> faults = List.of();
     private @Nullable Double writelessMillis;
     private int lines;
@@ -324,10 +327,10 @@ public final class ChaosRun {
     void judge(List<Operation> history) {
       lines = history.size();
       figures.putAll(workload.figures(history));
-      ProcessorWait.of(cluster)
+      CpuWait.of(cluster)
           .longestMillisSince(before)
           .ifPresent(millis -> figures.put(RoundResult.PROCESSOR_WAIT, millis));
-      for (Verdict verdict : Judgement.of(workload, history)) {
+      for (Verdict verdict : CheckResult.of(workload, history)) {
         verdicts.put(verdict.checker(), new RoundResult.Said(verdict.outcome(), verdict.judged()));
         violations.addAll(verdict.violations());
         gaps.addAll(verdict.gaps());

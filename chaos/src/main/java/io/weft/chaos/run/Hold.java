@@ -3,12 +3,12 @@ package io.weft.chaos.run;
 import io.weft.chaos.workload.Workload;
 import java.util.random.RandomGenerator;
 
-/** For how long a round's faults stay in place once all were seen to hold, in milliseconds. */
+/** How long a round's faults last once verified, in milliseconds. */
 public record Hold(long leastMillis, long mostMillis) {
   /** Too short for a failure to be declared; what a plan has that names none. */
   public static final Hold SHORT = new Hold(0, 1_500);
 
-  /** The default: from what nobody notices to what all must have noticed. */
+  /** The default, from too short to detect to long enough for every host to detect. */
   public static Hold of(Workload workload, int hosts) {
     return new Hold(1_000, workload.holdMillis(hosts));
   }

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** An HTML file that needs no network and no other file: a template, and its data as JSON. */
+/** A self-contained HTML file: a template and its JSON data. */
 public enum Page {
   /** Of a run. */
   REPORT("report.html"),

@@ -7,26 +7,23 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one round came to.
+ * One round's result.
  *
- * @param round from 1, over all parts
- * @param part of the run, from 1
- * @param faults what was done, such as "kill-leader"; those beside each other joined by a plus
- * @param struck whom it struck, as the history says it
- * @param calls how many questions clients asked, reads at the end included
- * @param answered how many of them were answered
- * @param unknown how many ended so that nobody knows whether they were done
- * @param writelessMillis the longest time without an acknowledged write, from the fault's beginning
- *     to the first write that was asked for when it had taken hold; null where no majority was
- *     left, or several faults were put in place
- * @param seconds how long the round took
- * @param violations what does not hold; empty when all does
- * @param gaps what could not be judged
- * @param footprints what each host's agent took at the end, where it ran, and the "runner"; null in
+ * @param round from 1, across all parts
+ * @param part from 1
+ * @param faults such as "kill-leader"; concurrent ones are joined by a plus
+ * @param struck the targets, as in the history
+ * @param calls the number of requests, including the final reads
+ * @param answered how many got a response
+ * @param unknown how many have an unknown outcome
+ * @param writelessMillis the longest time without an acknowledged write, from the fault's start to
+ *     the first write requested after it took effect; null without a quorum or with several faults
+ * @param gaps what could not be checked
+ * @param footprints the final resource usage of each running agent and of the "runner"; null in
  *     older reports
- * @param verdicts what each checker said, by its name; null in older reports
- * @param figures what the workload measured; null in older reports
- * @param lines how many its history has; 0 in older reports
+ * @param verdicts by checker; null in older reports
+ * @param figures the workload's measurements; null in older reports
+ * @param lines the length of its history; 0 in older reports
  */
 public record RoundResult(
     int round,
@@ -44,7 +41,7 @@ public record RoundResult(
     @Nullable SortedMap<String, Said> verdicts,
     @Nullable SortedMap<String, Long> figures,
     int lines) {
-  /** What a checker said, and of how many answers, beliefs or packets. */
+  /** A checker's outcome, and how many items it checked. */
   public record Said(Verdict.Outcome outcome, long judged) {
     /** Both together: the worse outcome. */
     Said and(Said other) {
@@ -56,7 +53,7 @@ public record RoundResult(
   /** What is violated when the cluster does not come to a state in time. No history shows that. */
   public static final String LIVENESS = "liveness";
 
-  /** The figure that says for how long, at most, one thread of an agent had no processor. */
+  /** The figure for the longest CPU wait of any agent thread. */
   public static final String PROCESSOR_WAIT = "processorWaitMillis";
 
   /** Copies the lists. */

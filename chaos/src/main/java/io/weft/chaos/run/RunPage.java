@@ -25,7 +25,7 @@ record RunPage(
   private static final int HISTORY_BYTES = 1 << 20;
   private static final int LOG_BYTES = 1 << 16;
 
-  static RunPage of(RunFolder folder) throws IOException {
+  static RunPage of(RunDirectory folder) throws IOException {
     RunSummary summary = folder.summary();
     List<RoundResult> rounds = folder.rounds();
     int parts = folder.parts();

@@ -5,18 +5,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a run is to be: enough to do it again, or to go on with it.
+ * Everything needed to repeat or resume a run.
  *
- * @param backend where the agents run
- * @param workload what clients do
- * @param nemesis which faults, as {@link io.weft.chaos.nemesis.Nemeses#named} reads them
- * @param hosts how many
- * @param rounds how many, over all parts
- * @param rate about how often clients ask, in calls a second
- * @param seed decides all that is drawn; what the agents make of it is theirs
- * @param hold for how long faults stay
- * @param calmMillis for how long a round goes on once they are mended
- * @param access to a cluster in service; null where the run makes its own
+ * @param nemesis as parsed by {@link io.weft.chaos.nemesis.Nemeses#named}
+ * @param rounds across all parts
+ * @param rate approximate requests per second
+ * @param seed determines the harness's choices, but not the agents' behaviour
+ * @param hold the duration of faults
+ * @param calmMillis how long a round continues after recovery
+ * @param access to an existing cluster; null if the run creates its own
  */
 public record RunPlan(
     String backend,

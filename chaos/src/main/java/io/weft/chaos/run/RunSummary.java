@@ -10,18 +10,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the parts of a run come to together.
+ * Totals over all parts of a run.
  *
- * @param rounds how many were done, of those that are wanted
- * @param held how many of them held, with nothing left unjudged
- * @param faults how many were put in place
- * @param verdicts by checker, over all rounds
- * @param figures what the workload measured: the greatest of times, the sum of all else
- * @param outcome unknown where nothing is broken but something was not judged, or nothing done
- * @param writeless by kind of fault, how long no write was acknowledged after it; for faults that
- *     left a majority
- * @param ok whether nothing was broken
- * @param command does the same again
+ * @param rounds how many completed
+ * @param held how many passed without gaps
+ * @param faults how many were injected
+ * @param verdicts by checker
+ * @param figures the workload's measurements: the maximum of times, and the sum of others
+ * @param outcome unknown if there is no violation, but a gap or no round
+ * @param writeless the write outage by kind of fault, for faults that left a quorum
+ * @param ok whether there was no violation
+ * @param command repeats the run
  */
 public record RunSummary(
     String workload,

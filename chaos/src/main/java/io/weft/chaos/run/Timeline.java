@@ -2,8 +2,8 @@ package io.weft.chaos.run;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import io.weft.chaos.workload.Observers;
-import io.weft.simulator.checker.traffic.Talk;
-import io.weft.simulator.checker.traffic.Talked;
+import io.weft.simulator.checker.traffic.FlowResult;
+import io.weft.simulator.checker.traffic.TrafficResult;
 import io.weft.simulator.history.FaultSpan;
 import io.weft.simulator.history.MembersRead;
 import io.weft.simulator.history.Operation;
@@ -16,7 +16,9 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A run's histories boiled down to what its page plots. Times are seconds, part after part. */
+/**
+ * A run's histories, aggregated for plotting. Times are in seconds, with the parts concatenated.
+ */
 final class Timeline {
   /** A longer run has longer steps. */
   private static final int MOST_STEPS = 20_000;
@@ -30,7 +32,7 @@ final class Timeline {
   /** Clients carry their round's number, also in runs that do not mark their rounds. */
   private static final Pattern ROUND = Pattern.compile("[a-z]+-(\\d+)");
 
-  /** For some time something was so. */
+  /** An interval in one state. */
   record Span(double from, double until, String what) {}
 
   /** The calls that ended in one step of time, and the bytes of streams. */
@@ -99,7 +101,7 @@ final class Timeline {
       if (line.f().equals(MembersRead.F)) {
         MembersRead.of(line.value()).ifPresent(this::believed);
       }
-      Talked.of(line).ifPresent(talked -> talked.flows().forEach(this::talked));
+      TrafficResult.of(line).ifPresent(talked -> talked.flows().forEach(this::talked));
     }
     for (FaultSpan fault : FaultSpan.of(history)) {
       faults.add(
@@ -136,7 +138,7 @@ final class Timeline {
             });
   }
 
-  private void talked(Talk talk) {
+  private void talked(FlowResult talk) {
     List<Span> lane = reach.computeIfAbsent(talk.pair(), _ -> new ArrayList<>());
     for (int slot = 0; slot < talk.sent().size(); slot++) {
       double from = seconds(talk.nanos(slot));
@@ -149,7 +151,7 @@ final class Timeline {
     }
   }
 
-  /** What was so lasts until something else is seen, unless that is too long after. */
+  /** A state lasts until the next observation, unless that comes too late. */
   private static void extend(List<Span> lane, Span next, double blankSeconds) {
     if (lane.isEmpty() || next.from() - lane.getLast().until() > blankSeconds) {
       lane.add(next);

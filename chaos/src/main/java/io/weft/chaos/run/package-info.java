@@ -1,4 +1,4 @@
-/** Runs of many rounds: who does what in a round, what is kept of it, and what all come to. */
+/** Runs rounds, and stores and summarizes their results. */
 @NullMarked
 package io.weft.chaos.run;
 

@@ -10,7 +10,7 @@ import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.VotersRequest;
-import io.weft.simulator.checker.traffic.Talk;
+import io.weft.simulator.checker.traffic.FlowResult;
 import io.weft.simulator.scenario.FeatureWork;
 import io.weft.simulator.scenario.Work;
 import java.util.List;
@@ -199,7 +199,7 @@ final class Clients implements AutoCloseable {
   }
 
   /** What the {@code traffic} steps have sent and received. */
-  List<Talk> talks() {
+  List<FlowResult> talks() {
     return conversations.stream()
         .flatMap(conversation -> conversation.talks(clock.nanos()).stream())
         .toList();

@@ -3,7 +3,7 @@ package io.weft.chaos.scenario;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.weft.chaos.cluster.LabCluster;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.nemesis.Insistence;
+import io.weft.chaos.nemesis.Retry;
 import io.weft.node.api.view.LeaveRequest;
 import io.weft.simulator.scenario.FaultHosts;
 import io.weft.simulator.scenario.FaultSpec;
@@ -103,8 +103,7 @@ final class HostFaults {
   void leave(String host) {
     cluster.client(host).leave(new LeaveRequest(true));
     stopped.add(host);
-    Insistence.until(
-        "the agent of " + host + " exits", () -> cluster.alive(List.of(host)).isEmpty());
+    Retry.until("the agent of " + host + " exits", () -> cluster.alive(List.of(host)).isEmpty());
   }
 
   private void wipe(String host) {

@@ -6,7 +6,7 @@ import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.MemberView;
 import io.weft.node.api.view.VoterView;
-import io.weft.simulator.checker.traffic.Talk;
+import io.weft.simulator.checker.traffic.FlowResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +68,7 @@ final class LabConvergence {
 
   /** Loss is left to the simulator and the {@code traffic} workload, which know what excuses it. */
   void checkTraffic() {
-    for (Talk talk : clients.talks()) {
+    for (FlowResult talk : clients.talks()) {
       require(talk.duplicates() == 0, "INV-SEC-2", talk.pair() + ": datagrams were duplicated")
           .ifPresent(violations::add);
       require(talk.wrong() == 0, "INV-NET-1", talk.pair() + ": corrupted data arrived")

@@ -1,6 +1,6 @@
 package io.weft.chaos.scenario;
 
-import io.weft.chaos.underlay.Mischief;
+import io.weft.chaos.underlay.Impairment;
 import io.weft.chaos.underlay.Shim;
 import io.weft.simulator.scenario.Cuts;
 import io.weft.simulator.scenario.FaultSpec;
@@ -48,9 +48,9 @@ final class NetworkFaults {
         switch (fault) {
           case FaultSpec.Loss f -> lose(f);
           // A shim delays only inbound packets, so it adds the whole round trip there.
-          case FaultSpec.Delay f -> shim(f.hosts(), Mischief.DELAY, (int) (2 * f.byMillis()), 1);
-          case FaultSpec.Duplicate f -> shim(f.hosts(), Mischief.DUPLICATE, LAG_MILLIS, f.rate());
-          case FaultSpec.Reorder f -> shim(f.hosts(), Mischief.REORDER, LAG_MILLIS, f.rate());
+          case FaultSpec.Delay f -> shim(f.hosts(), Impairment.DELAY, (int) (2 * f.byMillis()), 1);
+          case FaultSpec.Duplicate f -> shim(f.hosts(), Impairment.DUPLICATE, LAG_MILLIS, f.rate());
+          case FaultSpec.Reorder f -> shim(f.hosts(), Impairment.REORDER, LAG_MILLIS, f.rate());
           default -> fault.kind().cuts() ? cut(fault) : null;
         });
   }
@@ -118,12 +118,12 @@ final class NetworkFaults {
     lab.cluster().setLoss(lab.name(host), 100 * (1 - passes));
   }
 
-  private Runnable shim(List<Integer> hosts, Mischief mischief, int millis, double rate) {
+  private Runnable shim(List<Integer> hosts, Impairment impairment, int millis, double rate) {
     List<Shim> shims =
         lab.names(hosts).stream()
             .map(
                 host ->
-                    new Shim(lab.cluster().network(host), mischief, millis, rate, random.split()))
+                    new Shim(lab.cluster().network(host), impairment, millis, rate, random.split()))
             .toList();
     return () -> Shim.closeAll(shims);
   }

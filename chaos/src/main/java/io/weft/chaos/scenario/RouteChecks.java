@@ -1,7 +1,7 @@
 package io.weft.chaos.scenario;
 
 import io.weft.chaos.traffic.Conversation;
-import io.weft.simulator.checker.traffic.Talk;
+import io.weft.simulator.checker.traffic.FlowResult;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -62,7 +62,7 @@ final class RouteChecks {
     }
   }
 
-  private static List<Talk> talk(Clients clients, RunClock clock, long untilMillis) {
+  private static List<FlowResult> talk(Clients clients, RunClock clock, long untilMillis) {
     List<Conversation> conversations = new ArrayList<>();
     try {
       clients.networks().forEach(network -> conversations.add(clients.talk(network)));
@@ -75,7 +75,7 @@ final class RouteChecks {
     }
   }
 
-  private void check(Window window, Talk talk, ScenarioLab lab) {
+  private void check(Window window, FlowResult talk, ScenarioLab lab) {
     if (window.pairs.contains(List.of(lab.number(talk.from()), lab.number(talk.to())))) {
       checked++;
       if (talk.arrived().stream().allMatch(count -> count == 0)) {

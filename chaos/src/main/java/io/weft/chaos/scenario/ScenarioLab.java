@@ -1,8 +1,8 @@
 package io.weft.chaos.scenario;
 
+import io.weft.chaos.cluster.ClusterSpec;
 import io.weft.chaos.cluster.LabCluster;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.cluster.Outfit;
 import io.weft.lab.NatOptions;
 import io.weft.simulator.network.NatProfile;
 import io.weft.simulator.scenario.FaultSpec;
@@ -21,16 +21,16 @@ record ScenarioLab(Scenario scenario, LabCluster cluster) implements AutoCloseab
         LabCluster.up(name, scenario.hosts().size(), outfit(scenario), options(scenario)));
   }
 
-  private static Outfit outfit(Scenario scenario) {
-    Set<Outfit.Part> parts = EnumSet.noneOf(Outfit.Part.class);
+  private static ClusterSpec outfit(Scenario scenario) {
+    Set<ClusterSpec.Part> parts = EnumSet.noneOf(ClusterSpec.Part.class);
     for (FaultSpec fault : scenario.faults()) {
       switch (fault) {
-        case FaultSpec.ClockJump _ -> parts.add(Outfit.Part.CLOCKS);
-        case FaultSpec.Crash crash when crash.loseUnsynced() -> parts.add(Outfit.Part.DISKS);
+        case FaultSpec.ClockJump _ -> parts.add(ClusterSpec.Part.CLOCKS);
+        case FaultSpec.Crash crash when crash.loseUnsynced() -> parts.add(ClusterSpec.Part.DISKS);
         default -> {}
       }
     }
-    return new Outfit(parts, null);
+    return new ClusterSpec(parts, null);
   }
 
   private static List<String> options(Scenario scenario) {

@@ -1,6 +1,6 @@
 package io.weft.chaos.scenario;
 
-import io.weft.chaos.nemesis.Insistence;
+import io.weft.chaos.nemesis.Retry;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.simulator.checker.Verdict;
@@ -130,7 +130,7 @@ public final class ScenarioRun {
     HostFaults hosts = new HostFaults(lab);
     scenario.latecomers().stream()
         .map(lab::name)
-        .forEach(host -> Insistence.on(host + " leaves, to join later", () -> hosts.leave(host)));
+        .forEach(host -> Retry.on(host + " leaves, to join later", () -> hosts.leave(host)));
     FaultSchedule schedule = new FaultSchedule(lab, hosts, real);
     RunClock clock = new RunClock();
     List<Thread> observers =

@@ -1,7 +1,7 @@
 package io.weft.chaos.service;
 
-import io.weft.chaos.nemesis.Insistence;
 import io.weft.chaos.nemesis.Pause;
+import io.weft.chaos.nemesis.Retry;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.NetworksView;
@@ -33,7 +33,7 @@ public final class Leftovers {
   static void remove(String prefix, List<String> sockets) {
     Pause.millis(LATE_MILLIS);
     AtomicInteger tries = new AtomicInteger();
-    Insistence.until(
+    Retry.until(
         "removing the networks " + prefix + "*, which may be left: see 'weft network ls' and 'rm'",
         () -> {
           String socket = sockets.get(tries.getAndIncrement() % sockets.size());

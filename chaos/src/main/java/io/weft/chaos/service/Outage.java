@@ -13,9 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * One agent is stopped and started by the operator's commands. Both are run by one shell, in a
- * session of its own, which waits between them for the end of a pipe that only this process writes
- * to. So the start follows the stop, and never overtakes it, however this process ends.
+ * Stops and starts one agent with the operator's commands. A detached shell runs both, and waits
+ * between them for a pipe to close, so the start follows the stop even if this process dies.
  */
 final class Outage {
   /** Room for an upgrade among the commands. */

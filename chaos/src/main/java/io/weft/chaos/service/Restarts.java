@@ -2,8 +2,8 @@ package io.weft.chaos.service;
 
 import io.weft.chaos.cluster.Access;
 import io.weft.chaos.cluster.ClusterException;
-import io.weft.chaos.nemesis.Insistence;
 import io.weft.chaos.nemesis.Pause;
+import io.weft.chaos.nemesis.Retry;
 import io.weft.chaos.nemesis.StuckException;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -14,16 +14,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stops and starts agents in service: one at a time, only while all else is well, and never again
- * once something has gone wrong. A {@link StuckException} is the cluster's failure, a {@link
- * ClusterException} the run's.
+ * Restarts an existing cluster's agents one at a time, only while it is healthy, and never after a
+ * failure. A {@link StuckException} is a violation, and a {@link ClusterException} a harness error.
  */
 final class Restarts {
   /** As long as weft.service gives an agent to end. */
   private static final int GOODBYE_SECONDS = 20;
 
   private final Access.Commands commands;
-  private final Reached reached;
+  private final AgentClients reached;
   private final String nobody;
   private final Path log;
   private final Consumer<String> tell;
@@ -43,7 +42,11 @@ final class Restarts {
    * @param nobody a network's name that is the run's own, and never made
    */
   Restarts(
-      Access.Commands commands, Reached reached, String nobody, Path log, Consumer<String> tell) {
+      Access.Commands commands,
+      AgentClients reached,
+      String nobody,
+      Path log,
+      Consumer<String> tell) {
     this.commands = commands;
     this.reached = reached;
     this.nobody = nobody;
@@ -66,7 +69,7 @@ final class Restarts {
       begin(host).awaitStop();
       awaitGone(host);
       String other = reached.hosts().get(reached.hosts().indexOf(host) == 0 ? 1 : 0);
-      Insistence.on("a write is acknowledged while " + host + " is down", () -> write(other));
+      Retry.on("a write is acknowledged while " + host + " is down", () -> write(other));
     } catch (RuntimeException e) {
       finish();
       throw e;
@@ -88,7 +91,7 @@ final class Restarts {
   private void awaitWell(String host) {
     try {
       long index = reached.commitIndex();
-      Insistence.on("the cluster can tolerate stopping it", () -> reached.checkWell(index));
+      Retry.on("the cluster can tolerate stopping it", () -> reached.checkWell(index));
       if (!reached.voters().equals(voters)) {
         throw new ClusterException(
             host + " was not stopped: the voters have changed; start a new run");
@@ -133,7 +136,7 @@ final class Restarts {
     outage = null;
     try {
       open.end();
-      Insistence.until(open.host() + " responds again", () -> reached.answers(open.host()));
+      Retry.until(open.host() + " responds again", () -> reached.answers(open.host()));
       away = null;
       tell.accept("the agent of " + open.host() + " runs");
     } catch (ClusterException | StuckException e) {

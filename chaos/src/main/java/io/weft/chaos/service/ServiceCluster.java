@@ -16,13 +16,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster in service. It is asked through its agents' sockets, and written to in a sandbox. The
- * one fault it takes is that one agent at a time is stopped, by the operator's commands, while all
- * else is well.
+ * An existing cluster, where writes stay in a sandbox. The only permitted fault is stopping one
+ * agent at a time with the operator's commands.
  */
-public final class ServiceCluster extends UntouchableHosts {
+public final class ServiceCluster extends ProtectedHosts {
   private final Access access;
-  private final Reached reached;
+  private final AgentClients reached;
   private final Sandbox sandbox;
   private final Consumer<String> tell;
   private final @Nullable Restarts restarts;
@@ -30,7 +29,7 @@ public final class ServiceCluster extends UntouchableHosts {
   private volatile boolean closed;
 
   private ServiceCluster(
-      Access access, Reached reached, long seed, Path log, Consumer<String> tell) {
+      Access access, AgentClients reached, long seed, Path log, Consumer<String> tell) {
     this.access = access;
     this.reached = reached;
     this.sandbox = new Sandbox("weft-chaos-" + seed + "-", access.subnet());
@@ -57,7 +56,7 @@ public final class ServiceCluster extends UntouchableHosts {
    * @throws ApiException or {@link ClusterException} when not
    */
   public static ServiceCluster enter(
-      Access access, Reached reached, long seed, Path log, Consumer<String> tell) {
+      Access access, AgentClients reached, long seed, Path log, Consumer<String> tell) {
     ServiceCluster cluster = new ServiceCluster(access, reached, seed, log, tell);
     try {
       Leftovers.remove(cluster.sandbox.prefix(), access.sockets());
@@ -94,8 +93,8 @@ public final class ServiceCluster extends UntouchableHosts {
   }
 
   /**
-   * A forwarded socket takes a call though its agent is gone. The outcome of each would be unknown,
-   * and many such are more than the checker of linearizability can weigh.
+   * A forwarded socket accepts calls while its agent is down. Their unknown outcomes would
+   * overwhelm the linearizability checker.
    */
   @Override
   public ApiClient client(String host) {

@@ -1,7 +1,4 @@
-/**
- * A cluster in service, which a run has not made and must leave as it found it
- * (docs/internals/chaos.md).
- */
+/** Runs against an existing cluster, which must be left unchanged (docs/internals/chaos.md). */
 @NullMarked
 package io.weft.chaos.service;
 

@@ -3,7 +3,7 @@ package io.weft.chaos.traffic;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.simulator.checker.traffic.Talk;
+import io.weft.simulator.checker.traffic.FlowResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
-/** Each of some endpoints sends numbered datagrams and a TCP stream to each other one. */
+/** Numbered datagrams and a TCP stream between every pair of endpoints. */
 public final class Conversation implements AutoCloseable {
   /** Who takes part: the endpoint of a host, and its network namespace as this machine sees it. */
   public record Party(String host, String address, Path namespace) {}
@@ -70,9 +70,8 @@ public final class Conversation implements AutoCloseable {
   }
 
   /**
-   * Reno, which every Linux has, whatever the machine's default. BBR takes one segment that a fault
-   * held up for the speed of the way, and then keeps a stream waiting long after the heal
-   * (docs/internals/chaos.md).
+   * Reno is always available. BBR takes a segment delayed by a fault for the path's bandwidth, and
+   * stalls long after the heal (docs/internals/chaos.md).
    */
   private static void takePlainTcp() {
     try {
@@ -109,11 +108,11 @@ public final class Conversation implements AutoCloseable {
   }
 
   /** What came of all that was sent before this time; also once it is closed. */
-  public List<Talk> talks(long untilNanos) {
+  public List<FlowResult> talks(long untilNanos) {
     return ledgers.stream().map(ledger -> ledger.talk(untilNanos)).toList();
   }
 
-  /** All fall silent. Safe to call twice. */
+  /** Stops all traffic. Idempotent. */
   @Override
   public void close() {
     over = true;

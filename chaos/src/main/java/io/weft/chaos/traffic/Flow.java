@@ -26,8 +26,8 @@ final class Flow implements Closeable {
   private static final int RETRY_MILLIS = 250;
 
   /**
-   * A stream whose block takes so long is given up, also if a segment comes now and then: TCP would
-   * try again ever more rarely, and what is measured after the heal would be its waiting.
+   * A stream is abandoned if one block takes this long. Otherwise TCP's backoff would count as
+   * recovery time.
    */
   private static final int STILL_MILLIS = 15_000;
 
@@ -56,7 +56,7 @@ final class Flow implements Closeable {
   void bind() throws IOException {
     out.setOption(StandardSocketOptions.SO_SNDBUF, BUFFER_BYTES);
     in.setOption(StandardSocketOptions.SO_RCVBUF, BUFFER_BYTES);
-    // To no address: an endpoint may get another.
+    // Binds to the wildcard address, since an endpoint's address may change.
     out.bind(null).configureBlocking(false);
     in.bind(null).configureBlocking(false);
   }
@@ -72,7 +72,7 @@ final class Flow implements Closeable {
         out.send(next.get(), to.port(in.socket().getLocalPort()));
       }
     } catch (IOException e) {
-      // No way leads there: it is lost as any other.
+      // No route, which counts as loss.
     }
   }
 

@@ -1,6 +1,6 @@
 package io.weft.chaos.traffic;
 
-import io.weft.simulator.checker.traffic.Talk;
+import io.weft.simulator.checker.traffic.FlowResult;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -12,17 +12,16 @@ import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import java.util.zip.CRC32;
 
-/** Makes the datagrams from one endpoint to another, and keeps the book of all that arrives. */
+/** Generates one flow's datagrams and records their arrival. */
 final class Ledger {
   static final int MOST_BYTES = 1_200;
 
   /**
-   * With so many datagrams behind the last that arrived, only a few more are sent. So an agent that
-   * waits for a processor makes no queue run over, and the machine's load is no cause of loss.
+   * Sending slows with this many datagrams outstanding, so that CPU starvation overflows no queue.
    */
   static final int MOST_UNDER_WAY = 50;
 
-  private static final long HELD_BACK_NANOS = Talk.SLOT_NANOS / 2;
+  private static final long HELD_BACK_NANOS = FlowResult.SLOT_NANOS / 2;
 
   /** Checksum, number and time; the mark follows. */
   private static final int HEAD_BYTES = 16;
@@ -40,7 +39,7 @@ final class Ledger {
   private final long beganNanos;
   private final SplittableRandom random = new SplittableRandom();
   private final List<Slot> slots = new ArrayList<>();
-  private final List<Talk.Break> breaks = new ArrayList<>();
+  private final List<FlowResult.Break> breaks = new ArrayList<>();
   private final BitSet seen = new BitSet();
   private int numbers;
   private long duplicates;
@@ -94,7 +93,7 @@ final class Ledger {
     return (int) sum.getValue();
   }
 
-  /** Draws a block of the stream, with the mark in each packet that it is cut into. */
+  /** Generates a block of the stream, with the marker in every segment. */
   synchronized void fill(byte[] block) {
     random.nextBytes(block);
     for (int at = 0; at + mark.length <= block.length; at += MOST_BYTES / 2) {
@@ -109,7 +108,8 @@ final class Ledger {
   }
 
   synchronized void broke(String why) {
-    breaks.add(new Talk.Break(Math.max(beganNanos, streamedNanos), clockNanos.getAsLong(), why));
+    breaks.add(
+        new FlowResult.Break(Math.max(beganNanos, streamedNanos), clockNanos.getAsLong(), why));
   }
 
   /** Whether a datagram has arrived that was sent after this time, and some of the stream. */
@@ -117,10 +117,10 @@ final class Ledger {
     return newestArrivedNanos > nanos && streamedNanos > nanos;
   }
 
-  /** The book, with the slots that were over by this time. */
-  synchronized Talk talk(long untilNanos) {
+  /** The results of the slots that ended by this time. */
+  synchronized FlowResult talk(long untilNanos) {
     List<Slot> over = slots.subList(0, Math.clamp(index(untilNanos), 0, slots.size()));
-    return new Talk(
+    return new FlowResult(
         from,
         to,
         beganNanos,
@@ -133,7 +133,7 @@ final class Ledger {
   }
 
   private int index(long nanos) {
-    return (int) ((nanos - beganNanos) / Talk.SLOT_NANOS);
+    return (int) ((nanos - beganNanos) / FlowResult.SLOT_NANOS);
   }
 
   private Slot slot(long nanos) {

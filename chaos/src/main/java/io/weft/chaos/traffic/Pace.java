@@ -11,7 +11,7 @@ public record Pace(int datagramMillis, int blockBytes, int blockMillis) {
   /** Enough to see what passes. */
   public static final Pace LIGHT = new Pace(50, 8_192, 250);
 
-  /** So that a way which is shut for a moment only loses something. */
+  /** Dense enough that a brief outage loses packets. */
   public static final Pace DENSE = new Pace(10, 8_192, 250);
 
   /** Streams without a pause: all that the machine carries. */

@@ -1,4 +1,4 @@
-/** Endpoints that talk to each other without end, by sockets in their network namespaces. */
+/** Continuous traffic between endpoints, from sockets in their network namespaces. */
 @NullMarked
 package io.weft.chaos.traffic;
 

@@ -7,13 +7,13 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * A bad wire by the kernel's own means (tc-netem(8)): of what a host sends 5 % are lost and 10 %
- * doubled; a quarter goes at once, and overtakes the rest.
+ * Impairs a host's egress with tc-netem(8): 5% loss, 10% duplication, and 25% sent ahead of the
+ * rest.
  *
- * @param millis by how much that rest is late
+ * @param millis the delay of the rest
  */
 public record Netem(int millis) {
-  /** What it does to a volley. */
+  /** An observable effect on a probe burst. */
   public enum Mark {
     LOSS,
     DUPLICATE,
@@ -41,19 +41,19 @@ public record Netem(int millis) {
     host.run("tc qdisc del dev eth0 root");
   }
 
-  /** Those that a volley bears which was listened to for longer than the delay. */
-  public Set<Mark> marks(Volley volley) {
+  /** The effects seen in a burst that was observed for longer than the delay. */
+  public Set<Mark> marks(ProbeBurst burst) {
     Set<Mark> marks = EnumSet.noneOf(Mark.class);
-    if (!volley.isWhole()) {
+    if (!burst.isWhole()) {
       marks.add(Mark.LOSS);
     }
-    if (volley.shows(Mischief.DUPLICATE, millis)) {
+    if (burst.shows(Impairment.DUPLICATE, millis)) {
       marks.add(Mark.DUPLICATE);
     }
-    if (volley.arrivals().stream().anyMatch(arrival -> arrival.millis() >= millis)) {
+    if (burst.arrivals().stream().anyMatch(arrival -> arrival.millis() >= millis)) {
       marks.add(Mark.DELAY);
     }
-    if (volley.shows(Mischief.REORDER, millis)) {
+    if (burst.shows(Impairment.REORDER, millis)) {
       marks.add(Mark.REORDER);
     }
     return marks;

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * One of netfilter's queues, in the network namespace of the thread that makes it: the kernel holds
- * each packet until it is let go (linux/netfilter/nfnetlink_queue.h). For one thread at a time.
+ * An NFQUEUE in the creating thread's network namespace. The kernel holds each packet until its
+ * verdict. Not thread-safe.
  */
 final class PacketQueue implements AutoCloseable {
   /** Those that come while so many are held pass undisturbed. */

@@ -17,8 +17,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
 /**
- * Stands between a host and its wire, and does some mischief to the packets; it loses none
- * (docs/internals/chaos.md). Should this process end, packets pass as if it had never been there.
+ * Impairs a host's packets without dropping any (docs/internals/chaos.md). If this process dies,
+ * packets pass unchanged.
  */
 public final class Shim implements AutoCloseable {
   /** How a history names the means. */
@@ -32,7 +32,7 @@ public final class Shim implements AutoCloseable {
   /** Smaller ones wait all the same: a flood must not crowd out those that prove the fault. */
   private static final int SMALL_BYTES = 48;
 
-  /** The first so many are replayed in the end: the oldest. */
+  /** This many of the oldest packets are replayed at the end. */
   private static final int MOST_KEPT = 1_000;
 
   /** More than come in a turn, to catch up; not all, as packets are held until the next turn. */
@@ -44,7 +44,7 @@ public final class Shim implements AutoCloseable {
   private record Due(long nanos, Packet packet) {}
 
   private final HostNetwork network;
-  private final Mischief mischief;
+  private final Impairment impairment;
   private final int millis;
   private final double rate;
   private final RandomGenerator random;
@@ -56,41 +56,41 @@ public final class Shim implements AutoCloseable {
   private volatile boolean ending;
 
   /**
-   * One that is at work from now on.
+   * Starts a shim.
    *
-   * @param millis the time that the mischief speaks of; above 0
-   * @param random for this one alone
-   * @throws ApiException when this machine cannot queue packets
+   * @param millis the impairment's time; positive
+   * @param random must not be shared
+   * @throws ApiException if this machine cannot queue packets
    */
-  public Shim(HostNetwork network, Mischief mischief, int millis, RandomGenerator random) {
-    this(network, mischief, millis, DEFAULT_RATE, random);
+  public Shim(HostNetwork network, Impairment impairment, int millis, RandomGenerator random) {
+    this(network, impairment, millis, DEFAULT_RATE, random);
   }
 
   /** Reorders or duplicates this fraction of the packets. */
   public Shim(
-      HostNetwork network, Mischief mischief, int millis, double rate, RandomGenerator random) {
+      HostNetwork network, Impairment impairment, int millis, double rate, RandomGenerator random) {
     this.rate = rate;
     this.network = network;
-    this.mischief = mischief;
+    this.impairment = impairment;
     this.millis = millis;
     this.random = random;
-    if (!network.run(rule("-A", mischief))) {
+    if (!network.run(rule("-A", impairment))) {
       throw new ApiException(
           ErrorKind.REFUSED,
           "packets cannot be queued: install iptables, and load xt_NFQUEUE and xt_policy");
     }
     try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(network.path()))) {
       sender = namespace.call(RawSender::new);
-      queue = namespace.call(() -> new PacketQueue(mischief.queue()));
+      queue = namespace.call(() -> new PacketQueue(impairment.queue()));
     }
     work =
         CompletableFuture.runAsync(
             this::forward, Thread.ofPlatform().name("chaos-shim").daemon()::start);
   }
 
-  private static String rule(String verb, Mischief mischief) {
+  private static String rule(String verb, Impairment impairment) {
     return "iptables -w -t mangle %s %s -m mark ! --mark %d -j NFQUEUE --queue-num %d --queue-bypass"
-        .formatted(verb, mischief.match(), RawSender.MARK, mischief.queue());
+        .formatted(verb, impairment.match(), RawSender.MARK, impairment.queue());
   }
 
   private void forward() {
@@ -118,7 +118,7 @@ public final class Shim implements AutoCloseable {
    * one as far as that goes, since a burst may overrun a queue of the kernel's.
    */
   private void letAllGo() {
-    while (!mischief.copies() && !waiting.isEmpty()) {
+    while (!impairment.copies() && !waiting.isEmpty()) {
       queue.release(waiting.remove().packet());
     }
     for (int i = 0; i < MOST_WAITING; i++) {
@@ -148,7 +148,7 @@ public final class Shim implements AutoCloseable {
 
   private void meet(Packet packet) {
     int afterMillis =
-        switch (mischief) {
+        switch (impairment) {
           case DELAY, REPLAY -> millis;
           case REORDER, DUPLICATE -> random.nextDouble() < rate ? 1 + random.nextInt(millis) : 0;
         };
@@ -157,16 +157,16 @@ public final class Shim implements AutoCloseable {
     if (struck) {
       waiting.add(new Due(System.nanoTime() + afterMillis * 1_000_000L, packet));
     }
-    if (!struck || mischief.copies()) {
+    if (!struck || impairment.copies()) {
       queue.release(packet);
     }
-    if (mischief == Mischief.REPLAY && kept.size() < MOST_KEPT) {
+    if (impairment == Impairment.REPLAY && kept.size() < MOST_KEPT) {
       kept.add(packet);
     }
   }
 
   private void pass(Packet packet) {
-    if (mischief.copies()) {
+    if (impairment.copies()) {
       sender.send(packet.bytes());
     } else {
       queue.release(packet);
@@ -188,7 +188,7 @@ public final class Shim implements AutoCloseable {
     ending = true;
     // Also when it has failed: its rule must not stay.
     work.exceptionally(_ -> null).join();
-    if (!network.run(rule("-D", mischief))) {
+    if (!network.run(rule("-D", impairment))) {
       throw new ClusterException("cannot delete the shim's iptables rule");
     }
     work.join();

@@ -1,4 +1,4 @@
-/** Packets between the hosts: held back, sent again, and sent to see what becomes of them. */
+/** Impairs and probes the underlay. */
 @NullMarked
 package io.weft.chaos.underlay;
 

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.nemesis.Insistence;
+import io.weft.chaos.nemesis.Retry;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.EndpointView;
@@ -42,7 +42,7 @@ final class AddressesWorkload implements Workload {
   /** Endpoints that clients give a host at most. */
   private static final int MOST = 10;
 
-  /** Out of so many questions one is a write to the registry that changes nothing. */
+  /** One in this many requests is a no-op registry write. */
   private static final int IDLE_WRITES = 4;
 
   /** Of the others one in so many is a read, and of the reads one in so many is of the leases. */
@@ -192,7 +192,7 @@ final class AddressesWorkload implements Workload {
     public void settle() {
       cluster.hosts().forEach(host -> calls.catchUp(reader, host));
       try {
-        agree(); // while all is quiet: news would make hosts ask for what they have missed
+        agree(); // while idle: updates would make hosts fetch what they missed
         live.forEach(this::attachBeyondABlock);
         agree();
       } finally { // where they do not, the checkers say in what
@@ -204,7 +204,7 @@ final class AddressesWorkload implements Workload {
     /** Else a host that gives no address any more, or one twice, might never be asked for one. */
     private void attachBeyondABlock(String host, Queue<String> endpoints) {
       for (int i = 0; i <= BLOCK_ADDRESSES; i++) {
-        Insistence.until(
+        Retry.until(
             host + " attaches an endpoint after the heal",
             () -> attach(reader, host, endpoints) == OperationType.OK);
       }
@@ -212,7 +212,7 @@ final class AddressesWorkload implements Workload {
 
     private void readAll(String host) {
       JsonNode asked = JSON.objectNode().put("network", network.name());
-      Insistence.until(
+      Retry.until(
           host + " shows its endpoints",
           () ->
               reader.ask(AddressCalls.READ, asked, () -> view(host, cluster.client(host)))
@@ -221,9 +221,9 @@ final class AddressesWorkload implements Workload {
       calls.insistOnLeases(reader, host);
     }
 
-    /** Endpoints travel by gossip; also those of which no client knows what came. */
+    /** Gossip also spreads endpoints whose attach had an unknown outcome. */
     private void agree() {
-      Insistence.until(
+      Retry.until(
           "all hosts show the same endpoints (INV-SYN-1)",
           () -> {
             Set<Set<String>> views = new HashSet<>();
@@ -240,7 +240,7 @@ final class AddressesWorkload implements Workload {
       try {
         network.shownBy(host).forEach(endpoint -> ids.add(endpoint.id()));
       } catch (ApiException e) {
-        ids.add(e.line()); // not now: like no other's
+        ids.add(e.line()); // unavailable, so equal to no other view
       }
       return ids;
     }

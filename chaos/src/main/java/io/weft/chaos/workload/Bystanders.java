@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * INV-MEM-2 between hosts that no fault has touched. Nothing has changed for them, so their beliefs
- * have nothing to lag behind: once one has held the other alive, each read counts.
+ * Checks INV-MEM-2 between hosts that no fault touched. Once one has seen the other alive, every
+ * read counts, with no grace period.
  */
 final class Bystanders {
   private final Set<String> struck;

@@ -8,9 +8,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Somebody who asks agents, one question after the other, and writes down what was asked and told.
- * After a question of which nobody knows what came, it goes on under another id. Used by one
- * thread.
+ * Sends requests sequentially and records them in the history. After an unknown outcome it
+ * continues under a new ID. Not thread-safe.
  */
 public final class Client {
   private final HistoryRecorder recorder;
@@ -64,7 +63,7 @@ public final class Client {
     }
   }
 
-  /** By the words that users go by as well; what is not known counts as perhaps done. */
+  /** Classifies by the user-facing error; an unrecognized one means an unknown outcome. */
   private static boolean surelyNotDone(ApiException e) {
     return switch (e.kind()) {
       case USAGE, NOT_FOUND_OR_FALSE, NOT_PERMITTED -> true;

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.nemesis.Insistence;
 import io.weft.chaos.nemesis.Pause;
+import io.weft.chaos.nemesis.Retry;
 import io.weft.chaos.traffic.Prober;
 import io.weft.simulator.history.HistoryRecorder;
 import io.weft.simulator.history.OperationType;
@@ -124,7 +124,7 @@ final class FeaturesRound implements Workload.Round {
   }
 
   private void insist(Deployment.Change change) {
-    Insistence.until(
+    Retry.until(
         change.host() + " accepts the change '" + change.name() + "'", () -> make(reader, change));
   }
 

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** INV-MEM-5: who was asked once all had settled held every host alive. */
+/** INV-MEM-5: after recovery, every host sees every other alive. */
 final class HealedChecker implements Checker {
   /** The operation that reads what is left of a round's faults: nothing. */
   static final String HEALED = "members-after-heal";

@@ -13,14 +13,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Clients at work until they are sent home, some at each host: who waits for a host that does not
- * answer keeps nobody else from asking another.
- */
+/** Runs separate clients for each host, so that an unresponsive host blocks no others. */
 public final class Load implements AutoCloseable {
   private static final int CLIENTS_A_HOST = 2;
 
-  /** So long does one wait who was refused. */
+  /** The backoff after a refusal. */
   private static final int REFUSED_MILLIS = 150;
 
   private final Workload.Round round;
@@ -81,7 +78,7 @@ public final class Load implements AutoCloseable {
     return acknowledged;
   }
 
-  /** Nobody asks anything more; returns once all are answered. */
+  /** Stops the clients and waits for outstanding requests. */
   @Override
   public void close() {
     over.countDown();

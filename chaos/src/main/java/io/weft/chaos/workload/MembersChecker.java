@@ -13,15 +13,17 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Judges the beliefs of one round: while faults hold by the simulator's {@link MembershipChecker}
- * and as those of {@link Bystanders}, and in the end by {@link HealedChecker}.
+ * Checks a round's membership views: during faults with {@link MembershipChecker} and {@link
+ * Bystanders}, and afterwards with {@link HealedChecker}.
  *
- * <p>The first knows crashes and partitions. A frozen agent is told to it as a crashed one, and a
- * fault that must change no belief is left out. Under any other, such as loss, either belief can be
- * defended: then only the end is judged.
+ * <p>The first models crashes and partitions. A freeze counts as a crash, and faults that must not
+ * affect membership are omitted. Under others, such as loss, only the final views are checked.
  */
 final class MembersChecker implements Checker {
-  /** So long after the last act, who is reached must not be held failed: two longest suspicions. */
+  /**
+   * A reachable host must not be marked failed this long after the last action: twice the longest
+   * suspicion timeout.
+   */
   static final long ACCURATE_NANOS = 25_000_000_000L;
 
   private static final long READ_EVERY_NANOS = 4_000_000_000L;

@@ -3,7 +3,7 @@ package io.weft.chaos.workload;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.nemesis.Insistence;
+import io.weft.chaos.nemesis.Retry;
 import io.weft.node.api.ApiException;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.history.HistoryRecorder;
@@ -16,11 +16,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/** All hosts are asked whom they hold alive: those whom they reach, and in the end everybody. */
+/** Reads membership on all hosts, which must see reachable peers alive, and eventually all. */
 final class MembersWorkload implements Workload {
   private static final JsonNode NOTHING = JsonNodeFactory.instance.objectNode();
 
-  /** One question in so many is a write, so that the registry shows whether it goes on. */
+  /** One in this many requests is a write, to show the registry's availability. */
   private static final int WRITES = 4;
 
   @Override
@@ -87,7 +87,7 @@ final class MembersWorkload implements Workload {
     public void settle() {
       SortedMap<String, MembersRead> last = new TreeMap<>();
       try {
-        Insistence.until("all hosts see all others alive after the heal", () -> allAlive(last));
+        Retry.until("all hosts see all others alive after the heal", () -> allAlive(last));
       } finally {
         for (String host : cluster.hosts()) {
           MembersRead read = last.get(host);

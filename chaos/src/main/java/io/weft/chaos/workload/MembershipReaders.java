@@ -12,8 +12,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One client at each host that keeps asking its agent for the members, and writes down what it is
- * told. A read that fails changed nothing: it is recorded as failed, and the client goes on.
+ * Polls each host's membership view into the history. A failed read is recorded, and polling
+ * continues.
  */
 public final class MembershipReaders implements AutoCloseable {
   /** Each read starts a JVM. */

@@ -1,7 +1,7 @@
 package io.weft.chaos.workload;
 
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.nemesis.Insistence;
+import io.weft.chaos.nemesis.Retry;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients make, read and remove the same few networks, and what all were told must have an order.
- * An answer that says it is stale counts as none.
+ * Clients create, read and remove a few networks, and the history must be linearizable. Stale
+ * responses are ignored.
  */
 final class NamesWorkload implements Workload {
   private static final int NAMES = 4;
@@ -69,7 +69,7 @@ final class NamesWorkload implements Workload {
       this.calls = new NetworkCalls(cluster);
       this.reader = new Client(recorder, new Acknowledged(), "reader-" + number);
       this.number = number;
-      // Names of its own: a question of a former round may still take effect.
+      // Unique names, since an earlier round's request may still take effect.
       int round = BEGUN.incrementAndGet();
       this.names =
           IntStream.range(0, NAMES)
@@ -109,7 +109,7 @@ final class NamesWorkload implements Workload {
     public void settle() {
       for (String host : cluster.hosts()) {
         for (String name : names) {
-          Insistence.until(
+          Retry.until(
               host + " reads the registry", () -> read(reader, host, name) == OperationType.OK);
         }
       }

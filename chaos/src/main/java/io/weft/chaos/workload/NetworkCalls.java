@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.nemesis.Insistence;
+import io.weft.chaos.nemesis.Retry;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.CreateNetworkRequest;
@@ -103,8 +103,7 @@ final class NetworkCalls {
   }
 
   void insistOnLeases(Client client, String host) {
-    Insistence.until(
-        host + " reads the leases", () -> readLeases(client, host) == OperationType.OK);
+    Retry.until(host + " reads the leases", () -> readLeases(client, host) == OperationType.OK);
   }
 
   /** A write that changes nothing: it goes through the registry's log as any other does. */
@@ -118,7 +117,7 @@ final class NetworkCalls {
   }
 
   void insistOnRemoving(Client client, String host, String name) {
-    Insistence.until(
+    Retry.until(
         host + " submits a write to the registry",
         () -> remove(client, host, name) == OperationType.OK);
   }

@@ -14,8 +14,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Somebody at each host who reads the members once a second, whatever the workload. Clients cannot
- * do it: at a host that is cut off they wait for their writes.
+ * Reads each host's members once a second. Workload clients cannot, because their writes block on a
+ * partitioned host.
  */
 public final class Observers implements AutoCloseable {
   private static final String PREFIX = "observer-";
@@ -60,7 +60,7 @@ public final class Observers implements AutoCloseable {
   static MembersRead read(LiveCluster cluster, String host) {
     SortedMap<String, String> states = new TreeMap<>();
     for (MemberView member : cluster.client(host).members().members()) {
-      // Who has left for good may have the name of who came in its place.
+      // A departed host may share its name with its replacement.
       states.merge(member.name(), member.state(), (a, b) -> a.equals("left") ? b : a);
     }
     return new MembersRead(host, states);

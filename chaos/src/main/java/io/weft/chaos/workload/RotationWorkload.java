@@ -3,7 +3,7 @@ package io.weft.chaos.workload;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.nemesis.Insistence;
+import io.weft.chaos.nemesis.Retry;
 import io.weft.chaos.traffic.Pace;
 import io.weft.node.api.view.TunnelKeyView;
 import io.weft.simulator.checker.Checker;
@@ -101,12 +101,12 @@ final class RotationWorkload implements Workload {
     public void settle() {
       traffic.calm(0); // else the fault would explain what these rotations lose
       for (String host : cluster.hosts()) {
-        Insistence.until(
+        Retry.until(
             host + " has keys for all its tunnels",
             () -> spis(host).size() >= cluster.hosts().size() - 1);
         List<Long> former = spis(host);
-        Insistence.until(host + " rotates its keys", () -> rotate(last, host) == OperationType.OK);
-        Insistence.until(
+        Retry.until(host + " rotates its keys", () -> rotate(last, host) == OperationType.OK);
+        Retry.until(
             host + " uses only new keys",
             () -> {
               List<Long> now = spis(host);

@@ -2,7 +2,7 @@ package io.weft.chaos.workload;
 
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.cluster.Namespace;
-import io.weft.chaos.nemesis.Insistence;
+import io.weft.chaos.nemesis.Retry;
 import io.weft.chaos.nemesis.StuckException;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.AttachRequest;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The network that a round's endpoints are in, and the namespaces that they live in. */
 final class RoundNetwork {
-  /** Removed networks rest for a while, and runs may share a cluster: each has a new subnet. */
+  /** Each gets a new subnet, since removed ones are quarantined and runs may share a cluster. */
   private static final AtomicInteger MADE = new AtomicInteger();
 
   /** By cluster, then by host and role. Rounds reuse them. */
@@ -72,7 +72,7 @@ final class RoundNetwork {
     CreateNetworkRequest request =
         new CreateNetworkRequest(name(), subnet, null, null, null, hostBlock, reserved);
     String first = cluster.hosts().getFirst();
-    Insistence.until(
+    Retry.until(
         "the network of the round is created",
         () -> calls.create(client, first, request) == OperationType.OK);
     for (String host : cluster.hosts()) {
@@ -84,7 +84,7 @@ final class RoundNetwork {
   void awaitDirectTunnels() {
     // A tunnel that the last round left on a relay would suffer from faults of a third host.
     if (cluster.hosts().stream().noneMatch(cluster::isBehindNat)) {
-      Insistence.until(
+      Retry.until(
           "all tunnels are direct", () -> cluster.hosts().stream().allMatch(this::isDirect));
     }
   }
@@ -119,7 +119,7 @@ final class RoundNetwork {
       StuckException.unlessDone(
           () -> ownedBy(host).forEach(endpoint -> cluster.client(host).detach(endpoint.id())));
     }
-    Insistence.until("the network of the round is removed", this::removed);
+    Retry.until("the network of the round is removed", this::removed);
   }
 
   private boolean removed() {

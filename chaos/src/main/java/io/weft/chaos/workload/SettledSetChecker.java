@@ -8,8 +8,8 @@ import io.weft.simulator.history.Operation;
 import java.util.List;
 
 /**
- * Set-full takes each host's last read for its last word. In a round that was cut short before the
- * hosts were read after the heal it is none: what it misses may have been on its way.
+ * Set-full treats each host's last read as final. That is wrong in a round that ended before the
+ * final reads, where updates may have been in flight.
  */
 final class SettledSetChecker implements Checker {
   private final Checker setFull = new SetFullChecker();

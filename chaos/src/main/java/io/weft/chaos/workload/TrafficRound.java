@@ -2,16 +2,16 @@ package io.weft.chaos.workload;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.nemesis.Insistence;
 import io.weft.chaos.nemesis.Pause;
+import io.weft.chaos.nemesis.Retry;
 import io.weft.chaos.nemesis.StuckException;
 import io.weft.chaos.traffic.Conversation;
 import io.weft.chaos.traffic.Pace;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.MemberView;
-import io.weft.simulator.checker.traffic.Talk;
-import io.weft.simulator.checker.traffic.Talked;
+import io.weft.simulator.checker.traffic.FlowResult;
+import io.weft.simulator.checker.traffic.TrafficResult;
 import io.weft.simulator.history.HistoryRecorder;
 import io.weft.simulator.history.OperationType;
 import java.nio.file.Path;
@@ -21,9 +21,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** One round of talking. However it ends, what was sent and heard is written down. */
+/** One round of traffic. Its results are recorded however it ends. */
 final class TrafficRound implements Workload.Round {
-  /** At least so long they talk on once all reach all again: now nothing may be lost anywhere. */
+  /** The minimum duration of traffic after recovery, during which nothing may be lost. */
   private static final int CALM_MILLIS = 1_500;
 
   /** Where a round is cut short, what was sent within this time may still be under way. */
@@ -75,7 +75,7 @@ final class TrafficRound implements Workload.Round {
 
   /** Waits for it, and says when it was so. */
   private long allReach(String when, long sinceNanos) {
-    Insistence.until(
+    Retry.until(
         "all endpoints reach all others " + when, () -> conversation.allCarriedSince(sinceNanos));
     return recorder.nowNanos();
   }
@@ -86,10 +86,10 @@ final class TrafficRound implements Workload.Round {
     return new NetworkCalls(cluster).writeNothing(client, host);
   }
 
-  /** It gets a new endpoint, as a container that is started anew does, unless it has kept its. */
+  /** Attaches a new endpoint unless the host kept its own. */
   @Override
   public void cameBack(String host) {
-    Insistence.on(
+    Retry.on(
         host + " has an endpoint again",
         () -> {
           EndpointView endpoint =
@@ -116,7 +116,7 @@ final class TrafficRound implements Workload.Round {
     calm(CALM_MILLIS);
     long untilNanos = recorder.nowNanos();
     // Not by the clock: a datagram is lost only if much later ones have arrived.
-    long _ = allReach("in the end", untilNanos + Talk.SLOT_NANOS);
+    long _ = allReach("in the end", untilNanos + FlowResult.SLOT_NANOS);
     end(untilNanos);
     network.remove();
   }
@@ -131,14 +131,15 @@ final class TrafficRound implements Workload.Round {
   private void end(long untilNanos) {
     ended = true;
     conversation.close();
-    Talked talked = new Talked(readyNanos, steadyNanos, conversation.talks(untilNanos), capture());
+    TrafficResult talked =
+        new TrafficResult(readyNanos, steadyNanos, conversation.talks(untilNanos), capture());
     reader.ask(
-        Talked.F,
+        TrafficResult.F,
         JsonNodeFactory.instance.objectNode().put("network", network.name()),
         talked::toJson);
   }
 
-  private Talked.@Nullable Capture capture() {
+  private TrafficResult.@Nullable Capture capture() {
     long controls =
         cluster.hosts().stream()
             .filter(host -> !cluster.isBehindNat(host))
@@ -146,7 +147,7 @@ final class TrafficRound implements Workload.Round {
             .count();
     try {
       LiveCluster.Heard heard = wire.end();
-      return new Talked.Capture(
+      return new TrafficResult.Capture(
           heard.tunnelPackets(),
           heard.found().values().stream().reduce(0L, Long::sum),
           controls,

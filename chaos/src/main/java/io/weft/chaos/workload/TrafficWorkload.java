@@ -4,9 +4,9 @@ import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.traffic.Pace;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.checker.traffic.CaptureChecker;
-import io.weft.simulator.checker.traffic.Talk;
-import io.weft.simulator.checker.traffic.Talked;
+import io.weft.simulator.checker.traffic.FlowResult;
 import io.weft.simulator.checker.traffic.TrafficChecker;
+import io.weft.simulator.checker.traffic.TrafficResult;
 import io.weft.simulator.history.FaultSpan;
 import io.weft.simulator.history.HistoryRecorder;
 import io.weft.simulator.history.Operation;
@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** An endpoint on each host, and each talks to each other without end: datagrams and a stream. */
+/** Continuous UDP and TCP traffic between endpoints on all hosts. */
 record TrafficWorkload(String name, String description, Pace pace) implements Workload {
   static final TrafficWorkload LIGHT =
       new TrafficWorkload(
@@ -44,11 +44,12 @@ record TrafficWorkload(String name, String description, Pace pace) implements Wo
   public SortedMap<String, Long> figures(List<Operation> history) {
     SortedMap<String, Long> all = new TreeMap<>();
     List<FaultSpan> faults = FaultSpan.of(history);
-    for (Talked talked : history.stream().flatMap(line -> Talked.of(line).stream()).toList()) {
-      all.put("datagramsSent", talked.sum(Talk::sent));
-      all.put("datagramsLost", talked.sum(Talk::sent) - talked.sum(Talk::arrived));
-      all.put("streamBytes", talked.sum(Talk::streamed));
-      for (Talk talk : talked.flows()) {
+    for (TrafficResult talked :
+        history.stream().flatMap(line -> TrafficResult.of(line).stream()).toList()) {
+      all.put("datagramsSent", talked.sum(FlowResult::sent));
+      all.put("datagramsLost", talked.sum(FlowResult::sent) - talked.sum(FlowResult::arrived));
+      all.put("streamBytes", talked.sum(FlowResult::streamed));
+      for (FlowResult talk : talked.flows()) {
         all.merge("datagramsDoubled", talk.duplicates(), Long::sum);
         all.merge("streamsBroken", (long) talk.breaks().size(), Long::sum);
         all.merge(
@@ -56,7 +57,7 @@ record TrafficWorkload(String name, String description, Pace pace) implements Wo
             TrafficChecker.unreachedNanos(talk, faults) / 1_000_000,
             Math::max);
       }
-      Talked.Capture capture = talked.capture();
+      TrafficResult.Capture capture = talked.capture();
       if (capture != null) {
         all.put("captureTunnelPackets", capture.tunnelPackets());
         if (capture.missed() != null) {

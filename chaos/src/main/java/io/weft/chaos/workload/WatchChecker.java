@@ -28,9 +28,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * INV-RAFT-1, as who follows the registry sees it: an entry is the same wherever it is asked for,
- * each answer has them in order, and none is left out that anybody else was told of, or that was
- * acknowledged to who wrote it.
+ * INV-RAFT-1 as watchers see it: entries are identical on all hosts, in order, and include every
+ * one that was acknowledged or seen by another watcher.
  */
 final class WatchChecker implements Checker {
   /** The operation that asks for what has changed after an index. */
@@ -146,7 +145,7 @@ final class WatchChecker implements Checker {
     return reached >= upTo;
   }
 
-  /** Followers may agree among themselves, and all be told nothing. */
+  /** Watchers would also agree if none received anything. */
   private static void untold(
       List<Operation> history, String changes, List<Verdict.Violation> violations) {
     for (Operation write : history) {

@@ -3,7 +3,7 @@ package io.weft.chaos.workload;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.weft.chaos.cluster.LiveCluster;
-import io.weft.chaos.nemesis.Insistence;
+import io.weft.chaos.nemesis.Retry;
 import io.weft.node.api.view.RegistryChangesView;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.checker.FenceChecker;
@@ -16,11 +16,11 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Clients follow what changes in the registry, each time at another host, while it is written to as
- * by {@link NamesWorkload}: all see the same changes in the same order, and nobody misses one.
+ * Clients watch the registry through changing hosts, during the writes of {@link NamesWorkload}.
+ * All must see every change, in the same order.
  */
 final class WatchWorkload implements Workload {
-  /** One question in so many of who follows is for the leases: a fault may take a block away. */
+  /** One in this many watcher requests reads the leases, since a fault may revoke a block. */
   private static final int LEASE_READS = 5;
 
   private final NamesWorkload names = new NamesWorkload();
@@ -82,7 +82,7 @@ final class WatchWorkload implements Workload {
 
     @Override
     public OperationType ask(Client client, String host, RandomGenerator random) {
-      // Who follows may wait for long, for one that is frozen: another must go on writing.
+      // A watcher may block on a frozen host, so another client writes.
       Client writer = writers.putIfAbsent(host, client);
       if (writer == null || writer == client) {
         return writing.ask(client, host, random);
@@ -113,12 +113,12 @@ final class WatchWorkload implements Workload {
     /** At a host that knows of all that was written before. */
     private void insistOnFollowing(String host, long after) {
       new NetworkCalls(cluster).catchUp(last, host);
-      Insistence.until(
+      Retry.until(
           host + " streams registry changes",
           () -> follow(last, WatchChecker.CATCH_UP, host, after) == OperationType.OK);
     }
 
-    /** Each host is asked once more by somebody who has seen nothing of the round. */
+    /** A new watcher finally reads from each host. */
     @Override
     public void settle() {
       writing.settle();

@@ -12,18 +12,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/** What clients do while a cluster is being disturbed, and who judges what they were told. */
+/** The clients' operations during faults, and the checkers of their history. */
 public interface Workload {
   /** Its name on the command line. */
   String name();
 
-  /** One line for people. */
+  /** A one-line description. */
   String description();
 
   /** Whether hosts have endpoints while it lasts. */
   boolean hasEndpoints();
 
-  /** Whether it leaves no processor time over, so that a matrix has it only when it is named. */
+  /** Whether it saturates the CPU, so that a matrix includes it only on request. */
   default boolean takesTheMachine() {
     return false;
   }
@@ -33,7 +33,7 @@ public interface Workload {
     return 30_000;
   }
 
-  /** Judge the history of a round of this workload. */
+  /** The checkers for a round's history. */
   List<Checker> checkers();
 
   /**
@@ -50,8 +50,7 @@ public interface Workload {
   /** The work of one round. Closed in any case; what it has begun must not outlive it. */
   interface Round extends AutoCloseable {
     /**
-     * One question of one client; called by many threads, each with a client of its own. Says how
-     * it ended.
+     * Sends one request and returns its outcome. Called concurrently, with one client per thread.
      */
     OperationType ask(Client client, String host, RandomGenerator random);
 
@@ -64,10 +63,9 @@ public interface Workload {
     }
 
     /**
-     * When nobody asks any more and no fault is in place: reads at every host what is there now,
-     * and removes it.
+     * Reads the final state on every host and removes it, after clients and faults have stopped.
      *
-     * @throws StuckException when a host does not come to answer
+     * @throws StuckException if a host does not respond
      */
     void settle();
 

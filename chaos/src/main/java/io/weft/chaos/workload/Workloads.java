@@ -4,7 +4,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import java.util.List;
 
-/** The workloads there are. */
+/** The available workloads. */
 public final class Workloads {
   private static final List<Workload> ALL =
       List.of(

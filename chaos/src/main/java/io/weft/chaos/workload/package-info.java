@@ -1,4 +1,4 @@
-/** What is done to a cluster while it is being disturbed, and written down in a history. */
+/** Client operations during faults, and their checkers. */
 @NullMarked
 package io.weft.chaos.workload;
 

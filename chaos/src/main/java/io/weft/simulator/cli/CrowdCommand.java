@@ -36,7 +36,7 @@ final class CrowdCommand implements Callable<Integer> {
   private static final int MAX_SECONDS = 86_400;
   private static final int KILLED = 10;
 
-  /** What one host needs for its knowledge of another, and the report for its picture of that. */
+  /** Memory per pair of hosts, for the membership view and the report. */
   private static final long BYTES_A_PAIR = 180;
 
   @Mixin private final OutputOption output = new OutputOption();

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The picture of a crowd and what befell it. */
+/** The HTML report of {@code weft sim crowd}. */
 final class CrowdReport implements CrowdObserver {
   private final CrowdTrial.Plan plan;
   private final Recording recording;

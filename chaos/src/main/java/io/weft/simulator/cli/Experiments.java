@@ -13,7 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** What commands have in common that make many runs and print a table of them. */
+/** Helpers for commands that tabulate many runs. */
 final class Experiments {
   private static final double NANOS_PER_SECOND = 1e9;
   private static final double PERCENT = 100;

@@ -7,7 +7,7 @@ import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How many runs go on at a time. */
+/** The number of parallel runs. */
 final class JobsOption {
   @Option(
       names = "--jobs",

@@ -4,9 +4,7 @@ import java.io.Console;
 import java.io.PrintWriter;
 import java.util.Locale;
 
-/**
- * A line on the terminal that says how far long work is, how fast it goes and how long it lasts.
- */
+/** A terminal line with progress, rate and remaining time. */
 final class Progress {
   private static final long EVERY_NANOS = 500_000_000L;
   private static final double NANOS_PER_SECOND = 1e9;

@@ -38,7 +38,7 @@ final class RapidCommand implements Callable<Integer> {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
   private static final double HIGH = 0.99;
 
-  /** What a run takes of a member's table for each other one, so that runs fit the memory. */
+  /** Memory per pair of members, which limits parallel runs. */
   private static final int MAX_MEMBERS = 5_000;
 
   /** Bytes are counted for each member and second. */

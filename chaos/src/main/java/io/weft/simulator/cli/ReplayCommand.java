@@ -106,7 +106,7 @@ final class ReplayCommand implements Callable<Integer> {
                                 .collect(Collectors.joining(", ")))));
   }
 
-  /** Tells as it happens. */
+  /** Prints events as they occur. */
   private final class Teller implements RunObserver {
     private final PrintWriter out = output.out();
 

@@ -14,7 +14,7 @@ record RunProgress(Progress progress, long endMillis) implements RunObserver {
   @Override
   public void passed(long atNanos) {
     long seconds = atNanos / NANOS_PER_SECOND;
-    // After its end all must be well for a while: how long that takes nobody knows.
+    // The time to converge after the scenario ends is unknown.
     progress.at(seconds, seconds * 1_000 < endMillis ? endMillis / 1_000 : 0, Long.MAX_VALUE, "");
   }
 }

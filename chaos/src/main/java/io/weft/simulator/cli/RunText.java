@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** How people see a run's result. */
+/** Formats a run's result for the terminal. */
 final class RunText {
   /** More notes than this are only counted. */
   private static final int MAX_NOTES = 30;

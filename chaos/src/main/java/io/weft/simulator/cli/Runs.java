@@ -17,15 +17,12 @@ public final class Runs {
   /** What stands in place of an invariant when the run itself failed. */
   static final String BROKE_OFF = "RUN";
 
-  /**
-   * What the cores log as they log it on a real host; kept here, because a logger that nobody holds
-   * forgets its level.
-   */
+  /** A strong reference, because a garbage-collected logger loses its level. */
   private static final Logger LOGGER = LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
 
   private Runs() {}
 
-  /** Lets nobody log: partitions make warnings by the thousand, and here they are wanted. */
+  /** Disables logging, since injected partitions cause thousands of warnings. */
   public static void quietly() {
     if (LOGGER instanceof ch.qos.logback.classic.Logger root) {
       root.setLevel(Level.OFF);

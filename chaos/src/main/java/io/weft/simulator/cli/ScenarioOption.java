@@ -38,7 +38,7 @@ public final class ScenarioOption {
       return fixed == null ? 1 : fixed.seed();
     }
 
-    /** The scenario with all that it leaves to chance drawn from the seed. */
+    /** Expands the scenario's random parts from the seed. */
     public Scenario at(long seed) {
       return fixed == null ? Scenarios.random(seed) : Scenarios.concrete(fixed, seed);
     }

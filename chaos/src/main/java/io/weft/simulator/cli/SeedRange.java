@@ -6,7 +6,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Seeds, both ends taken.
+ * An inclusive range of seeds.
  *
  * @param first at most {@code last}
  */

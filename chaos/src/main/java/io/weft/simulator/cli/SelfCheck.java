@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Whether a seed takes the same way twice. */
+/** Checks that a seed is deterministic. */
 final class SelfCheck {
   /** So much of a run is kept as text; what differs later is said without it. */
   private static final int MAX_LINES = 2_000_000;

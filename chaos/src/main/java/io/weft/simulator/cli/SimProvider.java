@@ -3,7 +3,7 @@ package io.weft.simulator.cli;
 import io.weft.node.cli.CommandProvider;
 import java.util.List;
 
-/** Brings {@code weft sim} to the command line. */
+/** Registers {@code weft sim}. */
 public final class SimProvider implements CommandProvider {
   /** For the service loader. */
   public SimProvider() {}

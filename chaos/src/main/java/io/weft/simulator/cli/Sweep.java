@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs many seeds, as many at a time as there are jobs; each run has a thread of its own. */
 final class Sweep {
-  /** After so many failed seeds a sweep has told enough. */
+  /** A sweep stops after this many failed seeds. */
   static final int MAX_FAILED = 100;
 
-  /** What stands in place of an invariant when a seed took two ways. */
+  /** Reported instead of an invariant when a seed is nondeterministic. */
   static final String DIFFERS = "DETERMINISM";
 
   private final LongFunction<Scenario> scenarios;
@@ -55,12 +55,12 @@ final class Sweep {
       double wallSeconds) {}
 
   /**
-   * A sweep to be.
+   * Configures a sweep.
    *
-   * @param scenarios the scenario of a seed
-   * @param deadlineNanos how long after now no further seed begins; Long.MAX_VALUE for never
-   * @param twice whether each seed runs twice and must take the same way
-   * @param listener told of each run as it ends, by one thread at a time
+   * @param scenarios maps a seed to its scenario
+   * @param deadlineNanos no seed starts this long after now; Long.MAX_VALUE for no limit
+   * @param twice whether to run each seed twice and compare
+   * @param listener receives each result, from one thread at a time
    */
   Sweep(
       LongFunction<Scenario> scenarios,

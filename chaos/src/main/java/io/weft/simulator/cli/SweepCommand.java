@@ -44,7 +44,7 @@ final class SweepCommand implements Callable<Integer> {
   /** Fresh seeds stay below this, so that they are short to type. */
   private static final long FRESH_BOUND = 1_000_000_000_000L;
 
-  /** From so many drawn scenarios on all that is common must have been met. */
+  /** With this many random scenarios, every common coverage mark must occur. */
   private static final int MANY_SEEDS = 100;
 
   @Mixin private final ScenarioOption scenario = new ScenarioOption();
@@ -190,7 +190,7 @@ final class SweepCommand implements Callable<Integer> {
   private static SweepView view(
       ScenarioOption.Source source, SeedRange range, Sweep.Totals totals) {
     Scenario any = source.at(range.first());
-    // Each drawn scenario is another one, and expects nothing for itself.
+    // Random scenarios differ, and have no expectations of their own.
     boolean many = source.fixed() == null && totals.seeds() >= MANY_SEEDS;
     List<String> never =
         (many ? Marks.OF_EVERY_SWEEP : any.expect().sometimes())

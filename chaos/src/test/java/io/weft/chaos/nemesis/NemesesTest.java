@@ -3,7 +3,7 @@ package io.weft.chaos.nemesis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.weft.chaos.cluster.Outfit;
+import io.weft.chaos.cluster.ClusterSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,21 +18,21 @@ final class NemesesTest {
   @Test
   void whatNeedsAWholeClusterStrikesFirst() {
     assertThat(Nemeses.named("pause+evict+kill+replay").getFirst())
-        .extracting(Aim::name)
+        .extracting(TargetedNemesis::name)
         .containsExactly("replay", "evict", "pause", "kill");
   }
 
   @Test
   void aBallastStrikesLastAndALimitWhereItIsWritten() {
     assertThat(Nemeses.named("enospc+full+kill").getFirst())
-        .extracting(Aim::name)
+        .extracting(TargetedNemesis::name)
         .containsExactly("full", "kill", "enospc");
   }
 
   @Test
   void starvationIsLiftedBeforeABallast() {
     assertThat(Nemeses.named("starve+enospc").getFirst())
-        .extracting(Aim::name)
+        .extracting(TargetedNemesis::name)
         .containsExactly("enospc", "starve");
   }
 
@@ -69,7 +69,7 @@ final class NemesesTest {
         "upgrade:/bin/sh"
       })
   void whatContainersCannotHaveIsRefused(String nemesis) {
-    Outfit needed = Nemeses.needs("kill," + nemesis);
+    ClusterSpec needed = Nemeses.needs("kill," + nemesis);
 
     assertThatThrownBy(needed::checkContainers)
         .hasMessageContainingAll("in containers", "use --backend lab");

@@ -35,7 +35,7 @@ class KeptRunTest {
   private final StringWriter out = new StringWriter();
 
   @TempDir Path matrix;
-  private RunFolder run;
+  private RunDirectory run;
 
   /** Those of the last round's history. */
   private int lines;
@@ -43,7 +43,7 @@ class KeptRunTest {
   @BeforeEach
   void begin() throws IOException {
     run =
-        RunFolder.create(
+        RunDirectory.create(
             matrix.resolve("members/kill-one"),
             new RunPlan("lab", "members", "kill:one", 3, 2, 20, 7, Hold.SHORT, 0));
     Files.createDirectory(run.part(1));
@@ -158,8 +158,8 @@ class KeptRunTest {
     run.addError(1, "nothing is lost on the way");
     assertThat(List.of(report(run.path()), report(matrix))).containsOnly(5);
     assertThat(out.toString()).contains("nothing is lost on the way", "errors: 1");
-    assertThat(Judgement.again(run))
-        .extracting(Judgement::outcome)
+    assertThat(CheckResult.again(run))
+        .extracting(CheckResult::outcome)
         .containsExactly(Verdict.Outcome.VALID, Verdict.Outcome.UNKNOWN);
   }
 

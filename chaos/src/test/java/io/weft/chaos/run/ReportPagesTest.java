@@ -82,8 +82,8 @@ class ReportPagesTest {
   @Test
   void theChaosReportPlotsASeriesOnlyOnceItHasTwoPoints(@TempDir Path directory)
       throws IOException {
-    RunFolder run =
-        RunFolder.create(
+    RunDirectory run =
+        RunDirectory.create(
             directory.resolve("run"),
             new RunPlan("lab", "members", "kill:one", 3, 2, 20, 7, Hold.SHORT, 0));
     Files.createDirectory(run.part(1));

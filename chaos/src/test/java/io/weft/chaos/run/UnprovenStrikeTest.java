@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.weft.chaos.cluster.ClusterException;
-import io.weft.chaos.nemesis.Act;
+import io.weft.chaos.nemesis.FaultAction;
 import io.weft.chaos.workload.Workloads;
 import io.weft.simulator.checker.Verdict;
 import io.weft.simulator.history.FaultSpan;
@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class UnprovenStrikeTest {
-  private static Act act(String f, String key) {
-    return new Act(f, JsonNodeFactory.instance.objectNode().put(key, "kill-one"));
+  private static FaultAction act(String f, String key) {
+    return new FaultAction(f, JsonNodeFactory.instance.objectNode().put(key, "kill-one"));
   }
 
   private static void unproven() {
@@ -35,13 +35,13 @@ class UnprovenStrikeTest {
   void nobodyKnowsOfItAndItIsLiftedAllTheSame(@TempDir Path dir) throws IOException {
     HistoryRecorder recorder = new HistoryRecorder(new AtomicLong()::incrementAndGet);
     RoundMark.record(recorder, List.of("a", "b", "c"), 1);
-    Act strike = act("crash", FaultSpan.STRIKES);
+    FaultAction strike = act("crash", FaultSpan.STRIKES);
     assertThatThrownBy(() -> ChaosRun.record(recorder, strike, UnprovenStrikeTest::unproven))
         .hasMessage("it still runs");
     ChaosRun.record(recorder, act("restart", FaultSpan.LIFTS), () -> {});
 
-    RunFolder run =
-        RunFolder.create(
+    RunDirectory run =
+        RunDirectory.create(
             dir.resolve("run"), new RunPlan("lab", "members", "kill", 3, 1, 20, 7, Hold.SHORT, 0));
     Files.createDirectory(run.part(1));
     run.add(1, recorder.drain());
@@ -59,7 +59,7 @@ class UnprovenStrikeTest {
     assertThat(Workloads.all())
         .allSatisfy(
             workload ->
-                assertThat(Judgement.of(workload, read))
+                assertThat(CheckResult.of(workload, read))
                     .extracting(Verdict::outcome)
                     .containsOnly(Verdict.Outcome.UNKNOWN));
   }

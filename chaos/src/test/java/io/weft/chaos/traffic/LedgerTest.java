@@ -2,7 +2,7 @@ package io.weft.chaos.traffic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.simulator.checker.traffic.Talk;
+import io.weft.simulator.checker.traffic.FlowResult;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -18,16 +18,16 @@ class LedgerTest {
   void lateIsNotLostAndTwiceOrChangedIsCounted() {
     ByteBuffer late = ledger.next().orElseThrow();
     ByteBuffer changed = ledger.next().orElseThrow();
-    clock.set(Talk.SLOT_NANOS);
+    clock.set(FlowResult.SLOT_NANOS);
     ledger.arrived(ledger.next().orElseThrow());
     ledger.arrived(late.duplicate());
     ledger.arrived(late.duplicate());
     ledger.arrived(changed.put(20, (byte) 0));
     ledger.streamed(new byte[] {1}, new byte[] {2});
 
-    assertThat(ledger.talk(2 * Talk.SLOT_NANOS))
+    assertThat(ledger.talk(2 * FlowResult.SLOT_NANOS))
         .isEqualTo(
-            new Talk(
+            new FlowResult(
                 "a", "b", 0, List.of(2L, 1L), List.of(1L, 1L), List.of(0L, 1L), 1, 2, List.of()));
     assertThat(StandardCharsets.ISO_8859_1.decode(late).toString()).contains("the-mark");
   }
@@ -39,7 +39,7 @@ class LedgerTest {
     }
     assertThat(ledger.next()).isEmpty();
 
-    clock.set(Talk.SLOT_NANOS);
+    clock.set(FlowResult.SLOT_NANOS);
     ByteBuffer probe = ledger.next().orElseThrow();
     assertThat(ledger.next()).isEmpty();
     ledger.arrived(probe);

@@ -3,9 +3,9 @@ package io.weft.chaos.workload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.simulator.checker.traffic.CaptureChecker;
-import io.weft.simulator.checker.traffic.Talk;
-import io.weft.simulator.checker.traffic.Talked;
+import io.weft.simulator.checker.traffic.FlowResult;
 import io.weft.simulator.checker.traffic.TrafficChecker;
+import io.weft.simulator.checker.traffic.TrafficResult;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -24,12 +24,12 @@ class TrafficCheckerTest {
   private final Script script = new Script();
   private final List<Long> arrived = new ArrayList<>(Collections.nCopies(SLOTS, 10L));
   private final List<Long> streamed = new ArrayList<>(arrived);
-  private final List<Talk.Break> breaks = new ArrayList<>();
+  private final List<FlowResult.Break> breaks = new ArrayList<>();
   private long duplicates;
   private long wrong;
   private long readyNanos = 2 * Script.SECOND;
   private @Nullable Long steadyNanos = 80 * Script.SECOND;
-  private Talked.@Nullable Capture capture;
+  private TrafficResult.@Nullable Capture capture;
 
   private String under(String f, String value) {
     script.strike(20, f, value);
@@ -38,8 +38,8 @@ class TrafficCheckerTest {
   }
 
   private String verdict() {
-    Talk talk =
-        new Talk(
+    FlowResult talk =
+        new FlowResult(
             "a",
             "b",
             0,
@@ -49,7 +49,10 @@ class TrafficCheckerTest {
             duplicates,
             wrong,
             breaks);
-    script.told(90, Talked.F, new Talked(readyNanos, steadyNanos, List.of(talk), capture).toJson());
+    script.told(
+        90,
+        TrafficResult.F,
+        new TrafficResult(readyNanos, steadyNanos, List.of(talk), capture).toJson());
     return script.judgedBy(new TrafficChecker());
   }
 
@@ -132,7 +135,7 @@ class TrafficCheckerTest {
   @ParameterizedTest
   @CsvSource({"crash, VALID", "rotate-tunnels, INVALID", "upgrade, INVALID"})
   void aBrokenStreamNeedsAFault(String f, String verdict) {
-    breaks.add(new Talk.Break(20 * Script.SECOND, 35 * Script.SECOND, "reset"));
+    breaks.add(new FlowResult.Break(20 * Script.SECOND, 35 * Script.SECOND, "reset"));
     assertThat(under(f, OF_B)).startsWith(verdict);
   }
 
@@ -154,7 +157,7 @@ class TrafficCheckerTest {
   @ParameterizedTest
   @CsvSource({"29, false, VALID", "32, false, INVALID", "32, true, VALID", "61, true, INVALID"})
   void aFaultExplainsNoStreamThatCarriedAfterTheHeal(int last, boolean parting, String verdict) {
-    breaks.add(new Talk.Break(last * Script.SECOND, (last + 15) * Script.SECOND, "reset"));
+    breaks.add(new FlowResult.Break(last * Script.SECOND, (last + 15) * Script.SECOND, "reset"));
     assertThat(under("crash", parting ? "{'hosts':['b'],'parting':['id']}" : OF_B))
         .startsWith(verdict);
   }
@@ -162,7 +165,7 @@ class TrafficCheckerTest {
   @ParameterizedTest
   @CsvSource({"1, none, VALID", "16, none, INVALID", "16, crash, VALID"})
   void aStreamCountsIfItBreaksOnceAllIsReady(int at, String f, String verdict) {
-    breaks.add(new Talk.Break(Script.SECOND / 2, at * Script.SECOND, "reset"));
+    breaks.add(new FlowResult.Break(Script.SECOND / 2, at * Script.SECOND, "reset"));
     assertThat(under(f, OF_B)).startsWith(verdict);
   }
 
@@ -175,7 +178,9 @@ class TrafficCheckerTest {
 
   @Test
   void aControlThatWasMissedHidesNoOtherPacket() {
-    capture = new Talked.Capture(2000, 3, 3, 0, 9L, new TreeMap<>(Map.of("gossip", 2L, "esp", 1L)));
+    capture =
+        new TrafficResult.Capture(
+            2000, 3, 3, 0, 9L, new TreeMap<>(Map.of("gossip", 2L, "esp", 1L)));
     assertThat(under("none", "{}")).isEqualTo("VALID");
     assertThat(script.judgedBy(new CaptureChecker()))
         .startsWith("INVALID; INV-SEC-1 1 packets")
@@ -193,7 +198,7 @@ class TrafficCheckerTest {
   })
   void aCaptureCountsIfItHeardTheTunnelsAndFoundItsControls(
       long heard, long marked, long controls, long vxlan, String verdict) {
-    capture = new Talked.Capture(heard, marked, controls, vxlan, 0L, null);
+    capture = new TrafficResult.Capture(heard, marked, controls, vxlan, 0L, null);
     assertThat(under("none", "{}")).isEqualTo("VALID");
     assertThat(script.judgedBy(new CaptureChecker())).startsWith(verdict);
   }
@@ -203,7 +208,7 @@ class TrafficCheckerTest {
   void theSumsOfAnOlderRunAreStillJudged(int bad, String verdict) {
     script.told(
         9,
-        Talked.F,
+        TrafficResult.F,
         Script.json("{'talks':[{'answered':5,'wrong':%d}],'inClear':%d}".formatted(bad, bad)));
     assertThat(script.judgedBy(new TrafficChecker())).startsWith(verdict);
     assertThat(script.judgedBy(new CaptureChecker())).startsWith(verdict);

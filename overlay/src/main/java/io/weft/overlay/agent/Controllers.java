@@ -140,7 +140,7 @@ final class Controllers {
         new RotationScheduler(cluster, admin, expiry),
         paths,
         takeover,
-        new HostRecordPublisher(cluster, paths::udpWish, keys),
+        new HostRecordPublisher(cluster, paths::udpPeers, keys),
         new PolicyController(cluster),
         new PublishController(cluster, endpoints),
         confirmations,

@@ -1,7 +1,7 @@
 package io.weft.overlay.planner;
 
 import io.weft.overlay.records.DriverKind;
-import io.weft.overlay.records.UdpWish;
+import io.weft.overlay.records.UdpPeers;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
 import java.net.InetAddress;
@@ -24,7 +24,7 @@ public record PlannerInput(
     NodeId self,
     InetAddress localVtep,
     DriverKind driver,
-    UdpWish udp,
+    UdpPeers udp,
     int innerMtu,
     RegistryView registry,
     List<PlannedPeer> peers,
@@ -34,7 +34,7 @@ public record PlannerInput(
       NodeId self,
       InetAddress localVtep,
       DriverKind driver,
-      UdpWish udp,
+      UdpPeers udp,
       int innerMtu,
       RegistryView registry,
       List<PlannedPeer> peers) {

@@ -18,7 +18,7 @@ public record HostRecord(
     InetAddress vtep,
     int espPort,
     DriverKind driver,
-    UdpWish udp,
+    UdpPeers udp,
     int innerMtu,
     String registryRole,
     long registryIndex,
@@ -30,7 +30,7 @@ public record HostRecord(
    * Whether this host's tunnel with a peer needs no UDP. It is symmetric, because a kernel drops
    * packets in an unexpected encapsulation.
    */
-  public boolean usesRawEspWith(InetAddress peerVtep, DriverKind peerDriver, UdpWish peerUdp) {
+  public boolean usesRawEspWith(InetAddress peerVtep, DriverKind peerDriver, UdpPeers peerUdp) {
     return driver == DriverKind.KERNEL
         && peerDriver == DriverKind.KERNEL
         && !udp.covers(peerVtep)

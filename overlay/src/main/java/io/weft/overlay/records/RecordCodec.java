@@ -220,7 +220,7 @@ public final class RecordCodec {
             vtep.get(),
             proto.getEspPort(),
             driver.get(),
-            new UdpWish(proto.getAlwaysUdp(), udpWith),
+            new UdpPeers(proto.getAlwaysUdp(), udpWith),
             proto.getInnerMtu(),
             proto.getRegistryRole(),
             proto.getRegistryIndex(),

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.gossip.MemberState;
 import io.weft.overlay.planner.World.Peer;
 import io.weft.overlay.records.DriverKind;
-import io.weft.overlay.records.UdpWish;
+import io.weft.overlay.records.UdpPeers;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
@@ -103,14 +103,14 @@ class PlannerTest {
     Peer peer = world.peer(2);
     assertThat(world.plan().desired().tunnels().getFirst().encapsulation())
         .isEqualTo(Encapsulation.ESP);
-    world.udp = UdpWish.ALWAYS;
+    world.udp = UdpPeers.ALWAYS;
     assertThat(world.plan().desired().tunnels().getFirst().encapsulation())
         .isEqualTo(Encapsulation.ESP_IN_UDP);
-    world.udp = UdpWish.NONE;
-    peer.udp = UdpWish.ALWAYS;
+    world.udp = UdpPeers.NONE;
+    peer.udp = UdpPeers.ALWAYS;
     assertThat(world.plan().desired().tunnels().getFirst().encapsulation())
         .isEqualTo(Encapsulation.ESP_IN_UDP);
-    peer.udp = UdpWish.NONE;
+    peer.udp = UdpPeers.NONE;
     peer.driver = DriverKind.USER;
     assertThat(world.plan().desired().tunnels().getFirst().encapsulation())
         .isEqualTo(Encapsulation.ESP_IN_UDP);

@@ -6,7 +6,7 @@ import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.records.EndpointMac;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.HostRecord;
-import io.weft.overlay.records.UdpWish;
+import io.weft.overlay.records.UdpPeers;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.cluster.ClusterCommands;
@@ -39,7 +39,7 @@ final class World {
     PeerKeys keys = PeerKeys.NONE;
     int innerMtu;
     long fence;
-    UdpWish udp = UdpWish.NONE;
+    UdpPeers udp = UdpPeers.NONE;
     boolean known = true;
     private final World world;
     private final int number;
@@ -78,7 +78,7 @@ final class World {
   final List<EndpointRecord> locals = new ArrayList<>();
   final Map<String, Map<String, String>> labelsByIp = new TreeMap<>();
   int innerMtu = 1_500;
-  UdpWish udp = UdpWish.NONE;
+  UdpPeers udp = UdpPeers.NONE;
   private long index;
 
   World(int hosts) {

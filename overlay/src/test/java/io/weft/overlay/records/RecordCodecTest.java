@@ -34,7 +34,7 @@ class RecordCodecTest {
             IP,
             7942,
             DriverKind.USER,
-            new UdpWish(true, List.of(IP, InetAddress.ofLiteral("fd00::1"))),
+            new UdpPeers(true, List.of(IP, InetAddress.ofLiteral("fd00::1"))),
             1400,
             "leader",
             12,
@@ -48,13 +48,13 @@ class RecordCodecTest {
         IntStream.rangeClosed(0, RecordLimits.MAX_UDP_PEERS)
             .mapToObj(i -> InetAddress.ofLiteral("10.0.0." + i))
             .toList();
-    assertThat(UdpWish.of(peers.subList(1, peers.size())).covers(peers.getFirst())).isFalse();
-    assertThat(peers).allMatch(UdpWish.of(peers)::covers);
-    assertThat(read(UdpWish.of(peers))).isInstanceOf(Parsed.Valid.class);
-    assertThat(read(new UdpWish(false, peers))).isInstanceOf(Parsed.Malformed.class);
+    assertThat(UdpPeers.of(peers.subList(1, peers.size())).covers(peers.getFirst())).isFalse();
+    assertThat(peers).allMatch(UdpPeers.of(peers)::covers);
+    assertThat(read(UdpPeers.of(peers))).isInstanceOf(Parsed.Valid.class);
+    assertThat(read(new UdpPeers(false, peers))).isInstanceOf(Parsed.Malformed.class);
   }
 
-  private static Parsed<HostRecord> read(UdpWish udp) {
+  private static Parsed<HostRecord> read(UdpPeers udp) {
     return RecordCodec.host(
         RecordCodec.encode(
             new HostRecord(
@@ -81,7 +81,7 @@ class RecordCodecTest {
                         IP,
                         0,
                         DriverKind.USER,
-                        UdpWish.NONE,
+                        UdpPeers.NONE,
                         1400,
                         "",
                         0,

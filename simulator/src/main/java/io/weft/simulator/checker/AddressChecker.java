@@ -36,7 +36,7 @@ public final class AddressChecker implements Checker {
   public Verdict check(List<Operation> history) {
     Judgement judgement = new Judgement();
     Map<String, Operation> open = new TreeMap<>();
-    for (Operation operation : Partings.asDetaching(Refusals.without(history))) {
+    for (Operation operation : Departures.asDetaching(FailedCalls.without(history))) {
       if (operation.type() == OperationType.INVOKE) {
         open.put(operation.process(), operation);
         if (operation.f().equals(AddressCalls.DETACH)) {

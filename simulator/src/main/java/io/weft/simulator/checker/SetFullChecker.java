@@ -65,7 +65,7 @@ public final class SetFullChecker implements Checker {
     Set<String> detaching = new TreeSet<>();
     Map<String, Long> unstable = new TreeMap<>();
     Map<String, Set<String>> lastMissed = new TreeMap<>();
-    for (Operation line : Partings.asDetaching(Refusals.without(history))) {
+    for (Operation line : Departures.asDetaching(FailedCalls.without(history))) {
       JsonNode value = line.value();
       if (is(line, OperationType.INVOKE, AddressCalls.SHOWN)) {
         began.put(line.process(), line.timeNanos());

@@ -24,11 +24,11 @@ public final class Recording implements RunObserver {
 
   private final boolean matrix;
   private final Sides sides;
-  private final BeliefTable table = new BeliefTable();
+  private final ViewTable table = new ViewTable();
   private final List<Event> events = new ArrayList<>();
   private final List<Belief> beliefs = new ArrayList<>();
   private final Lanes lanes = new Lanes();
-  private final BeliefCounts counts = new BeliefCounts();
+  private final ViewCounts counts = new ViewCounts();
   private final List<Band> bands = new ArrayList<>();
   private final List<Arrow> arrows = new ArrayList<>();
   private final Map<String, Map<Integer, Long>> bytesByChannel = new TreeMap<>();

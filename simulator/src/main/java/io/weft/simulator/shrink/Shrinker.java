@@ -111,7 +111,7 @@ public final class Shrinker {
     reproduces(best.withFaults(best.faults().stream().filter(f -> f.atMillis() <= at).toList()));
     DeltaDebugging.minimal(best.faults(), kept -> reproduces(best.withFaults(kept)));
     for (FaultSpec fault : best.faults()) {
-      for (FaultSpec milder : HostCut.milder(fault)) {
+      for (FaultSpec milder : HostShrinker.milder(fault)) {
         List<FaultSpec> replaced =
             best.faults().stream().map(f -> f.equals(fault) ? milder : f).toList();
         if (reproduces(best.withFaults(replaced))) {
@@ -123,7 +123,7 @@ public final class Shrinker {
 
   private void hosts() {
     DeltaDebugging.minimal(
-        best.hosts(), kept -> !kept.isEmpty() && reproduces(HostCut.to(best, kept)));
+        best.hosts(), kept -> !kept.isEmpty() && reproduces(HostShrinker.to(best, kept)));
   }
 
   private void duration() {
@@ -177,7 +177,7 @@ public final class Shrinker {
   }
 
   private boolean reproducesWithLess(int index) {
-    for (Work less : LessWork.of(best.workload().get(index))) {
+    for (Work less : WorkloadShrinker.of(best.workload().get(index))) {
       List<Work> work = new ArrayList<>(best.workload());
       work.set(index, less);
       if (reproduces(best.withWorkload(work))) {
@@ -242,7 +242,7 @@ public final class Shrinker {
             .map(h -> new ScenarioHost(h.number(), h.name(), null, new TreeMap<>(), 1))
             .toList();
     if (best.links().isEmpty()) {
-      reproduces(HostCut.to(best, plain));
+      reproduces(HostShrinker.to(best, plain));
     }
   }
 }

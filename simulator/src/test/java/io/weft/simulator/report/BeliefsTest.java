@@ -55,7 +55,7 @@ class BeliefsTest {
 
   @Test
   void beliefsAreCountedAtTheEndOfEachSecond() {
-    BeliefCounts counts = new BeliefCounts();
+    ViewCounts counts = new ViewCounts();
     counts.add("alive", 4);
     counts.changed(1, "alive", "suspect");
     counts.changed(1, "suspect", "failed");
@@ -71,7 +71,7 @@ class BeliefsTest {
 
   @Test
   void aTableKnowsWhatWasBelievedBefore() {
-    BeliefTable table = new BeliefTable();
+    ViewTable table = new ViewTable();
     assertThat(table.put(1, 4_000, "alive")).isNull();
     assertThat(table.put(1, 4_000, "failed")).isEqualTo("alive");
     assertThat(table.put(1, 2, "left")).isNull();

@@ -7,7 +7,7 @@ import io.weft.overlay.agent.keys.KeyringController;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.records.RecordCodec;
-import io.weft.overlay.records.UdpWish;
+import io.weft.overlay.records.UdpPeers;
 import io.weft.overlay.registry.cluster.RecoveryEpoch;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 /** Publishes this host's current {@link HostRecord}. */
 public final class HostRecordPublisher implements Controller {
   private final Cluster cluster;
-  private final Supplier<UdpWish> udp;
+  private final Supplier<UdpPeers> udp;
   private final KeyringController keys;
   private @Nullable HostRecord published;
 
-  public HostRecordPublisher(Cluster cluster, Supplier<UdpWish> udp, KeyringController keys) {
+  public HostRecordPublisher(Cluster cluster, Supplier<UdpPeers> udp, KeyringController keys) {
     this.cluster = cluster;
     this.udp = udp;
     this.keys = keys;

@@ -17,7 +17,7 @@ import io.weft.overlay.path.SelectedPath;
 import io.weft.overlay.path.WatchedPeer;
 import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.records.HostRecord;
-import io.weft.overlay.records.UdpWish;
+import io.weft.overlay.records.UdpPeers;
 import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeyring;
 import io.weft.security.tunnel.TunnelKeyStatus;
@@ -135,8 +135,8 @@ public final class PathController implements Controller {
   }
 
   /** The peers with which this host requests ESP in UDP. */
-  public UdpWish udpWish() {
-    return machines.udpWish();
+  public UdpPeers udpPeers() {
+    return machines.udpPeers();
   }
 
   /** The latest changes of a peer's path, oldest first. */

@@ -12,7 +12,7 @@ import io.weft.overlay.path.SelectedPath;
 import io.weft.overlay.path.WatchedPeer;
 import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.records.HostRecord;
-import io.weft.overlay.records.UdpWish;
+import io.weft.overlay.records.UdpPeers;
 import io.weft.overlay.registry.Capability;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.Encapsulation;
@@ -142,17 +142,17 @@ final class PathMachine {
     return context.options.driver() == DriverKind.KERNEL
         && !context.options.alwaysUdp()
         && record.driver() == DriverKind.KERNEL
-        && !record.udp().equals(UdpWish.ALWAYS);
+        && !record.udp().equals(UdpPeers.ALWAYS);
   }
 
-  private boolean usesRawEsp(UdpWish own) {
+  private boolean usesRawEsp(UdpPeers own) {
     return canUseRawEsp()
         && record.usesRawEspWith(context.options.address().ip(), DriverKind.KERNEL, own);
   }
 
   /** Whether frames could go as IP protocol 50 under the current keys. */
   boolean permitsRawEsp() {
-    return usesRawEsp(host.udpWish()) && !needsExplicitHop();
+    return usesRawEsp(host.udpPeers()) && !needsExplicitHop();
   }
 
   /** Tunnel probes overrule lost UDP probes, because a firewall may pass only IP protocol 50. */
@@ -160,7 +160,7 @@ final class PathMachine {
     return !isDefault()
         || host.isDoubtful(peer)
         || (evidence.isSilent()
-            && (!other.tls || !usesRawEsp(host.udpWish()) || evidence.isSilenceConfirmed()));
+            && (!other.tls || !usesRawEsp(host.udpPeers()) || evidence.isSilenceConfirmed()));
   }
 
   /** Whether this end cannot use the default path, as announced to the peer. */
@@ -183,7 +183,7 @@ final class PathMachine {
   private boolean needsNatMapping() {
     return prober != null
         && (prober.peerPath() != PathProber.PeerPath.DEFAULT
-            || (prober.isTranslated() && usesRawEsp(UdpWish.NONE)))
+            || (prober.isTranslated() && usesRawEsp(UdpPeers.NONE)))
         && routing.behindNat(context.self)
         && !routing.behindNat(peer);
   }
@@ -239,7 +239,7 @@ final class PathMachine {
   }
 
   private State target() {
-    State home = atHome(usesRawEsp(host.udpWish()) ? PathMode.ESP : PathMode.UDP);
+    State home = atHome(usesRawEsp(host.udpPeers()) ? PathMode.ESP : PathMode.UDP);
     if (prober == null) {
       return home;
     }

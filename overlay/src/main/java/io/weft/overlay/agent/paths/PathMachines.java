@@ -10,7 +10,7 @@ import io.weft.overlay.path.PathState;
 import io.weft.overlay.path.PathStatus;
 import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.records.HostRecord;
-import io.weft.overlay.records.UdpWish;
+import io.weft.overlay.records.UdpPeers;
 import io.weft.overlay.registry.HostState;
 import io.weft.security.identity.NodeId;
 import java.net.InetAddress;
@@ -46,7 +46,7 @@ final class PathMachines {
   private long discoveryNanos = Long.MIN_VALUE;
   private long sequence;
   private long reports;
-  private UdpWish wish = UdpWish.NONE;
+  private UdpPeers udpPeers = UdpPeers.NONE;
   private Map<InetAddress, PeerAddress> sources = Map.of();
 
   PathMachines(
@@ -120,19 +120,19 @@ final class PathMachines {
     machines.keySet().forEach(this::changed);
   }
 
-  UdpWish udpWish() {
-    return context.options.alwaysUdp() ? UdpWish.ALWAYS : wish;
+  UdpPeers udpPeers() {
+    return context.options.alwaysUdp() ? UdpPeers.ALWAYS : udpPeers;
   }
 
   void udpRequestsChanged() {
-    UdpWish next =
-        UdpWish.of(
+    UdpPeers next =
+        UdpPeers.of(
             machines.values().stream()
                 .filter(PathMachine::requestsUdp)
                 .map(machine -> machine.home().ip())
                 .toList());
-    if (!next.equals(wish)) {
-      wish = next;
+    if (!next.equals(udpPeers)) {
+      udpPeers = next;
       machines.keySet().forEach(this::changed); // too many requests turn into one for all peers
       context.planIsStale();
     }

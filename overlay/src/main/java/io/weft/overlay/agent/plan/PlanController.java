@@ -158,7 +158,7 @@ public final class PlanController implements Controller {
         context.self,
         options.address().ip(),
         options.driver(),
-        paths.udpWish(),
+        paths.udpPeers(),
         context.tunnelMtu,
         replica.view(),
         peers,

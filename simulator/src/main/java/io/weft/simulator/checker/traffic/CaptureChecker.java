@@ -35,17 +35,19 @@ public final class CaptureChecker implements Checker {
             .anyMatch(
                 fault -> fault.has(FaultSpan.DETOURS) || fault.kind().equals("partition-udp"));
     for (Operation line : history) {
-      if (!line.f().equals(Talked.F) || line.type() == OperationType.INVOKE) {
+      if (!line.f().equals(TrafficResult.F) || line.type() == OperationType.INVOKE) {
         continue;
       }
       JsonNode value = line.value();
-      Talked talked = Talked.of(line).orElse(null);
-      Talked.Capture capture = talked == null ? null : talked.capture();
+      TrafficResult talked = TrafficResult.of(line).orElse(null);
+      TrafficResult.Capture capture = talked == null ? null : talked.capture();
       long inClear = 0;
       if (talked != null && capture != null) {
         inClear = capture.inClear();
         checked += capture.tunnelPackets();
-        coverageGap(capture, Math.min(talked.sum(Talk::arrived), mayUseLinks ? 1 : Long.MAX_VALUE))
+        coverageGap(
+                capture,
+                Math.min(talked.sum(FlowResult::arrived), mayUseLinks ? 1 : Long.MAX_VALUE))
             .ifPresent(gaps::add);
       } else if (value != null && value.has("inClear")) { // older history format
         inClear = value.path("inClear").asLong();
@@ -66,13 +68,13 @@ public final class CaptureChecker implements Checker {
     return Verdict.of(name(), violations, gaps, checked);
   }
 
-  private static String kinds(Talked.@Nullable Capture capture) {
+  private static String kinds(TrafficResult.@Nullable Capture capture) {
     return capture == null || capture.markedIn() == null
         ? ""
         : "; by kind, including the run's control packets: " + capture.markedIn();
   }
 
-  private static Optional<String> coverageGap(Talked.Capture capture, long arrived) {
+  private static Optional<String> coverageGap(TrafficResult.Capture capture, long arrived) {
     if (capture.controls() == 0 || capture.marked() < capture.controls()) {
       return Optional.of(
           "the capture found %d of %d plaintext control packets"

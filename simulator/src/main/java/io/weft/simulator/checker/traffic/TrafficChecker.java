@@ -54,7 +54,7 @@ public final class TrafficChecker implements Checker {
     long checked = 0;
     for (Operation line : history) {
       JsonNode value = line.value();
-      if (!line.f().equals(Talked.F) || value == null) {
+      if (!line.f().equals(TrafficResult.F) || value == null) {
         continue;
       }
       // Older histories kept only totals.
@@ -66,16 +66,16 @@ public final class TrafficChecker implements Checker {
                   NET, line.timeNanos(), "the echoed data differs from what was sent: " + sums));
         }
       }
-      Talked talked = Talked.of(line).orElse(null);
+      TrafficResult talked = TrafficResult.of(line).orElse(null);
       if (talked == null) {
         continue;
       }
-      checked += talked.sum(Talk::sent);
+      checked += talked.sum(FlowResult::sent);
       if (talked.steadyNanos() == null) {
         gaps.add("endpoint connectivity was not confirmed at the end");
       }
       List<FaultSpan> its = talked.its(faults);
-      for (Talk talk : talked.flows()) {
+      for (FlowResult talk : talked.flows()) {
         FlowCheck flow = new FlowCheck(talked, talk, its, faults, violations);
         flow.checkContent(line.timeNanos());
         flow.checkLoss(ofLoss);
@@ -89,7 +89,7 @@ public final class TrafficChecker implements Checker {
   }
 
   /** The recovery time of datagrams and streams after the last fault ended. */
-  public static long unreachedNanos(Talk talk, List<FaultSpan> faults) {
+  public static long unreachedNanos(FlowResult talk, List<FaultSpan> faults) {
     long healed = healedNanos(faults);
     boolean datagram = false;
     boolean stream = false;
@@ -110,8 +110,8 @@ public final class TrafficChecker implements Checker {
 
   /** The checks of one flow. */
   private record FlowCheck(
-      Talked talked,
-      Talk talk,
+      TrafficResult talked,
+      FlowResult talk,
       List<FaultSpan> faults,
       List<FaultSpan> ofAllRounds,
       List<Verdict.Violation> violations) {
@@ -140,7 +140,7 @@ public final class TrafficChecker implements Checker {
             lost + " datagrams were lost with no fault between them");
       }
       List<FaultSpan> lasting = faults.stream().filter(fault -> !fault.isHandover()).toList();
-      for (Talk.Break broken : talk.breaks()) {
+      for (FlowResult.Break broken : talk.breaks()) {
         if (!explained(lasting, countedFrom(broken), broken.untilNanos()) || hadHealed(broken)) {
           violated(
               invariant,
@@ -154,7 +154,7 @@ public final class TrafficChecker implements Checker {
      * A stream that broke after setup counts from the end of setup, even if its last data was
      * earlier.
      */
-    private long countedFrom(Talk.Break broken) {
+    private long countedFrom(FlowResult.Break broken) {
       Long ready = talked.readyNanos();
       return ready == null
           ? broken.fromNanos()
@@ -165,7 +165,7 @@ public final class TrafficChecker implements Checker {
      * Whether the stream carried data after the heal. Allows the time bound for a departing host,
      * which may still lose its endpoint, and for a path that the cluster is still repairing.
      */
-    private boolean hadHealed(Talk.Break broken) {
+    private boolean hadHealed(FlowResult.Break broken) {
       boolean lingers =
           faults.stream()
               .anyMatch(f -> f.parts(talk.from()) || f.parts(talk.to()) || f.isLeftToTheCluster());

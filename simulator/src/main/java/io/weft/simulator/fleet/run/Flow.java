@@ -1,6 +1,6 @@
 package io.weft.simulator.fleet.run;
 
-import io.weft.simulator.checker.traffic.Talk;
+import io.weft.simulator.checker.traffic.FlowResult;
 import io.weft.simulator.fleet.checks.FrameWays;
 import io.weft.simulator.fleet.model.FleetHost;
 import io.weft.simulator.fleet.model.HostKernel;
@@ -88,12 +88,12 @@ final class Flow {
   }
 
   /** The results of one round. */
-  record Told(Talk talk, long tunnelPackets, long clearPackets) {}
+  record Told(FlowResult talk, long tunnelPackets, long clearPackets) {}
 
   /** Returns and resets the results, keeping the packets captured for replay. */
   Told drain(long beganNanos) {
-    Talk talk =
-        new Talk(
+    FlowResult talk =
+        new FlowResult(
             from.host().spec.name(),
             to.host().spec.name(),
             beganNanos,

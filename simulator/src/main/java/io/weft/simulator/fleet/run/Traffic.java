@@ -1,9 +1,9 @@
 package io.weft.simulator.fleet.run;
 
 import io.weft.simulator.checker.traffic.CaptureChecker;
-import io.weft.simulator.checker.traffic.Talk;
-import io.weft.simulator.checker.traffic.Talked;
+import io.weft.simulator.checker.traffic.FlowResult;
 import io.weft.simulator.checker.traffic.TrafficChecker;
+import io.weft.simulator.checker.traffic.TrafficResult;
 import io.weft.simulator.fleet.checks.FrameWatch;
 import io.weft.simulator.fleet.checks.InvariantMonitor;
 import io.weft.simulator.fleet.faults.Nemesis;
@@ -121,7 +121,7 @@ final class Traffic {
       if (steadyNanos != null && struck != nemesis.struck()) {
         endRound();
         beganNanos = now;
-        readyNanos = now - Talk.SLOT_NANOS;
+        readyNanos = now - FlowResult.SLOT_NANOS;
         steadyNanos = null;
       }
       struck = nemesis.struck();
@@ -144,7 +144,7 @@ final class Traffic {
           fleet.findings().mark("traffic-healed");
         }
       }
-      fleet.world().after(Talk.SLOT_NANOS, this::slot);
+      fleet.world().after(FlowResult.SLOT_NANOS, this::slot);
     }
 
     private void watch(Flow flow) {
@@ -159,19 +159,22 @@ final class Traffic {
     /** The model's capture drops nothing, and no plaintext is injected. */
     void endRound() {
       List<Flow.Told> results = flows.stream().map(flow -> flow.drain(beganNanos)).toList();
-      Talked.Capture capture =
-          new Talked.Capture(
+      TrafficResult.Capture capture =
+          new TrafficResult.Capture(
               results.stream().mapToLong(Flow.Told::tunnelPackets).sum(),
               0,
               0,
               results.stream().mapToLong(Flow.Told::clearPackets).sum(),
               0L,
               null);
-      List<Talk> talks = results.stream().map(Flow.Told::talk).toList();
-      fleet.history().invoke(USER, Talked.F, null);
+      List<FlowResult> talks = results.stream().map(Flow.Told::talk).toList();
+      fleet.history().invoke(USER, TrafficResult.F, null);
       fleet
           .history()
-          .ok(USER, Talked.F, new Talked(readyNanos, steadyNanos, talks, capture).toJson());
+          .ok(
+              USER,
+              TrafficResult.F,
+              new TrafficResult(readyNanos, steadyNanos, talks, capture).toJson());
     }
   }
 }

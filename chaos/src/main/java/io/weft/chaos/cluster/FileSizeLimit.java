@@ -1,0 +1,32 @@
+package io.weft.chaos.cluster;
+
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Makes a process's writes fail as on a full disk, using RLIMIT_FSIZE.
+ *
+ * @param pid its ID where the command runs
+ * @param inside the prefix that runs a command there
+ */
+public record FileSizeLimit(String pid, List<String> inside) {
+  /** Copies the list. */
+  public FileSizeLimit {
+    inside = List.copyOf(inside);
+  }
+
+  /**
+   * Takes it all, or gives it back.
+   *
+   * @throws ApiException when the process is not there, or prlimit(1) is not
+   */
+  public void set(boolean full) {
+    List<String> command = new ArrayList<>(inside);
+    command.addAll(List.of("prlimit", "--pid", pid, full ? "--fsize=0:" : "--fsize=unlimited:"));
+    if (ShortCommand.exitCode(command) != 0) {
+      throw new ApiException(ErrorKind.REFUSED, "cannot set the file size limit of process " + pid);
+    }
+  }
+}

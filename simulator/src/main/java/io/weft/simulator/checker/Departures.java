@@ -1,0 +1,58 @@
+package io.weft.simulator.checker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weft.simulator.history.AddressCalls;
+import io.weft.simulator.history.Operation;
+import io.weft.simulator.history.OperationType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Excuses the endpoints of hosts that leave or are removed. */
+final class Departures {
+  private Departures() {}
+
+  /**
+   * Adds an indeterminate detach for each such endpoint, and makes the host's later attaches
+   * indeterminate.
+   */
+  static List<Operation> asDetaching(List<Operation> history) {
+    List<Operation> lines = new ArrayList<>();
+    List<JsonNode> attached = new ArrayList<>();
+    Set<String> parted = new TreeSet<>();
+    for (Operation line : history) {
+      JsonNode value = line.value();
+      if (value == null) {
+        lines.add(line);
+      } else if (line.type() == OperationType.OK && line.f().equals(AddressCalls.ATTACH)) {
+        if (parted.contains(host(value))) {
+          lines.add(at(line, line.process(), OperationType.INFO, line.f(), value));
+        } else {
+          attached.add(value);
+          lines.add(line);
+        }
+      } else {
+        lines.add(line);
+        for (JsonNode node : value.path(AddressCalls.PARTING)) {
+          if (parted.add(node.asText())) {
+            attached.stream()
+                .filter(endpoint -> host(endpoint).equals(node.asText()))
+                .map(e -> at(line, "parting", OperationType.INVOKE, AddressCalls.DETACH, e))
+                .forEach(lines::add);
+          }
+        }
+      }
+    }
+    return lines;
+  }
+
+  private static String host(JsonNode endpoint) {
+    return endpoint.path("host").asText();
+  }
+
+  private static Operation at(
+      Operation line, String process, OperationType type, String f, JsonNode value) {
+    return new Operation(line.index(), line.timeNanos(), process, type, f, value, null);
+  }
+}
