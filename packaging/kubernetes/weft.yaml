@@ -53,6 +53,9 @@ rules:
   - apiGroups: [""]
     resources: [namespaces, nodes, pods]
     verbs: [get, list, watch]
+  - apiGroups: [""]
+    resources: [nodes/status]
+    verbs: [patch]
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [list, watch]
@@ -134,7 +137,7 @@ spec:
             - --config=/etc/weft/weft.yaml
             - --node=$(NODE_NAME)
             - --network=kubernetes
-            - --subnet=10.244.0.0/16
+            - --node-condition
           env:
             - name: NODE_NAME
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
@@ -165,8 +168,45 @@ spec:
         - {name: config, configMap: {name: weft-config}}
         - {name: data, hostPath: {path: /var/lib/weft, type: DirectoryOrCreate}}
         - {name: socket, hostPath: {path: /run/weft, type: DirectoryOrCreate}}
-        - {name: netns, hostPath: {path: /run/netns, type: DirectoryOrCreate}}
+        # Runtimes use this path, which on Talos is not always /run/netns.
+        - {name: netns, hostPath: {path: /var/run/netns, type: DirectoryOrCreate}}
         - {name: xtables-lock, hostPath: {path: /run/xtables.lock, type: FileOrCreate}}
         - {name: cni-bin, hostPath: {path: "/opt/cni/bin", type: DirectoryOrCreate}}
         - {name: cni-conf, hostPath: {path: "/etc/cni/net.d", type: DirectoryOrCreate}}
         - {name: cgroup, hostPath: {path: /sys/fs/cgroup, type: Directory}}
+
+---
+# Source: weft/templates/admission.yaml
+# RBAC cannot limit "patch nodes/status", which also covers every Node's labels and addresses.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: weft
+  labels: {app.kubernetes.io/name: weft}
+spec:
+  matchConstraints:
+    resourceRules:
+      - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [nodes/status]}
+  matchConditions:
+    - name: agent
+      expression: request.userInfo.username == 'system:serviceaccount:kube-system:weft'
+  validations:
+    - message: Weft may change only its own Node
+      expression: >-
+        request.userInfo.?extra[?'authentication.kubernetes.io/node-name'].orValue([]) == [object.metadata.name]
+    - message: Weft may change only the NetworkUnavailable condition
+      expression: >-
+        [[dyn(object), dyn(oldObject)], [dyn(oldObject), dyn(object)]].all(pair,
+          ['metadata', 'status'].all(part, pair[0][part].all(key,
+            key in ['managedFields', 'conditions'] || key in pair[1][part] && pair[0][part][key] == pair[1][part][key])) &&
+          pair[0].status.?conditions.orValue([]).all(c, c.type == 'NetworkUnavailable' || c in pair[1].status.conditions))
+---
+# Source: weft/templates/admission.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: weft
+  labels: {app.kubernetes.io/name: weft}
+spec:
+  policyName: weft
+  validationActions: [Deny]

@@ -8,9 +8,9 @@ imagePullSecrets: []
 # The pod network. It is created once; its subnets cannot change.
 network:
   name: kubernetes
-  # Must equal kube-proxy's clusterCIDR, if that is set.
-  subnet: 10.244.0.0/16
-  # Set it for dual stack.
+  # Must equal kube-proxy's clusterCIDR, if that is set. Default: detected, or else 10.244.0.0/16.
+  subnet: ""
+  # For dual stack. Detected only if subnet is empty too.
   subnet6: ""
   # Prefix length of the address blocks that nodes lease. 0: Weft's default.
   hostBlock: 0
@@ -31,6 +31,20 @@ config:
     port: 7941
   docker:
     enabled: false
+
+# Sets a Node's NetworkUnavailable condition while pods cannot start there.
+nodeCondition:
+  enabled: true
+
+# Needs the Prometheus Operator. Serves metrics on each node's address, without authentication.
+podMonitor:
+  enabled: false
+  interval: 15s
+  # For your Prometheus's podMonitorSelector.
+  labels: {}
+
+# The flags "sample" and "timeout" of "weft verify", which "helm test" runs.
+test: {}
 
 env: []
 podAnnotations: {}

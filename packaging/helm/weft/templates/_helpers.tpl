@@ -6,3 +6,8 @@ app.kubernetes.io/name: weft
 namespace: {{ .Release.Namespace | quote }}
 labels: { {{- include "weft.labels" . -}} }
 {{- end }}
+
+{{- define "weft.image" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+{{- end }}

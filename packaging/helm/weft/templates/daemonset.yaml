@@ -33,25 +33,36 @@ spec:
       {{- end }}
       containers:
         - name: weft
-          image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          {{- include "weft.image" . | nindent 10 }}
           args:
             - kubernetes
             - --config=/etc/weft/weft.yaml
             - --node=$(NODE_NAME)
             - --network={{ .Values.network.name }}
-            - --subnet={{ .Values.network.subnet }}
+            {{- with .Values.network.subnet }}
+            - --subnet={{ . }}
+            {{- end }}
             {{- with .Values.network.subnet6 }}
             - --subnet6={{ . }}
             {{- end }}
             {{- with .Values.network.hostBlock }}
             - --host-block={{ . }}
             {{- end }}
+            {{- if (.Values.nodeCondition).enabled }}
+            - --node-condition
+            {{- end }}
+          {{- if (.Values.podMonitor).enabled }}
+          ports: [{name: metrics, containerPort: {{ .Values.config.admin.port }}}]
+          {{- end }}
           env:
             - name: NODE_NAME
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
             - name: WEFT_ADVERTISE
               valueFrom: {fieldRef: {fieldPath: status.hostIP}}
+            {{- if and (.Values.podMonitor).enabled (not .Values.config.admin.bind) }}
+            - name: WEFT_ADMIN_BIND
+              valueFrom: {fieldRef: {fieldPath: status.podIP}}
+            {{- end }}
             {{- if .Values.apiServer.host }}
             - {name: KUBERNETES_SERVICE_HOST, value: {{ quote .Values.apiServer.host }}}
             - {name: KUBERNETES_SERVICE_PORT, value: {{ quote .Values.apiServer.port }}}
@@ -84,7 +95,8 @@ spec:
         - {name: config, configMap: {name: weft-config}}
         - {name: data, hostPath: {path: /var/lib/weft, type: DirectoryOrCreate}}
         - {name: socket, hostPath: {path: /run/weft, type: DirectoryOrCreate}}
-        - {name: netns, hostPath: {path: /run/netns, type: DirectoryOrCreate}}
+        # Runtimes use this path, which on Talos is not always /run/netns.
+        - {name: netns, hostPath: {path: /var/run/netns, type: DirectoryOrCreate}}
         - {name: xtables-lock, hostPath: {path: /run/xtables.lock, type: FileOrCreate}}
         - {name: cni-bin, hostPath: {path: {{ quote .Values.cni.binDir }}, type: DirectoryOrCreate}}
         - {name: cni-conf, hostPath: {path: {{ quote .Values.cni.confDir }}, type: DirectoryOrCreate}}

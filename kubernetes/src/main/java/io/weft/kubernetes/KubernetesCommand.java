@@ -63,12 +63,18 @@ public final class KubernetesCommand implements CommandProvider, Callable<Intege
     LogLevels.set(settings.log().level());
     try (KubernetesClient client = connect()) {
       if (!new HostFiles(settings.dataDir()).initialised()) {
+        new NodeCondition(client, options).reportStopped();
         new NodeEnrollment(client, options.node, config, flags).run();
       }
       ApiClient api = new ApiClient(settings.socket());
       CniFiles files = new CniFiles(options.hostRoot, options.network, settings.socket());
-      return new AgentMain(agent -> NodeController.start(client, agent, api, files, options))
-          .run(config, flags);
+      try {
+        return new AgentMain(agent -> NodeController.start(client, agent, api, files, options))
+            .run(config, flags);
+      } catch (RuntimeException e) {
+        new NodeCondition(client, options).reportStopped(); // a killed predecessor could not
+        throw e;
+      }
     }
   }
 

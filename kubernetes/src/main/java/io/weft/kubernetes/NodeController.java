@@ -40,6 +40,8 @@ final class NodeController implements AutoCloseable {
     POLICY("restore the quorum, or reduce the policies; rejected rules allow nothing"),
     TOKEN("check the quorum and the Role 'weft'; new nodes cannot join"),
     NODES("run 'weft node remove' on a voter if this persists"),
+    CONDITION(
+        "check the ClusterRole 'weft'; the scheduler cannot tell whether pods can start here"),
     CGROUP("run the pod privileged; until then, restarting it interrupts traffic");
 
     final String remedy;
@@ -61,6 +63,7 @@ final class NodeController implements AutoCloseable {
   private final String node;
   private final Watches watches;
   private final PodNetwork network;
+  private final NodeCondition condition;
   private final PolicySync policies;
   private final PodSync pods;
   private final TokenPublisher tokens;
@@ -81,7 +84,8 @@ final class NodeController implements AutoCloseable {
     this.api = api;
     node = options.node;
     watches = new Watches(client, node, wake::release);
-    network = new PodNetwork(calls, api, files, options);
+    network = new PodNetwork(client, calls, api, files, options);
+    condition = new NodeCondition(client, options);
     policies = new PolicySync(client, calls, options.network);
     pods = new PodSync(client, calls, policies);
     tokens = new TokenPublisher(client, calls, api);
@@ -111,6 +115,9 @@ final class NodeController implements AutoCloseable {
         attempt(Step.API, this::reportWatches);
         if (watches.current()) {
           attempt(Step.CLUSTER, this::reconcile);
+          attempt(
+              Step.CONDITION,
+              () -> watches.node().ifPresent(own -> condition.reconcile(own, network.obstacle())));
         }
       }
     } catch (InterruptedException e) {
@@ -215,6 +222,7 @@ final class NodeController implements AutoCloseable {
   public void close() throws IOException {
     stopped = true;
     watches.close();
+    condition.reportStopped();
     cgroup.adoptHelpers();
   }
 }

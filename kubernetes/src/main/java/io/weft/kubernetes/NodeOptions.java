@@ -1,6 +1,5 @@
 package io.weft.kubernetes;
 
-import io.weft.node.api.view.CreateNetworkRequest;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -19,10 +18,9 @@ final class NodeOptions {
 
   @Option(
       names = "--subnet",
-      required = true,
       paramLabel = "CIDR",
-      description = "Its IPv4 subnet.")
-  String subnet = "";
+      description = "Its IPv4 subnet (default: the cluster's pod CIDR).")
+  @Nullable String subnet;
 
   @Option(
       names = "--subnet6",
@@ -43,7 +41,8 @@ final class NodeOptions {
           "Where opt/cni/bin, etc/cni/net.d and sys/fs/cgroup are mounted (default: /host).")
   Path hostRoot = Path.of("/host");
 
-  CreateNetworkRequest networkRequest() {
-    return new CreateNetworkRequest(network, subnet, subnet6, null, null, hostBlock, null, null);
-  }
+  @Option(
+      names = "--node-condition",
+      description = "Maintain the Node's NetworkUnavailable condition.")
+  boolean nodeCondition;
 }

@@ -1,9 +1,12 @@
 package io.weft.kubernetes;
 
+import io.fabric8.kubernetes.client.KubernetesClient;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.api.view.CreateNetworkRequest;
+import io.weft.node.control.AttachReadiness;
 import io.weft.node.control.CoreClient;
 import io.weft.node.control.Gateways;
 import io.weft.overlay.agent.HostCore;
@@ -16,42 +19,134 @@ import io.weft.vxlan.kernel.LinuxKernel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Creates the pod network and makes this node ready for pods. */
-record PodNetwork(CoreClient calls, ApiClient api, CniFiles files, NodeOptions options) {
+final class PodNetwork {
+  private static final Logger LOG = LoggerFactory.getLogger("weft");
+
   /** What the startup probe looks for. */
   private static final Path STARTED = Path.of("/tmp/weft-started");
 
+  /** The kubelet's own retries outlast shorter failures, such as an election. */
+  private static final Duration GRACE = Duration.ofSeconds(10);
+
+  /** Detection lists every Node, on every node. */
+  private static final Duration DETECTION_INTERVAL = Duration.ofSeconds(30);
+
+  private final KubernetesClient client;
+  private final CoreClient calls;
+  private final ApiClient api;
+  private final CniFiles files;
+  private final NodeOptions options;
+  private @Nullable String obstacle =
+      "Weft's agent is joining the cluster; see 'weft status' in its pod";
+  private @Nullable Long failingSinceNanos;
+  private @Nullable PodCidrs detected;
+  private @Nullable ApiException undetected;
+  private long detectedNanos = System.nanoTime() - DETECTION_INTERVAL.toNanos();
+
+  PodNetwork(
+      KubernetesClient client,
+      CoreClient calls,
+      ApiClient api,
+      CniFiles files,
+      NodeOptions options) {
+    this.client = client;
+    this.calls = calls;
+    this.api = api;
+    this.files = files;
+    this.options = options;
+  }
+
+  /** Why pods cannot start, or null if they can. */
+  @Nullable String obstacle() {
+    return obstacle;
+  }
+
   void reconcile() throws IOException {
-    Network network = calls.look(core -> core.registry().network(options.network)).orElse(null);
-    if (network == null) {
-      requireUnused(options.subnet);
-      requireUnused(options.subnet6);
-      api.createNetwork(options.networkRequest());
+    Network network;
+    try {
+      network = prepare();
+      obstacle = null;
+      failingSinceNanos = null;
+    } catch (IOException | RuntimeException e) {
+      if (failingSinceNanos == null) {
+        failingSinceNanos = System.nanoTime();
+      }
+      if (obstacle != null || System.nanoTime() - failingSinceNanos > GRACE.toNanos()) {
+        obstacle = Failures.describe(e);
+      }
+      throw e;
     }
-    // Even a node without pods forwards NodePort traffic, and the API server's to webhooks.
-    Gateways gateways = new Gateways(calls);
-    if (network == null
-        || gateways
-            .of(network)
-            .map(EndpointRecord::gateway)
-            .filter(GatewayRole::pinned)
-            .isEmpty()) {
-      gateways.pin(options.network);
-    }
-    files.install();
     if (!Files.exists(STARTED) && calls.look(HostCore::registryInReach)) {
       Files.createFile(STARTED);
     }
-    if (network != null) {
-      requireSubnet(network.subnet(), options.subnet);
-      requireSubnet(network.subnet6(), options.subnet6);
-    }
+    requireSubnet(network.subnet(), options.subnet);
+    requireSubnet(network.subnet6(), options.subnet6);
     if (!files.hasPlugin("portmap")) {
       throw new ApiException(
           ErrorKind.REFUSED, "hostPort is ignored because the node lacks the CNI plugin 'portmap'");
     }
+  }
+
+  /** The files come last, because they make a new node Ready. */
+  private Network prepare() throws IOException {
+    if (calls.look(core -> core.registry().network(options.network)).isEmpty()) {
+      create();
+    }
+    Network network = calls.network(options.network);
+    // Even a node without pods forwards NodePort traffic, and the API server's to webhooks.
+    Gateways gateways = new Gateways(calls);
+    if (gateways.of(network).map(EndpointRecord::gateway).filter(GatewayRole::pinned).isEmpty()) {
+      gateways.pin(options.network);
+    }
+    Optional<String> cause = calls.look(core -> AttachReadiness.obstacle(core, network));
+    if (cause.isPresent()) {
+      throw new ApiException(ErrorKind.REFUSED, cause.get());
+    }
+    files.install();
+    return network;
+  }
+
+  private void create() {
+    String subnet = options.subnet;
+    String subnet6 = options.subnet6;
+    if (subnet == null) {
+      PodCidrs cidrs = detect();
+      subnet = cidrs.subnet().toString();
+      if (subnet6 == null && cidrs.subnet6() != null) {
+        subnet6 = cidrs.subnet6().toString();
+      }
+    }
+    requireUnused(subnet);
+    requireUnused(subnet6);
+    api.createNetwork(
+        new CreateNetworkRequest(
+            options.network, subnet, subnet6, null, null, options.hostBlock, null, null));
+    LOG.info(
+        "event=kubernetes-network-created subnet={} detected={}", subnet, options.subnet == null);
+  }
+
+  private PodCidrs detect() {
+    if (System.nanoTime() - detectedNanos >= DETECTION_INTERVAL.toNanos()) {
+      try {
+        detected = PodCidrs.detect(client);
+      } catch (ApiException e) {
+        detected = null;
+        undetected = e;
+      }
+      detectedNanos = System.nanoTime();
+    }
+    if (detected == null) {
+      throw Objects.requireNonNull(undetected);
+    }
+    return detected;
   }
 
   /** Checked first, because the subnet cannot be corrected once the network exists. */

@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 
@@ -50,6 +51,10 @@ final class Watches implements AutoCloseable {
 
   boolean nodeExists() {
     return !node.getStore().list().isEmpty();
+  }
+
+  Optional<Node> node() {
+    return node.getStore().list().stream().findFirst();
   }
 
   JoinSecret secret() {

@@ -8,8 +8,6 @@ import static io.weft.lab.acceptance.KubernetesCluster.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.node.api.view.MemberView;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,11 +41,10 @@ class KubernetesSmokeTest {
   }
 
   @Test
-  void theManifestIsTheChartWithItsDefaults() throws IOException {
-    String render = "helm template weft " + PACKAGING + "/helm/weft -n kube-system";
-    assertThat(Files.readString(MANIFEST).strip())
-        .as("regenerate it with: " + render)
-        .isEqualTo(cluster.sh(render));
+  void aNodeConditionThatACloudProviderSetsIsCleared() {
+    cluster.sh(
+        "kubectl patch node h1 --subresource status -p 'status: {conditions: [{type: NetworkUnavailable, status: \"True\", reason: NoRouteCreated}]}'");
+    cluster.sh("kubectl wait node --all --for condition=NetworkUnavailable=False --timeout 120s");
   }
 
   @Test

@@ -38,11 +38,23 @@ class KubernetesTest {
       "helm upgrade --install weft "
           + PACKAGING
           + "/helm/weft -n weft --create-namespace"
-          + " --set network.subnet6=fd00:244::/64 --set config.registry.quarantine=10s";
+          + " --set podMonitor.enabled=true --set config.registry.quarantine=10s";
   private static final String API =
       "curl -sf --unix-socket /run/weft/weft.sock http://localhost/v1/";
   private static final String SERVICE = "10.96.0.80:81";
   private static final String WEB = "{podSelector: {matchLabels: {app: web}}, ingress: [%s]}";
+  private static final String POD_MONITOR_CRD =
+      """
+      apiVersion: apiextensions.k8s.io/v1
+      kind: CustomResourceDefinition
+      metadata: {name: podmonitors.monitoring.coreos.com}
+      spec:
+        group: monitoring.coreos.com
+        names: {kind: PodMonitor, plural: podmonitors}
+        scope: Namespaced
+        versions:
+          - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
+      """;
 
   private KubernetesCluster cluster;
   private String web;
@@ -51,6 +63,20 @@ class KubernetesTest {
   void installTheChartWithAFounderThatStalls() throws Exception {
     cluster = new KubernetesCluster("kubernetes");
     cluster.start("nftables");
+    // kubeadm's own manifest, for detection; it is never scheduled.
+    cluster
+        .host(3)
+        .sh(
+            """
+        kubeadm init phase control-plane controller-manager --kubernetes-version 1.34.0 \
+        --pod-network-cidr 10.244.0.0/17,fd00:244::/64
+        sed -i 's/^spec:/&\\n  schedulerName: none/' /etc/kubernetes/manifests/kube-controller-manager.yaml
+        """);
+    await(
+        cluster.host(3),
+        "kubectl create -f /etc/kubernetes/manifests/kube-controller-manager.yaml");
+    cluster.apply(POD_MONITOR_CRD);
+    cluster.await("kubectl get podmonitors");
     cluster.sh(HELM + " --set nodeSelector.held=back");
     // h1 has claimed and founded a cluster, and returns only after h2 has taken over.
     String uid = cluster.sh("kubectl -n weft get secret weft-join -o jsonpath={.metadata.uid}");
@@ -161,6 +187,73 @@ class KubernetesTest {
   }
 
   @Test
+  void anAgentCanChangeOnlyItsOwnNodesCondition() {
+    String condition = "{'status': {'conditions': [{'type': '%s', 'status': 'Unknown'}]}}";
+    String own = condition.formatted("NetworkUnavailable");
+    assertThat(patchAsFirstAgent("h1", own)).contains("kubeletVersion", "Unknown");
+    assertThat(patchAsFirstAgent("h2", own)).contains("only its own Node");
+    for (String change :
+        List.of(
+            condition.formatted("Ready"),
+            "{'metadata': {'labels': {'a': 'b'}}}",
+            "{'status': {'addresses': null}}")) {
+      assertThat(patchAsFirstAgent("h1", change)).contains("only the NetworkUnavailable");
+    }
+  }
+
+  /** A dry run. kubectl would also need to read the subresource. */
+  private String patchAsFirstAgent(String node, String json) {
+    return cluster.sh(
+        """
+        token=$(kubectl -n weft create token weft --bound-object-kind Node --bound-object-name h1)
+        kubectl get configmap kube-root-ca.crt -o 'jsonpath={.data.*}' >/run/ca.crt
+        curl -s --cacert /run/ca.crt --oauth2-bearer $token \
+        -X PATCH -H content-type:application/strategic-merge-patch+json \
+        https://192.0.2.254:6443/api/v1/nodes/%s/status?dryRun=All -d '%s'
+        """
+            .formatted(node, json.replace('\'', '"')));
+  }
+
+  @Test
+  void aNodeIsTaintedWhilePodsCannotStart() {
+    String describe = "kubectl get node h1 -o jsonpath='{.spec.taints}{.status.conditions}'";
+    cluster.host(1).sh("cd /opt/cni/bin; until rm -f weft && mkdir -p weft/obstacle; do :; done");
+    try {
+      cluster.await(describe + " | grep 'network-unavailable.*cni/bin.*WeftNotReady'");
+    } finally {
+      cluster.host(1).sh("rm -r /opt/cni/bin/weft");
+    }
+    cluster.await(describe + " | grep -v network-unavailable | grep WeftReady");
+  }
+
+  @Test
+  void thePodCidrsAreKubeadms() {
+    assertThat(cluster.host(1).sh(API + "networks/kubernetes"))
+        .contains("10.244.0.0/17", "fd00:244::/64");
+  }
+
+  @Test
+  void helmTestVerifiesBothNodes() {
+    assertThat(cluster.sh("helm test weft -n weft --logs"))
+        .contains("testing 2 of 2 hosts", "ok: ");
+  }
+
+  @Test
+  void thePodMonitorsPortServesMetricsToPods() {
+    String port = cluster.sh("kubectl -n weft get podmonitor weft -o jsonpath={..port}");
+    String target =
+        cluster.sh(
+            "kubectl -n weft get pod -l app.kubernetes.io/name=weft -o jsonpath='{.items[0].status.podIP}:{.items[0].spec.containers[0].ports[?(@.name==\"%s\")].containerPort}'"
+                .formatted(port));
+    for (String pod : List.of("far", "near")) {
+      assertThat(
+              cluster.await(
+                  "kubectl exec %s -- wget -qO- http://%s/metrics".formatted(pod, target)))
+          .contains("weft_quorum");
+    }
+  }
+
+  @Test
   void aRevokedTokenAndAnEmptiedSecretAreReplaced() {
     String read = "kubectl -n weft get secret weft-join -o jsonpath={.data.%s} | base64 -d";
     String id = JoinToken.parse(cluster.sh(read.formatted("token"))).id();
@@ -193,9 +286,17 @@ class KubernetesTest {
     cluster.await(dropped("near", web));
     StatusView before = cluster.host(2).client().status();
     startPing();
+    cluster
+        .controlPlane()
+        .spawn("conditions", "kubectl get node h2 -w -o jsonpath={..reason} >/run/reasons");
+    cluster.sh(
+        "kubectl -n kube-system delete pod kube-controller-manager"); // nothing to detect now
     cluster.sh(HELM + " --set podAnnotations.revision=second");
     cluster.sh("kubectl -n weft rollout status daemonset/weft --timeout 220s");
     assertNoPingLost();
+    cluster.await("grep 'WeftStopped.*WeftReady' /run/reasons");
+    cluster.controlPlane().kill("conditions");
+    thePodCidrsAreKubeadms();
     StatusView after = cluster.host(2).client().status();
     assertThat(after.node()).isEqualTo(before.node());
     assertThat(after.generation()).isGreaterThan(before.generation());

@@ -172,6 +172,11 @@ public final class EndpointController {
     plans.applied(version, failures);
   }
 
+  /** The data plane's failure that would also fail a new endpoint on this network. */
+  public Optional<PlanFailure> planFailure(int vni) {
+    return plans.failure(vni);
+  }
+
   /** The published endpoints. */
   public List<LocalEndpoint> all() {
     return List.copyOf(table.published().values());

@@ -69,11 +69,19 @@ final class PlanWait {
 
   /** What fails for another network, endpoint or peer does not stand in this endpoint's way. */
   private static boolean concerns(PlanFailure failure, EndpointRecord endpoint) {
+    return concerns(failure, endpoint.vni())
+        || DeviceNames.port(endpoint.id()).equals(failure.device());
+  }
+
+  private static boolean concerns(PlanFailure failure, int vni) {
     String device = failure.device();
     return device == null
-        || device.equals(DeviceNames.port(endpoint.id()))
-        || device.equals(DeviceNames.bridge(endpoint.vni()))
-        || device.equals(DeviceNames.vxlan(endpoint.vni()));
+        || device.equals(DeviceNames.bridge(vni))
+        || device.equals(DeviceNames.vxlan(vni));
+  }
+
+  Optional<PlanFailure> failure(int vni) {
+    return appliedFailures.stream().filter(f -> concerns(f, vni)).findFirst();
   }
 
   private static void fail(Waiting attempt, String why) {

@@ -1,0 +1,20 @@
+{{- if (.Values.podMonitor).enabled -}}
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: weft
+  namespace: {{ .Release.Namespace | quote }}
+  labels: {{ merge dict (.Values.podMonitor.labels | default dict) (include "weft.labels" . | fromYaml) | toJson }}
+spec:
+  # The alert rules expect the job "weft".
+  jobLabel: app.kubernetes.io/name
+  selector:
+    matchLabels: { {{- include "weft.labels" . -}} }
+  podMetricsEndpoints:
+    - port: metrics
+      {{- with .Values.podMonitor.interval }}
+      interval: {{ . }}
+      {{- end }}
+      relabelings:
+        - {action: replace, sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: instance}
+{{- end }}
