@@ -132,7 +132,8 @@ final class RemoteChange implements AutoCloseable {
 
   private void apply() {
     String netns = "/proc/self/fd/" + namespace.fd();
-    DesiredState desired = policies.addTo(planner.plan(endpoints), registry, _ -> netns);
+    DesiredState desired =
+        policies.addTo(planner.plan(endpoints), registry, registry.policyIndex(), _ -> netns);
     zone = zone.rebuild(registry.networks(), endpoints);
     var filtered = enforcer.apply(desired, Scope.CHANGES);
     var report = reconciler.reconcile(desired);

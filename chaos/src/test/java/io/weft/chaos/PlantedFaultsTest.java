@@ -200,8 +200,7 @@ final class PlantedFaultsTest {
             "updates",
             Mutant.of(
                 "a replaced policy, a failed health check and a new next hop are ignored",
-                new Mutant.Answers(
-                    OVERLAY + "registry.machine.RegistryState", "policyRevision()", 1),
+                new Mutant.Answers(OVERLAY + "policy.NetworkGroups", "isOutdated", 0),
                 new Mutant.StoreIsLost(OVERLAY + "agent.services.CheckRun", "finished", "failures"),
                 new Mutant.Answers("io.weft.vxlan.attach.EndpointRoutes$Target", "equals", 1)),
             "features",

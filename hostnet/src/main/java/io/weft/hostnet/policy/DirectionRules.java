@@ -11,7 +11,6 @@ import io.weft.linux.nftables.RuleWriter;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.SetElement;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.FilterPolicy;
 import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.KernelIds;
@@ -50,7 +49,7 @@ final class DirectionRules {
   private final boolean ingress;
   private final Field device;
   private final String allow;
-  private final String drop;
+  final String drop;
 
   /** A gateway link leads to no endpoint, so its table needs no selectors or named ports. */
   private final boolean bridged;
@@ -73,49 +72,12 @@ final class DirectionRules {
       write(chain);
     }
     rules.rule(base).in(NamedSet.of(SetNames.isolated(direction), device)).jump(chain);
-    for (Layout.Network network : layout.networks()) {
-      if (bridged && !policies(network).isEmpty()) {
-        String remote = remote(network);
-        onTunnel(rules.rule(base), network.vni()).jump(remote);
-      }
+    if (bridged) {
+      layout.networks().forEach(n -> new RemoteRules(rules, this, n, direction).enforceIn(base));
     }
   }
 
-  /**
-   * Writes the chain that applies remote endpoints' policies to this host's unconfirmed endpoints,
-   * whose addresses the remote host may still attribute to a former owner (INV-POL-1).
-   */
-  private String remote(Layout.Network network) {
-    int vni = network.vni();
-    String entry = "remote-" + direction + "-" + vni;
-    if (!rules.chain(entry)) {
-      return entry;
-    }
-    String check = entry + "-check";
-    acceptReplies(check);
-    acceptDiscovery(check);
-    Field mac = ingress ? Field.DESTINATION_MAC : Field.SOURCE_MAC;
-    Function<String, RuleWriter> selected =
-        group -> rules.rule(check).in(NamedSet.of(SetNames.remotes(vni, group), mac));
-    List<FilterPolicy> policies = policies(network);
-    policies.forEach(p -> selected.apply(p.group()).jump(policyChain(p)));
-    policies.forEach(
-        p -> selected.apply(p.group()).count(rules.counter(SetNames.denials(p.name()))).end());
-    policies.stream()
-        .map(FilterPolicy::group)
-        .distinct()
-        .forEach(group -> selected.apply(group).jump(drop));
-    matchAddress(
-        entry,
-        vni,
-        SetNames.peers(vni, FilterNetwork.UNCONFIRMED),
-        this::peer,
-        NamedSet::of,
-        match -> match.jump(check));
-    return entry;
-  }
-
-  private RuleWriter onTunnel(RuleWriter rule, int vni) {
+  RuleWriter onTunnel(RuleWriter rule, int vni) {
     String exact = new String(SetElement.device(DeviceNames.vxlan(vni)), StandardCharsets.US_ASCII);
     return ingress ? rule.outByName(exact) : rule.inByName(exact);
   }
@@ -131,7 +93,10 @@ final class DirectionRules {
     for (Layout.Network network : layout.networks()) {
       for (FilterPolicy policy : policies(network)) {
         NamedSet selected = NamedSet.of(SetNames.selected(network.vni(), policy.group()), device);
-        rules.rule(chain).in(selected).jump(policy(network.vni(), policy));
+        if (!policy.rules().isEmpty()) {
+          String name = "policy-" + SetNames.digest(direction + policy.name());
+          rules.rule(chain).in(selected).jump(allowing(name, network.vni(), policy.rules()));
+        }
         rules.rule(deny).in(selected).count(rules.counter(SetNames.denials(policy.name()))).end();
       }
     }
@@ -158,7 +123,7 @@ final class DirectionRules {
     }
   }
 
-  private void acceptReplies(String chain) {
+  void acceptReplies(String chain) {
     // Replies only, not all that is established: revoking a rule also cuts its connections.
     if (bridged && layout.kernel().conntrack() == KernelSupport.Conntrack.BR_NETFILTER) {
       rules.rule(chain).has(Field.MARK, KernelIds.MARK_REPLY, KernelIds.MARK_REPLY).accept();
@@ -168,7 +133,7 @@ final class DirectionRules {
     }
   }
 
-  private void acceptDiscovery(String chain) {
+  void acceptDiscovery(String chain) {
     if (bridged) {
       rules.rule(chain).is(Field.ETHER_TYPE, Protocols.ETH_ARP).accept();
     }
@@ -216,32 +181,13 @@ final class DirectionRules {
   }
 
   private int size() {
-    int size = 0;
-    for (Layout.Network network : layout.networks()) {
-      for (FilterPolicy policy : policies(network)) {
-        size +=
-            1
-                + policy.rules().stream()
-                    .mapToInt(
-                        r ->
-                            r.groups().size()
-                                + r.blocks().size()
-                                + r.ports().size()
-                                + r.namedPorts().size())
-                    .sum();
-      }
-    }
-    return size;
+    return layout.networks().stream().mapToInt(network -> RuleBudget.size(policies(network))).sum();
   }
 
-  private String policyChain(FilterPolicy policy) {
-    return "policy-" + SetNames.digest(direction + policy.name());
-  }
-
-  private String policy(int vni, FilterPolicy policy) {
-    String chain = policyChain(policy);
+  /** Writes a chain that accepts what these rules match, and returns its name. */
+  String allowing(String chain, int vni, List<FilterPolicy.Rule> allowed) {
     rules.chain(chain);
-    for (FilterPolicy.Rule rule : policy.rules()) {
+    for (FilterPolicy.Rule rule : allowed) {
       String ports = rule.allPorts() ? allow : ports(vni, rule);
       for (IpBlock block : rule.blocks()) {
         boolean ipv6 = block.cidr().isIpv6();
@@ -296,7 +242,7 @@ final class DirectionRules {
   }
 
   /** Looks up an address. An allowed address counts only while no endpoint owns it. */
-  private void matchAddress(
+  void matchAddress(
       String chain,
       int vni,
       String set,
@@ -330,7 +276,7 @@ final class DirectionRules {
     return NamedSet.of(set, key, PROTOCOL, DESTINATION_PORT);
   }
 
-  private Field peer(boolean ipv6) {
+  Field peer(boolean ipv6) {
     return ingress ? Field.source(ipv6) : Field.destination(ipv6);
   }
 }

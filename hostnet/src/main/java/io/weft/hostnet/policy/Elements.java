@@ -29,13 +29,14 @@ import org.jspecify.annotations.Nullable;
 final class Elements {
   private final SetContents contents = new SetContents();
   private final Map<String, List<SetElement>> extras = new HashMap<>();
+  private final Map<Integer, RemoteChecks> remotes = new HashMap<>();
   private Map<Integer, FilterNetwork> applied = Map.of();
   private Map<String, List<SetElement>> inherited = new HashMap<>();
   private final Set<InetAddress> released = new HashSet<>();
 
   /** Adds the previous run's peers. Each stays until its address is planned. */
   void inherit(List<SetElement> peers) {
-    peers.forEach(contents::add);
+    peers.forEach(this::add);
     inherited =
         peers.stream()
             .collect(
@@ -45,7 +46,7 @@ final class Elements {
 
   /** The address or MAC that an element describes. */
   private static String ownerKey(SetElement element) {
-    byte[] key = element.bytes();
+    byte[] key = RemoteMember.of(element).map(RemoteMember::address).orElseGet(element::bytes);
     int length =
         element.set().endsWith(".v4") ? 4 : element.set().endsWith(".v6") ? 16 : key.length;
     return SetElement.of("", Arrays.copyOf(key, length)).key();
@@ -57,7 +58,7 @@ final class Elements {
 
   void dropInherited(Predicate<String> sets) {
     for (List<SetElement> peers : inherited.values()) {
-      peers.stream().filter(peer -> sets.test(peer.set())).forEach(contents::remove);
+      peers.stream().filter(peer -> sets.test(peer.set())).forEach(this::remove);
       peers.removeIf(peer -> sets.test(peer.set()));
     }
     inherited.values().removeIf(List::isEmpty);
@@ -72,6 +73,20 @@ final class Elements {
     return contents;
   }
 
+  RemoteChecks remotes(int vni) {
+    return remotes.computeIfAbsent(vni, _ -> new RemoteChecks(contents));
+  }
+
+  private void add(SetElement element) {
+    contents.add(element);
+    RemoteMember.of(element).ifPresent(member -> remotes(member.vni()).countRemote(member, 1));
+  }
+
+  private void remove(SetElement element) {
+    contents.remove(element);
+    RemoteMember.of(element).ifPresent(member -> remotes(member.vni()).countRemote(member, -1));
+  }
+
   void update(List<FilterNetwork> networks) {
     Map<Integer, FilterNetwork> gone = new HashMap<>(applied);
     Map<Integer, FilterNetwork> next = new HashMap<>();
@@ -82,6 +97,7 @@ final class Elements {
     }
     gone.forEach((vni, network) -> update(network, FilterNetwork.empty(vni)));
     applied = next;
+    remotes.entrySet().removeIf(e -> !next.containsKey(e.getKey()) && e.getValue().isUnused());
   }
 
   /** Replaces a named batch of elements that do not follow from the plan's endpoints. */
@@ -89,17 +105,17 @@ final class Elements {
     List<SetElement> before = extras.getOrDefault(batch, List.of());
     if (!before.equals(elements)) {
       extras.put(batch, elements);
-      elements.forEach(contents::add);
-      before.forEach(contents::remove);
+      elements.forEach(this::add);
+      before.forEach(this::remove);
     }
   }
 
   private void update(FilterNetwork before, FilterNetwork now) {
     now.addresses()
         .diff(before.addresses(), (ip, old, owner) -> updateAddress(before, ip, old, owner));
-    if (ActivePolicies.changedForPorts(before, now)) {
-      before.ports().values().forEach(port -> ofPort(before, port, contents::remove));
-      now.ports().values().forEach(port -> ofPort(now, port, contents::add));
+    if (changedForPorts(before, now)) {
+      before.ports().values().forEach(port -> ofPort(before, port, this::remove));
+      now.ports().values().forEach(port -> ofPort(now, port, this::add));
       return;
     }
     now.ports()
@@ -107,12 +123,33 @@ final class Elements {
             before.ports(),
             (_, old, port) -> {
               if (old != null) {
-                ofPort(before, old, contents::remove);
+                ofPort(before, old, this::remove);
               }
               if (port != null) {
-                ofPort(now, port, contents::add);
+                ofPort(now, port, this::add);
               }
             });
+  }
+
+  /** Whether a policy that selects one of the remaining ports was added, changed or removed. */
+  private static boolean changedForPorts(FilterNetwork before, FilterNetwork now) {
+    if (now.policies().equals(before.policies())) {
+      return false;
+    }
+    Set<String> groups = new HashSet<>();
+    before
+        .ports()
+        .forEach(
+            (id, port) -> {
+              if (now.ports().containsKey(id)) {
+                groups.addAll(port.identity().groups());
+              }
+            });
+    return !selecting(groups, before).equals(selecting(groups, now));
+  }
+
+  private static List<FilterPolicy> selecting(Set<String> groups, FilterNetwork network) {
+    return network.policies().stream().filter(p -> groups.contains(p.group())).toList();
   }
 
   private void updateAddress(
@@ -120,19 +157,25 @@ final class Elements {
       InetAddress ip,
       FilterNetwork.@Nullable Identity old,
       FilterNetwork.@Nullable Identity owner) {
+    if (owner != null && owner.localId() != null) {
+      remotes(before.vni()).countLocal(ip, owner, 1);
+    }
+    if (old != null && old.localId() != null) {
+      remotes(before.vni()).countLocal(ip, old, -1);
+    }
     if (old != null) {
-      ofAddress(before.vni(), ip, old, contents::remove);
-      if (!before.policies().isEmpty()
+      ofAddress(before.vni(), ip, old, this::remove);
+      if (before.hasPolicies()
           && old.localId() != null
           && (owner == null || !old.localId().equals(owner.localId()))) {
         released.add(ip);
       }
     }
     if (owner != null) {
-      ofAddress(before.vni(), ip, owner, contents::add);
+      ofAddress(before.vni(), ip, owner, this::add);
       for (byte[] key : List.of(ip.getAddress(), owner.mac().octets())) {
         Optional.ofNullable(inherited.remove(SetElement.of("", key).key()))
-            .ifPresent(stale -> stale.forEach(contents::remove));
+            .ifPresent(stale -> stale.forEach(this::remove));
       }
     }
   }
@@ -148,7 +191,16 @@ final class Elements {
       String peers = SetNames.peers(vni, group);
       eachAddress(ip, owner, peers, (set, key) -> out.accept(SetElement.of(set, key)));
       if (owner.localId() == null) {
-        out.accept(SetElement.of(SetNames.remotes(vni, group), owner.mac().octets()));
+        RemoteMember.key(group)
+            .ifPresent(
+                id -> {
+                  out.accept(SetElement.of(SetNames.members(vni), owner.mac().octets(), id));
+                  eachAddress(
+                      ip,
+                      owner,
+                      SetNames.members(vni),
+                      (set, key) -> out.accept(SetElement.of(set, key, id)));
+                });
       }
       if (!owner.allowed().isEmpty()) { // VRRP for IPv6 sends from it
         out.accept(SetElement.of(family(peers, linkLocal), linkLocal.getAddress()));

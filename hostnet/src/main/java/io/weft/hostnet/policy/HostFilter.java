@@ -8,6 +8,7 @@ import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.desired.FilterPolicy;
 import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.kernel.Kernel;
@@ -15,6 +16,7 @@ import io.weft.vxlan.kernel.KernelException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,7 @@ public final class HostFilter implements AutoCloseable {
   private final PolicySets sets;
   private final PreviousRun previous;
   private final Elements elements;
+  private final RejectedPolicies rejected = new RejectedPolicies();
   private final Zones zones;
   private final @Nullable Migration migration;
 
@@ -67,6 +70,28 @@ public final class HostFilter implements AutoCloseable {
 
   String portOf(String device) {
     return gateways.portOf(device);
+  }
+
+  /** The rules of remote endpoints that apply to unconfirmed local ones. */
+  public List<FilterPolicy> remoteChecks(int vni) {
+    return elements.remotes(vni).summary().checks();
+  }
+
+  /** Passes each policy whose rules are missing from the kernel, and the reason. */
+  void overLimit(DesiredPolicy desired, BiConsumer<String, String> action) {
+    rejected.forEach(action);
+    desired.networks().stream()
+        .filter(sets::hasUnconfirmed)
+        .flatMap(network -> elements.remotes(network.vni()).omitted().stream())
+        .forEach(
+            name ->
+                action.accept(
+                    name,
+                    "it admits this host's new endpoints only once every peer has confirmed them, because remote endpoints have too many distinct rules"));
+  }
+
+  void retryRejected() {
+    rejected.retry();
   }
 
   boolean inherited() {
@@ -114,7 +139,10 @@ public final class HostFilter implements AutoCloseable {
       bridges.apply(layout);
     }
     boolean repaired =
-        zones.switchTo(layout, elements.released(), () -> tables.apply(layout, contents));
+        zones.switchTo(
+            layout,
+            elements.released(),
+            () -> rejected.apply(layout, next -> tables.apply(next, contents)));
     if (migration != null) {
       migration.finish(desired, settled);
     }
@@ -125,11 +153,12 @@ public final class HostFilter implements AutoCloseable {
     int vni = network.vni();
     return new Layout.Network(
         vni,
-        !network.policies().isEmpty() || !previous.isolation(network).isEmpty(),
+        network.hasPolicies() || !previous.isolation(network).isEmpty(),
         // The zone comes before the first service, and goes after the last.
         state.servicesOf(vni).isPresent() || host.link(DeviceNames.SERVICES + vni).isPresent(),
-        ActivePolicies.of(network, elements.contents()),
-        network.gateway());
+        network.policies(),
+        network.gateway(),
+        elements.remotes(vni).summary());
   }
 
   private static ApplyReport failed(

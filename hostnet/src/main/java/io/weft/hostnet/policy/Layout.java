@@ -8,6 +8,8 @@ import io.weft.vxlan.desired.PolicyDirection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * All that the rules depend on. Endpoints are not part of it: they change only set elements.
@@ -29,10 +31,42 @@ record Layout(
       boolean restricted,
       boolean balanced,
       List<FilterPolicy> policies,
-      List<IpPrefix> gateway) {
+      List<IpPrefix> gateway,
+      RemoteChecks.Summary remote) {
+    Network(
+        int vni,
+        boolean restricted,
+        boolean balanced,
+        List<FilterPolicy> policies,
+        List<IpPrefix> gateway) {
+      this(vni, restricted, balanced, policies, gateway, RemoteChecks.Summary.NONE);
+    }
+
+    Network mapPolicies(UnaryOperator<FilterPolicy> change) {
+      return new Network(
+          vni,
+          restricted,
+          balanced,
+          policies.stream().map(change).toList(),
+          gateway,
+          new RemoteChecks.Summary(
+              remote.checks().stream().map(change).toList(), remote.defaultDeny()));
+    }
+
     boolean routed() {
       return !gateway.isEmpty();
     }
+  }
+
+  /** Local policies and remote checks. */
+  Stream<FilterPolicy> policies() {
+    return networks.stream()
+        .flatMap(n -> Stream.concat(n.policies().stream(), n.remote().checks().stream()));
+  }
+
+  Layout mapPolicies(UnaryOperator<FilterPolicy> change) {
+    return new Layout(
+        kernel, networks.stream().map(n -> n.mapPolicies(change)).toList(), prefixSets, anyEgress);
   }
 
   boolean restricted() {

@@ -11,8 +11,11 @@ import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.Scope;
 import io.weft.vxlan.kernel.Kernel;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,7 @@ public final class PolicyEnforcer implements AutoCloseable {
   private final Supplier<KernelSupport> probe;
   private final @Nullable HostFilter onHost;
   private final PortFilters inEndpoints;
+  private final RuleBudget budget = new RuleBudget();
   private DesiredPolicy resolved = DesiredPolicy.NONE;
   private List<PortFilter> filters = List.of();
   private boolean brNetfilterLoaded = BrNetfilterModule.isLoaded();
@@ -48,8 +52,12 @@ public final class PolicyEnforcer implements AutoCloseable {
   }
 
   /** Applies what has changed, and repairs drift. */
-  public ApplyReport apply(DesiredState state, Scope scope) {
-    DesiredPolicy desired = state.policy();
+  public ApplyReport apply(DesiredState planned, Scope scope) {
+    DesiredPolicy desired = budget.fit(planned.policy());
+    DesiredState state = planned.filtered(desired);
+    if (onHost != null && scope == Scope.RESYNC) {
+      onHost.retryRejected();
+    }
     boolean wasHostSide = hostSide();
     followModules(state, scope);
     active |= !desired.rollbackPossible();
@@ -68,6 +76,15 @@ public final class PolicyEnforcer implements AutoCloseable {
     }
     unenforced = (int) report.failures().stream().map(ApplyFailure::device).distinct().count();
     return report;
+  }
+
+  /** The policies whose rules were left out of the state just applied, and why. */
+  public SortedMap<String, String> overLimit() {
+    var all = new TreeMap<>(budget.overLimit());
+    if (onHost != null && hostSide()) {
+      onHost.overLimit(budget.fitted(), all::putIfAbsent);
+    }
+    return Collections.unmodifiableSortedMap(all);
   }
 
   /** Whether a previous agent's rules may still decide, although this state was just applied. */

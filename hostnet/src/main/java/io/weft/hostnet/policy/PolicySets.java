@@ -33,6 +33,7 @@ final class PolicySets {
       boolean needed = desired.networks().stream().anyMatch(this::hasUnconfirmed);
       elements.dropInherited(set -> !needed || !SetNames.describesRemotes(set));
     }
+    desired.networks().forEach(n -> elements.remotes(n.vni()).update(n.catalog()));
     elements.replace("revision", List.of(PreviousRun.revision(desired.revision())));
     elements.replace(
         "unknown networks",
@@ -40,7 +41,7 @@ final class PolicySets {
     return elements.contents();
   }
 
-  private boolean hasUnconfirmed(FilterNetwork network) {
+  boolean hasUnconfirmed(FilterNetwork network) {
     return !elements
         .contents()
         .names(SetNames.peers(network.vni(), FilterNetwork.UNCONFIRMED))

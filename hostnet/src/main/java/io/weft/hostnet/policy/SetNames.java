@@ -73,9 +73,14 @@ public final class SetNames {
     return CLUSTER + "peers-" + vni + "-" + group;
   }
 
-  /** MACs of the remote endpoints that match a selector. */
-  public static String remotes(int vni, String group) {
-    return CLUSTER + "remotes-" + vni + "-" + group;
+  /** See {@link RemoteMember}. */
+  static String members(int vni) {
+    return CLUSTER + "remotes-" + vni;
+  }
+
+  /** MACs of the remote endpoints that a check covers; {@link #family} has their addresses. */
+  public static String remotes(int vni, String check) {
+    return "remote-" + vni + "-" + check;
   }
 
   /** Whether a set is needed to enforce a remote endpoint's policies. */

@@ -12,6 +12,8 @@ import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.Manager;
 import io.weft.vxlan.driver.Scope;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,7 @@ final class PolicyManager implements Manager {
   private final UnfilteredPorts unfiltered = new UnfilteredPorts();
   private @Nullable HostInput reported;
   private boolean stale;
+  private Map<String, String> overLimit = Map.of();
 
   PolicyManager(PolicyEnforcer enforcer, Consumer<HostInput> inputs) {
     this.enforcer = enforcer;
@@ -37,6 +40,11 @@ final class PolicyManager implements Manager {
   public ApplyReport apply(DesiredState desired, Scope scope) {
     ApplyReport report = enforcer.apply(desired, scope);
     stale = enforcer.isStale(desired);
+    SortedMap<String, String> limited = enforcer.overLimit();
+    if (!limited.equals(overLimit)) {
+      overLimit = limited;
+      inputs.accept(new PolicyController.OverLimit(limited));
+    }
     report(report.failures().stream().map(ApplyFailure::text).distinct().toList());
     return ApplyReport.repaired(report.found()).and(report.failures());
   }

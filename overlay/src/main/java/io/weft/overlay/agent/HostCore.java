@@ -21,6 +21,7 @@ import io.weft.overlay.agent.keys.KeyringController;
 import io.weft.overlay.agent.membership.GossipController;
 import io.weft.overlay.agent.paths.PathController;
 import io.weft.overlay.agent.plan.PlanController;
+import io.weft.overlay.agent.policy.PolicyController;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.replication.ReplicationController;
 import io.weft.overlay.agent.replication.UpgradeBlockers;
@@ -37,6 +38,7 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
@@ -184,6 +186,16 @@ public final class HostCore {
   /** How it stands with the link to each peer, by id. */
   public List<PeerLink> links() {
     return cluster.links().core().links();
+  }
+
+  /** The policies that this host enforces. Any thread may read the result. */
+  public PolicyIndex policies() {
+    return cluster.replica().policies();
+  }
+
+  /** Why this host denies traffic that a policy allows, by policy ID. */
+  public SortedMap<String, String> policyFailures() {
+    return controller(PolicyController.class).overLimit();
   }
 
   /** What this host knows of the registry. Only to be read between steps. */

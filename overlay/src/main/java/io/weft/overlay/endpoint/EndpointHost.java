@@ -4,6 +4,7 @@ import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.request.Refusal;
@@ -29,6 +30,11 @@ public interface EndpointHost {
 
   /** This host's replica. */
   RegistryView registry();
+
+  /** The policies that this host enforces. */
+  default PolicyIndex policies() {
+    return registry().policyIndex();
+  }
 
   /** Proceeds once the replica's leases can be trusted, which is at once except after a start. */
   void whenMayAllocate(Runnable proceed, Consumer<Refusal> refuse);

@@ -137,8 +137,7 @@ final class Lifecycle {
         network.interfaceAddresses(record.ips()),
         host.mtu(network),
         network.vni(),
-        host.registry().policiesOf(network).stream()
-            .anyMatch(policy -> policy.selects(record.labels())),
+        host.policies().in(network.name()).selects(record.labels()),
         defaultRoute && !plugin,
         gateway == null ? List.of() : gateway.record().ips());
   }

@@ -1,8 +1,7 @@
 package io.weft.overlay.endpoint;
 
 import io.weft.overlay.records.RecordLimits;
-import io.weft.overlay.registry.Policy;
-import io.weft.overlay.registry.PolicyLabels;
+import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServiceSpec;
 import java.nio.charset.StandardCharsets;
@@ -50,8 +49,12 @@ public final class MetadataBudget {
    * @param id names the endpoint if its own name is unusable
    */
   public static Metadata fit(
-      String id, Metadata full, List<Policy> policies, List<Service> services, int optionalBytes) {
-    SortedMap<String, String> labels = PolicyLabels.required(full.labels(), policies);
+      String id,
+      Metadata full,
+      NetworkPolicies policies,
+      List<Service> services,
+      int optionalBytes) {
+    SortedMap<String, String> labels = policies.requiredLabels(full.labels());
     for (Service service : services) {
       if (service.isBalanced() && service.balancing().selector().matches(full.labels())) {
         labels.putAll(service.balancing().selector().labels());
@@ -82,7 +85,8 @@ public final class MetadataBudget {
   }
 
   /** The same where no service selects labels. */
-  public static Metadata fit(String id, Metadata full, List<Policy> policies, int optionalBytes) {
+  public static Metadata fit(
+      String id, Metadata full, NetworkPolicies policies, int optionalBytes) {
     return fit(id, full, policies, List.of(), optionalBytes);
   }
 

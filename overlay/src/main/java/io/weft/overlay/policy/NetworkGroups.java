@@ -8,26 +8,22 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.NetworkPolicies;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.PolicyLabels;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Service;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.FilterNetwork;
-import io.weft.vxlan.desired.FilterPolicy;
-import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.LocalPort;
-import io.weft.vxlan.desired.PolicyDirection;
+import io.weft.vxlan.desired.PolicyGroup;
 import io.weft.vxlan.desired.PortRange;
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -35,21 +31,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Tracks which endpoints of one network match each selector of its policies. */
 final class NetworkGroups {
-  private static final long UNKNOWN = -1;
 
   private final Set<String> withoutNamespace = new TreeSet<>();
 
   /** Matches by label set, for one plan: replicas share their labels. */
   private Map<Map<String, String>, List<String>> matches = new LinkedHashMap<>();
 
-  private final Map<LabelSelector, String> selectorIds = new LinkedHashMap<>();
-  private String name = "";
-  private long revision = UNKNOWN;
+  private final PortPolicies policies = new PortPolicies();
+  private boolean known;
   private List<PublishedAccess.Target> published = List.of();
   private List<Service> services = List.of();
-  private List<Policy> definitions = List.of();
-  private List<FilterPolicy> policies = List.of();
-  private SortedMap<String, LabelSelector> selectors = new TreeMap<>();
+  private NetworkPolicies definitions = NetworkPolicies.NONE;
+  private PersistentMap<String, PolicyGroup> catalog = PersistentMap.empty();
   private PersistentMap<String, EndpointRecord> local = PersistentMap.empty();
   private PersistentMap<String, EndpointRecord> unconfirmed = PersistentMap.empty();
   private PersistentMap<InetAddress, PlacedEndpoint> holders =
@@ -63,6 +56,7 @@ final class NetworkGroups {
   /** A network that has left the registry keeps its last policies. */
   FilterNetwork plan(
       RegistryView registry,
+      PolicyIndex index,
       NetworkEndpoints network,
       UnaryOperator<String> namespaces,
       List<IpPrefix> gateway,
@@ -72,9 +66,10 @@ final class NetworkGroups {
     local = network.local();
     PersistentMap<String, EndpointRecord> wasUnconfirmed = unconfirmed;
     unconfirmed = nowUnconfirmed;
-    if (network.known().isPresent()
-        && isOutdated(registry, network.known().get())
-        && compile(registry, network.known().get())) {
+    Network definition = network.known().orElse(null);
+    if (definition != null
+        && (!known || isOutdated(registry, index, definition))
+        && follow(registry, index, definition)) {
       changed.addAll(local.keySet());
       network.holders().forEach(this::updateAddress);
     }
@@ -84,74 +79,64 @@ final class NetworkGroups {
     changed.forEach(id -> updatePort(id, namespaces));
     matches = new LinkedHashMap<>();
     return new FilterNetwork(
-        network.vni(), revision != UNKNOWN, policies, ports, addresses, gateway, preserved);
+        network.vni(),
+        known,
+        policies.update(ports, catalog),
+        ports,
+        addresses,
+        gateway,
+        preserved,
+        catalog);
   }
 
   Stream<String> selectedWithoutNamespace() {
     return withoutNamespace.stream()
         .map(id -> Objects.requireNonNull(ports.get(id)))
-        .filter(
-            port ->
-                policies.stream()
-                    .anyMatch(policy -> port.identity().groups().contains(policy.group())))
+        .filter(port -> port.identity().groups().stream().anyMatch(catalog::containsKey))
         .map(port -> port.port().deviceName());
   }
 
-  private boolean isOutdated(RegistryView registry, Network network) {
+  private boolean isOutdated(RegistryView registry, PolicyIndex index, Network network) {
     List<Service> before = services;
     services = registry.services();
-    return revision != registry.policyRevision()
+    return !definitions.equals(index.in(network.name()))
         || (!services.equals(before)
             && !published.equals(PublishedAccess.targets(registry, network)));
   }
 
   /** Returns whether the endpoints' identities may have changed. */
-  private boolean compile(RegistryView registry, Network network) {
-    name = network.name();
-    revision = registry.policyRevision();
-    boolean wasPublished = !published.isEmpty();
+  private boolean follow(RegistryView registry, PolicyIndex index, Network network) {
+    known = true;
+    services = registry.services();
+    List<PublishedAccess.Target> wasPublished = published;
     published = PublishedAccess.targets(registry, network);
-    definitions = registry.policiesOf(network);
-    SortedMap<String, LabelSelector> before = selectors;
-    selectors = new TreeMap<>();
-    List<FilterPolicy> compiled = new ArrayList<>();
-    for (Policy policy : definitions) {
-      policy
-          .directions()
-          .forEach(
-              (direction, rules) ->
-                  compiled.add(
-                      new FilterPolicy(
-                          policy.id(),
-                          group(policy.select()),
-                          direction,
-                          rules(direction, rules))));
+    NetworkPolicies before = definitions;
+    definitions = index.in(network.name());
+    Set<String> addedOrRemoved = new TreeSet<>();
+    definitions
+        .groups()
+        .diff(
+            before.groups(),
+            (id, old, group) -> {
+              updateCatalog(id, group);
+              if (old == null || group == null) {
+                addedOrRemoved.add(id);
+              }
+            });
+    if (!published.equals(wasPublished)) {
+      definitions.groups().forEach(this::updateCatalog);
     }
-    selectorIds.values().retainAll(selectors.keySet());
-    policies = List.copyOf(compiled);
-    return !selectors.equals(before) || wasPublished || !published.isEmpty();
+    return !addedOrRemoved.isEmpty() || !wasPublished.isEmpty() || !published.isEmpty();
   }
 
-  private List<FilterPolicy.Rule> rules(PolicyDirection direction, List<Policy.Rule> rules) {
-    return Stream.concat(
-            rules.stream().map(this::rule),
-            PublishedAccess.gatewayRules(
-                rules, direction == PolicyDirection.INGRESS ? published : List.of()))
-        .toList();
-  }
-
-  private FilterPolicy.Rule rule(Policy.Rule rule) {
-    return new FilterPolicy.Rule(
-        rule.selectors().map(this::group).toList(),
-        rule.peers().isEmpty() ? IpBlock.ANY : rule.blocks().toList(),
-        rule.ports(),
-        rule.namedPorts());
-  }
-
-  private String group(LabelSelector selector) {
-    String id = selectorIds.computeIfAbsent(selector, LabelSelector::id);
-    selectors.put(id, selector);
-    return id;
+  private void updateCatalog(String id, NetworkPolicies.@Nullable Group group) {
+    catalog =
+        group == null || group.policies().isEmpty()
+            ? catalog.without(id)
+            : catalog.with(
+                id,
+                new CompiledGroup(
+                    id, group.selector().equals(LabelSelector.ALL), group.policies(), published));
   }
 
   private void updateAddresses(String id) {
@@ -213,16 +198,8 @@ final class NetworkGroups {
     if (gateway != null) {
       return gateway.publishes() ? List.of(PublishedAccess.GATEWAYS) : List.of();
     }
-    return selectors.isEmpty()
+    return definitions.isEmpty()
         ? List.of()
-        : matches.computeIfAbsent(endpoint.labels(), this::groups);
-  }
-
-  private List<String> groups(Map<String, String> labels) {
-    Map<String, String> all = PolicyLabels.inNetwork(name, labels);
-    return selectors.entrySet().stream()
-        .filter(e -> e.getValue().matches(all))
-        .map(Map.Entry::getKey)
-        .toList();
+        : matches.computeIfAbsent(endpoint.labels(), definitions::groupsOf);
   }
 }

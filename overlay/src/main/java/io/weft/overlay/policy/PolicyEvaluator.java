@@ -1,6 +1,7 @@
 package io.weft.overlay.policy;
 
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyLabels;
 import io.weft.vxlan.desired.PolicyDirection;
@@ -22,7 +23,7 @@ public final class PolicyEvaluator {
    * @param port the destination port; null for a protocol that rules cannot name
    */
   public static Verdict evaluate(
-      List<Policy> policies, Party from, Party to, @Nullable PortRange port) {
+      NetworkPolicies policies, Party from, Party to, @Nullable PortRange port) {
     if (from.equals(to)) {
       Verdict.Decision own = open("an endpoint can always reach itself");
       return new Verdict(own, own);
@@ -44,17 +45,16 @@ public final class PolicyEvaluator {
   }
 
   private static Verdict.Decision decide(
-      List<Policy> policies,
+      NetworkPolicies policies,
       PolicyDirection direction,
       Party subject,
       Party peer,
       Predicate<Policy.Rule> onPort) {
     EndpointRecord endpoint = subject.endpoint();
     List<String> isolating = new ArrayList<>();
-    for (Policy policy : policies) {
-      if (endpoint == null
-          || !policy.directions().containsKey(direction)
-          || !policy.selects(endpoint.labels())) {
+    for (Policy policy :
+        endpoint == null ? List.<Policy>of() : policies.selecting(endpoint.labels())) {
+      if (!policy.directions().containsKey(direction)) {
         continue;
       }
       isolating.add(policy.name());

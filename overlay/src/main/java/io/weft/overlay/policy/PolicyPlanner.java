@@ -5,13 +5,13 @@ import io.weft.overlay.planner.NetworkEndpoints;
 import io.weft.overlay.planner.Plan;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Capability;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.FilterNetwork;
-import io.weft.vxlan.desired.PolicyDirection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +25,6 @@ import java.util.function.UnaryOperator;
  */
 public final class PolicyPlanner {
   private Map<String, NetworkGroups> networks = Map.of();
-  private long revision;
-  private boolean anyEgress;
   private PersistentMap<String, EndpointRecord> unconfirmed = PersistentMap.empty();
 
   /** Sets the members of {@link FilterNetwork#UNCONFIRMED} for later plans, by ID. */
@@ -39,7 +37,8 @@ public final class PolicyPlanner {
    *
    * @param namespaces each local endpoint's namespace path by ID; empty while it has none
    */
-  public DesiredState addTo(Plan plan, RegistryView registry, UnaryOperator<String> namespaces) {
+  public DesiredState addTo(
+      Plan plan, RegistryView registry, PolicyIndex policies, UnaryOperator<String> namespaces) {
     List<DesiredNetwork> devices = new ArrayList<>(plan.desired().networks());
     Map<Integer, List<IpPrefix>> gateways = new TreeMap<>();
     for (DesiredNetwork device : devices) {
@@ -55,25 +54,19 @@ public final class PolicyPlanner {
           Objects.requireNonNullElseGet(networks.get(network.id()), NetworkGroups::new);
       next.put(network.id(), groups);
       List<IpPrefix> gateway = gateways.getOrDefault(network.vni(), List.of());
-      planned.add(groups.plan(registry, network, namespaces, gateway, unconfirmed));
+      planned.add(groups.plan(registry, policies, network, namespaces, gateway, unconfirmed));
       // On some kernels the filter lives in the endpoint's namespace, so the port waits for one.
       groups
           .selectedWithoutNamespace()
           .forEach(port -> devices.replaceAll(n -> n.withPorts(n.portsByDevice().without(port))));
     }
     networks = next;
-    if (revision != registry.policyRevision()) {
-      revision = registry.policyRevision();
-      anyEgress =
-          registry.policies().stream()
-              .anyMatch(policy -> policy.directions().containsKey(PolicyDirection.EGRESS));
-    }
     return new DesiredState(plan.desired().localVtep(), devices, plan.desired().tunnels())
         .filtered(
             new DesiredPolicy(
                 planned.isEmpty() ? 0 : registry.policyRevision(),
                 planned,
                 !registry.supports(Capability.HOST_POLICY),
-                anyEgress));
+                policies.hasEgress()));
   }
 }

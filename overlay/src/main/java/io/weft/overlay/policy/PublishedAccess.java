@@ -3,6 +3,7 @@ package io.weft.overlay.policy;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyLabels;
 import io.weft.overlay.registry.RegistryView;
@@ -41,13 +42,10 @@ public final class PublishedAccess {
 
   /** The outside addresses that may connect to a backend's port. */
   public static List<IpBlock> sources(
-      List<Policy> policies, EndpointRecord backend, ServicePort port) {
+      NetworkPolicies policies, EndpointRecord backend, ServicePort port) {
     List<Policy> isolating =
-        policies.stream()
-            .filter(
-                p ->
-                    p.directions().containsKey(PolicyDirection.INGRESS)
-                        && p.selects(backend.labels()))
+        policies.selecting(backend.labels()).stream()
+            .filter(p -> p.directions().containsKey(PolicyDirection.INGRESS))
             .toList();
     Map<String, PortRange> named = PolicyLabels.namedPorts(backend.labels());
     return isolating.isEmpty()
@@ -89,7 +87,7 @@ public final class PublishedAccess {
 
   /** An endpoint's named ports, with the targets on which it accepts outside clients. */
   static SortedMap<String, PortRange> namedPorts(
-      List<Policy> policies, EndpointRecord endpoint, List<Target> targets) {
+      NetworkPolicies policies, EndpointRecord endpoint, List<Target> targets) {
     SortedMap<String, PortRange> named = new TreeMap<>(PolicyLabels.namedPorts(endpoint.labels()));
     for (Target target : targets) {
       if (target.backends().matches(endpoint.labels())

@@ -22,6 +22,7 @@ public enum Capability {
   COMPOSE_KEYS(3, "a Compose key"),
   PRESERVE_CLIENT(3, "--preserve-client"),
   PUBLISH_OPTIONS(3, "publishing on one address or on several ports"),
+  MANY_POLICIES(3, "a batch of policies"),
   TEMPORARY_NETWORKS(3, "a temporary network"),
   OWNER_CONFIRMATIONS(3, "confirming an address's owner"),
   CA_STANDBY(3, "a standby holder of the CA key");

@@ -74,10 +74,9 @@ public sealed interface RegistryChange {
   }
 
   /** A policy was created or updated. */
-  record PolicyIs(Policy policy) implements RegistryChange {
-    @Override
-    public String key() {
-      return policy.id();
+  record PolicyIs(String key, StoredPolicy stored) implements RegistryChange {
+    public Policy policy() {
+      return stored.policy();
     }
   }
 
@@ -94,7 +93,7 @@ public sealed interface RegistryChange {
     view.hosts().forEach(host -> all.add(new HostIs(host)));
     view.networks().forEach(network -> all.add(new NetworkIs(network)));
     view.leases().forEach(lease -> all.add(new LeaseIs(lease)));
-    view.policies().forEach(policy -> all.add(new PolicyIs(policy)));
+    view.policyIndex().byId().forEach((id, policy) -> all.add(new PolicyIs(id, policy)));
     view.services().forEach(service -> all.add(new ServiceIs(service)));
     return all;
   }

@@ -57,7 +57,16 @@ public final class RegistryLimits {
   /** Drained or reweighted backends of one service. */
   public static final int MAX_BACKEND_SETTINGS = 128;
 
-  public static final int MAX_POLICIES = 1024;
+  public static final int MAX_POLICIES = 16_384;
+
+  /** Until {@link Capability#MANY_POLICIES}. */
+  public static final int MAX_POLICIES_LEVEL_2 = 1024;
+
+  /** Bytes of all policies; no more than level 2 allows, so snapshots and backups still fit. */
+  public static final int MAX_POLICIES_BYTES = 8 << 20;
+
+  /** Bytes of the policies in one command. A lagging replica gets 256 commands at once. */
+  public static final int MAX_POLICY_BATCH_BYTES = 16_384;
 
   /** Rules of one policy. */
   public static final int MAX_POLICY_RULES = 32;
@@ -65,7 +74,7 @@ public final class RegistryLimits {
   /** Ports and ranges of ports in one rule. */
   public static final int MAX_RULE_PORTS = 32;
 
-  /** Ports and ranges in a network's policies; bounds one endpoint's nftables rules. */
+  /** Ports and ranges in a network's policies, until {@link Capability#MANY_POLICIES}. */
   public static final int MAX_NETWORK_PORTS = 1024;
 
   /** Bytes of one policy in the log. */

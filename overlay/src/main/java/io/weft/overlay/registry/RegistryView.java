@@ -43,12 +43,11 @@ public interface RegistryView {
 
   Optional<Network> networkByVni(int vni);
 
-  /** All network policies, by name. */
-  List<Policy> policies();
+  PolicyIndex policyIndex();
 
-  /** Those of one network, by name. */
-  default List<Policy> policiesOf(Network network) {
-    return policies().stream().filter(policy -> policy.network().equals(network.name())).toList();
+  /** Decodes all network policies, by ID. Prefer a lookup in {@link #policyIndex}. */
+  default List<Policy> policies() {
+    return policyIndex().all().toList();
   }
 
   /** Increases with each policy change or recovery; 0 if there never were policies. */

@@ -3,7 +3,7 @@ package io.weft.overlay.service;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPort;
 import io.weft.overlay.policy.PublishedAccess;
-import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.overlay.registry.Probe;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServicePort;
@@ -72,7 +72,7 @@ public final class Rotation {
       List<Backend> backends,
       boolean steady,
       IntPredicate publish,
-      List<Policy> policies) {
+      NetworkPolicies policies) {
     ServiceSpec spec = service.balancing();
     List<Frontend> frontends = new ArrayList<>();
     for (IpAddress virtual : service.addresses()) {
@@ -106,7 +106,7 @@ public final class Rotation {
   }
 
   private static List<List<IpBlock>> sources(
-      List<Policy> policies, List<Backend> active, ServicePort port) {
+      NetworkPolicies policies, List<Backend> active, ServicePort port) {
     return port.published().isEmpty()
         ? List.of()
         : active.stream()

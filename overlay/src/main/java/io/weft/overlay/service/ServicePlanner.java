@@ -7,7 +7,8 @@ import io.weft.overlay.planner.PlacedEndpoint;
 import io.weft.overlay.policy.PublishedAccess;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.NetworkPolicies;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.service.Selections.Selection;
@@ -39,7 +40,7 @@ public final class ServicePlanner {
       List<Backend> backends,
       boolean steady,
       boolean gateway,
-      List<Policy> policies) {}
+      NetworkPolicies policies) {}
 
   private record Planned(Inputs inputs, List<Frontend> frontends) {}
 
@@ -59,7 +60,10 @@ public final class ServicePlanner {
   }
 
   public List<ServiceNetwork> plan(
-      RegistryView registry, List<NetworkEndpoints> networks, Collection<Selection> all) {
+      RegistryView registry,
+      PolicyIndex index,
+      List<NetworkEndpoints> networks,
+      Collection<Selection> all) {
     Map<String, Planned> before = planned;
     planned = new TreeMap<>();
     List<ServiceNetwork> result = new ArrayList<>();
@@ -67,7 +71,7 @@ public final class ServicePlanner {
       List<Selection> own =
           all.stream().filter(s -> s.network().id().equals(network.id())).toList();
       if (!own.isEmpty()) {
-        result.add(planNetwork(network, own, registry, before));
+        result.add(planNetwork(network, own, registry, index, before));
       }
     }
     return result;
@@ -77,9 +81,10 @@ public final class ServicePlanner {
       NetworkEndpoints network,
       List<Selection> selections,
       RegistryView registry,
+      PolicyIndex index,
       Map<String, Planned> before) {
     Network known = selections.getFirst().network();
-    List<Policy> policies = registry.policiesOf(known);
+    NetworkPolicies policies = index.in(known.name());
     boolean gateway = network.local().values().stream().anyMatch(e -> e.gateway() != null);
     Map<InetAddress, String> clients = new LinkedHashMap<>();
     Map<InetAddress, MacAddress> neighbours = new LinkedHashMap<>();
@@ -104,7 +109,7 @@ public final class ServicePlanner {
               backends,
               steady.test(selection),
               gateway,
-              service.balancing().publishes() ? policies : List.of());
+              service.balancing().publishes() ? policies : NetworkPolicies.NONE);
       Planned entry = before.get(service.name());
       if (entry == null || !entry.inputs().equals(inputs)) {
         entry =

@@ -7,8 +7,11 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.GossipUsage;
 import io.weft.overlay.records.RecordLimits;
 import io.weft.overlay.registry.LabelSelector;
+import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.PolicyPeer;
+import io.weft.overlay.registry.codec.EncodedPolicy;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -53,13 +56,20 @@ class MetadataBudgetTest {
             List.of(),
             List.of());
 
-    assertThat(MetadataBudget.fit("0", full, List.of(policy), 0).labels())
+    assertThat(
+            MetadataBudget.fit(
+                    "0",
+                    full,
+                    PolicyIndex.EMPTY.with(EncodedPolicy.of(policy)).in(policy.network()),
+                    0)
+                .labels())
         .containsOnlyKeys("guest", "weft.port.http");
   }
 
   @Test
   void anyContainerYieldsValidMetadata() {
-    Metadata fit = MetadataBudget.fit(ID, noisy("n".repeat(300)), List.of(), Integer.MAX_VALUE);
+    Metadata fit =
+        MetadataBudget.fit(ID, noisy("n".repeat(300)), NetworkPolicies.NONE, Integer.MAX_VALUE);
     assertThat(OrderCheck.invalid(ID, fit)).isNull();
     assertThat(fit.labels())
         .containsEntry("app", "db")
@@ -80,7 +90,13 @@ class MetadataBudgetTest {
                         new TreeMap<>(Map.of("org.opencontainers.image.vendor", "acme"))),
                     null,
                     List.of())));
-    assertThat(MetadataBudget.fit(ID, noisy("db"), List.of(policy), 0).labels())
+    assertThat(
+            MetadataBudget.fit(
+                    ID,
+                    noisy("db"),
+                    PolicyIndex.EMPTY.with(EncodedPolicy.of(policy)).in(policy.network()),
+                    0)
+                .labels())
         .containsOnlyKeys("app", "org.opencontainers.image.vendor");
   }
 
@@ -90,7 +106,10 @@ class MetadataBudgetTest {
     boolean level2 = count > 300;
     EndpointRecord record =
         MetadataBudget.fit(
-                ID, noisy("project-service-1"), List.of(), MetadataBudget.share(count, level2))
+                ID,
+                noisy("project-service-1"),
+                NetworkPolicies.NONE,
+                MetadataBudget.share(count, level2))
             .applyTo(
                 new EndpointRecord(
                     ID,

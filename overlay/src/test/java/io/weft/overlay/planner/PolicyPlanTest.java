@@ -46,7 +46,13 @@ class PolicyPlanTest {
 
   private List<PortFilter> filters() {
     return FilterResolver.resolve(
-        planner.addTo(world.plan(), world.registry, id -> "/run/netns/" + id).policy());
+        planner
+            .addTo(
+                world.plan(),
+                world.registry,
+                world.registry.policyIndex(),
+                id -> "/run/netns/" + id)
+            .policy());
   }
 
   private Optional<List<Allowance>> allowed() {

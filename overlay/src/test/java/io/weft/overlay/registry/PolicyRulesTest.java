@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.registry.cluster.ClusterCommands.RaiseFeatureLevel;
+import io.weft.overlay.registry.codec.EncodedPolicy;
 import io.weft.overlay.registry.codec.PolicyCodec;
 import io.weft.overlay.registry.codec.ProtoValues;
 import io.weft.overlay.registry.machine.RegistryState;
@@ -73,7 +74,8 @@ class PolicyRulesTest {
   void aPolicyIsReplacedByNameAndTheSameAgainChangesNothing() {
     commands.done(closed("db", "blue"));
     commands.done(new ApplyPolicy(DB));
-    assertThat(commands.state.changes()).containsExactly(new RegistryChange.PolicyIs(DB));
+    assertThat(commands.state.changes())
+        .containsExactly(new RegistryChange.PolicyIs("db", EncodedPolicy.of(DB)));
     long revision = commands.state.policyRevision();
     commands.done(new ApplyPolicy(DB));
     assertThat(commands.state.changes()).isEmpty();
@@ -101,7 +103,7 @@ class PolicyRulesTest {
     assertThat(commands.refused(new RemovePolicy("x")).code()).isEqualTo(RefusalCode.UNKNOWN);
     Policy large = new Policy("x", "blue", ALL, Collections.nCopies(33, ANY));
     assertThat(commands.refused(new ApplyPolicy(large)).message()).contains("at most 32 rules");
-    for (int i = 1; i < RegistryLimits.MAX_POLICIES; i++) {
+    for (int i = 1; i < RegistryLimits.MAX_POLICIES_LEVEL_2; i++) {
       commands.done(closed("p" + i, "blue"));
     }
     assertThat(commands.refused(closed("x", "blue")).code()).isEqualTo(RefusalCode.LIMIT);

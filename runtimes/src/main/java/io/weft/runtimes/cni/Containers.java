@@ -24,6 +24,7 @@ import io.weft.overlay.records.EndpointMac;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.vxlan.desired.PortMapping;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
@@ -100,7 +101,7 @@ record Containers(CoreClient calls, DnsService dns) {
     String id = EndpointIds.next();
     Metadata given = request.metadata();
     Metadata fitted =
-        MetadataBudget.fit(id, given, List.of(), 0); // drops names that DNS cannot serve
+        MetadataBudget.fit(id, given, NetworkPolicies.NONE, 0); // drops names that DNS cannot serve
     AttachOrder order =
         new AttachOrder(
             id,

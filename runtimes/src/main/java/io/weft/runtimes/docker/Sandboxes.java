@@ -14,14 +14,13 @@ import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.endpoint.Stage;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Capability;
-import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -149,13 +148,13 @@ final class Sandboxes implements AutoCloseable {
       return CompletableFuture.completedFuture(endpoint);
     }
     EndpointRecord record = endpoint.record();
-    List<Policy> policies =
+    NetworkPolicies policies =
         control.look(
             core ->
                 core.registry()
                     .networkById(record.networkId())
-                    .map(core.registry()::policiesOf)
-                    .orElse(List.of()));
+                    .map(network -> core.policies().in(network.name()))
+                    .orElse(NetworkPolicies.NONE));
     Containers.Description described = containers.cached(owner);
     Metadata metadata =
         described == null
@@ -171,7 +170,7 @@ final class Sandboxes implements AutoCloseable {
       stage = endpoint.stage(); // without labels any policy might select it
     } else if (isMoved(endpoint)) {
       if ((filtersInside || control.look(core -> !core.registry().supports(Capability.HOST_POLICY)))
-          && policies.stream().anyMatch(policy -> policy.selects(metadata.labels()))) {
+          && policies.selects(metadata.labels())) {
         // Throws if no filter can be installed, and the port stays closed.
         new PortFilters(kernel).shut(new LocalPort(record.id(), record.mac()), netns);
       }

@@ -13,10 +13,12 @@ import org.jspecify.annotations.Nullable;
  * One network's policies, with each label selector replaced by a group that endpoints belong to.
  *
  * @param known false if the policies are unknown, because the registry replica lacks the network
+ * @param policies those that select this host's endpoints
  * @param ports this host's endpoints, by ID
  * @param addresses the owner of each address, on any host
  * @param gateway the addresses of the bridge, if this host routes for the network
  * @param preserved the ports on which local backends see outside clients' addresses, by ID
+ * @param catalog all of the network's policies, by the group that they select
  */
 public record FilterNetwork(
     int vni,
@@ -25,7 +27,8 @@ public record FilterNetwork(
     PersistentMap<String, Port> ports,
     PersistentMap<InetAddress, Identity> addresses,
     List<IpPrefix> gateway,
-    PersistentMap<String, List<PortRange>> preserved) {
+    PersistentMap<String, List<PortRange>> preserved,
+    PersistentMap<String, PolicyGroup> catalog) {
   /** The group of local endpoints that a peer may still mistake for an address's former owner. */
   public static final String UNCONFIRMED = "unconfirmed";
 
@@ -48,6 +51,23 @@ public record FilterNetwork(
    * @param netns its namespace's path; empty until the runtime has moved the interface there
    */
   public record Port(LocalPort port, String netns, Identity identity) {}
+
+  /** A network in which no policy selects a remote endpoint. */
+  public FilterNetwork(
+      int vni,
+      boolean known,
+      List<FilterPolicy> policies,
+      PersistentMap<String, Port> ports,
+      PersistentMap<InetAddress, Identity> addresses,
+      List<IpPrefix> gateway,
+      PersistentMap<String, List<PortRange>> preserved) {
+    this(vni, known, policies, ports, addresses, gateway, preserved, PersistentMap.empty());
+  }
+
+  /** Whether it has any policy, even one that selects no endpoint. */
+  public boolean hasPolicies() {
+    return !policies.isEmpty() || !catalog.isEmpty();
+  }
 
   /** A network without endpoints or policies. */
   public static FilterNetwork empty(int vni) {

@@ -6,6 +6,24 @@ import java.util.List;
  * One direction of a policy: it isolates the endpoints of a group, and allows what a rule matches.
  */
 public record FilterPolicy(String name, String group, PolicyDirection direction, List<Rule> rules) {
+  /** One more than its peers and ports, which is proportional to its nftables rules. */
+  public int size() {
+    return 1
+        + rules.stream()
+            .mapToInt(
+                r ->
+                    r.groups().size()
+                        + r.blocks().size()
+                        + r.ports().size()
+                        + r.namedPorts().size())
+            .sum();
+  }
+
+  /** Isolates the same endpoints, and allows nothing. */
+  public FilterPolicy withoutRules() {
+    return new FilterPolicy(name, group, direction, List.of());
+  }
+
   /**
    * Matches a peer that is in one of the groups or blocks, on one of the ports. Without ports of
    * either kind, it matches every port and protocol.

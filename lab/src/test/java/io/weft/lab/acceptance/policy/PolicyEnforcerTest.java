@@ -437,7 +437,7 @@ class PolicyEnforcerTest {
   @Tag("slow")
   void theMostPoliciesFit() throws IOException {
     rig.enforce(
-        IntStream.range(0, RegistryLimits.MAX_POLICIES)
+        IntStream.range(0, RegistryLimits.MAX_POLICIES_LEVEL_2)
             .mapToObj(i -> i == 999 ? DB : DB.replace("web", "web" + i))
             .toArray(String[]::new));
     assertEnforced();
@@ -449,8 +449,7 @@ class PolicyEnforcerTest {
   }
 
   /** Sends a fragmented datagram in each family, from and to the same port. */
-  private static void assertDelivery(Pod from, Pod to, int port, boolean expected)
-      throws IOException {
+  static void assertDelivery(Pod from, Pod to, int port, boolean expected) throws IOException {
     try (DatagramSocket sender = from.namespace().call(() -> new DatagramSocket(port));
         DatagramSocket receiver = to.namespace().call(() -> new DatagramSocket(port))) {
       receiver.setSoTimeout(expected ? TIMEOUT_MILLIS : 1);

@@ -137,6 +137,7 @@ final class PolicyRig implements AutoCloseable {
                   List.of(),
                   List.of(endpoints)),
               registry,
+              registry.policyIndex(),
               id -> paths.getOrDefault(id, ""))
           .policy();
     }
@@ -181,7 +182,7 @@ final class PolicyRig implements AutoCloseable {
     run(
         new ClusterCommands.CreateGenesis(
             "c", Blob.of(new byte[1]), NODE, "host", Blob.of(new byte[1]), 1_000));
-    run(RaiseFeatureLevel.to(2, registry));
+    run(RaiseFeatureLevel.to(3, registry));
     run(NetworkCommands.CreateNetwork.named("default"));
     network = registry.network("default").orElseThrow();
     one = new Node();

@@ -281,7 +281,8 @@ class PublishedPortsTest {
               n.ports(),
               n.addresses(),
               gateway.addresses(),
-              preserve ? n.preserved().with(backend.record().id(), TARGETS) : n.preserved());
+              preserve ? n.preserved().with(backend.record().id(), TARGETS) : n.preserved(),
+              n.catalog());
       return new DesiredPolicy(planned.revision(), List.of(routed), false, planned.anyEgress());
     }
   }

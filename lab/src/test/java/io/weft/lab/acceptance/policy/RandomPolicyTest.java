@@ -125,7 +125,7 @@ class RandomPolicyTest {
           sockets.get(a).send(packet, to.ip(ipv6));
           Verdict verdict =
               PolicyEvaluator.evaluate(
-                  rig.registry.policies(),
+                  rig.registry.policyIndex().in(rig.network.name()),
                   party(from, ipv6),
                   party(to, ipv6),
                   PortRange.parse(protocol + "/" + port));

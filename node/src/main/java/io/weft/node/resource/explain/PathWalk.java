@@ -12,7 +12,7 @@ import io.weft.overlay.policy.Verdict;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.NetworkKind;
-import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.vxlan.desired.PortRange;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -241,8 +241,7 @@ final class PathWalk {
 
   private StepView policy(Target source, Party to) {
     String network = topology.networkName(source);
-    List<Policy> policies =
-        topology.policies().stream().filter(p -> p.network().equals(network)).toList();
+    NetworkPolicies policies = topology.policies().in(network);
     Party from = new Party(source.address(to.address().isIpv6()), source.endpoint());
     Verdict verdict = PolicyEvaluator.evaluate(policies, from, to, port);
     var step =

@@ -8,7 +8,7 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
-import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ record Topology(
     List<Target> targets,
     List<Network> networks,
     List<Lease> leases,
-    List<Policy> policies) {
+    PolicyIndex policies) {
   private static final int MIN_ID_PREFIX = 4;
   private static final int DOCKER_SHORT_ID = 12;
 
@@ -44,7 +44,7 @@ record Topology(
         targets,
         List.copyOf(registry.networks()),
         List.copyOf(registry.leases()),
-        List.copyOf(registry.policies()));
+        core.policies());
   }
 
   /**

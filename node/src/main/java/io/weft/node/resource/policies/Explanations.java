@@ -10,7 +10,7 @@ import io.weft.overlay.policy.PolicyEvaluator;
 import io.weft.overlay.policy.Verdict;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.PolicyLabels;
 import io.weft.vxlan.desired.NamedPort;
 import io.weft.vxlan.desired.PortRange;
@@ -23,14 +23,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves the arguments of {@code weft policy explain} and evaluates them. */
-record Explanations(List<EndpointRecord> endpoints, List<Network> networks, List<Policy> policies) {
+record Explanations(List<EndpointRecord> endpoints, List<Network> networks, PolicyIndex policies) {
   private static final int MIN_ID_PREFIX = 8;
 
   static Explanations of(HostCore core) {
     return new Explanations(
         core.endpoints().values().stream().flatMap(List::stream).toList(),
         core.registry().networks(),
-        core.registry().policies());
+        core.policies());
   }
 
   /** {@code network} is empty unless the user named one. */
@@ -54,9 +54,7 @@ record Explanations(List<EndpointRecord> endpoints, List<Network> networks, List
     Party a = party(from, source, ipv6);
     Party b = party(to, target, ipv6);
     String name = networkOf(either);
-    Verdict verdict =
-        PolicyEvaluator.evaluate(
-            policies.stream().filter(p -> p.network().equals(name)).toList(), a, b, number);
+    Verdict verdict = PolicyEvaluator.evaluate(policies.in(name), a, b, number);
     Verdict.Decision deciding = verdict.deciding();
     return new PolicyVerdictView(
         a.name(),

@@ -11,7 +11,7 @@ import io.weft.overlay.policy.PolicyEvaluator;
 import io.weft.overlay.policy.Verdict;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
@@ -30,7 +30,7 @@ final class FlowNames {
   private static final int ICMPV6 = 58;
 
   private final List<NetworkEndpoints> networks;
-  private final List<Policy> policies;
+  private final PolicyIndex policies;
   private final Map<String, Optional<Origin>> origins = new HashMap<>();
 
   /** {@code sender} is null for a packet from another host. */
@@ -38,7 +38,7 @@ final class FlowNames {
 
   FlowNames(HostCore core) {
     networks = core.controller(PlanController.class).networks();
-    policies = core.registry().policies();
+    policies = core.policies();
   }
 
   /** Empty if the bridge port that the packet came from is gone. */
@@ -54,9 +54,7 @@ final class FlowNames {
             : party(origin.network(), sample.source());
     Party to = party(origin.network(), sample.destination());
     PortRange port = port(sample);
-    Verdict verdict =
-        PolicyEvaluator.evaluate(
-            policies.stream().filter(p -> p.network().equals(network)).toList(), from, to, port);
+    Verdict verdict = PolicyEvaluator.evaluate(policies.in(network), from, to, port);
     PolicyDirection denied = sample.denied();
     // The destination's host enforces ingress, so a packet that passed here may be dropped there.
     if (denied == null

@@ -12,10 +12,13 @@ import io.weft.node.api.view.PoliciesView;
 import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.RemovedPolicyView;
 import io.weft.node.control.CoreClient;
+import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.policies.PolicyCommands;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +45,7 @@ public final class PolicyResource {
       @Param(name = "local", description = Param.LOCAL) boolean local) {
     FreshnessView freshness = calls.freshness(local);
     return new PoliciesView(
-        calls.look(core -> core.registry().policies()).stream().map(PolicyViews::view).toList(),
+        calls.look(HostCore::policies).all().map(PolicyViews::view).toList(),
         freshness.stale(),
         freshness.ageSeconds(),
         getPolicyStatus().denied());
@@ -58,8 +61,10 @@ public final class PolicyResource {
     SortedMap<String, Long> denied = new TreeMap<>();
     if (enforcer.hostSide()) {
       calls
-          .look(core -> core.registry().policies())
-          .forEach(policy -> denied.put(policy.id(), counters.denied(policy.id())));
+          .look(HostCore::policies)
+          .byId()
+          .keySet()
+          .forEach(id -> denied.put(id, counters.denied(id)));
     }
     return new PolicyStatusView(
         enforcer.hostSide() ? "host" : "endpoint",
@@ -123,10 +128,10 @@ public final class PolicyResource {
               description = "Required if several networks have a policy of this name.")
           @Nullable String network) {
     var _ = calls.freshness(false);
+    PolicyIndex index = calls.look(core -> core.registry().policyIndex());
     List<Policy> found =
-        calls.look(core -> core.registry().policies()).stream()
-            .filter(p -> p.name().equals(name) && (network == null || p.network().equals(network)))
-            .toList();
+        (network == null ? index.networks() : Set.of(network))
+            .stream().flatMap(candidate -> index.named(candidate, name).stream()).toList();
     if (found.size() > 1) {
       throw new ApiException(
           ErrorKind.USAGE,

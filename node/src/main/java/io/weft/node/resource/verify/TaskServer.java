@@ -115,7 +115,7 @@ final class TaskServer {
         calls.look(
             core ->
                 core.registry().networks().stream()
-                    .filter(network -> !core.registry().policiesOf(network).isEmpty())
+                    .filter(network -> !core.policies().in(network.name()).isEmpty())
                     .toList());
     Map<IpPrefix, Integer> subnets = new HashMap<>();
     for (Network network : guarded) {

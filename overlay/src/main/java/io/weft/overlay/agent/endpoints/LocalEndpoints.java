@@ -19,6 +19,7 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.EndpointWriter;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.request.Refusal;
@@ -119,6 +120,11 @@ public final class LocalEndpoints implements Controller, EndpointHost {
   @Override
   public int mtu(Network network) {
     return mtu.networkMtu(network);
+  }
+
+  @Override
+  public PolicyIndex policies() {
+    return replica.policies();
   }
 
   @Override

@@ -183,8 +183,8 @@ public final class NameController implements Controller {
     RegistryView registry = cluster.replica().view();
     return endpoint.gateway() == null
         && registry.networkById(endpoint.networkId()).stream()
-            .flatMap(network -> registry.policiesOf(network).stream())
-            .noneMatch(policy -> policy.selects(endpoint.labels()));
+            .map(network -> cluster.replica().policies().in(network.name()))
+            .noneMatch(policies -> policies.selects(endpoint.labels()));
   }
 
   /** Repeats what worked, and otherwise rotates: an endpoint may have exited or ignore pings. */

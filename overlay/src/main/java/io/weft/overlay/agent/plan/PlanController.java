@@ -180,7 +180,7 @@ public final class PlanController implements Controller {
     forgetKeysOfLosers(plan.findings());
     DesiredState desired =
         takeover
-            .addedTo(policies.addTo(plan, replica.view(), local::netnsOf))
+            .addedTo(policies.addTo(plan, replica.view(), replica.policies(), local::netnsOf))
             .withPublished(local.portMappings())
             .onDemand(topology.isSparse());
     publish(paths.addedTo(desired), hostsChanged);

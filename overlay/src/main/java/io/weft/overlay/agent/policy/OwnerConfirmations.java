@@ -14,7 +14,7 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.LabelSelector;
-import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
@@ -71,7 +71,7 @@ public final class OwnerConfirmations implements Controller {
   private Map<NodeId, Peer> peers = Map.of();
   private List<NetworkEndpoints> networks = List.of();
   private Set<String> withPolicies = Set.of();
-  private long policyRevision;
+  private PolicyIndex plannedPolicies = PolicyIndex.EMPTY;
   private long sequence;
   private long confirmedByAll;
   private long appliedVersion;
@@ -116,14 +116,11 @@ public final class OwnerConfirmations implements Controller {
   public PersistentMap<String, EndpointRecord> plan(
       List<NetworkEndpoints> next, boolean hostsChanged) {
     networks = next;
-    boolean clusterChanged =
-        hostsChanged || policyRevision != cluster.replica().view().policyRevision();
+    PolicyIndex policies = cluster.replica().policies();
+    boolean clusterChanged = hostsChanged || !policies.equals(plannedPolicies);
     if (clusterChanged) {
-      policyRevision = cluster.replica().view().policyRevision();
-      withPolicies =
-          cluster.replica().view().policies().stream()
-              .map(Policy::network)
-              .collect(Collectors.toCollection(TreeSet::new));
+      plannedPolicies = policies;
+      withPolicies = policies.networks();
       peers = withPolicies.isEmpty() ? Map.of() : currentPeers();
     }
     long before = sequence;

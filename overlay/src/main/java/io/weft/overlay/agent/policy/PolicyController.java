@@ -7,8 +7,10 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.state.RegistryReplica;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /** Turns the data plane's reports on enforcement into events and problems. */
@@ -23,8 +25,12 @@ public final class PolicyController implements Controller {
   public record Enforcement(List<String> failures, boolean stale, Optional<Problem> weakness)
       implements HostInput {}
 
+  /** The policies whose rules exceed a limit on this host, and why, by ID. */
+  public record OverLimit(SortedMap<String, String> policies) implements HostInput {}
+
   private final HostContext context;
   private final RegistryReplica replica;
+  private SortedMap<String, String> overLimit = Collections.emptySortedMap();
   private Enforcement state = new Enforcement(List.of(), false, Optional.empty());
 
   public PolicyController(Cluster cluster) {
@@ -35,6 +41,22 @@ public final class PolicyController implements Controller {
   @Override
   public void subscribe(Bus bus) {
     bus.on(Enforcement.class, this::update);
+    bus.on(OverLimit.class, this::limitsChanged);
+  }
+
+  public SortedMap<String, String> overLimit() {
+    return overLimit;
+  }
+
+  private void limitsChanged(OverLimit next) {
+    next.policies()
+        .forEach(
+            (id, reason) -> {
+              if (!overLimit.containsKey(id)) {
+                context.event("policy-over-limit", id, reason);
+              }
+            });
+    overLimit = next.policies();
   }
 
   private void update(Enforcement next) {
@@ -55,6 +77,15 @@ public final class PolicyController implements Controller {
               state.failures().getFirst(),
               "the previous rules stay in force while the agent retries; see docs/guides/policy.md"));
     }
-    state.weakness().filter(_ -> !replica.view().policies().isEmpty()).ifPresent(report);
+    if (!overLimit.isEmpty()) {
+      String more = overLimit.size() > 1 ? " (and " + (overLimit.size() - 1) + " more)" : "";
+      report.accept(
+          Problem.warn(
+              "policy-over-limit",
+              "policy %s%s: %s"
+                  .formatted(overLimit.firstKey(), more, overLimit.firstEntry().getValue()),
+              "join ports into ranges, or use fewer peers; see docs/guides/policy.md"));
+    }
+    state.weakness().filter(_ -> replica.policies().size() > 0).ifPresent(report);
   }
 }

@@ -84,7 +84,7 @@ public final class RegistryController implements Controller {
 
   @Override
   public void runDue() {
-    if (policies.take(Math.min(cluster.replica().view().policies().size(), MAX_POLICIES_COUNTED))) {
+    if (policies.take(Math.min(cluster.replica().policies().size(), MAX_POLICIES_COUNTED))) {
       context.endpointsChanged();
     }
     if (changes.take(cluster.directory().hosts().size())) {

@@ -210,7 +210,11 @@ public final class ServiceController implements Controller {
     revision++;
     if (takeoverPollNanos == Long.MAX_VALUE) {
       List<ServiceNetwork> next =
-          planner.plan(cluster.replica().view(), plans.networks(), selections.all());
+          planner.plan(
+              cluster.replica().view(),
+              cluster.replica().policies(),
+              plans.networks(),
+              selections.all());
       if (!next.equals(planned)) {
         planned = next;
         plans.balance(Optional.of(next));

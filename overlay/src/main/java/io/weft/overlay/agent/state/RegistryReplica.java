@@ -6,6 +6,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.cluster.RecoveryEpoch;
@@ -52,6 +53,11 @@ public final class RegistryReplica {
 
   public RegistryView view() {
     return state;
+  }
+
+  /** The policies that this host enforces. */
+  public PolicyIndex policies() {
+    return state.policyIndex();
   }
 
   public long index() {

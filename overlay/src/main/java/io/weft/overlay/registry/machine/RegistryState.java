@@ -14,7 +14,7 @@ import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RefusalCode;
 import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.registry.RegistryView;
@@ -195,8 +195,8 @@ public final class RegistryState implements RegistryView {
   }
 
   @Override
-  public List<Policy> policies() {
-    return List.copyOf(data.policies.values());
+  public PolicyIndex policyIndex() {
+    return data.policies;
   }
 
   @Override

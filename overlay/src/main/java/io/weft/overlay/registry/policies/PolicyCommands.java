@@ -4,6 +4,7 @@ import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.codec.PolicyCodec;
 import io.weft.overlay.registry.proto.Command;
 import io.weft.overlay.registry.state.CommandOutcome;
@@ -11,6 +12,8 @@ import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.registry.state.RegistryData;
 import io.weft.overlay.registry.state.Requester;
 import io.weft.vxlan.desired.PortRange;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +48,7 @@ public final class PolicyCommands {
 
     @Override
     public CommandResult apply(RegistryData data) {
-      return PolicyRules.apply(data, policy);
+      return PolicyRules.apply(data, List.of(policy));
     }
 
     @Override
@@ -56,6 +59,57 @@ public final class PolicyCommands {
     @Override
     public void announce(CommandOutcome outcome) {
       outcome.event("policy-applied", policy.id(), "to network " + policy.network());
+    }
+
+    @Override
+    public String retryAdvice() {
+      return "check with 'weft policy ls'; it is safe to retry";
+    }
+  }
+
+  /** Creates or replaces all of these policies, or none. */
+  public record ApplyPolicies(List<Policy> policies) implements RegistryCommand {
+    /** Splits policies, in order, into lists that each fit one command. */
+    public static List<List<Policy>> batches(List<Policy> policies) {
+      List<List<Policy>> batches = new ArrayList<>();
+      int room = 0;
+      for (Policy policy : policies) {
+        int bytes = PolicyCodec.encode(policy).getSerializedSize();
+        if (bytes > room) {
+          batches.add(new ArrayList<>());
+          room = RegistryLimits.MAX_POLICY_BATCH_BYTES;
+        }
+        batches.getLast().add(policy);
+        room -= bytes;
+      }
+      return batches;
+    }
+
+    @Override
+    public Capability requirement() {
+      return Capability.MANY_POLICIES;
+    }
+
+    @Override
+    public boolean permits(Requester from) {
+      return from.isActive();
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      return PolicyRules.apply(data, policies);
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope
+          .getApplyPoliciesBuilder()
+          .addAllPolicies(policies.stream().map(PolicyCodec::encode).toList());
+    }
+
+    @Override
+    public void announce(CommandOutcome outcome) {
+      policies.forEach(policy -> new ApplyPolicy(policy).announce(outcome));
     }
 
     @Override
@@ -97,6 +151,13 @@ public final class PolicyCommands {
       throws MalformedRegistryException {
     return switch (envelope.getBodyCase()) {
       case APPLY_POLICY -> new ApplyPolicy(PolicyCodec.decode(envelope.getApplyPolicy()));
+      case APPLY_POLICIES -> {
+        List<Policy> policies = new ArrayList<>();
+        for (var proto : envelope.getApplyPolicies().getPoliciesList()) {
+          policies.add(PolicyCodec.decode(proto));
+        }
+        yield new ApplyPolicies(policies);
+      }
       case REMOVE_POLICY -> new RemovePolicy(envelope.getRemovePolicy().getName());
       default -> null;
     };

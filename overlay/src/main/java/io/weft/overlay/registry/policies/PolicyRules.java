@@ -1,18 +1,24 @@
 package io.weft.overlay.registry.policies;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.Nothing;
 import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RefusalCode;
 import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.registry.codec.EncodedPolicy;
 import io.weft.overlay.registry.codec.PolicyCodec;
 import io.weft.overlay.registry.state.Refusals;
 import io.weft.overlay.registry.state.RegistryData;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -22,56 +28,106 @@ public final class PolicyRules {
 
   private PolicyRules() {}
 
-  static CommandResult apply(RegistryData data, Policy policy) {
-    Refused bad = check(policy);
-    if (bad != null) {
-      return bad;
+  /** Applies all of the policies or none. */
+  static CommandResult apply(RegistryData data, List<Policy> policies) {
+    PolicyIndex next = data.policies;
+    for (Policy policy : policies) {
+      Refused bad = check(policy);
+      if (bad != null) {
+        return bad;
+      }
+      if (data.networks.named(policy.network()) == null) {
+        return Refusals.noNetwork(policy.network());
+      }
+      bad = conflict(next, policy);
+      if (bad != null) {
+        return bad;
+      }
+      next = put(next, policy);
     }
-    if (data.networks.named(policy.network()) == null) {
-      return Refusals.noNetwork(policy.network());
+    Refused full = checkTotals(next, policies, data.featureLevel);
+    if (full != null) {
+      return full;
     }
-    // The same name in the same network is the same policy, whatever its format.
-    Policy former =
-        data.policies.containsKey(policy.id())
-            ? data.policies.get(policy.id())
-            : data.policies.values().stream()
-                .filter(p -> p.network().equals(policy.network()) && p.name().equals(policy.name()))
-                .findFirst()
-                .orElse(null);
-    if (former != null && !former.network().equals(policy.network())) {
-      // A file that was copied for another network must not open the first one's endpoints.
-      return new Refused(
-          RefusalCode.CONFLICT,
-          "network '%s' has a policy '%s'; choose another name, or remove that one first"
-              .formatted(former.network(), former.name()));
-    }
-    if (former == null && data.policies.size() >= RegistryLimits.MAX_POLICIES) {
-      return new Refused(
-          RefusalCode.LIMIT,
-          "there are " + data.policies.size() + " policies already; remove one first");
-    }
-    int ports =
-        ports(policy)
-            + data.policies.values().stream()
-                .filter(
-                    p -> p.network().equals(policy.network()) && !p.name().equals(policy.name()))
-                .mapToInt(PolicyRules::ports)
-                .sum();
-    if (ports > RegistryLimits.MAX_NETWORK_PORTS) {
-      return new Refused(
-          RefusalCode.LIMIT,
-          "the policies of network '%s' would have %s ports or ranges, and may have %s; join ports into ranges, or remove rules"
-              .formatted(policy.network(), ports, RegistryLimits.MAX_NETWORK_PORTS));
-    }
-    if (former != null && !former.id().equals(policy.id())) {
-      drop(data, former.id());
-    }
-    if (!policy.equals(former)) {
-      data.policies.put(policy.id(), policy);
-      data.encodedPolicies.remove(policy.id());
-      changed(data, new RegistryChange.PolicyIs(policy));
-    }
+    commit(data, next);
     return new Done(new Nothing());
+  }
+
+  /** Why a registry that has {@code existing} would refuse one of these batches, in this order. */
+  public static Optional<String> refusal(
+      List<Policy> existing, List<List<Policy>> batches, int featureLevel) {
+    PolicyIndex next = PolicyIndex.EMPTY;
+    for (Policy policy : existing) {
+      next = put(next, policy);
+    }
+    for (List<Policy> batch : batches) {
+      for (Policy policy : batch) {
+        Refused bad = conflict(next, policy);
+        if (bad != null) {
+          return Optional.of(bad.message());
+        }
+        next = put(next, policy);
+      }
+      Refused full = checkTotals(next, batch, featureLevel);
+      if (full != null) {
+        return Optional.of(full.message());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** A file that was copied for another network must not open the first one's endpoints. */
+  private static @Nullable Refused conflict(PolicyIndex index, Policy policy) {
+    return index
+        .get(policy.id())
+        .filter(former -> !former.network().equals(policy.network()))
+        .map(
+            former ->
+                new Refused(
+                    RefusalCode.CONFLICT,
+                    "network '%s' has a policy '%s'; choose another name, or remove that one first"
+                        .formatted(former.network(), former.name())))
+        .orElse(null);
+  }
+
+  /** The same name in the same network is the same policy, whatever its format. */
+  private static PolicyIndex put(PolicyIndex index, Policy policy) {
+    return index
+        .named(policy.network(), policy.name())
+        .filter(former -> !former.id().equals(policy.id()))
+        .map(former -> index.without(former.id()))
+        .orElse(index)
+        .with(EncodedPolicy.of(policy));
+  }
+
+  private static @Nullable Refused checkTotals(
+      PolicyIndex index, List<Policy> added, int featureLevel) {
+    if (Capability.MANY_POLICIES.availableAt(featureLevel)) {
+      return index.size() <= RegistryLimits.MAX_POLICIES
+              && index.bytes() <= RegistryLimits.MAX_POLICIES_BYTES
+          ? null
+          : new Refused(
+              RefusalCode.LIMIT,
+              "the registry holds at most %s policies of %s MiB in total; remove or merge some"
+                  .formatted(RegistryLimits.MAX_POLICIES, RegistryLimits.MAX_POLICIES_BYTES >> 20));
+    }
+    if (index.size() > RegistryLimits.MAX_POLICIES_LEVEL_2) {
+      return new Refused(
+          RefusalCode.LIMIT,
+          "the registry holds at most %s policies until feature level 3; remove some, or upgrade every host"
+              .formatted(RegistryLimits.MAX_POLICIES_LEVEL_2));
+    }
+    for (String network : added.stream().map(Policy::network).distinct().toList()) {
+      int ports =
+          index.all().filter(p -> p.network().equals(network)).mapToInt(PolicyRules::ports).sum();
+      if (ports > RegistryLimits.MAX_NETWORK_PORTS) {
+        return new Refused(
+            RefusalCode.LIMIT,
+            "the policies of network '%s' would have %s ports or ranges, and may have %s; join ports into ranges, remove rules, or upgrade every host"
+                .formatted(network, ports, RegistryLimits.MAX_NETWORK_PORTS));
+      }
+    }
+    return null;
   }
 
   /** What is wrong with the policy itself, or null. */
@@ -109,36 +165,44 @@ public final class PolicyRules {
   }
 
   static CommandResult remove(RegistryData data, String name) {
-    Refused bad = data.policies.containsKey(name) ? null : Refusals.label("policy", name);
+    Refused bad = data.policies.byId().containsKey(name) ? null : Refusals.label("policy", name);
     if (bad != null) {
       return bad;
     }
-    if (!data.policies.containsKey(name)) {
+    if (!data.policies.byId().containsKey(name)) {
       return new Refused(
           RefusalCode.UNKNOWN,
           "there is no policy '%s'; 'weft policy ls' lists them".formatted(name));
     }
-    drop(data, name);
+    commit(data, data.policies.without(name));
     return new Done(new Nothing());
   }
 
   /** A later network of the same name begins without policies. */
   public static void removeAllOf(RegistryData data, Network network) {
-    for (Policy policy : List.copyOf(data.policies.values())) {
-      if (policy.network().equals(network.name())) {
-        drop(data, policy.id());
+    PolicyIndex next = data.policies;
+    for (NetworkPolicies.Group group : data.policies.in(network.name()).groups().values()) {
+      for (String id : group.policies().keySet()) {
+        next = next.without(id);
       }
     }
+    commit(data, next);
   }
 
-  private static void drop(RegistryData data, String name) {
-    data.policies.remove(name);
-    data.encodedPolicies.remove(name);
-    changed(data, new RegistryChange.PolicyGone(name));
-  }
-
-  private static void changed(RegistryData data, RegistryChange change) {
-    data.policyRevision = data.sequence;
-    data.changedByName.add(change);
+  private static void commit(RegistryData data, PolicyIndex next) {
+    List<RegistryChange> updates = new ArrayList<>();
+    next.byId()
+        .diff(
+            data.policies.byId(),
+            (id, _, policy) -> {
+              data.policyRevision = data.sequence;
+              if (policy == null) {
+                data.changedByName.add(new RegistryChange.PolicyGone(id));
+              } else {
+                updates.add(new RegistryChange.PolicyIs(id, policy));
+              }
+            });
+    data.changedByName.addAll(updates);
+    data.policies = next;
   }
 }

@@ -6,14 +6,13 @@ import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
-import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.Token;
 import io.weft.overlay.registry.VoterPolicy;
-import io.weft.overlay.registry.proto.NetworkPolicy;
 import io.weft.security.identity.NodeId;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -71,10 +70,7 @@ public final class RegistryData {
   public long tunnelEpoch;
   public final LinkedHashMap<Blob, Blob> cachedResults = new LinkedHashMap<>();
 
-  public final TreeMap<String, Policy> policies = new TreeMap<>();
-
-  /** A cache, because every host saves a snapshot after each policy change. */
-  public final TreeMap<String, NetworkPolicy> encodedPolicies = new TreeMap<>();
+  public PolicyIndex policies = PolicyIndex.EMPTY;
 
   /** The sequence of the last policy change; initially 0. */
   public long policyRevision;

@@ -6,10 +6,9 @@ import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.Token;
 import io.weft.overlay.registry.VoterPolicy;
-import io.weft.overlay.registry.codec.PolicyCodec;
+import io.weft.overlay.registry.codec.EncodedPolicy;
 import io.weft.overlay.registry.codec.ProtoValues;
 import io.weft.overlay.registry.codec.ServiceCodec;
 import io.weft.overlay.registry.codec.StateCodec;
@@ -80,10 +79,7 @@ public final class SnapshotCodec {
                         .setNetwork(StateCodec.network(r.network()))
                         .setReusableAtMillis(r.reusableAtMillis())));
     data.leases.all().forEach(l -> snapshot.addLeases(StateCodec.lease(l)));
-    data.policies.forEach(
-        (id, p) ->
-            snapshot.addPolicies(
-                data.encodedPolicies.computeIfAbsent(id, _ -> PolicyCodec.encode(p))));
+    data.policies.byId().values().forEach(policy -> snapshot.addPolicies(policy.bytes()));
     snapshot.setPolicyRevision(data.policyRevision);
     data.tokens.values().forEach(t -> snapshot.addTokens(StateCodec.token(t)));
     data.wantedVoters.forEach(v -> snapshot.addWantedVoters(ProtoValues.node(v)));
@@ -176,8 +172,7 @@ public final class SnapshotCodec {
       data.leases.put(StateCodec.lease(proto));
     }
     for (var proto : snapshot.getPoliciesList()) {
-      Policy policy = PolicyCodec.decode(proto);
-      data.policies.put(policy.id(), policy);
+      data.policies = data.policies.with(EncodedPolicy.read(proto));
     }
     data.policyRevision = snapshot.getPolicyRevision();
     for (var proto : snapshot.getTokensList()) {

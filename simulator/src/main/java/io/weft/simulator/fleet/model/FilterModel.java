@@ -18,6 +18,8 @@ import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.testing.ModelKernel;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,7 @@ public final class FilterModel {
   private final ModelKernel kernel;
   private @Nullable HostFilter filter;
   private DesiredPolicy applied = DesiredPolicy.NONE;
+  private final Map<Integer, List<FilterPolicy>> remoteChecks = new TreeMap<>();
   private long highestRevision;
   private boolean stale;
 
@@ -53,11 +56,16 @@ public final class FilterModel {
       filter = new HostFilter(kernel, SUPPORT);
     }
     stale = filter.refuses(desired.policy());
+    ApplyReport report = filter.apply(desired);
     if (!stale) {
+      remoteChecks.clear();
+      for (FilterNetwork network : desired.policy().networks()) {
+        remoteChecks.put(network.vni(), filter.remoteChecks(network.vni()));
+      }
       applied = desired.policy();
       highestRevision = Math.max(highestRevision, applied.revision());
     }
-    return filter.apply(desired);
+    return report;
   }
 
   /** Whether the last plan was older than the rules, and left them alone. */
@@ -78,7 +86,7 @@ public final class FilterModel {
   /** The rules of which a local endpoint's packet must match one. */
   public List<Rule> rules(int vni, String endpointId, PolicyDirection direction) {
     if (!has(SetNames.ports(vni), endpointId)) {
-      return applied.networks().stream().allMatch(n -> n.policies().isEmpty()) ? OPEN : List.of();
+      return applied.networks().stream().noneMatch(FilterNetwork::hasPolicies) ? OPEN : List.of();
     }
     if (!has(SetNames.isolated(direction), endpointId)) {
       return OPEN;
@@ -91,7 +99,12 @@ public final class FilterModel {
   public List<Rule> remoteRules(
       int vni, MacAddress remote, PolicyDirection direction, IpAddress local) {
     List<FilterPolicy> policies =
-        policies(vni, direction, group -> has(SetNames.remotes(vni, group), remote.octets()));
+        remoteChecks.getOrDefault(vni, List.of()).stream()
+            .filter(
+                p ->
+                    p.direction() == direction
+                        && has(SetNames.remotes(vni, p.group()), remote.octets()))
+            .toList();
     String unconfirmed = SetNames.family(SetNames.peers(vni, FilterNetwork.UNCONFIRMED), false);
     return policies.isEmpty() || !has(unconfirmed, local.toBytes()) ? OPEN : rulesOf(vni, policies);
   }

@@ -1,0 +1,52 @@
+package io.weft.overlay.policy;
+
+import io.weft.overlay.registry.LabelSelector;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.StoredPolicy;
+import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.desired.FilterPolicy;
+import io.weft.vxlan.desired.IpBlock;
+import io.weft.vxlan.desired.PolicyDirection;
+import io.weft.vxlan.desired.PolicyGroup;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Compiles the policies of one selector for the data plane. */
+record CompiledGroup(
+    String id,
+    boolean selectsAll,
+    PersistentMap<String, StoredPolicy> policies,
+    List<PublishedAccess.Target> published)
+    implements PolicyGroup {
+  @Override
+  public List<FilterPolicy> compile() {
+    List<FilterPolicy> compiled = new ArrayList<>();
+    policies.forEach(
+        (name, stored) ->
+            stored
+                .policy()
+                .directions()
+                .forEach(
+                    (direction, rules) ->
+                        compiled.add(
+                            new FilterPolicy(name, id, direction, rules(direction, rules)))));
+    return compiled;
+  }
+
+  private List<FilterPolicy.Rule> rules(PolicyDirection direction, List<Policy.Rule> rules) {
+    return Stream.concat(
+            rules.stream().map(CompiledGroup::rule),
+            PublishedAccess.gatewayRules(
+                rules, direction == PolicyDirection.INGRESS ? published : List.of()))
+        .toList();
+  }
+
+  private static FilterPolicy.Rule rule(Policy.Rule rule) {
+    return new FilterPolicy.Rule(
+        rule.selectors().map(LabelSelector::id).toList(),
+        rule.peers().isEmpty() ? IpBlock.ANY : rule.blocks().toList(),
+        rule.ports(),
+        rule.namedPorts());
+  }
+}

@@ -1,0 +1,58 @@
+package io.weft.overlay.policy;
+
+import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.desired.FilterPolicy;
+import io.weft.vxlan.desired.PolicyGroup;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Compiles the policies that select this host's endpoints in one network. */
+final class PortPolicies {
+  private final Map<String, Integer> members = new TreeMap<>();
+  private final Map<String, List<FilterPolicy>> compiled = new TreeMap<>();
+  private PersistentMap<String, FilterNetwork.Port> ports = PersistentMap.empty();
+  private PersistentMap<String, PolicyGroup> catalog = PersistentMap.empty();
+  private List<FilterPolicy> policies = List.of();
+
+  List<FilterPolicy> update(
+      PersistentMap<String, FilterNetwork.Port> nextPorts,
+      PersistentMap<String, PolicyGroup> nextCatalog) {
+    Set<String> changed = new TreeSet<>();
+    nextPorts.diff(
+        ports,
+        (_, before, now) -> {
+          count(now, 1, changed);
+          count(before, -1, changed);
+        });
+    nextCatalog.diff(catalog, (id, _, _) -> changed.add(id));
+    ports = nextPorts;
+    catalog = nextCatalog;
+    changed.removeIf(id -> !members.containsKey(id) && !compiled.containsKey(id));
+    for (String id : changed) {
+      PolicyGroup group = members.containsKey(id) ? catalog.get(id) : null;
+      compiled.compute(id, (_, _) -> group == null ? null : group.compile());
+    }
+    if (!changed.isEmpty()) {
+      policies =
+          compiled.values().stream()
+              .flatMap(List::stream)
+              .sorted(Comparator.comparing(FilterPolicy::name))
+              .toList();
+    }
+    return policies;
+  }
+
+  private void count(FilterNetwork.@Nullable Port port, int delta, Set<String> changed) {
+    for (String group : port == null ? List.<String>of() : port.identity().groups()) {
+      if (members.merge(group, delta, Integer::sum) == delta || members.remove(group, 0)) {
+        changed.add(group);
+      }
+    }
+  }
+}

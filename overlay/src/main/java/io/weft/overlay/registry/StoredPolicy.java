@@ -1,0 +1,11 @@
+package io.weft.overlay.registry;
+
+import com.google.protobuf.ByteString;
+
+/** A policy in its compact form. A host holds every policy, but needs the rules of few. */
+public interface StoredPolicy {
+  /** Decodes it on each call. */
+  Policy policy();
+
+  ByteString bytes();
+}
