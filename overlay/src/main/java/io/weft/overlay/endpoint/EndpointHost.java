@@ -66,8 +66,6 @@ public interface EndpointHost {
   /** Removes the record from gossip and invalidates the plan. */
   void withdraw(EndpointRecord record);
 
-  /** The version of the last plan. */
-  long planVersion();
 
   /** Starts creating a veth pair. */
   void wire(WireOrder order);

@@ -101,7 +101,6 @@ final class GatewayLifecycle {
     } else {
       plans.begin(
           after,
-          host.planVersion() + 1,
           Reply.of(
               reply::done,
               refusal -> {

@@ -191,10 +191,8 @@ final class Lifecycle {
       reply.done(joined);
       return;
     }
-    // The plan is made at the end of this step; its version is at most one above the present one.
     plans.begin(
         joined,
-        host.planVersion() + 1,
         Reply.of(
             reply::done,
             failure -> {

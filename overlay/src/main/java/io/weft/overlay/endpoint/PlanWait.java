@@ -14,6 +14,8 @@ final class PlanWait {
   /** How long the data plane may take to apply the plan with a new endpoint. */
   static final long APPLY_MILLIS = 20_000;
 
+  private static final long UNPLANNED = Long.MAX_VALUE;
+
   private record Waiting(
       LocalEndpoint endpoint, long planVersion, long deadlineNanos, Reply<LocalEndpoint> reply) {
     Waiting inPlan(long version) {
@@ -33,18 +35,14 @@ final class PlanWait {
     this.host = host;
   }
 
-  /**
-   * Answers when the plan is applied.
-   *
-   * @param planVersion the first that may hold the endpoint
-   */
-  void begin(LocalEndpoint endpoint, long planVersion, Reply<LocalEndpoint> reply) {
-    waiting.add(new Waiting(endpoint, planVersion, host.inMillis(APPLY_MILLIS), reply));
+  /** Replies once the plan that this step makes is applied. */
+  void begin(LocalEndpoint endpoint, Reply<LocalEndpoint> reply) {
+    waiting.add(new Waiting(endpoint, UNPLANNED, host.inMillis(APPLY_MILLIS), reply));
   }
 
   /** The plan of this step was made, as this version; it may be the same as the one before. */
   void planned(long version) {
-    waiting.replaceAll(w -> w.planVersion() <= version ? w : w.inPlan(version));
+    waiting.replaceAll(w -> w.planVersion() == UNPLANNED ? w.inPlan(version) : w);
     if (appliedVersion >= version) {
       applied(appliedVersion, appliedFailures);
     }

@@ -195,11 +195,6 @@ final class LocalControlPlane implements ControlPlane, EndpointHost {
   }
 
   @Override
-  public long planVersion() {
-    return 0;
-  }
-
-  @Override
   public void unwire(String endpointId) {
     unwiring.add(endpointId);
   }

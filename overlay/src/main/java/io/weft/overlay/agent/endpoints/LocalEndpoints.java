@@ -191,11 +191,6 @@ public final class LocalEndpoints implements Controller, EndpointHost {
   }
 
   @Override
-  public long planVersion() {
-    return context.planVersion();
-  }
-
-  @Override
   public void wire(WireOrder order) {
     context.out().wire(order);
   }
