@@ -1,5 +1,7 @@
 package io.weft.node.dns;
 
+import java.time.Duration;
+import io.weft.vxlan.driver.DataPlane;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.dns.Attachment;
@@ -26,8 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class DnsService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DnsService.class);
 
-  /** How often to retry failures and to release namespaces whose path is gone. */
-  private static final int RECHECK_SECONDS = 1;
+  private static final Duration POLL = Duration.ofSeconds(1);
 
   private final NetworkNamespace host = NetworkNamespace.current();
   private final Path resolvConf;
@@ -39,14 +40,16 @@ public final class DnsService implements AutoCloseable {
   private final AtomicBoolean queued = new AtomicBoolean();
   private final AtomicBoolean prepared = new AtomicBoolean();
   private final DnsStats stats = new DnsStats();
-  private final Scopes scopes = new Scopes();
+  private final Scopes scopes;
+  private final PathWatch paths = new PathWatch(gone -> check(set -> set.recheck(gone)));
   private volatile List<String> failures = List.of();
   private volatile DnsState state = DnsState.UNUSED;
 
   // Guarded by this.
   private @Nullable DnsLoop loop;
   private @Nullable ResolverSet resolvers;
-  private @Nullable Future<?> recheck;
+  private @Nullable Future<?> poll;
+  private @Nullable Future<?> resync;
   private boolean closed;
 
   /**
@@ -62,6 +65,7 @@ public final class DnsService implements AutoCloseable {
   private DnsService(Path resolvConf, Runnable awaitUpdates, boolean standby) {
     this.standby = standby;
     this.resolvConf = resolvConf;
+scopes = new Scopes(resolvConf);
     this.awaitUpdates = awaitUpdates;
   }
 
@@ -115,7 +119,12 @@ public final class DnsService implements AutoCloseable {
     awaitUpdates.run();
     synchronized (this) {
       reconcile();
-      return resolvers != null && resolvers.serves(netns);
+      if (resolvers == null || closed) {
+        return false;
+      }
+      boolean serving = resolvers.serves(netns);
+      afterChange(resolvers);
+      return serving;
     }
   }
 
@@ -158,11 +167,11 @@ public final class DnsService implements AutoCloseable {
     }
   }
 
-  private synchronized void recheck() {
+  private synchronized void check(Consumer<ResolverSet> task) {
     try {
-      if (resolvers != null) {
-        resolvers.recheck();
-        failures = resolvers.failures();
+      if (resolvers != null && !closed) {
+        task.accept(resolvers);
+        afterChange(resolvers);
       }
     } catch (RuntimeException e) {
       LOG.warn("event=dns-update-failed", e);
@@ -175,21 +184,35 @@ public final class DnsService implements AutoCloseable {
     if (closed || (unused && resolvers == null)) {
       return;
     }
-    if (!unused && recheck == null) {
-      recheck =
-          worker.scheduleWithFixedDelay(
-              this::recheck, RECHECK_SECONDS, RECHECK_SECONDS, TimeUnit.SECONDS);
-    } else if (unused && recheck != null) {
-      recheck.cancel(false);
-      recheck = null;
-    }
     if (resolvers == null) {
       // Closing is slow, so it runs outside the lock that serveNow needs.
       resolvers =
-          new ResolverSet(loop(), stats, scopes, resolvConf, resolver -> submit(resolver::close));
+          new ResolverSet(loop(), stats, scopes, paths::add, resolver -> submit(resolver::close));
     }
     resolvers.reconcile(current);
-    failures = resolvers.failures();
+    afterChange(resolvers);
+  }
+
+  private void afterChange(ResolverSet set) {
+    failures = set.failures();
+    poll = repeat(poll, set.needsPolling(), POLL, ResolverSet::poll);
+    resync = repeat(resync, !state.clients().isEmpty(), DataPlane.RESYNC, all -> all.recheck(_ -> true));
+  }
+
+  /** Starts, keeps or cancels a periodic check. */
+  private @Nullable Future<?> repeat(@Nullable Future<?> timer, boolean wanted, Duration period, Consumer<ResolverSet> task) {
+    if (wanted && timer == null) {
+      long millis = period.toMillis();
+      return worker.scheduleWithFixedDelay(() -> check(task), millis, millis, TimeUnit.MILLISECONDS);
+    }
+    if (!wanted && timer != null) {
+      timer.cancel(false);
+    }
+    return wanted ? timer : null;
+  }
+
+  synchronized boolean isPolling() {
+    return poll != null;
   }
 
   private synchronized DnsLoop loop() {
@@ -215,6 +238,7 @@ public final class DnsService implements AutoCloseable {
         resolvers.reconcile(DnsState.UNUSED);
       }
     }
+    paths.close();
     worker.close();
     synchronized (this) {
       if (loop != null) {

@@ -1,5 +1,6 @@
 package io.weft.node.dns;
 
+import java.util.function.Predicate;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.dns.DnsState.Client;
 import io.weft.vxlan.collect.PersistentMap;
@@ -30,12 +31,12 @@ import org.slf4j.LoggerFactory;
 final class ResolverSet {
   private static final Logger LOG = LoggerFactory.getLogger(ResolverSet.class);
 
-  /** Paths checked per {@link #recheck}: nothing announces that one is gone. */
+  /** Unwatched paths checked per {@link #poll}. */
   private static final int RECHECK_BATCH = 128;
 
   private final DnsLoop loop;
   private final DnsStats stats;
-  private final Path resolvConf;
+  private final Predicate<String> watch;
   private final Consumer<Resolver> retire;
   private final Map<Inode, Running> running = new HashMap<>();
   private final long nsfsDevice = Inode.of("/proc/self/ns/net").orElseThrow().device();
@@ -43,8 +44,10 @@ final class ResolverSet {
   private final Map<Inode, Map<String, Client>> wanted = new HashMap<>();
   private final Map<Inode, String> failures = new HashMap<>();
 
-  /** Each client's namespace, least recently checked first. */
-  private final Map<String, Inode> located = new LinkedHashMap<>();
+  private final Map<String, Inode> located = new HashMap<>();
+
+  /** DNS clients whose path cannot be watched, least recently checked first. */
+  private final Set<String> unwatched = new LinkedHashSet<>();
 
   /** Clients whose path is not a namespace, or not yet. */
   private final Set<String> unlocated = new HashSet<>();
@@ -66,13 +69,13 @@ final class ResolverSet {
     }
   }
 
-  /** Passes obsolete resolvers to {@code retire}, which must close them. */
+  /** Passes obsolete resolvers to {@code retire}, which must close them. See {@link PathWatch#add} for {@code watch}. */
   ResolverSet(
-      DnsLoop loop, DnsStats stats, Scopes scopes, Path resolvConf, Consumer<Resolver> retire) {
+      DnsLoop loop, DnsStats stats, Scopes scopes, Predicate<String> watch, Consumer<Resolver> retire) {
     this.loop = loop;
     this.stats = stats;
     this.scopes = scopes;
-    this.resolvConf = resolvConf;
+    this.watch = watch;
     this.retire = retire;
   }
 
@@ -84,19 +87,24 @@ final class ResolverSet {
     check(changed);
   }
 
-  /** Retries failures, and releases namespaces whose path is gone. */
-  void recheck() {
+  /** Starts or releases the resolvers of these paths. */
+  void recheck(Predicate<String> paths) {
+    check(clientsById.entrySet().stream().filter(e -> paths.test(e.getValue().netns())).map(Map.Entry::getKey).toList());
+  }
+
+  boolean needsPolling() {
+    return !unlocated.isEmpty() || !unwatched.isEmpty() || !failures.isEmpty();
+  }
+
+  /** Retries failures, and checks the paths that cause no notification. */
+  void poll() {
     List<String> ids = new ArrayList<>(unlocated);
-    located.keySet().stream().limit(RECHECK_BATCH).forEach(ids::add);
+    unwatched.stream().limit(RECHECK_BATCH).forEach(ids::add);
     check(ids);
     List.copyOf(failures.keySet()).forEach(this::update);
   }
 
   private void check(List<String> ids) {
-    if (ids.isEmpty()) {
-      return;
-    }
-    scopes.forwardTo(ResolvConf.nameservers(resolvConf));
     Set<Inode> changed = new LinkedHashSet<>();
     ids.forEach(id -> locate(id, changed));
     changed.forEach(this::update);
@@ -111,6 +119,7 @@ final class ResolverSet {
             : Inode.of(client.netns()).filter(inode -> inode.device() == nsfsDevice).orElse(null);
     Inode before = located.remove(id);
     unlocated.remove(id);
+    unwatched.remove(id);
     if (before != null && !before.equals(now)) {
       clientsIn(before).remove(id);
       changed.add(before);
@@ -123,6 +132,9 @@ final class ResolverSet {
       return;
     }
     located.put(id, now);
+    if (client.dns() && !watch.test(client.netns())) {
+      unwatched.add(id);
+    }
     if (!client.equals(clientsIn(now).put(id, client))) {
       changed.add(now);
     }
@@ -151,16 +163,12 @@ final class ResolverSet {
 
   /** Checks this path now, and returns whether a resolver runs in its namespace. */
   boolean serves(String netns) {
-    scopes.forwardTo(ResolvConf.nameservers(resolvConf));
+    scopes.expireServers();
     Inode inode = Inode.of(netns).orElse(null);
     if (inode != null && failures.containsKey(inode)) {
       update(inode);
     } else if (!running.containsKey(inode)) {
-      check(
-          clientsById.entrySet().stream()
-              .filter(e -> e.getValue().netns().equals(netns))
-              .map(Map.Entry::getKey)
-              .toList());
+      recheck(netns::equals);
     }
     return running.containsKey(inode);
   }

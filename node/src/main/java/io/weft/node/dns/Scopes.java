@@ -1,5 +1,7 @@
 package io.weft.node.dns;
 
+import java.util.concurrent.TimeUnit;
+import java.nio.file.Path;
 import io.weft.node.dns.DnsState.Client;
 import io.weft.node.dns.Responder.EngineNames;
 import io.weft.node.dns.Responder.Scope;
@@ -23,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class Scopes {
+  private static final long SERVERS_TTL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Path resolvConf;
+  private volatile long serversExpireNanos = System.nanoTime();
   private volatile Zone zone = Zone.EMPTY;
   private volatile List<InetSocketAddress> hostServers = List.of();
   private volatile Map<String, List<Attachment>> sandboxes = Map.of();
@@ -32,6 +38,10 @@ final class Scopes {
 
   // Guarded by this.
   private @Nullable List<SharedName> shared;
+
+  Scopes(Path resolvConf) {
+this.resolvConf = resolvConf;
+}
 
   synchronized void update(DnsState state) {
     zone = zone.rebuild(state.networks(), state.endpoints()).with(state.preferences());
@@ -43,10 +53,20 @@ final class Scopes {
     changed();
   }
 
-  synchronized void forwardTo(List<InetSocketAddress> servers) {
-    if (!servers.equals(hostServers)) {
-      hostServers = servers;
-      changed();
+  void expireServers() {
+    serversExpireNanos = System.nanoTime();
+  }
+
+  /** Queries drive this, as in libc, so an idle host reads nothing. */
+  private void refreshServers() {
+    long now = System.nanoTime();
+    if (now - serversExpireNanos >= 0) {
+      serversExpireNanos = now + SERVERS_TTL_NANOS;
+      List<InetSocketAddress> servers = ResolvConf.nameservers(resolvConf);
+      if (!servers.equals(hostServers)) {
+        hostServers = servers;
+        cache = new HashMap<>();
+      }
     }
   }
 
@@ -60,6 +80,7 @@ final class Scopes {
     return new Supplier<>() {
       @Override
       public Scope get() {
+        refreshServers();
         return cache.computeIfAbsent(this, _ -> derive(clients));
       }
     };

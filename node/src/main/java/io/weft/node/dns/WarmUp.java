@@ -37,9 +37,9 @@ final class WarmUp {
   private WarmUp() {}
 
   static void run(DnsLoop loop, Path resolvConf) {
-    Scopes scopes = new Scopes();
+    Scopes scopes = new Scopes(resolvConf);
     ResolverSet resolvers =
-        new ResolverSet(loop, new DnsStats(), scopes, resolvConf, Resolver::close);
+        new ResolverSet(loop, new DnsStats(), scopes, _ -> false, Resolver::close);
     try (NetworkNamespace scratch = NetworkNamespace.createPrivate();
         Kernel kernel = LinuxKernel.open(scratch);
         DatagramSocket client = scratch.call(DatagramSocket::new)) {
@@ -48,7 +48,7 @@ final class WarmUp {
       scopes.describe(
           Map.of(netns, List.of(new Attachment("b", ADDRESS, Map.of(), Map.of(), false))));
       resolvers.reconcile(state(netns));
-      resolvers.recheck(); // An update takes a different path from a start.
+      resolvers.poll(); // An update takes a different path from a start.
       byte[] query = HexFormat.of().parseHex(QUERY);
       DatagramPacket packet = new DatagramPacket(query, query.length);
       client.setSoTimeout(TIMEOUT_MILLIS);

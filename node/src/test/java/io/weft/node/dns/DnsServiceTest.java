@@ -4,6 +4,7 @@ import static io.weft.node.dns.DnsRig.exchange;
 import static io.weft.node.dns.DnsRig.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.weft.linux.ip.MacAddress;
 import io.weft.linux.nftables.TableChange;
 import io.weft.node.dns.DnsRig.Sandbox;
@@ -201,6 +202,49 @@ final class DnsServiceTest {
     assertThat(stranger.dig("db")).contains("connection refused");
     rig.attach(stranger, "vault", true);
     assertThat(stranger.dig("db.blue.weft")).contains("NXDOMAIN");
+  }
+
+  @Test
+  void releasesAMountedNamespaceWithoutPolling() throws Exception {
+    assertThat(rig.service.isPolling()).as("a symbolic link").isTrue();
+    rig.clients.clear();
+    rig.publish(client);
+    Files.delete(client.path());
+    Files.createFile(client.path());
+    assumeTrue(sh(client, "mount --bind /proc/self/ns/net " + client.path()), "cannot mount");
+    try {
+      assertThat(rig.attach(client, "blue", true)).isTrue();
+      assertThat(rig.service.isPolling()).isFalse();
+    } finally {
+      assertThat(sh(client, "umount -l " + client.path())).isTrue();
+    }
+    Files.delete(client.path());
+    client.namespace().close();
+    until(() -> new PortWiring(rig.kernel).attached().isEmpty());
+  }
+
+  @Test
+  void queriesPickUpAChangedResolvConf() throws Exception {
+    assertThat(client.dig("+short www.test")).isEmpty();
+    rig.keep(new UpstreamServer(rig.host, "127.0.0.2", 53));
+    Files.writeString(rig.resolvConf, "nameserver 127.0.0.2");
+    until(() -> client.dig("+short www.test").equals(UpstreamServer.ADDRESS));
+  }
+
+  @Test
+  void noOtherProgramCanChangeTheRedirect() throws Exception {
+    Sandbox container = rig.sandbox();
+    rig.clients.add(new DnsState.Client(container.path().toString(), "blue", MacAddress.ZERO, true, true));
+    assertThat(rig.publish(container)).isTrue();
+    assertThat(sh(container, """
+        nft flush ruleset && table=$(nft list tables | grep weft-dns) &&
+        ! nft delete $table && ! nft flush $table && ! nft add $table '{ flags dormant; }'
+        """)).isTrue();
+    assertThat(container.dig("+short db.blue.weft")).isEqualTo("10.1.0.1");
+  }
+
+  private static boolean sh(Sandbox sandbox, String script) {
+    return sandbox.namespace().call(() -> new ProcessBuilder("sh", "-c", script).start().waitFor() == 0);
   }
 
   @Test
