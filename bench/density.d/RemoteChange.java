@@ -163,7 +163,6 @@ final class RemoteChange implements AutoCloseable {
   public void close() {
     // An empty policy ends the process that holds the tables.
     namespace.run(() -> enforcer.apply(DesiredState.empty(vtep(0)), Scope.DRIFT));
-    enforcer.close();
     kernel.close();
   }
 

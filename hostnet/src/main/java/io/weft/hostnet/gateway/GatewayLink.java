@@ -2,6 +2,7 @@ package io.weft.hostnet.gateway;
 
 import static java.util.stream.Collectors.toSet;
 
+import java.nio.ByteBuffer;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.attach.WiringException;
@@ -53,15 +54,25 @@ final class GatewayLink {
       for (IpPrefix range : ipv6 ? List.of(RANGE_V4, RANGE_V6) : List.of(RANGE_V4)) {
         IpPrefix gateway = address(range, 2 * slot);
         IpPrefix anywhere = IpPrefix.parse(range.isIpv6() ? "::/0" : "0.0.0.0/0");
-        host.change(new KernelChange.PutAddress(name, gateway));
         inside.change(new KernelChange.PutAddress(INNER_NAME, address(range, 2 * slot + 1)));
         inside.change(
             new KernelChange.PutRoute(new Route(anywhere, gateway.address(), INNER_NAME)));
       }
-      if (ipv6) {
-        host.change(new KernelChange.PutAddress(name, LINK_LOCAL));
+      for (IpPrefix own : hostAddresses(address(RANGE_V4, 2 * slot), ipv6)) {
+        host.change(new KernelChange.PutAddress(name, own));
       }
     }
+  }
+
+  /** The host's addresses on the link that has this IPv4 address at either end, if it is valid. */
+  static List<IpPrefix> hostAddresses(IpPrefix end, boolean ipv6) {
+    if (end.isIpv6() || !RANGE_V4.contains(end.ip())) {
+      return List.of();
+    }
+    int offset = ByteBuffer.wrap(end.address().getAddress()).getInt() & (2 * SLOTS - 2);
+    return ipv6
+        ? List.of(address(RANGE_V4, offset), address(RANGE_V6, offset), LINK_LOCAL)
+        : List.of(address(RANGE_V4, offset));
   }
 
   private static void check(NetworkNamespace target, Path netns, boolean ipv6) {

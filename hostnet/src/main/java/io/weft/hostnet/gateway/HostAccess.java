@@ -43,6 +43,7 @@ public final class HostAccess implements Manager {
   private @Nullable List<GatewayRules> gateways;
 
   private List<GatewayRules> guarded = List.of();
+  private boolean inForce;
 
   /** Nothing is in use or left over, so reconciling is free. */
   private boolean idle;
@@ -71,6 +72,11 @@ public final class HostAccess implements Manager {
   /** The gateways whose rules are in force. Only their bridges may be opened to the host. */
   List<GatewayRules> guarded() {
     return guarded;
+  }
+
+  /** Whether its table guards the host's gateway links and exposed interfaces. */
+  boolean inForce() {
+    return inForce;
   }
 
   HostLinks links() {
@@ -126,6 +132,7 @@ public final class HostAccess implements Manager {
       return ApplyReport.UNCHANGED;
     }
     guarded = List.of();
+    inForce = false;
     HostLinks links = readWithoutOrphans();
     GatewayBridges.removeStale(host, routed, links);
     boolean forwards = !links.gateways().isEmpty() || !routed.isEmpty();
@@ -146,6 +153,7 @@ public final class HostAccess implements Manager {
       repaired.add("the table " + TABLE + " was changed or removed");
     }
     guarded = routed;
+    inForce = true;
     owned.forEach(sysctl -> host.ensure(sysctl, 1));
     List<String> own = new ArrayList<>();
     links.gateways().forEach(link -> own.add(link.name()));

@@ -1,5 +1,6 @@
 package io.weft.hostnet.managers;
 
+import io.weft.hostnet.gateway.HostInterfaces;
 import io.weft.hostnet.gateway.BridgeSysctls;
 import io.weft.hostnet.gateway.ForwardingState;
 import io.weft.hostnet.gateway.GatewayBridges;
@@ -50,6 +51,7 @@ public final class ManagerChain {
     all.add(driver);
     // A bridge opens to the host only once the access rules guard it.
     all.add(access);
+    all.add(new HostInterfaces(kernel, access));
     all.add(new BridgeSysctls(kernel, access));
     all.add(new GatewayBridges(kernel, access));
     all.add(published);

@@ -1,5 +1,10 @@
 package io.weft.hostnet.policy;
 
+import java.util.Set;
+import java.util.HashSet;
+import java.util.Collection;
+import io.weft.linux.nftables.NamedSet;
+import io.weft.linux.nftables.Field;
 import io.weft.linux.netlink.Attributes;
 import io.weft.linux.netlink.MessageWriter;
 import io.weft.linux.netlink.Netlink;
@@ -28,45 +33,44 @@ import org.jspecify.annotations.Nullable;
  * so it is found as the port of {@link #BRIDGE} that leads into the same namespace as the
  * endpoint's. Until then any egress policy blocks the port.
  */
-final class DockerGateways implements AutoCloseable {
+final class DockerGateways {
   static final String BRIDGE = "docker_gwbridge";
 
-  private static final int RTMGRP_LINK = 1;
-  private static final int RTM_DELLINK = 17;
-  private static final int RTM_GETLINK = 18;
-  private static final int IFINFO_BYTES = 16;
-  private static final int IFLA_IFNAME = 3;
-  private static final int IFLA_LINK = 5;
-  private static final int IFLA_MASTER = 10;
-  private static final int IFLA_LINK_NETNSID = 37;
-
-  /** {@code namespace} is where its peer was first seen; the container may move the peer on. */
-  private record Link(String name, int master, int peer, int namespace) {}
+  /** No rule reads it. It keeps {@link #gatewayOf} for the next agent, as a peer may have moved. */
+  static final NamedSet OWNERS = NamedSet.of("docker-owners", Field.IIFNAME, Field.OIFNAME);
 
   private final Kernel host;
   private final DockerSources sources;
-  private final Map<Integer, Link> links = new TreeMap<>();
-  private @Nullable NetlinkNews notifications;
-  private boolean stale = true;
+
+  /** Gateway ports by Weft port, for as long as both exist. */
+  private final Map<String, String> gatewayOf = new TreeMap<>();
+
+  private Map<String, LinkState> links = Map.of();
   private volatile Map<String, String> ports = Map.of();
   private volatile List<String> unpinned = List.of();
   private DesiredPolicy planned = DesiredPolicy.NONE;
   private List<SetElement> elements = List.of();
 
-  DockerGateways(Kernel host, DockerSources sources) {
-    this.sources = sources;
+  DockerGateways(Kernel host, Collection<SetElement> inherited) {
     this.host = host;
+    sources = new DockerSources(host, inherited);
+    for (SetElement element : inherited) {
+      if (element.set().equals(OWNERS.name())) {
+        String[] devices = element.key().split("\0+", -1);
+        gatewayOf.put(devices[0], devices[1]);
+      }
+    }
   }
 
   List<SetElement> elements(DesiredPolicy desired, Layout layout) {
-    LinkState bridge = layout.stateful() ? host.link(BRIDGE).orElse(null) : null;
-    if (bridge == null) {
-      close();
+    Map<String, LinkState> before = links;
+    links = layout.stateful() ? host.snapshot().links() : Map.of();
+    if (!links.containsKey(BRIDGE)) {
       unpinned = List.of();
       return List.of();
     }
-    if (refresh() || !unpinned.isEmpty() || !localPart(desired).equals(localPart(planned))) {
-      elements = classify(desired, bridge.index());
+    if (!links.equals(before) || !sources.arePinned(ports.keySet()) || !localPart(desired).equals(localPart(planned))) {
+      elements = classify(desired);
     }
     planned = desired;
     return elements;
@@ -96,64 +100,40 @@ final class DockerGateways implements AutoCloseable {
         .toList();
   }
 
-  private boolean refresh() {
-    if (notifications == null) {
-      notifications = new NetlinkNews(Netlink.PROTOCOL_ROUTE, RTMGRP_LINK);
-      stale = true;
-    }
-    List<NetlinkMessage> messages = notifications.take(() -> stale = true);
-    if (stale) {
-      try (NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_ROUTE)) {
-        messages = socket.dump(new MessageWriter(RTM_GETLINK, Netlink.DUMP).zeros(IFINFO_BYTES));
+  /** Updates {@link #gatewayOf}, and returns the index of each gateway port's peer. */
+  private Map<String, Integer> discover() {
+    Map<String, Integer> peers = new TreeMap<>();
+    Map<Integer, String> byNamespace = new HashMap<>();
+    Map<String, Integer> namespaces = new TreeMap<>();
+    for (LinkState link : links.values()) {
+      LinkState.Peer peer = link.peer();
+      if (peer != null && BRIDGE.equals(link.master())) {
+        byNamespace.put(peer.namespace(), link.name());
+        peers.put(link.name(), peer.index());
+      } else if (peer != null && DeviceNames.isPort(link.name())) {
+        namespaces.put(link.name(), peer.namespace());
       }
-      links
-          .keySet()
-          .retainAll(messages.stream().map(DockerGateways::index).collect(Collectors.toSet()));
-      stale = false;
     }
-    // Messages of the family AF_BRIDGE describe ports, not links.
-    messages.stream().filter(message -> message.payload().get(0) == 0).forEach(this::update);
-    return !messages.isEmpty();
+    gatewayOf.keySet().retainAll(namespaces.keySet());
+    gatewayOf.values().retainAll(peers.keySet());
+    namespaces.forEach((port, id) -> gatewayOf.computeIfAbsent(port, _ -> byNamespace.get(id)));
+    // A second port into one namespace has no owner, and must stay blocked.
+    Set<String> known = new HashSet<>(gatewayOf.values());
+    namespaces.values().forEach(byNamespace::remove);
+    known.addAll(byNamespace.values());
+    peers.keySet().retainAll(known);
+    return peers;
   }
 
-  private void update(NetlinkMessage message) {
-    Link before = links.remove(index(message));
-    Attributes link = message.attributes(IFINFO_BYTES);
-    int namespace = before != null ? before.namespace() : link.u32(IFLA_LINK_NETNSID, -1);
-    if (message.type() != RTM_DELLINK && namespace >= 0) {
-      links.put(
-          index(message),
-          new Link(
-              link.string(IFLA_IFNAME, ""),
-              link.u32(IFLA_MASTER, 0),
-              link.u32(IFLA_LINK, 0),
-              namespace));
-    }
-  }
-
-  private static int index(NetlinkMessage message) {
-    return message.payload().getInt(Integer.BYTES);
-  }
-
-  private List<SetElement> classify(DesiredPolicy desired, int bridge) {
+  private List<SetElement> classify(DesiredPolicy desired) {
+    Map<String, Integer> peers = discover();
     Map<String, String> owners = new HashMap<>();
-    Map<Integer, String> gateways = new TreeMap<>();
-    Map<String, Integer> peers = new HashMap<>();
-    Map<String, Integer> unplanned = new HashMap<>();
-    for (Link link : links.values()) {
-      if (link.master() == bridge) {
-        gateways.put(link.namespace(), link.name());
-        peers.put(link.name(), link.peer());
-      } else if (DeviceNames.isPort(link.name())) {
-        unplanned.put(link.name(), link.namespace());
-      }
-    }
+    Map<String, String> unplanned = new HashMap<>(gatewayOf);
     List<String> failures = new ArrayList<>();
     List<SetElement> found = new ArrayList<>();
     for (FilterNetwork network : desired.networks()) {
       for (FilterNetwork.Port port : network.ports().values()) {
-        Integer namespace = unplanned.remove(port.port().deviceName());
-        String gateway = namespace == null ? null : gateways.get(namespace);
+        String gateway = unplanned.remove(port.port().deviceName());
         if (gateway != null) {
           Elements.isolate(
               network, port, PolicyDirection.EGRESS, SetElement.device(gateway), found::add);
@@ -167,21 +147,14 @@ final class DockerGateways implements AutoCloseable {
         }
       }
     }
-    unplanned.values().forEach(gateways::remove);
-    gateways
-        .values()
-        .forEach(device -> found.add(SetElement.of(SetNames.GATEWAYS, SetElement.device(device))));
+    gatewayOf.forEach((port, gateway) -> found.add(SetElement.of(OWNERS.name(), SetElement.device(port), SetElement.device(gateway))));
     found.addAll(sources.retain(peers.keySet()));
+    unplanned.values().forEach(peers::remove);
+    for (String device : peers.keySet()) {
+      found.add(SetElement.of(SetNames.GATEWAYS, SetElement.device(device)));
+    }
     ports = owners;
     unpinned = failures;
     return found;
-  }
-
-  @Override
-  public void close() {
-    if (notifications != null) {
-      notifications.close();
-      notifications = null;
-    }
   }
 }

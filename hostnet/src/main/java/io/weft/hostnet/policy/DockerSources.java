@@ -48,6 +48,7 @@ final class DockerSources {
 
   static void check(Ruleset rules, String base) {
     String chain = "source-docker";
+    rules.declare(DockerGateways.OWNERS);
     rules.rule(base).in(PINNED).jump(chain);
     Consumer<RuleWriter> drop = rule -> rule.count(rules.counter(DropCounters.SPOOFED)).drop();
     drop.accept(rules.rule(chain).notIn(MACS));
@@ -109,6 +110,10 @@ final class DockerSources {
               ip.getAddress()));
     }
     return pins;
+  }
+
+  boolean arePinned(Set<String> devices) {
+    return byDevice.keySet().containsAll(devices);
   }
 
   /** Forgets all other devices, and returns the pins of these. */

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reconciles the host's tables with the desired policy, at a cost that follows the change. */
-public final class HostFilter implements AutoCloseable {
+public final class HostFilter {
   private final Kernel host;
   private final Supplier<KernelSupport> support;
   private final PolicyTables tables;
@@ -50,7 +50,7 @@ public final class HostFilter implements AutoCloseable {
     elements = sets.elements;
     tables = new PolicyTables(host.nftables(), support.get());
     bridges = new BridgeNetfilter(host);
-    gateways = new DockerGateways(host, new DockerSources(host, found));
+    gateways = new DockerGateways(host, found);
     zones = new Zones(host, support.get());
   }
 
@@ -143,6 +143,7 @@ public final class HostFilter implements AutoCloseable {
             layout,
             elements.released(),
             () -> rejected.apply(layout, next -> tables.apply(next, contents)));
+    zones.awaitReused(desired);
     if (migration != null) {
       migration.finish(desired, settled);
     }
@@ -176,10 +177,5 @@ public final class HostFilter implements AutoCloseable {
                     new ApplyFailure(
                         port.port().deviceName(), "policy cannot be enforced: " + cause))
             .toList());
-  }
-
-  @Override
-  public void close() {
-    gateways.close();
   }
 }

@@ -20,11 +20,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces policy in the strongest way that the kernel supports. The rules stay when it is closed;
+ * Enforces policy in the strongest way that the kernel supports. The rules outlive it;
  * apply {@link DesiredState#empty} to remove them. Use it from one thread at a time, in the host's
  * network namespace.
  */
-public final class PolicyEnforcer implements AutoCloseable {
+public final class PolicyEnforcer {
   private final Kernel host;
   private final Supplier<KernelSupport> probe;
   private final @Nullable HostFilter onHost;
@@ -164,12 +164,5 @@ public final class PolicyEnforcer implements AutoCloseable {
   /** How many endpoints' rules the last {@link #apply} could not update. Thread-safe. */
   public int unenforced() {
     return unenforced;
-  }
-
-  @Override
-  public void close() {
-    if (onHost != null) {
-      onHost.close();
-    }
   }
 }

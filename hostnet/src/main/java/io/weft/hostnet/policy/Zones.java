@@ -1,5 +1,8 @@
 package io.weft.hostnet.policy;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.conntrack.ConntrackEntry;
 import io.weft.linux.ffi.LibcException;
@@ -60,6 +63,7 @@ final class Zones {
 
   private final Kernel host;
   private final TableReconciler hold;
+  private final Map<InetAddress, CompletableFuture<Void>> purging = new HashMap<>();
   private Layout applied;
 
   /** The previous agent's zones follow from the bridges that it left, in every release. */
@@ -87,7 +91,7 @@ final class Zones {
    * Runs {@code install}, which puts the layout's rules in force, and returns its result.
    *
    * @param released addresses whose connections the next owner would inherit as replies; cleared
-   *     once those are deleted
+   *     once their deletion is queued
    */
   boolean switchTo(Layout layout, Set<InetAddress> released, BooleanSupplier install) {
     List<Move> moves = moves(layout);
@@ -97,7 +101,7 @@ final class Zones {
       boolean result = install.getAsBoolean();
       moves.forEach(move -> attempt("move", () -> copy(move, true)));
       if (layout.kernel().hostSide() && !released.isEmpty()) {
-        attempt("cleanup", () -> delete(released, layout));
+        purge(Set.copyOf(released), layout);
       }
       released.clear();
       applied = layout;
@@ -180,16 +184,24 @@ final class Zones {
     }
   }
 
-  private void delete(Set<InetAddress> addresses, Layout layout) {
+  private void purge(Set<InetAddress> addresses, Layout layout) {
     Set<Integer> zones = new HashSet<>(applied.zones().values());
     zones.addAll(layout.zones().values());
-    host.conntrack()
-        .delete(
-            find(
-                entry ->
-                    zones.contains(entry.zone())
-                        && (addresses.contains(entry.source().ip())
-                            || addresses.contains(entry.destination().ip()))));
+    Predicate<ConntrackEntry> stale = entry -> zones.contains(entry.zone())
+        && (addresses.contains(entry.source().ip()) || addresses.contains(entry.destination().ip()));
+    CompletableFuture<Void> done = host.conntrack().purge(Conntrack.Filter.ALL, stale);
+    addresses.forEach(ip -> purging.put(ip, done));
+  }
+
+  /** Waits only for the purges of addresses that have an owner again (INV-POL-1). */
+  void awaitReused(DesiredPolicy desired) {
+    for (InetAddress ip : List.copyOf(purging.keySet())) {
+      CompletableFuture<Void> purge = purging.get(ip);
+      if (purge != null && (purge.isDone() || desired.networks().stream().anyMatch(n -> n.addresses().containsKey(ip)))) {
+        attempt("cleanup", purge::join);
+        purging.values().removeIf(purge::equals);
+      }
+    }
   }
 
   private List<ConntrackEntry> find(Predicate<ConntrackEntry> wanted) {
@@ -200,7 +212,7 @@ final class Zones {
   private static void attempt(String purpose, Runnable step) {
     try {
       step.run();
-    } catch (NetlinkException | LibcException e) {
+    } catch (NetlinkException | LibcException | CompletionException e) {
       LOG.warn("event=conntrack-{}-failed cause=\"{}\"", purpose, e.getMessage());
     }
   }

@@ -1,5 +1,7 @@
 package io.weft.hostnet.service;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.LinkedHashSet;
 import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.conntrack.ConntrackEntry;
 import io.weft.linux.ffi.LibcException;
@@ -46,7 +48,13 @@ final class Connections {
   private final Kernel host;
   private List<ServiceNetwork> applied = List.of();
   private List<ApplyFailure> failures = List.of();
-  private Map<IpPort, Set<IpPort>> udpBackends = Map.of();
+  private final Set<CompletableFuture<Void>> purges = new LinkedHashSet<>();
+  private boolean retrying;
+  private boolean udpChecked;
+
+  // A purge may run after later plans, and must spare what those allow.
+  private volatile Map<IpPort, Set<IpPort>> udpBackends = Map.of();
+  private volatile Set<Admission> admitted = Set.of();
 
   Connections(Kernel host) {
     this.host = host;
@@ -54,20 +62,35 @@ final class Connections {
 
   /** UDP flows that began while the tables were damaged were not translated. */
   void tablesRepaired() {
-    udpBackends = Map.of();
+    udpChecked = false;
   }
 
-  /** Returns why some entries remain. A failed dump is costly, so only a resync repeats it. */
-  List<ApplyFailure> update(List<ServiceNetwork> networks, Scope scope) {
-    if (scope == Scope.RESYNC && !failures.isEmpty()) {
-      failures = List.of();
+  /** Starts the purges. A failed one is costly, so only a resync repeats it. */
+  void update(List<ServiceNetwork> networks, Scope scope) {
+    if (scope == Scope.RESYNC && !failures().isEmpty()) {
+      retrying = true;
       applied = List.of();
-      udpBackends = Map.of();
+      udpChecked = false;
     }
     clearDenied(networks);
     clearUdp(networks);
     clearUnanswered(networks);
     applied = networks;
+  }
+
+  /** Why some stale entries remain. */
+  List<ApplyFailure> failures() {
+    for (var purge : purges.stream().filter(CompletableFuture::isDone).toList()) {
+      purges.remove(purge);
+      if (purge.isCompletedExceptionally()) {
+        String cause = purge.exceptionNow().getMessage();
+        failures = List.of(new ApplyFailure(null, "cannot delete stale connections: " + cause));
+        retrying = false;
+      }
+    }
+    if (retrying && purges.isEmpty()) {
+      failures = List.of();
+    }
     return failures;
   }
 
@@ -85,16 +108,15 @@ final class Connections {
             .forEach(own -> now.put(new IpPort(own.toInetAddress(), port.port()), backends));
       }
     }
-    if (!now.equals(udpBackends)) {
-      Map<IpPort, Set<IpPort>> withRemoved = new HashMap<>(now);
-      udpBackends.keySet().forEach(frontend -> withRemoved.putIfAbsent(frontend, Set.of()));
+    if (!now.equals(udpBackends) || (!udpChecked && !now.isEmpty())) {
+      Set<IpPort> affected = new HashSet<>(now.keySet());
+      affected.addAll(udpBackends.keySet());
+      udpBackends = now;
+      udpChecked = true;
       delete(
           new Conntrack.Filter(UDP, 0, 0, 0),
-          entry -> {
-            Set<IpPort> current = withRemoved.get(entry.destination());
-            return current != null && !current.contains(entry.translatedDestination());
-          });
-      udpBackends = now;
+          entry -> affected.contains(entry.destination())
+             && !udpBackends.getOrDefault(entry.destination(), Set.of()).contains(entry.translatedDestination()));
     }
   }
 
@@ -113,11 +135,11 @@ final class Connections {
 
   /** A NAT chain checks only a connection's first packet. */
   private void clearDenied(List<ServiceNetwork> networks) {
-    Set<Admission> now = admissions(networks);
-    if (!admissions(applied).containsAll(now)) {
+    admitted = admissions(networks);
+    if (!admissions(applied).containsAll(admitted)) {
       delete(
           new Conntrack.Filter(0, KernelIds.CONNMARK_PUBLISHED, 0, 0),
-          entry -> now.stream().anyMatch(port -> port.denies(entry)));
+          entry -> admitted.stream().anyMatch(port -> port.denies(entry)));
     }
   }
 
@@ -133,11 +155,6 @@ final class Connections {
   }
 
   private void delete(Conntrack.Filter filter, Predicate<ConntrackEntry> stale) {
-    try {
-      host.conntrack().delete(host.conntrack().dump(filter).filter(stale).toList());
-    } catch (NetlinkException | LibcException e) {
-      failures =
-          List.of(new ApplyFailure(null, "cannot delete stale connections: " + e.getMessage()));
-    }
+    purges.add(host.conntrack().purge(filter, stale));
   }
 }

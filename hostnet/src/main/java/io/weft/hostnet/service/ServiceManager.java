@@ -55,7 +55,7 @@ public final class ServiceManager implements Manager {
   public ApplyReport apply(DesiredState desired, Scope scope) {
     List<ServiceNetwork> networks = desired.services().orElse(null);
     if (networks == null || (networks.isEmpty() && idle && scope != Scope.RESYNC)) {
-      return ApplyReport.UNCHANGED;
+      return ApplyReport.UNCHANGED.and(connections.failures());
     }
     idle = false;
     Map<Integer, Integer> planned =
@@ -78,15 +78,14 @@ public final class ServiceManager implements Manager {
     if (repaired) {
       connections.tablesRepaired();
     }
-    List<ApplyFailure> failures = List.of();
     if (dirty || repaired) {
       onBridges(networks, bridges::announce);
-      failures = connections.update(networks, scope);
+      connections.update(networks, scope);
     }
     idle = networks.isEmpty();
     return ApplyReport.repaired(
             repaired ? List.of("the table weft-services was modified or deleted") : List.of())
-        .and(failures);
+        .and(connections.failures());
   }
 
   private void requireBrNetfilter(List<ServiceNetwork> networks) {

@@ -65,8 +65,8 @@ abstract class HostNetworkingContract {
           List.of(),
           100,
           List.of(IpPrefix.parse("10.7.1.0/24"), IpPrefix.parse("fd07::100/120")));
-  static final DesiredRouting PLAIN = new DesiredRouting(null, Map.of(), true);
-  static final DesiredRouting ROUTED = new DesiredRouting(GATEWAY, Map.of(LAN, ROUTER), true);
+  static final DesiredRouting PLAIN = new DesiredRouting(null, Map.of(), GATEWAY.subnets());
+  static final DesiredRouting ROUTED = new DesiredRouting(GATEWAY, Map.of(LAN, ROUTER), GATEWAY.subnets());
 
   Kernel host;
   Kernel inside;
@@ -82,16 +82,18 @@ abstract class HostNetworkingContract {
   private Managers managers;
   private PublishedPorts publisher;
   private PersistentMap<String, PublishedEndpoint> published = PersistentMap.empty();
+  private PersistentMap<InetAddress, FilterNetwork.Identity> owners = FilterNetwork.empty(7).addresses();
+  HostAccess access;
   List<String> repairs;
 
   void restart() {
     publisher = new PublishedPorts(host);
-    HostAccess access = new HostAccess(host, 7943, forwarding);
+    access = new HostAccess(host, 7943, forwarding);
     managers =
         new Managers(
             List.of(
                 access,
-                new BridgeSysctls(host, access),
+new HostInterfaces(host, access), new BridgeSysctls(host, access),
                 new GatewayBridges(host, access),
                 publisher,
                 new EndpointRoutes(host)));
@@ -117,7 +119,7 @@ abstract class HostNetworkingContract {
             routing);
     var filter =
         new FilterNetwork(
-            7, true, List.of(), ports, FilterNetwork.empty(7).addresses(), List.of(), preserved);
+            7, true, List.of(), ports, owners, List.of(), preserved);
     DesiredState desired =
         new DesiredState(InetAddress.ofLiteral("10.99.0.1"), List.of(network), List.of(), settled)
             .filtered(new DesiredPolicy(1, List.of(filter), false, false))
@@ -148,6 +150,9 @@ abstract class HostNetworkingContract {
         new FilterNetwork.Identity(
             port.endpointId(), port.mac(), List.of(), List.of(), new TreeMap<>());
     ports = ports.with(port.endpointId(), new FilterNetwork.Port(port, insidePath, identity));
+    for (String ip : List.of("10.7.0." + n, "fd07::" + n)) {
+      owners = owners.with(InetAddress.ofLiteral(ip), identity);
+    }
     return port.endpointId();
   }
 
@@ -197,7 +202,7 @@ abstract class HostNetworkingContract {
   void aRefusedRouteIsReportedAndRetried() {
     attach(1);
     IpPrefix lan = IpPrefix.parse("2001:db8::/64");
-    routing = new DesiredRouting(null, Map.of(lan, InetAddress.ofLiteral("fd07::9")), true);
+    routing = new DesiredRouting(null, Map.of(lan, InetAddress.ofLiteral("fd07::9")), GATEWAY.subnets());
     inside.ensure(new Sysctl(true, "eth1", "disable_ipv6"), 1);
     assertThat(attempt(Scope.CHANGES)).containsOnlyKeys(EndpointRoutes.NAME);
     inside.ensure(new Sysctl(true, "eth1", "disable_ipv6"), 0);
@@ -249,7 +254,7 @@ abstract class HostNetworkingContract {
     apply(Scope.CHANGES);
     restart();
     settled = Settled.only(List.of());
-    routing = new DesiredRouting(GATEWAY, Map.of(), true);
+    routing = new DesiredRouting(GATEWAY, Map.of(), GATEWAY.subnets());
     apply(Scope.RESYNC);
     assertThat(inside.routes()).extracting(Route::destination).contains(LAN);
     settled = Settled.ALL;

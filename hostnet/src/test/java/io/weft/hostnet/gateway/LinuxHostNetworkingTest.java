@@ -149,6 +149,45 @@ ip rule add to 198.51.100.9 ipproto 17 dport 7943 lookup 7943 priority 7943
     }
   }
 
+  @Test
+  void theHostsEndOfADefaultRouteIsRepaired() throws Exception {
+    sh(outer, "echo 1 > /proc/sys/net/ipv6/conf/all/forwarding");
+    String id = attach(1);
+    apply(Scope.CHANGES);
+    outer.run(() -> access.addDefaultRoute(id, Namespaces.path(inner), 1400, true));
+    assertRepaired("wfg" + id);
+    sh(inner, "ip address flush dev weftgw");
+    sh(outer, "ip address flush dev wfg" + id);
+    assertThat(attempt(Scope.DRIFT).get(HostInterfaces.NAME)).contains(id);
+  }
+
+  @Test
+  void anExposedInterfaceIsRepaired() throws Exception {
+    attach(1);
+    inside.moveToNamespace("eth1", outer.fd());
+    sh(outer, "ip link set eth1 name wfh7 addrgenmode none; ip link set wfh7 up");
+    sh(outer, "ip a add 10.7.0.1/16 dev wfh7; ip a add fd07::1/64 dev wfh7 nodad");
+    assertRepaired("wfh7");
+  }
+
+  private void assertRepaired(String device) throws Exception {
+    String show = "ip -o address show up dev " + device + " | awk '{print $4}' | sort";
+    String before = sh(outer, show);
+    assertThat(before).contains(".", ":");
+    for (String damage : List.of("ip link set down dev ", "ip address flush dev ")) {
+      for (boolean restarted : List.of(false, true)) {
+        apply(Scope.DRIFT);
+        assertThat(repairs).isEmpty();
+        sh(outer, damage + device);
+        if (restarted) {
+          restart();
+        }
+        apply(Scope.DRIFT);
+        assertThat(sh(outer, show)).as(damage).isEqualTo(before);
+      }
+    }
+  }
+
   private boolean connects(String ip, int port) {
     return outer.call(
         () -> {

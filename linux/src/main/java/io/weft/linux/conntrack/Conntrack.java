@@ -1,5 +1,7 @@
 package io.weft.linux.conntrack;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -16,7 +18,11 @@ public interface Conntrack {
     }
   }
 
+  /** Waits for earlier purges first. */
   Stream<ConntrackEntry> dump(Filter filter);
+
+  /** Deletes stale entries in the background, so {@code stale} must be thread-safe. */
+  CompletableFuture<Void> purge(Filter filter, Predicate<ConntrackEntry> stale);
 
   /** Ignores entries that have expired. */
   void delete(List<ConntrackEntry> entries);

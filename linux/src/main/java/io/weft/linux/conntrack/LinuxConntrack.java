@@ -1,5 +1,7 @@
 package io.weft.linux.conntrack;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import io.weft.linux.ffi.SocketAddresses;
 import io.weft.linux.ffi.Sockets;
 import io.weft.linux.ip.IpAddress;
@@ -49,6 +51,7 @@ public final class LinuxConntrack implements Conntrack, AutoCloseable {
 
   private final Executor namespace;
   private @Nullable NetlinkSocket socket;
+  private @Nullable PurgeQueue purges;
 
   /** {@code namespace} runs a task in the network namespace, and waits for it. */
   public LinuxConntrack(Executor namespace) {
@@ -57,14 +60,33 @@ public final class LinuxConntrack implements Conntrack, AutoCloseable {
 
   @Override
   public Stream<ConntrackEntry> dump(Filter filter) {
+    if (purges != null) {
+      purges.await();
+    }
+    return find(filter, _ -> true);
+  }
+
+  @Override
+  public CompletableFuture<Void> purge(Filter filter, Predicate<ConntrackEntry> stale) {
+    if (purges == null) {
+      purges = new PurgeQueue(new LinuxConntrack(namespace));
+    }
+    return purges.add(filter, stale);
+  }
+
+  void purgeNow(Filter filter, Predicate<ConntrackEntry> stale) {
+    delete(find(filter, message -> stale.test(decode(message))).toList());
+  }
+
+  private Stream<ConntrackEntry> find(Filter filter, Predicate<NetlinkMessage> wanted) {
     // A tuple filter needs a family, and older kernels filter only by mark.
     return (filter.protocol() == 0 ? Stream.of(0) : Stream.of(Sockets.AF_INET, Sockets.AF_INET6))
-        .flatMap(family -> dumpFamily(family, filter).stream())
+        .flatMap(family -> dumpFamily(family, filter, wanted).stream())
         .map(LinuxConntrack::decode)
         .filter(filter::matches);
   }
 
-  private List<NetlinkMessage> dumpFamily(int family, Filter filter) {
+  private List<NetlinkMessage> dumpFamily(int family, Filter filter, Predicate<NetlinkMessage> wanted) {
     MessageWriter request = new MessageWriter(GET, Netlink.DUMP).u8(family).zeros(3);
     if (filter.protocol() != 0) {
       int tuple = request.begin(ORIGINAL | NESTED);
@@ -82,7 +104,7 @@ public final class LinuxConntrack implements Conntrack, AutoCloseable {
           .attributeBe32(STATUS_MASK, filter.statusMask());
     }
     try {
-      return socket().dump(request, MAX_DUMP_BYTES);
+      return socket().dump(request, MAX_DUMP_BYTES, wanted);
     } catch (NetlinkException e) {
       close(); // the rest of the dump is unread
       throw e;
@@ -219,6 +241,10 @@ public final class LinuxConntrack implements Conntrack, AutoCloseable {
 
   @Override
   public void close() {
+    if (purges != null) {
+      purges.close();
+      purges = null;
+    }
     if (socket != null) {
       socket.close();
       socket = null;

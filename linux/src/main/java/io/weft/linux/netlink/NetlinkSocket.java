@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import java.util.function.Predicate;
 import io.weft.linux.ffi.Descriptors;
 import io.weft.linux.ffi.Errno;
 import io.weft.linux.ffi.LibcException;
@@ -206,8 +207,13 @@ public final class NetlinkSocket implements AutoCloseable {
    *     socket
    */
   public List<NetlinkMessage> dump(MessageWriter request, long maxBytes) {
+    return dump(request, maxBytes, _ -> true);
+  }
+
+  /** The same, keeping and counting only the wanted messages. */
+  public List<NetlinkMessage> dump(MessageWriter request, long maxBytes, Predicate<NetlinkMessage> wanted) {
     for (int attempt = 1; attempt <= MAX_DUMP_ATTEMPTS; attempt++) {
-      Optional<List<NetlinkMessage>> whole = dumpOnce(request, maxBytes);
+      Optional<List<NetlinkMessage>> whole = dumpOnce(request, maxBytes, wanted);
       if (whole.isPresent()) {
         return whole.get();
       }
@@ -225,7 +231,7 @@ public final class NetlinkSocket implements AutoCloseable {
     }
   }
 
-  private Optional<List<NetlinkMessage>> dumpOnce(MessageWriter request, long maxBytes) {
+  private Optional<List<NetlinkMessage>> dumpOnce(MessageWriter request, long maxBytes, Predicate<NetlinkMessage> wanted) {
     sequence++;
     sendOne(request);
     List<NetlinkMessage> found = new ArrayList<>();
@@ -236,7 +242,6 @@ public final class NetlinkSocket implements AutoCloseable {
         if (message.sequence() != sequence) {
           continue;
         }
-        bytes += MessageWriter.HEADER_BYTES + message.payload().limit();
         if (bytes > maxBytes) {
           throw new NetlinkException(Errno.EMSGSIZE, "a dump of over " + maxBytes + " octets");
         }
@@ -249,7 +254,11 @@ public final class NetlinkSocket implements AutoCloseable {
             }
             return interrupted ? Optional.empty() : Optional.of(found);
           }
-          default -> found.add(message);
+          default -> {
+if (wanted.test(message)) {
+bytes += MessageWriter.HEADER_BYTES + message.payload().limit();
+found.add(message);
+}}
         }
       }
     }

@@ -236,7 +236,7 @@ final class AgentProcess implements AutoCloseable {
     PathMonitor paths =
         new PathMonitor(
             plane.probeLink(), new PathMessages(local, settings.vxlan().port()), tunnels);
-    PolicyEnforcer enforcer = opened(new PolicyEnforcer(kernel, KernelSupport::load));
+    PolicyEnforcer enforcer = new PolicyEnforcer(kernel, KernelSupport::load);
     HostManagers host = opened(new HostManagers(settings, kernel, plane, enforcer, inbox::put));
     DataPlaneWorker worker =
         new DataPlaneWorker(

@@ -1,5 +1,6 @@
 package io.weft.node.dataplane;
 
+import io.weft.hostnet.gateway.HostInterfaces;
 import io.weft.hostnet.gateway.BridgeSysctls;
 import io.weft.hostnet.gateway.HostIsolation;
 import io.weft.hostnet.gateway.LinuxForwardingState;
@@ -72,6 +73,7 @@ public final class HostManagers implements AutoCloseable {
               "host-check-failed",
               "cannot configure a bridge for localhost clients or firewalld: " + cause,
               retrying);
+      case HostInterfaces.NAME -> Problem.warn("host-check-failed", "cannot repair the host's interface for " + cause, "attach or expose it again");
       case EndpointRoutes.NAME ->
           Problem.warn(
               "endpoint-routes",

@@ -85,10 +85,4 @@ final class PolicyManager implements Manager {
       inputs.accept(state);
     }
   }
-
-  /** Filters inside endpoints notify only their own namespaces. */
-  @Override
-  public boolean needsPolling() {
-    return !enforcer.hostSide();
-  }
 }

@@ -127,9 +127,7 @@ public final class HostDown {
       PolicyEnforcer.stopHelper();
       // Attached endpoints may have a gateway, where their egress policy must still hold.
       if (endpoints.isEmpty()) {
-        try (PolicyEnforcer policy = new PolicyEnforcer(kernel, KernelSupport::probe)) {
-          policy.apply(nothing, Scope.DRIFT);
-        }
+        new PolicyEnforcer(kernel, KernelSupport::probe).apply(nothing, Scope.DRIFT);
         HostIsolation.remove();
       }
     }

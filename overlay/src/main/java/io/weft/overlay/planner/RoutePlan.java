@@ -1,5 +1,6 @@
 package io.weft.overlay.planner;
 
+import java.util.stream.Stream;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.records.EndpointRecord;
@@ -81,7 +82,7 @@ final class RoutePlan {
     return new DesiredRouting(
         own == null ? null : gateway(own, network, hosts.input()),
         nextHops,
-        network.subnet6() != null);
+        Stream.concat(Stream.of(network.subnet()), Stream.ofNullable(network.subnet6())).toList());
   }
 
   private static DesiredGateway gateway(

@@ -28,17 +28,14 @@ public final class DriverManager implements Manager {
     return endpoints ? plane.applyEndpoints(desired) : plane.apply(desired);
   }
 
-  /** Neither iptables-legacy nor the first packet under a new key causes a notification. */
   @Override
   public boolean guardsOthers() {
     return false;
   }
 
+  /** The first packet under a new key causes no notification. */
   @Override
   public boolean needsPolling() {
-    return plane.needsPolling()
-        || (last != null && !last.settled().byDefault())
-        || LegacyFilter.IPV4.exists()
-        || LegacyFilter.IPV6.exists();
+    return plane.needsPolling() || (last != null && !last.settled().byDefault());
   }
 }

@@ -1,5 +1,6 @@
 package io.weft.vxlan.kernel;
 
+import io.weft.linux.netlink.Attributes;
 import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
@@ -33,6 +34,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A link notification only marks the link for reading: the bridge sends partial ones, and a link
  * that is down changes some attributes silently.
+ *
+ * <p>A link's peer stays where it was first seen, so a container cannot disown a link by moving it.
  */
 public final class CachedKernel implements Kernel {
   private static final Logger LOG = LoggerFactory.getLogger(CachedKernel.class);
@@ -42,6 +45,7 @@ public final class CachedKernel implements Kernel {
   private final boolean withEntries;
   private final Map<Integer, String> names = new HashMap<>();
   private final Map<Integer, Set<IpPrefix>> addresses = new TreeMap<>();
+  private final Map<Integer, LinkState.Peer> peers = new HashMap<>();
   private final Set<Integer> staleLinks = new LinkedHashSet<>();
   private final Map<Integer, Map<Sysctl, OptionalInt>> forwarding = new HashMap<>();
   private final EntryCache entries = new EntryCache(names);
@@ -234,12 +238,24 @@ public final class CachedKernel implements Kernel {
     for (NetlinkMessage message : notifications.take(() -> dumpCause = "overflow")) {
       switch (message.type()) {
         case Rtnetlink.RTM_NEWLINK, Rtnetlink.RTM_DELLINK ->
-            staleLinks.add(LinkCodec.index(message));
+            linkChanged(message);
         case Rtnetlink.RTM_NEWADDR, Rtnetlink.RTM_DELADDR -> addressChanged(message);
         case Rtnetlink.RTM_NEWNEIGH, Rtnetlink.RTM_DELNEIGH -> entries.notified(message);
         case Rtnetlink.RTM_NEWNETCONF, Rtnetlink.RTM_DELNETCONF -> netconfChanged(message);
         default -> {}
       }
+    }
+  }
+
+  private void linkChanged(NetlinkMessage message) {
+    staleLinks.add(LinkCodec.index(message));
+    Attributes link = message.attributes(Rtnetlink.IFINFOMSG_BYTES);
+    LinkState.Peer peer = LinkCodec.peer(link);
+    int localPeer = link.u32(LinkCodec.IFLA_LINK, 0);
+    if (peer != null) {
+      peers.putIfAbsent(LinkCodec.index(message), peer);
+    } else if (message.type() == Rtnetlink.RTM_DELLINK && names.containsKey(localPeer)) {
+      staleLinks.add(localPeer); // the end that stays gets no notification of a move
     }
   }
 
@@ -282,6 +298,7 @@ public final class CachedKernel implements Kernel {
       }
       if (message == null) {
         addresses.remove(index);
+peers.remove(index);
       } else {
         found.add(message);
       }
@@ -306,11 +323,12 @@ public final class CachedKernel implements Kernel {
     for (NetlinkMessage message : kernel.dumpOf("dump addresses", EntryCodec.dumpAddresses())) {
       EntryCodec.decodePrefix(message).ifPresent(addressesOf(EntryCodec.index(message))::add);
     }
+    peers.keySet().retainAll(names.keySet());
     dumpCause = null;
   }
 
   private void put(LinkState link) {
-    links = links.with(link.name(), link);
+    links = links.with(link.name(), link.withPeer(peers.computeIfAbsent(link.index(), _ -> link.peer())));
     if (withEntries && link.vxlan() != null && DeviceNames.vniOfVxlan(link.name()).isPresent()) {
       entries.replace(link.name(), kernel.entriesOf(link));
     }

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /** Messages about devices: RTM_NEWLINK and its kin, {@code struct ifinfomsg} and IFLA_*. */
 final class LinkCodec {
 
+  static final int IFLA_LINK = 5;
+  private static final int IFLA_LINK_NETNSID = 37;
   private static final int IFLA_BRPORT_MODE = 4;
   private static final int IFLA_BRPORT_NEIGH_SUPPRESS = 32;
   private static final int IFLA_BR_NF_CALL_IPTABLES = 36;
@@ -255,7 +257,12 @@ final class LinkCodec {
                 port.u8(IFLA_BRPORT_UNICAST_FLOOD, 1) != 0,
                 port.u8(IFLA_BRPORT_MODE, 0) != 0,
                 port.u8(IFLA_BRPORT_NEIGH_SUPPRESS, 0) != 0)
-            : null);
+            : null, peer(all));
+  }
+
+  static LinkState.@Nullable Peer peer(Attributes link) {
+    int namespace = link.u32(IFLA_LINK_NETNSID, -1);
+    return namespace < 0 ? null : new LinkState.Peer(link.u32(IFLA_LINK, 0), namespace);
   }
 
   private static VxlanSettings vxlan(Attributes data) {

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param vxlan settings, of a VXLAN device only
  * @param bridge settings, of a bridge only
  * @param port settings as a bridge's port, of a port only
+ * @param peer its other end, if that is in another namespace
  */
 public record LinkState(
     int index,
@@ -34,7 +35,10 @@ public record LinkState(
     String alias,
     @Nullable VxlanSettings vxlan,
     @Nullable BridgeSettings bridge,
-    @Nullable PortSettings port) {
+    @Nullable PortSettings port, @Nullable Peer peer) {
+  /** An interface index, and this namespace's ID for the namespace that has it. */
+  public record Peer(int index, int namespace) {}
+
 
   /** Kind of a bridge. */
   public static final String BRIDGE = "bridge";
@@ -44,6 +48,10 @@ public record LinkState(
 
   /** Kind of a veth device. */
   public static final String VETH = "veth";
+
+  public LinkState withPeer(@Nullable Peer other) {
+    return new LinkState(index, name, kind, mtu, mac, up, arp, master, ipv6Autoconf, alias, vxlan, bridge, port, other);
+  }
 
   public boolean hasNetfilter() {
     return bridge != null && bridge.netfilter();

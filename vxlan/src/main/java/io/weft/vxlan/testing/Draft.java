@@ -92,6 +92,6 @@ final class Draft {
         from.alias(),
         from.vxlan(),
         bridge,
-        port);
+        port, from.peer());
   }
 }

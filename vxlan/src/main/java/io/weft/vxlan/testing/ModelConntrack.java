@@ -1,5 +1,7 @@
 package io.weft.vxlan.testing;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.conntrack.ConntrackEntry;
 import io.weft.linux.ffi.Errno;
@@ -30,6 +32,11 @@ public final class ModelConntrack implements Conntrack {
   @Override
   public Stream<ConntrackEntry> dump(Filter filter) {
     return List.copyOf(table.values()).stream().filter(filter::matches);
+  }
+
+  @Override
+  public CompletableFuture<Void> purge(Filter filter, Predicate<ConntrackEntry> stale) {
+    return CompletableFuture.runAsync(() -> delete(dump(filter).filter(stale).toList()), Runnable::run);
   }
 
   @Override

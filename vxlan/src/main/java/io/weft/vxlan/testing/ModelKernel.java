@@ -327,8 +327,7 @@ public final class ModelKernel implements Kernel {
                 true,
                 alias,
                 vxlan == null ? null : vxlan.settings(),
-                bridge,
-                null));
+                bridge, null, null));
   }
 
   private void checkName(String name) {
@@ -361,6 +360,10 @@ public final class ModelKernel implements Kernel {
     create(spec.name(), LinkState.VETH, spec.mtu(), null, null, spec.alias(), null);
     farEnds.put(spec.name(), new Far(other, spec.peerName()));
     other.farEnds.put(spec.peerName(), new Far(this, spec.name()));
+    if (!other.equals(this)) {
+      var peer = new LinkState.Peer(other.lastIndex, spec.peerNamespaceFd());
+      edit(spec.name(), link -> link.withPeer(peer));
+    }
   }
 
   private ModelKernel namespace(int fd) {

@@ -3,6 +3,9 @@ package io.weft.lab.acceptance.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.weft.linux.conntrack.Conntrack;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import io.weft.hostnet.filter.PortFilters;
 import io.weft.hostnet.policy.DropCounters;
 import io.weft.hostnet.policy.KernelSupport;
@@ -279,6 +282,91 @@ class PolicyEnforcerTest {
     host.apply(plan, true);
     assertThat(host.enforcer.weakness()).isEmpty();
     assertThat(host.sh("nft list set bridge weft-policy docker-ports")).contains("veth1");
+  }
+
+  @Test
+  void aContainerThatMovesItsGatewayInterfaceKeepsItsEgressPolicy() {
+    joinDockersBridge();
+    host.sh("ip address add 172.18.0.254/16 dev docker_gwbridge");
+    var nested = rig.newNamespace();
+    db.sh("ip link set eth1 netns " + PolicyRig.path(nested));
+    PolicyRig.sh(nested, "ip address add 172.18.0.1/16 dev eth1; ip link set eth1 up");
+    PolicyRig.sh(nested, "ping -c1 -w10 172.18.0.254");
+    rig.store("{podSelector: {matchLabels: {app: db}}, policyTypes: [Egress]}");
+    for (int agent = 0; agent < 2; agent++) {
+      rig.sync();
+      other.sh("ping -c1 -w10 172.18.0.254");
+      PolicyRig.sh(nested, "! ping -c1 -W0.1 172.18.0.254");
+      host.restart();
+    }
+    rig.sync();
+    host.sh("nft flush ruleset; ip link del veth3");
+    host.apply(host.plan(rig.pods), true);
+    assertThat(host.sh("nft list set bridge weft-policy docker-owners")).contains("veth1").doesNotContain("veth3");
+  }
+
+  @Test
+  void aGatewayPortIsPinnedOnceDockerHasConfiguredIt() {
+    joinDockersBridge();
+    db.sh("ip link set eth1 down");
+    rig.enforce(DB);
+    rig.sync();
+    assertThat(host.sh("nft list set bridge weft-policy docker-ports")).doesNotContain("veth1");
+    db.sh("ip link set eth1 up");
+    rig.sync();
+    assertThat(host.sh("nft list set bridge weft-policy docker-ports")).contains("veth1");
+  }
+
+  @Test
+  void onlyAReusedAddressWaitsForAConntrackPurge() throws IOException {
+    rig.enforce(DB);
+    assertDelivery(db, other, 53, true);
+    var stalled = new CompletableFuture<Boolean>().completeOnTimeout(false, 1, TimeUnit.MINUTES);
+    var _ = host.kernel.conntrack().purge(Conntrack.Filter.ALL, _ -> stalled.join());
+    host.apply(host.plan(List.of(web, other)), true);
+    Pod late = rig.attach(host, Map.of());
+    host.apply(host.plan(List.of(web, other, late)), true);
+    assertDelivery(late, other, 54, true);
+    assertThat(stalled).isNotDone();
+
+    var reuse = CompletableFuture.runAsync(rig::sync);
+    assertThat(catchThrowable(() -> reuse.get(300, TimeUnit.MILLISECONDS))).isInstanceOf(TimeoutException.class);
+    stalled.complete(false);
+    reuse.join();
+    assertDelivery(other, db, 53, false);
+  }
+
+  @Test
+  @Tag("slow")
+  void connectionsArePurgedFromATableThatIsTooLargeToDump() throws IOException {
+    rig.enforce(DB);
+    host.sh("echo 600 | tee /proc/sys/net/netfilter/nf_conntrack_udp_timeout*");
+    assertDelivery(db, other, 53, true);
+    for (int port = 1; port <= 4; port++) {
+      int source = port;
+      try (var socket = other.namespace().call(() -> new DatagramSocket(source))) {
+        for (int to = 1; to <= 55_000; to++) {
+          socket.send(new DatagramPacket(new byte[1], 1, web.ip(true), to));
+        }
+      }
+    }
+    assertThat(catchThrowable(() -> host.kernel.conntrack().dump(Conntrack.Filter.ALL).toList())).hasMessageContaining("a dump of over");
+    assertDelivery(other, db, 53, true);
+    host.apply(host.plan(List.of(web, other)), true);
+    rig.sync();
+    assertDelivery(other, db, 53, false);
+  }
+
+  @Test
+  void theSmallestPassRepairsAFilterInsideAnEndpoint() throws IOException {
+    conntrack = false;
+    host.restart();
+    rig.enforce(DB);
+    db.sh("nft flush ruleset");
+    assertDelivery(other, db, 53, true);
+    host.scope = Scope.CHANGES;
+    rig.sync();
+    assertEnforced();
   }
 
   private long spoofed() {

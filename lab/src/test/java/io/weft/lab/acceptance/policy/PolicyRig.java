@@ -2,6 +2,8 @@ package io.weft.lab.acceptance.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.vxlan.kernel.CachedKernel;
+import io.weft.linux.conntrack.Conntrack;
 import io.weft.hostnet.policy.BrNetfilterModule;
 import io.weft.hostnet.policy.KernelSupport;
 import io.weft.hostnet.policy.PolicyEnforcer;
@@ -83,7 +85,7 @@ final class PolicyRig implements AutoCloseable {
 
   final class Node {
     final NetworkNamespace namespace = newNamespace();
-    Kernel kernel = LinuxKernel.open(namespace);
+    Kernel kernel = namespace.call(CachedKernel::openForLinks);
     private final PolicyPlanner planner = new PolicyPlanner();
     Scope scope = Scope.DRIFT;
     @Nullable List<ServiceNetwork> services;
@@ -109,9 +111,8 @@ final class PolicyRig implements AutoCloseable {
 
     /** Stops and starts the enforcer, which then has applied nothing. */
     void restart() {
-      enforcer.close();
       kernel.close();
-      kernel = LinuxKernel.open(namespace);
+      kernel = namespace.call(CachedKernel::openForLinks);
       enforcer = start();
     }
 
@@ -151,6 +152,9 @@ final class PolicyRig implements AutoCloseable {
       ApplyReport report =
           namespace.call(() -> enforcer.apply(state, scope).and(balancer.apply(state, scope)));
       assertThat(report.failures()).isEmpty();
+      if (services != null) {
+        var _ = kernel.conntrack().dump(Conntrack.Filter.ALL); // waits for purges
+      }
       return report;
     }
 
@@ -310,7 +314,6 @@ final class PolicyRig implements AutoCloseable {
     for (Node node : List.of(one, two)) {
       node.services = null;
       node.apply(DesiredPolicy.NONE, true);
-      node.enforcer.close();
       node.kernel.close();
     }
     namespaces.forEach(NetworkNamespace::close);

@@ -238,7 +238,7 @@ class PublishedPortsTest {
                   PersistentMap.empty(AddressOrder.BY_OCTETS),
                   List.of(),
                   false,
-                  new DesiredRouting(gateway, Map.of(), true)));
+                  new DesiredRouting(gateway, Map.of(), gateway.subnets())));
       DesiredState desired =
           new DesiredState(InetAddress.getLoopbackAddress(), networks, List.of())
               .withServices(Optional.of(List.of(services(frontends, preserve))));

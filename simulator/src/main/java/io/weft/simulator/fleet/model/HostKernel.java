@@ -353,7 +353,7 @@ public final class HostKernel {
   }
 
   private static final LinkState NO_LINK =
-      new LinkState(0, "", "", 0, null, false, false, null, false, "", null, null, null);
+      new LinkState(0, "", "", 0, null, false, false, null, false, "", null, null, null, null);
 
   List<LinkState> links() {
     return kernel.links();
