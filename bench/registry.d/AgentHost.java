@@ -251,11 +251,6 @@ final class AgentHost {
     }
 
     @Override
-    public Set<String> ports() {
-      return Set.of();
-    }
-
-    @Override
     public void close() {}
   }
 }

@@ -85,10 +85,6 @@ public final class MessageWriter {
     return end(mark);
   }
 
-  /** Adds an attribute without a payload. */
-  public MessageWriter attributeFlag(int type) {
-    return end(begin(type));
-  }
 
   public MessageWriter attributeU8(int type, int value) {
     int mark = begin(type);

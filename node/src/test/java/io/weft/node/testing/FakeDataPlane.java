@@ -55,10 +55,6 @@ public record FakeDataPlane(
     return new TreeMap<>(java.util.Map.of("replayed", 7L));
   }
 
-  @Override
-  public Set<String> ports() {
-    return Set.of();
-  }
 
   @Override
   public void close() {}

@@ -122,10 +122,6 @@ final class ClearDataPlane implements DataPlane {
     return new TreeMap<>(); // The kernel counts them by device, not by cause.
   }
 
-  @Override
-  public Set<String> ports() {
-    return new TreeSet<>(Set.of("udp " + config.vxlanPort()));
-  }
 
   @Override
   public void close() {

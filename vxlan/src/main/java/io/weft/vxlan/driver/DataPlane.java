@@ -100,8 +100,6 @@ public interface DataPlane extends AutoCloseable {
     return Optional.empty();
   }
 
-  /** What an underlay firewall must let through, such as {@code "udp 7942"}; ordered. */
-  Set<String> ports();
 
   /**
    * Lets go of sockets, threads and private namespaces. The devices stay and go on carrying frames

@@ -40,7 +40,6 @@ import org.slf4j.LoggerFactory;
  */
 final class KernelDataPlane implements DataPlane {
   private static final Logger LOG = LoggerFactory.getLogger(KernelDataPlane.class);
-  private static final int ESP_PROTOCOL = 50;
 
   private final DataPlaneConfig config;
   private final String why;
@@ -316,10 +315,6 @@ final class KernelDataPlane implements DataPlane {
     return drops;
   }
 
-  @Override
-  public Set<String> ports() {
-    return new TreeSet<>(Set.of("udp " + config.espUdpPort(), "ip protocol " + ESP_PROTOCOL));
-  }
 
   @Override
   public synchronized void close() {

@@ -269,10 +269,6 @@ final class UserDataPlane implements DataPlane {
     return Optional.ofNullable(encryptor.report().failure());
   }
 
-  @Override
-  public Set<String> ports() {
-    return new TreeSet<>(Set.of("udp " + config.espUdpPort()));
-  }
 
   @Override
   public synchronized void close() {

@@ -16,7 +16,6 @@ public final class InboundSa {
   private final NativeBuffer aad;
   private final ReplayWindow window;
   private final AtomicLong packets = new AtomicLong();
-  private final AtomicLong bytes = new AtomicLong();
   private int payloadBytes;
 
   /** An SA that has received nothing yet; {@code salt4} as with {@link OutboundSa}. */
@@ -47,10 +46,6 @@ public final class InboundSa {
     return packets.get();
   }
 
-  /** Bytes of all ESP packets accepted. */
-  public long bytes() {
-    return bytes.get();
-  }
 
   /** The highest authenticated sequence number. Call only from the decrypting thread. */
   public long highest() {
@@ -103,7 +98,6 @@ public final class InboundSa {
     }
     payloadBytes = payload;
     packets.setOpaque(packets.getPlain() + 1);
-    bytes.setOpaque(bytes.getPlain() + length);
     return EspVerdict.ACCEPTED;
   }
 

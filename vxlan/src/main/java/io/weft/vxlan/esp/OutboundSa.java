@@ -19,7 +19,6 @@ public final class OutboundSa {
   private final NativeBuffer nonce;
   private final NativeBuffer aad;
   private final AtomicLong sequence;
-  private final AtomicLong bytes = new AtomicLong();
 
   /**
    * An SA that has sent nothing yet.
@@ -48,19 +47,12 @@ public final class OutboundSa {
     aad.put32(0, spi);
   }
 
-  public int spi() {
-    return spi;
-  }
 
   /** The last sequence number sent, which is also the packet count. */
   public long sequence() {
     return sequence.get();
   }
 
-  /** Total size of the ESP packets produced. */
-  public long bytes() {
-    return bytes.get();
-  }
 
   /**
    * Encrypts a payload into an ESP packet. The payload needs {@link Esp#BEHIND_BYTES} of tailroom,
@@ -91,9 +83,7 @@ public final class OutboundSa {
     int body = payloadBytes + pad + Esp.TRAILER_BYTES;
     aead.seal(nonce, aad, from, payloadAt, body, to, packetAt + Esp.HEADER_BYTES);
     from.put64(tail, behind);
-    int packetBytes = Esp.HEADER_BYTES + body + Esp.ICV_BYTES;
-    bytes.setOpaque(bytes.getPlain() + packetBytes);
-    return packetBytes;
+    return Esp.HEADER_BYTES + body + Esp.ICV_BYTES;
   }
 
   /** Padding 1, 2, 3 as far as needed, its length, the next header (RFC 4303, section 2.4). */

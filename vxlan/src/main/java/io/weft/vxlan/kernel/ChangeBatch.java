@@ -66,10 +66,6 @@ final class ChangeBatch {
       case KernelChange.SetUp c -> add(change, LinkCodec.setUp(device, c.up()));
       case KernelChange.SetMtu c -> add(change, LinkCodec.setMtu(device, c.mtu()));
       case KernelChange.SetMac c -> add(change, LinkCodec.setMac(device, c.mac()));
-      case KernelChange.Rename c -> {
-        indexed(change, index -> LinkCodec.rename(index, c.to()), Leniency.NONE);
-        indices.clear();
-      }
       case KernelChange.SetMaster c -> setMaster(c);
       case KernelChange.NoIpv6Autoconf _ ->
           add(change, LinkCodec.noIpv6Autoconf(device), Leniency.NO_IPV6);

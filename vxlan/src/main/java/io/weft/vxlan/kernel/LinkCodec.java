@@ -169,10 +169,6 @@ final class LinkCodec {
         .attribute(IFLA_IFALIAS, alias.getBytes(java.nio.charset.StandardCharsets.UTF_8));
   }
 
-  static MessageWriter rename(int index, String to) {
-    MessageWriter message = new MessageWriter(RTM_SETLINK, ACKED);
-    return info(message, AF_UNSPEC, index, 0, 0).attributeString(IFLA_IFNAME, to);
-  }
 
   /**
    * Makes a port of the bridge with that number; 0 frees it.

@@ -95,9 +95,7 @@ final class Rtnetlink {
   static final int IFA_ADDRESS = 1;
   static final int IFA_LOCAL = 2;
   static final int IFA_BROADCAST = 4;
-  static final int IFA_FLAGS = 8;
   static final int IFA_F_NODAD = 0x02;
-  static final int IFA_F_NOPREFIXROUTE = 0x200;
 
   static final int RTN_UNICAST = 1;
   static final int RTA_DST = 1;

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 final class Draft {
 
   private final LinkState from;
-  private String name;
   private int mtu;
   private @Nullable MacAddress mac;
   private boolean up;
@@ -22,7 +21,6 @@ final class Draft {
 
   Draft(LinkState from) {
     this.from = from;
-    name = from.name();
     mtu = from.mtu();
     mac = from.mac();
     up = from.up();
@@ -33,10 +31,6 @@ final class Draft {
     port = from.port();
   }
 
-  Draft name(String value) {
-    name = value;
-    return this;
-  }
 
   Draft mtu(int value) {
     mtu = value;
@@ -81,7 +75,7 @@ final class Draft {
   LinkState done() {
     return new LinkState(
         from.index(),
-        name,
+        from.name(),
         from.kind(),
         mtu,
         mac,

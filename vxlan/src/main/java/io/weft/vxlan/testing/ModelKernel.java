@@ -71,11 +71,6 @@ public final class ModelKernel implements Kernel {
     paths.put(path, namespaceFd);
   }
 
-  /** Puts a device there as somebody else would, with any kind and settings. */
-  public void putForeign(LinkState link) {
-    lastIndex = Math.max(lastIndex, link.index());
-    links = links.with(link.name(), link);
-  }
 
   @Override
   public KernelState dump() {
@@ -214,7 +209,6 @@ public final class ModelKernel implements Kernel {
         edit(device, link -> new Draft(link).mac(c.mac()).done());
         editEntries(device, DeviceEntries::withoutNeighbours);
       }
-      case KernelChange.Rename c -> rename(device, c.to());
       case KernelChange.SetMaster c -> setMaster(device, c.bridge());
       case KernelChange.NoIpv6Autoconf _ ->
           edit(device, link -> new Draft(link).autoconf(false).done());
@@ -407,17 +401,6 @@ public final class ModelKernel implements Kernel {
     }
   }
 
-  private void rename(String device, String to) {
-    LinkState link = require(device);
-    checkName(to);
-    links = links.without(device);
-    links = links.with(to, new Draft(link).name(to).done());
-    Far far = farEnds.remove(device);
-    if (far != null) {
-      farEnds.put(to, far);
-      far.kernel().farEnds.put(far.name(), new Far(this, to));
-    }
-  }
 
   private void setMaster(String device, @Nullable String bridge) {
     LinkState link = require(device);

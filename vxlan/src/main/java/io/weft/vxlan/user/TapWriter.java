@@ -14,8 +14,6 @@ import java.net.InetAddress;
 
 /** Prepends IP and Ethernet headers to a decrypted payload, and writes it to the TAP. */
 final class TapWriter {
-  /** Headroom required before the outer UDP header. */
-  static final int ROOM_BYTES = VnetHeader.BYTES + ETHERNET_BYTES + IPV6_BYTES;
 
   private static final int DEFAULT_HOPS = 64;
 

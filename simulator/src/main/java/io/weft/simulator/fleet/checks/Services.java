@@ -97,27 +97,6 @@ public final class Services {
     return fleet.world().nowNanos() / 1_000_000;
   }
 
-  /**
-   * The share of a host's new connections to a service that get a response, from 0 to 1. Empty if
-   * there is no such service, or the host has no endpoint in its network.
-   */
-  OptionalDouble respondingShare(FleetHost host, String name) {
-    for (Work.CreateService work : defined) {
-      Service service = work.name().equals(name) ? in(truth.view(), work) : null;
-      for (Container client : containers.on(host)) {
-        if (service != null && client.order.network().equals(work.network())) {
-          return OptionalDouble.of(
-              slots(client, service).stream()
-                  .mapToInt(
-                      slot ->
-                          backendAt(client, slot, work).filter(this::serves).isPresent() ? 1 : 0)
-                  .average()
-                  .orElse(0));
-        }
-      }
-    }
-    return OptionalDouble.empty();
-  }
 
   private static @Nullable Service in(RegistryView registry, Work.CreateService work) {
     return registry.services().stream()

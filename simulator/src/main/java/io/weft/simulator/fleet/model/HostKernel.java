@@ -343,10 +343,6 @@ public final class HostKernel {
     return xfrm;
   }
 
-  /** Rises with each change. */
-  long version() {
-    return version;
-  }
 
   public LinkState link(String name) {
     return kernel.link(name).orElse(NO_LINK);
@@ -355,9 +351,6 @@ public final class HostKernel {
   private static final LinkState NO_LINK =
       new LinkState(0, "", "", 0, null, false, false, null, false, "", null, null, null, null);
 
-  List<LinkState> links() {
-    return kernel.links();
-  }
 
   public KernelState dump() {
     KernelState state = dumped;
