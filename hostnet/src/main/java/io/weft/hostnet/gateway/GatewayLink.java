@@ -2,7 +2,6 @@ package io.weft.hostnet.gateway;
 
 import static java.util.stream.Collectors.toSet;
 
-import java.nio.ByteBuffer;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.attach.WiringException;
@@ -16,6 +15,7 @@ import io.weft.vxlan.kernel.RouteTables;
 import io.weft.vxlan.kernel.VethSpec;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;

@@ -1,29 +1,29 @@
 package io.weft.hostnet.gateway;
 
-import io.weft.vxlan.kernel.Kernel;
-import io.weft.vxlan.driver.Scope;
-import io.weft.vxlan.kernel.LinkState;
-import io.weft.vxlan.driver.Manager;
-import io.weft.vxlan.driver.ApplyReport;
-import io.weft.vxlan.driver.ApplyFailure;
-import io.weft.vxlan.desired.DesiredState;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredRouting;
-import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.linux.ip.IpPrefix;
-import io.weft.linux.ip.IpAddress;
+import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.driver.ApplyFailure;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.driver.Manager;
+import io.weft.vxlan.driver.Scope;
 import io.weft.vxlan.kernel.InterfaceAddress;
+import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelException;
-import io.weft.linux.ffi.LibcException;
-import java.util.List;
+import io.weft.vxlan.kernel.LinkState;
 import java.util.ArrayList;
-import java.util.Map;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps the host's ends of default routes and exposed networks up and addressed. */
 public final class HostInterfaces implements Manager {
@@ -53,7 +53,9 @@ public final class HostInterfaces implements Manager {
 
   @Override
   public ApplyReport apply(DesiredState desired, Scope scope) {
-    if (scope == Scope.CHANGES || !access.inForce() || (scope == Scope.DRIFT && access.links().equals(intact))) {
+    if (scope == Scope.CHANGES
+        || !access.inForce()
+        || (scope == Scope.DRIFT && access.links().equals(intact))) {
       return ApplyReport.UNCHANGED;
     }
     addresses.clear();
@@ -90,14 +92,19 @@ public final class HostInterfaces implements Manager {
     return report;
   }
 
-  private static List<IpPrefix> ofEndpoint(FilterNetwork network, FilterNetwork.Port port, DesiredRouting routing) {
+  private static List<IpPrefix> ofEndpoint(
+      FilterNetwork network, FilterNetwork.Port port, DesiredRouting routing) {
     List<IpPrefix> own = new ArrayList<>();
-    network.addresses().forEach((ip, owner) -> {
-      if (port.port().endpointId().equals(owner.localId())) {
-        routing.subnets().stream().filter(subnet -> subnet.contains(IpAddress.of(ip)))
-            .forEach(subnet -> own.add(new IpPrefix(ip, subnet.length())));
-      }
-    });
+    network
+        .addresses()
+        .forEach(
+            (ip, owner) -> {
+              if (port.port().endpointId().equals(owner.localId())) {
+                routing.subnets().stream()
+                    .filter(subnet -> subnet.contains(IpAddress.of(ip)))
+                    .forEach(subnet -> own.add(new IpPrefix(ip, subnet.length())));
+              }
+            });
     return own;
   }
 
@@ -109,13 +116,19 @@ public final class HostInterfaces implements Manager {
     }
     try (Kernel inside = host.enter(port.netns())) {
       return derive(inside.addresses().stream().map(InterfaceAddress::prefix), ipv6)
-          .filter(own -> host.addresses().stream().noneMatch(a -> a.prefix().equals(own.getFirst())))
-          .orElseThrow(() -> new KernelException(KernelException.Kind.NOT_FOUND, link.name() + " has lost its address"));
+          .filter(
+              own -> host.addresses().stream().noneMatch(a -> a.prefix().equals(own.getFirst())))
+          .orElseThrow(
+              () ->
+                  new KernelException(
+                      KernelException.Kind.NOT_FOUND, link.name() + " has lost its address"));
     }
   }
 
   private static Optional<List<IpPrefix>> derive(Stream<IpPrefix> ends, boolean ipv6) {
-    return ends.map(end -> GatewayLink.hostAddresses(end, ipv6)).filter(own -> !own.isEmpty()).findFirst();
+    return ends.map(end -> GatewayLink.hostAddresses(end, ipv6))
+        .filter(own -> !own.isEmpty())
+        .findFirst();
   }
 
   private ApplyReport restore(LinkState link, List<IpPrefix> wanted) {

@@ -1,10 +1,10 @@
 package io.weft.hostnet.managers;
 
-import io.weft.hostnet.gateway.HostInterfaces;
 import io.weft.hostnet.gateway.BridgeSysctls;
 import io.weft.hostnet.gateway.ForwardingState;
 import io.weft.hostnet.gateway.GatewayBridges;
 import io.weft.hostnet.gateway.HostAccess;
+import io.weft.hostnet.gateway.HostInterfaces;
 import io.weft.hostnet.gateway.HostIsolation;
 import io.weft.hostnet.gateway.PublishedPorts;
 import io.weft.vxlan.attach.EndpointMtus;

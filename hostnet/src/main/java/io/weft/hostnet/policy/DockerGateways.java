@@ -1,16 +1,7 @@
 package io.weft.hostnet.policy;
 
-import java.util.Set;
-import java.util.HashSet;
-import java.util.Collection;
-import io.weft.linux.nftables.NamedSet;
 import io.weft.linux.nftables.Field;
-import io.weft.linux.netlink.Attributes;
-import io.weft.linux.netlink.MessageWriter;
-import io.weft.linux.netlink.Netlink;
-import io.weft.linux.netlink.NetlinkMessage;
-import io.weft.linux.netlink.NetlinkNews;
-import io.weft.linux.netlink.NetlinkSocket;
+import io.weft.linux.nftables.NamedSet;
 import io.weft.linux.nftables.SetElement;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DeviceNames;
@@ -19,14 +10,15 @@ import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Extends policy to the second interface that Docker gives a container. Docker does not report it,
@@ -69,7 +61,9 @@ final class DockerGateways {
       unpinned = List.of();
       return List.of();
     }
-    if (!links.equals(before) || !sources.arePinned(ports.keySet()) || !localPart(desired).equals(localPart(planned))) {
+    if (!links.equals(before)
+        || !sources.arePinned(ports.keySet())
+        || !localPart(desired).equals(localPart(planned))) {
       elements = classify(desired);
     }
     planned = desired;
@@ -147,7 +141,10 @@ final class DockerGateways {
         }
       }
     }
-    gatewayOf.forEach((port, gateway) -> found.add(SetElement.of(OWNERS.name(), SetElement.device(port), SetElement.device(gateway))));
+    gatewayOf.forEach(
+        (port, gateway) ->
+            found.add(
+                SetElement.of(OWNERS.name(), SetElement.device(port), SetElement.device(gateway))));
     found.addAll(sources.retain(peers.keySet()));
     unplanned.values().forEach(peers::remove);
     for (String device : peers.keySet()) {

@@ -20,9 +20,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces policy in the strongest way that the kernel supports. The rules outlive it;
- * apply {@link DesiredState#empty} to remove them. Use it from one thread at a time, in the host's
- * network namespace.
+ * Enforces policy in the strongest way that the kernel supports. The rules outlive it; apply {@link
+ * DesiredState#empty} to remove them. Use it from one thread at a time, in the host's network
+ * namespace.
  */
 public final class PolicyEnforcer {
   private final Kernel host;

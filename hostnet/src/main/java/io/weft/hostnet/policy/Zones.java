@@ -1,8 +1,5 @@
 package io.weft.hostnet.policy;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.conntrack.ConntrackEntry;
 import io.weft.linux.ffi.LibcException;
@@ -17,6 +14,7 @@ import io.weft.linux.nftables.SetElement;
 import io.weft.linux.nftables.Table;
 import io.weft.linux.nftables.TableChange;
 import io.weft.linux.nftables.TableReconciler;
+import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.kernel.InterfaceAddress;
@@ -30,6 +28,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -187,8 +187,11 @@ final class Zones {
   private void purge(Set<InetAddress> addresses, Layout layout) {
     Set<Integer> zones = new HashSet<>(applied.zones().values());
     zones.addAll(layout.zones().values());
-    Predicate<ConntrackEntry> stale = entry -> zones.contains(entry.zone())
-        && (addresses.contains(entry.source().ip()) || addresses.contains(entry.destination().ip()));
+    Predicate<ConntrackEntry> stale =
+        entry ->
+            zones.contains(entry.zone())
+                && (addresses.contains(entry.source().ip())
+                    || addresses.contains(entry.destination().ip()));
     CompletableFuture<Void> done = host.conntrack().purge(Conntrack.Filter.ALL, stale);
     addresses.forEach(ip -> purging.put(ip, done));
   }
@@ -197,7 +200,9 @@ final class Zones {
   void awaitReused(DesiredPolicy desired) {
     for (InetAddress ip : List.copyOf(purging.keySet())) {
       CompletableFuture<Void> purge = purging.get(ip);
-      if (purge != null && (purge.isDone() || desired.networks().stream().anyMatch(n -> n.addresses().containsKey(ip)))) {
+      if (purge != null
+          && (purge.isDone()
+              || desired.networks().stream().anyMatch(n -> n.addresses().containsKey(ip)))) {
         attempt("cleanup", purge::join);
         purging.values().removeIf(purge::equals);
       }

@@ -1,13 +1,9 @@
 package io.weft.hostnet.service;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.LinkedHashSet;
 import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.conntrack.ConntrackEntry;
-import io.weft.linux.ffi.LibcException;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPort;
-import io.weft.linux.netlink.NetlinkException;
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.IpBlock;
@@ -18,11 +14,14 @@ import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.Scope;
 import io.weft.vxlan.kernel.Kernel;
 import java.net.InetAddress;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -48,7 +47,7 @@ final class Connections {
   private final Kernel host;
   private List<ServiceNetwork> applied = List.of();
   private List<ApplyFailure> failures = List.of();
-  private final Set<CompletableFuture<Void>> purges = new LinkedHashSet<>();
+  private final Queue<CompletableFuture<Void>> purges = new ArrayDeque<>();
   private boolean retrying;
   private boolean udpChecked;
 
@@ -80,8 +79,8 @@ final class Connections {
 
   /** Why some stale entries remain. */
   List<ApplyFailure> failures() {
-    for (var purge : purges.stream().filter(CompletableFuture::isDone).toList()) {
-      purges.remove(purge);
+    while (!purges.isEmpty() && purges.element().isDone()) {
+      CompletableFuture<Void> purge = purges.remove();
       if (purge.isCompletedExceptionally()) {
         String cause = purge.exceptionNow().getMessage();
         failures = List.of(new ApplyFailure(null, "cannot delete stale connections: " + cause));
@@ -115,8 +114,11 @@ final class Connections {
       udpChecked = true;
       delete(
           new Conntrack.Filter(UDP, 0, 0, 0),
-          entry -> affected.contains(entry.destination())
-             && !udpBackends.getOrDefault(entry.destination(), Set.of()).contains(entry.translatedDestination()));
+          entry ->
+              affected.contains(entry.destination())
+                  && !udpBackends
+                      .getOrDefault(entry.destination(), Set.of())
+                      .contains(entry.translatedDestination()));
     }
   }
 

@@ -66,7 +66,8 @@ abstract class HostNetworkingContract {
           100,
           List.of(IpPrefix.parse("10.7.1.0/24"), IpPrefix.parse("fd07::100/120")));
   static final DesiredRouting PLAIN = new DesiredRouting(null, Map.of(), GATEWAY.subnets());
-  static final DesiredRouting ROUTED = new DesiredRouting(GATEWAY, Map.of(LAN, ROUTER), GATEWAY.subnets());
+  static final DesiredRouting ROUTED =
+      new DesiredRouting(GATEWAY, Map.of(LAN, ROUTER), GATEWAY.subnets());
 
   Kernel host;
   Kernel inside;
@@ -82,7 +83,8 @@ abstract class HostNetworkingContract {
   private Managers managers;
   private PublishedPorts publisher;
   private PersistentMap<String, PublishedEndpoint> published = PersistentMap.empty();
-  private PersistentMap<InetAddress, FilterNetwork.Identity> owners = FilterNetwork.empty(7).addresses();
+  private PersistentMap<InetAddress, FilterNetwork.Identity> owners =
+      FilterNetwork.empty(7).addresses();
   HostAccess access;
   List<String> repairs;
 
@@ -93,7 +95,8 @@ abstract class HostNetworkingContract {
         new Managers(
             List.of(
                 access,
-new HostInterfaces(host, access), new BridgeSysctls(host, access),
+                new HostInterfaces(host, access),
+                new BridgeSysctls(host, access),
                 new GatewayBridges(host, access),
                 publisher,
                 new EndpointRoutes(host)));
@@ -117,9 +120,7 @@ new HostInterfaces(host, access), new BridgeSysctls(host, access),
             List.of(),
             false,
             routing);
-    var filter =
-        new FilterNetwork(
-            7, true, List.of(), ports, owners, List.of(), preserved);
+    var filter = new FilterNetwork(7, true, List.of(), ports, owners, List.of(), preserved);
     DesiredState desired =
         new DesiredState(InetAddress.ofLiteral("10.99.0.1"), List.of(network), List.of(), settled)
             .filtered(new DesiredPolicy(1, List.of(filter), false, false))
@@ -202,7 +203,8 @@ new HostInterfaces(host, access), new BridgeSysctls(host, access),
   void aRefusedRouteIsReportedAndRetried() {
     attach(1);
     IpPrefix lan = IpPrefix.parse("2001:db8::/64");
-    routing = new DesiredRouting(null, Map.of(lan, InetAddress.ofLiteral("fd07::9")), GATEWAY.subnets());
+    routing =
+        new DesiredRouting(null, Map.of(lan, InetAddress.ofLiteral("fd07::9")), GATEWAY.subnets());
     inside.ensure(new Sysctl(true, "eth1", "disable_ipv6"), 1);
     assertThat(attempt(Scope.CHANGES)).containsOnlyKeys(EndpointRoutes.NAME);
     inside.ensure(new Sysctl(true, "eth1", "disable_ipv6"), 0);

@@ -1,8 +1,8 @@
 package io.weft.linux.conntrack;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.List;
 import java.util.stream.Stream;
 
 /** The connection tracking table of one network namespace. */

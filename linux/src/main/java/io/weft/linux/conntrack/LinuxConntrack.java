@@ -1,7 +1,5 @@
 package io.weft.linux.conntrack;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import io.weft.linux.ffi.SocketAddresses;
 import io.weft.linux.ffi.Sockets;
 import io.weft.linux.ip.IpAddress;
@@ -14,7 +12,9 @@ import io.weft.linux.netlink.NetlinkMessage;
 import io.weft.linux.netlink.NetlinkSocket;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -86,7 +86,8 @@ public final class LinuxConntrack implements Conntrack, AutoCloseable {
         .filter(filter::matches);
   }
 
-  private List<NetlinkMessage> dumpFamily(int family, Filter filter, Predicate<NetlinkMessage> wanted) {
+  private List<NetlinkMessage> dumpFamily(
+      int family, Filter filter, Predicate<NetlinkMessage> wanted) {
     MessageWriter request = new MessageWriter(GET, Netlink.DUMP).u8(family).zeros(3);
     if (filter.protocol() != 0) {
       int tuple = request.begin(ORIGINAL | NESTED);

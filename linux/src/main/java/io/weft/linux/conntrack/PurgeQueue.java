@@ -1,9 +1,9 @@
 package io.weft.linux.conntrack;
 
-import java.util.List;
 import java.util.ArrayList;
-import java.util.Map;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -19,13 +19,15 @@ final class PurgeQueue implements AutoCloseable {
   private final LinuxConntrack conntrack;
   private final Map<Conntrack.Filter, Batch> waiting = new HashMap<>();
   private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(Thread.ofPlatform().name("weft-conntrack").daemon().factory());
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform().name("weft-conntrack").daemon().factory());
 
   PurgeQueue(LinuxConntrack conntrack) {
     this.conntrack = conntrack;
   }
 
-  synchronized CompletableFuture<Void> add(Conntrack.Filter filter, Predicate<ConntrackEntry> stale) {
+  synchronized CompletableFuture<Void> add(
+      Conntrack.Filter filter, Predicate<ConntrackEntry> stale) {
     Batch batch = waiting.computeIfAbsent(filter, this::schedule);
     batch.tests().add(stale);
     return batch.done();

@@ -85,7 +85,6 @@ public final class MessageWriter {
     return end(mark);
   }
 
-
   public MessageWriter attributeU8(int type, int value) {
     int mark = begin(type);
     u8(value);

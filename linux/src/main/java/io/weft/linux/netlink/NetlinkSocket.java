@@ -5,7 +5,6 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
-import java.util.function.Predicate;
 import io.weft.linux.ffi.Descriptors;
 import io.weft.linux.ffi.Errno;
 import io.weft.linux.ffi.LibcException;
@@ -20,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.function.Predicate;
 
 /**
  * A synchronous netlink socket in the opening thread's network namespace. Not thread-safe.
@@ -211,7 +211,8 @@ public final class NetlinkSocket implements AutoCloseable {
   }
 
   /** The same, keeping and counting only the wanted messages. */
-  public List<NetlinkMessage> dump(MessageWriter request, long maxBytes, Predicate<NetlinkMessage> wanted) {
+  public List<NetlinkMessage> dump(
+      MessageWriter request, long maxBytes, Predicate<NetlinkMessage> wanted) {
     for (int attempt = 1; attempt <= MAX_DUMP_ATTEMPTS; attempt++) {
       Optional<List<NetlinkMessage>> whole = dumpOnce(request, maxBytes, wanted);
       if (whole.isPresent()) {
@@ -231,7 +232,8 @@ public final class NetlinkSocket implements AutoCloseable {
     }
   }
 
-  private Optional<List<NetlinkMessage>> dumpOnce(MessageWriter request, long maxBytes, Predicate<NetlinkMessage> wanted) {
+  private Optional<List<NetlinkMessage>> dumpOnce(
+      MessageWriter request, long maxBytes, Predicate<NetlinkMessage> wanted) {
     sequence++;
     sendOne(request);
     List<NetlinkMessage> found = new ArrayList<>();
@@ -255,10 +257,11 @@ public final class NetlinkSocket implements AutoCloseable {
             return interrupted ? Optional.empty() : Optional.of(found);
           }
           default -> {
-if (wanted.test(message)) {
-bytes += MessageWriter.HEADER_BYTES + message.payload().limit();
-found.add(message);
-}}
+            if (wanted.test(message)) {
+              bytes += MessageWriter.HEADER_BYTES + message.payload().limit();
+              found.add(message);
+            }
+          }
         }
       }
     }

@@ -1,7 +1,7 @@
 package io.weft.node.dataplane;
 
-import io.weft.hostnet.gateway.HostInterfaces;
 import io.weft.hostnet.gateway.BridgeSysctls;
+import io.weft.hostnet.gateway.HostInterfaces;
 import io.weft.hostnet.gateway.HostIsolation;
 import io.weft.hostnet.gateway.LinuxForwardingState;
 import io.weft.hostnet.managers.ManagerChain;
@@ -73,7 +73,11 @@ public final class HostManagers implements AutoCloseable {
               "host-check-failed",
               "cannot configure a bridge for localhost clients or firewalld: " + cause,
               retrying);
-      case HostInterfaces.NAME -> Problem.warn("host-check-failed", "cannot repair the host's interface for " + cause, "attach or expose it again");
+      case HostInterfaces.NAME ->
+          Problem.warn(
+              "host-check-failed",
+              "cannot repair the host's interface for " + cause,
+              "attach or expose it again");
       case EndpointRoutes.NAME ->
           Problem.warn(
               "endpoint-routes",

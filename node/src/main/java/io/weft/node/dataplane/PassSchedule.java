@@ -10,14 +10,18 @@ final class PassSchedule {
   /** The least time between drift checks, since Weft's own changes cause notifications too. */
   static final long DRIFT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The longest time, for sysctls, kernel modules and iptables-legacy, which change without a notification. */
+  /**
+   * The longest time, for sysctls, kernel modules and iptables-legacy, which change without a
+   * notification.
+   */
   static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   /** How long a check that is due yields to new plans. */
   static final long YIELD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   /**
-   * The longest time without any pass, which restores the policy's holder, filters inside endpoints and the bridges' sysctls.
+   * The longest time without any pass, which restores the policy's holder, filters inside endpoints
+   * and the bridges' sysctls.
    */
   static final long GUARD_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 

@@ -1,12 +1,12 @@
 package io.weft.node.dns;
 
-import java.time.Duration;
-import io.weft.vxlan.driver.DataPlane;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.dns.Attachment;
 import io.weft.overlay.dns.SharedName;
+import io.weft.vxlan.driver.DataPlane;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
@@ -65,7 +65,7 @@ public final class DnsService implements AutoCloseable {
   private DnsService(Path resolvConf, Runnable awaitUpdates, boolean standby) {
     this.standby = standby;
     this.resolvConf = resolvConf;
-scopes = new Scopes(resolvConf);
+    scopes = new Scopes(resolvConf);
     this.awaitUpdates = awaitUpdates;
   }
 
@@ -196,14 +196,17 @@ scopes = new Scopes(resolvConf);
   private void afterChange(ResolverSet set) {
     failures = set.failures();
     poll = repeat(poll, set.needsPolling(), POLL, ResolverSet::poll);
-    resync = repeat(resync, !state.clients().isEmpty(), DataPlane.RESYNC, all -> all.recheck(_ -> true));
+    resync =
+        repeat(resync, !state.clients().isEmpty(), DataPlane.RESYNC, all -> all.recheck(_ -> true));
   }
 
   /** Starts, keeps or cancels a periodic check. */
-  private @Nullable Future<?> repeat(@Nullable Future<?> timer, boolean wanted, Duration period, Consumer<ResolverSet> task) {
+  private @Nullable Future<?> repeat(
+      @Nullable Future<?> timer, boolean wanted, Duration period, Consumer<ResolverSet> task) {
     if (wanted && timer == null) {
       long millis = period.toMillis();
-      return worker.scheduleWithFixedDelay(() -> check(task), millis, millis, TimeUnit.MILLISECONDS);
+      return worker.scheduleWithFixedDelay(
+          () -> check(task), millis, millis, TimeUnit.MILLISECONDS);
     }
     if (!wanted && timer != null) {
       timer.cancel(false);

@@ -1,15 +1,15 @@
 package io.weft.node.dns;
 
-import java.io.UncheckedIOException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.ClosedWatchServiceException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
-import java.util.Set;
 import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -61,11 +61,11 @@ final class PathWatch implements AutoCloseable {
   @Override
   public void close() {
     if (service != null) {
-try {
-service.close();
-} catch (IOException e) {
-throw new UncheckedIOException(e);
-}
+      try {
+        service.close();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
     }
   }
 }

@@ -1,6 +1,5 @@
 package io.weft.node.dns;
 
-import java.util.function.Predicate;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.dns.DnsState.Client;
 import io.weft.vxlan.collect.PersistentMap;
@@ -12,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,9 +68,16 @@ final class ResolverSet {
     }
   }
 
-  /** Passes obsolete resolvers to {@code retire}, which must close them. See {@link PathWatch#add} for {@code watch}. */
+  /**
+   * Passes obsolete resolvers to {@code retire}, which must close them. See {@link PathWatch#add}
+   * for {@code watch}.
+   */
   ResolverSet(
-      DnsLoop loop, DnsStats stats, Scopes scopes, Predicate<String> watch, Consumer<Resolver> retire) {
+      DnsLoop loop,
+      DnsStats stats,
+      Scopes scopes,
+      Predicate<String> watch,
+      Consumer<Resolver> retire) {
     this.loop = loop;
     this.stats = stats;
     this.scopes = scopes;
@@ -89,7 +95,11 @@ final class ResolverSet {
 
   /** Starts or releases the resolvers of these paths. */
   void recheck(Predicate<String> paths) {
-    check(clientsById.entrySet().stream().filter(e -> paths.test(e.getValue().netns())).map(Map.Entry::getKey).toList());
+    check(
+        clientsById.entrySet().stream()
+            .filter(e -> paths.test(e.getValue().netns()))
+            .map(Map.Entry::getKey)
+            .toList());
   }
 
   boolean needsPolling() {

@@ -1,7 +1,5 @@
 package io.weft.node.dns;
 
-import java.util.concurrent.TimeUnit;
-import java.nio.file.Path;
 import io.weft.node.dns.DnsState.Client;
 import io.weft.node.dns.Responder.EngineNames;
 import io.weft.node.dns.Responder.Scope;
@@ -9,6 +7,7 @@ import io.weft.overlay.dns.Attachment;
 import io.weft.overlay.dns.SharedName;
 import io.weft.overlay.dns.Zone;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -40,8 +40,8 @@ final class Scopes {
   private @Nullable List<SharedName> shared;
 
   Scopes(Path resolvConf) {
-this.resolvConf = resolvConf;
-}
+    this.resolvConf = resolvConf;
+  }
 
   synchronized void update(DnsState state) {
     zone = zone.rebuild(state.networks(), state.endpoints()).with(state.preferences());

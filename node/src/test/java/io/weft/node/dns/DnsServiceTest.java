@@ -3,8 +3,8 @@ package io.weft.node.dns;
 import static io.weft.node.dns.DnsRig.exchange;
 import static io.weft.node.dns.DnsRig.send;
 import static org.assertj.core.api.Assertions.assertThat;
-
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.weft.linux.ip.MacAddress;
 import io.weft.linux.nftables.TableChange;
 import io.weft.node.dns.DnsRig.Sandbox;
@@ -234,17 +234,24 @@ final class DnsServiceTest {
   @Test
   void noOtherProgramCanChangeTheRedirect() throws Exception {
     Sandbox container = rig.sandbox();
-    rig.clients.add(new DnsState.Client(container.path().toString(), "blue", MacAddress.ZERO, true, true));
+    rig.clients.add(
+        new DnsState.Client(container.path().toString(), "blue", MacAddress.ZERO, true, true));
     assertThat(rig.publish(container)).isTrue();
-    assertThat(sh(container, """
+    assertThat(
+            sh(
+                container,
+                """
         nft flush ruleset && table=$(nft list tables | grep weft-dns) &&
         ! nft delete $table && ! nft flush $table && ! nft add $table '{ flags dormant; }'
-        """)).isTrue();
+        """))
+        .isTrue();
     assertThat(container.dig("+short db.blue.weft")).isEqualTo("10.1.0.1");
   }
 
   private static boolean sh(Sandbox sandbox, String script) {
-    return sandbox.namespace().call(() -> new ProcessBuilder("sh", "-c", script).start().waitFor() == 0);
+    return sandbox
+        .namespace()
+        .call(() -> new ProcessBuilder("sh", "-c", script).start().waitFor() == 0);
   }
 
   @Test

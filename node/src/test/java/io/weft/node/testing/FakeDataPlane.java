@@ -8,7 +8,6 @@ import io.weft.vxlan.driver.ProbeLink;
 import io.weft.vxlan.driver.TunnelStats;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -54,7 +53,6 @@ public record FakeDataPlane(
   public SortedMap<String, Long> drops() {
     return new TreeMap<>(java.util.Map.of("replayed", 7L));
   }
-
 
   @Override
   public void close() {}

@@ -66,7 +66,6 @@ public interface EndpointHost {
   /** Removes the record from gossip and invalidates the plan. */
   void withdraw(EndpointRecord record);
 
-
   /** Starts creating a veth pair. */
   void wire(WireOrder order);
 

@@ -1,6 +1,5 @@
 package io.weft.overlay.planner;
 
-import java.util.stream.Stream;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.records.EndpointRecord;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Plans a network's local gateway, and elects a gateway for each advertised subnet. */

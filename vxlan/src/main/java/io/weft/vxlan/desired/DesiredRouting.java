@@ -1,8 +1,8 @@
 package io.weft.vxlan.desired;
 
-import java.util.List;
 import io.weft.linux.ip.IpPrefix;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

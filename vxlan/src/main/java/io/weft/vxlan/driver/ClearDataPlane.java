@@ -6,10 +6,8 @@ import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.VxlanFactory;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -121,7 +119,6 @@ final class ClearDataPlane implements DataPlane {
   public SortedMap<String, Long> drops() {
     return new TreeMap<>(); // The kernel counts them by device, not by cause.
   }
-
 
   @Override
   public void close() {

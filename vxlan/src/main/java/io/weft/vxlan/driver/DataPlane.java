@@ -9,7 +9,6 @@ import java.net.NetworkInterface;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
@@ -99,7 +98,6 @@ public interface DataPlane extends AutoCloseable {
   default Optional<String> failure() {
     return Optional.empty();
   }
-
 
   /**
    * Lets go of sockets, threads and private namespaces. The devices stay and go on carrying frames

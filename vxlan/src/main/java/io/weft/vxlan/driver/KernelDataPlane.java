@@ -315,7 +315,6 @@ final class KernelDataPlane implements DataPlane {
     return drops;
   }
 
-
   @Override
   public synchronized void close() {
     if (closed) {

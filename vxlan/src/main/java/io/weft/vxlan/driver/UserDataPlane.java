@@ -32,10 +32,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -268,7 +266,6 @@ final class UserDataPlane implements DataPlane {
   public Optional<String> failure() {
     return Optional.ofNullable(encryptor.report().failure());
   }
-
 
   @Override
   public synchronized void close() {

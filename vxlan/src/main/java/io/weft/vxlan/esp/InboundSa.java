@@ -46,7 +46,6 @@ public final class InboundSa {
     return packets.get();
   }
 
-
   /** The highest authenticated sequence number. Call only from the decrypting thread. */
   public long highest() {
     return window.highest();

@@ -47,12 +47,10 @@ public final class OutboundSa {
     aad.put32(0, spi);
   }
 
-
   /** The last sequence number sent, which is also the packet count. */
   public long sequence() {
     return sequence.get();
   }
-
 
   /**
    * Encrypts a payload into an ESP packet. The payload needs {@link Esp#BEHIND_BYTES} of tailroom,

@@ -1,9 +1,9 @@
 package io.weft.vxlan.kernel;
 
-import io.weft.linux.netlink.Attributes;
 import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
+import io.weft.linux.netlink.Attributes;
 import io.weft.linux.netlink.Netlink;
 import io.weft.linux.netlink.NetlinkMessage;
 import io.weft.linux.netlink.NetlinkNews;
@@ -237,8 +237,7 @@ public final class CachedKernel implements Kernel {
   private void drain() {
     for (NetlinkMessage message : notifications.take(() -> dumpCause = "overflow")) {
       switch (message.type()) {
-        case Rtnetlink.RTM_NEWLINK, Rtnetlink.RTM_DELLINK ->
-            linkChanged(message);
+        case Rtnetlink.RTM_NEWLINK, Rtnetlink.RTM_DELLINK -> linkChanged(message);
         case Rtnetlink.RTM_NEWADDR, Rtnetlink.RTM_DELADDR -> addressChanged(message);
         case Rtnetlink.RTM_NEWNEIGH, Rtnetlink.RTM_DELNEIGH -> entries.notified(message);
         case Rtnetlink.RTM_NEWNETCONF, Rtnetlink.RTM_DELNETCONF -> netconfChanged(message);
@@ -298,7 +297,7 @@ public final class CachedKernel implements Kernel {
       }
       if (message == null) {
         addresses.remove(index);
-peers.remove(index);
+        peers.remove(index);
       } else {
         found.add(message);
       }
@@ -328,7 +327,9 @@ peers.remove(index);
   }
 
   private void put(LinkState link) {
-    links = links.with(link.name(), link.withPeer(peers.computeIfAbsent(link.index(), _ -> link.peer())));
+    links =
+        links.with(
+            link.name(), link.withPeer(peers.computeIfAbsent(link.index(), _ -> link.peer())));
     if (withEntries && link.vxlan() != null && DeviceNames.vniOfVxlan(link.name()).isPresent()) {
       entries.replace(link.name(), kernel.entriesOf(link));
     }

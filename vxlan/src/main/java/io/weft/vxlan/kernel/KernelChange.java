@@ -53,7 +53,6 @@ public sealed interface KernelChange {
   /** Sets the Ethernet address. */
   record SetMac(String device, MacAddress mac) implements KernelChange {}
 
-
   /** Makes the device a port of the bridge, or of none when null. */
   record SetMaster(String device, @Nullable String bridge) implements KernelChange {}
 

@@ -169,7 +169,6 @@ final class LinkCodec {
         .attribute(IFLA_IFALIAS, alias.getBytes(java.nio.charset.StandardCharsets.UTF_8));
   }
 
-
   /**
    * Makes a port of the bridge with that number; 0 frees it.
    *
@@ -253,7 +252,8 @@ final class LinkCodec {
                 port.u8(IFLA_BRPORT_UNICAST_FLOOD, 1) != 0,
                 port.u8(IFLA_BRPORT_MODE, 0) != 0,
                 port.u8(IFLA_BRPORT_NEIGH_SUPPRESS, 0) != 0)
-            : null, peer(all));
+            : null,
+        peer(all));
   }
 
   static LinkState.@Nullable Peer peer(Attributes link) {

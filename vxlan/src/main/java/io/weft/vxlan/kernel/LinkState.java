@@ -35,10 +35,10 @@ public record LinkState(
     String alias,
     @Nullable VxlanSettings vxlan,
     @Nullable BridgeSettings bridge,
-    @Nullable PortSettings port, @Nullable Peer peer) {
+    @Nullable PortSettings port,
+    @Nullable Peer peer) {
   /** An interface index, and this namespace's ID for the namespace that has it. */
   public record Peer(int index, int namespace) {}
-
 
   /** Kind of a bridge. */
   public static final String BRIDGE = "bridge";
@@ -50,7 +50,21 @@ public record LinkState(
   public static final String VETH = "veth";
 
   public LinkState withPeer(@Nullable Peer other) {
-    return new LinkState(index, name, kind, mtu, mac, up, arp, master, ipv6Autoconf, alias, vxlan, bridge, port, other);
+    return new LinkState(
+        index,
+        name,
+        kind,
+        mtu,
+        mac,
+        up,
+        arp,
+        master,
+        ipv6Autoconf,
+        alias,
+        vxlan,
+        bridge,
+        port,
+        other);
   }
 
   public boolean hasNetfilter() {

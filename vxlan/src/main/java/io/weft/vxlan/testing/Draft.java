@@ -31,7 +31,6 @@ final class Draft {
     port = from.port();
   }
 
-
   Draft mtu(int value) {
     mtu = value;
     return this;
@@ -86,6 +85,7 @@ final class Draft {
         from.alias(),
         from.vxlan(),
         bridge,
-        port, from.peer());
+        port,
+        from.peer());
   }
 }

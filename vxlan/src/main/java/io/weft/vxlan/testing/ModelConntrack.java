@@ -1,7 +1,5 @@
 package io.weft.vxlan.testing;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.conntrack.ConntrackEntry;
 import io.weft.linux.ffi.Errno;
@@ -9,6 +7,8 @@ import io.weft.linux.netlink.NetlinkException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Conntrack in memory. No packet creates an entry; {@link #copy} does. */
@@ -36,7 +36,8 @@ public final class ModelConntrack implements Conntrack {
 
   @Override
   public CompletableFuture<Void> purge(Filter filter, Predicate<ConntrackEntry> stale) {
-    return CompletableFuture.runAsync(() -> delete(dump(filter).filter(stale).toList()), Runnable::run);
+    return CompletableFuture.runAsync(
+        () -> delete(dump(filter).filter(stale).toList()), Runnable::run);
   }
 
   @Override

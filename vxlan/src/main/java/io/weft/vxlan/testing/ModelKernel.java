@@ -71,7 +71,6 @@ public final class ModelKernel implements Kernel {
     paths.put(path, namespaceFd);
   }
 
-
   @Override
   public KernelState dump() {
     List<FdbEntry> fdb = new ArrayList<>();
@@ -321,7 +320,9 @@ public final class ModelKernel implements Kernel {
                 true,
                 alias,
                 vxlan == null ? null : vxlan.settings(),
-                bridge, null, null));
+                bridge,
+                null,
+                null));
   }
 
   private void checkName(String name) {
@@ -400,7 +401,6 @@ public final class ModelKernel implements Kernel {
       ip.down(device);
     }
   }
-
 
   private void setMaster(String device, @Nullable String bridge) {
     LinkState link = require(device);

@@ -3,13 +3,11 @@ package io.weft.lab.acceptance.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.weft.linux.conntrack.Conntrack;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import io.weft.hostnet.filter.PortFilters;
 import io.weft.hostnet.policy.DropCounters;
 import io.weft.hostnet.policy.KernelSupport;
 import io.weft.lab.acceptance.policy.PolicyRig.Pod;
+import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.netlink.Netlink;
 import io.weft.linux.netlink.NetlinkNews;
 import io.weft.linux.netlink.NetlinkWatch;
@@ -34,6 +32,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -302,7 +302,9 @@ class PolicyEnforcerTest {
     rig.sync();
     host.sh("nft flush ruleset; ip link del veth3");
     host.apply(host.plan(rig.pods), true);
-    assertThat(host.sh("nft list set bridge weft-policy docker-owners")).contains("veth1").doesNotContain("veth3");
+    assertThat(host.sh("nft list set bridge weft-policy docker-owners"))
+        .contains("veth1")
+        .doesNotContain("veth3");
   }
 
   @Test
@@ -330,7 +332,8 @@ class PolicyEnforcerTest {
     assertThat(stalled).isNotDone();
 
     var reuse = CompletableFuture.runAsync(rig::sync);
-    assertThat(catchThrowable(() -> reuse.get(300, TimeUnit.MILLISECONDS))).isInstanceOf(TimeoutException.class);
+    assertThat(catchThrowable(() -> reuse.get(300, TimeUnit.MILLISECONDS)))
+        .isInstanceOf(TimeoutException.class);
     stalled.complete(false);
     reuse.join();
     assertDelivery(other, db, 53, false);
@@ -350,7 +353,8 @@ class PolicyEnforcerTest {
         }
       }
     }
-    assertThat(catchThrowable(() -> host.kernel.conntrack().dump(Conntrack.Filter.ALL).toList())).hasMessageContaining("a dump of over");
+    assertThat(catchThrowable(() -> host.kernel.conntrack().dump(Conntrack.Filter.ALL).toList()))
+        .hasMessageContaining("a dump of over");
     assertDelivery(other, db, 53, true);
     host.apply(host.plan(List.of(web, other)), true);
     rig.sync();

@@ -2,12 +2,11 @@ package io.weft.lab.acceptance.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.vxlan.kernel.CachedKernel;
-import io.weft.linux.conntrack.Conntrack;
 import io.weft.hostnet.policy.BrNetfilterModule;
 import io.weft.hostnet.policy.KernelSupport;
 import io.weft.hostnet.policy.PolicyEnforcer;
 import io.weft.hostnet.service.ServiceManager;
+import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.ffi.MissingCapabilityException;
 import io.weft.linux.ip.AddressOrder;
 import io.weft.linux.ip.IpPrefix;
@@ -43,6 +42,7 @@ import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.desired.Settled;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.Scope;
+import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;

@@ -21,7 +21,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -96,7 +95,6 @@ public final class Services {
   private long nowMillis() {
     return fleet.world().nowNanos() / 1_000_000;
   }
-
 
   private static @Nullable Service in(RegistryView registry, Work.CreateService work) {
     return registry.services().stream()

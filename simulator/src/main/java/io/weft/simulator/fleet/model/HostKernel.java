@@ -343,14 +343,12 @@ public final class HostKernel {
     return xfrm;
   }
 
-
   public LinkState link(String name) {
     return kernel.link(name).orElse(NO_LINK);
   }
 
   private static final LinkState NO_LINK =
       new LinkState(0, "", "", 0, null, false, false, null, false, "", null, null, null, null);
-
 
   public KernelState dump() {
     KernelState state = dumped;
