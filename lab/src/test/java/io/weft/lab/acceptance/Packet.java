@@ -53,6 +53,12 @@ final class Packet {
     return ByteBuffer.wrap(frame).getShort(transportAt(frame) + 2) & 0xffff;
   }
 
+  /** The SPI of a packet for the ESP port or protocol; 0 for a path probe or a NAT keepalive. */
+  static int spi(byte[] frame) {
+    int at = transportAt(frame) + (protocol(frame) == UDP ? UDP_BYTES : 0);
+    return frame.length < at + Integer.BYTES ? 0 : ByteBuffer.wrap(frame).getInt(at);
+  }
+
   /** Whether it is a fragment that does not begin its packet, and so has no ports. */
   static boolean laterFragment(byte[] frame) {
     return (ByteBuffer.wrap(frame).getShort(ETHERNET_BYTES + 6) & 0x1fff) != 0;

@@ -29,6 +29,7 @@ final class WireTest {
   private static final int USUAL_VXLAN_PORT = 4789;
   private static final int SECRET_BYTES = 16;
   private static final int REPEATS = 20;
+  private static final int PATH_PROBE_BYTES = 64;
   private static AcceptanceLab lab;
   private static NetworkView network;
   private static Attached first;
@@ -173,11 +174,14 @@ final class WireTest {
         WireTap onWire = new WireTap(wire);
         WireTap inside = tap(first.netns());
         Echo target = new Echo(first.netns());
-        Echo sender = new Echo(second.netns())) {
+        Echo sender = new Echo(second.netns());
+        Echo prober = new Echo(Path.of(lab.lab().status().hosts().get(1).netns()))) {
+      // Agents send path probes to the same port whenever a tunnel is slow to respond.
+      prober.send(LabNetwork.address(1), ESP_PORT, new byte[PATH_PROBE_BYTES]);
       sender.send(first.address(), Echo.PORT, repeated(secret));
       assertThat(target.receives(repeated(secret))).isTrue();
       AcceptanceLab.until("the tap inside has it", () -> inside.received(secret) == 1);
-      AcceptanceLab.until("the tap on the wire has it", () -> !toFirst(onWire).isEmpty());
+      AcceptanceLab.until("the tap on the wire has it", () -> toFirst(onWire).stream().anyMatch(f -> f.bytes().length > SECRET_BYTES * REPEATS));
       List<FrameTap.Frame> captured = toFirst(onWire);
       long before = replayDrops();
       for (FrameTap.Frame frame : captured) {
@@ -197,6 +201,7 @@ final class WireTest {
     for (FrameTap.Frame frame : onWire.frames()) {
       if (frame.outgoing()
           && isEsp(frame.bytes())
+          && Packet.spi(frame.bytes()) != 0
           && Packet.destination(frame.bytes()).equals(LabNetwork.address(1))) {
         found.add(frame);
       }
