@@ -6,7 +6,14 @@ import io.weft.lab.LabTopology;
 import io.weft.lab.acceptance.AcceptanceLab.Attached;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.api.view.TunnelView;
+import io.weft.node.testing.Netns;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.view.EventView;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -18,6 +25,7 @@ import java.util.stream.Stream;
 final class MeshLab implements AutoCloseable {
   private static final int TRANSFER_BYTES = 1 << 18;
   private static final int TIMEOUT_MILLIS = 60_000;
+  private static final int REPORTED_EVENTS = 40;
 
   final AcceptanceLab lab;
   private final List<Attached> endpoints = new ArrayList<>();
@@ -77,8 +85,16 @@ final class MeshLab implements AutoCloseable {
   }
 
   /** Both ends of a TCP connection. */
-  record Connection(Socket client, Socket server) implements AutoCloseable {
+  record Connection(Socket client, Socket server, Supplier<String> diagnostics) implements AutoCloseable {
     void transfer() throws IOException {
+      try {
+        echoBlocks();
+      } catch (SocketTimeoutException e) {
+        throw new AssertionError("the connection stalled\n" + diagnostics.get(), e);
+      }
+    }
+
+    private void echoBlocks() throws IOException {
       byte[] block = new byte[8192];
       for (int sent = 0; sent < TRANSFER_BYTES; sent += block.length) {
         ThreadLocalRandom.current().nextBytes(block);
@@ -97,16 +113,51 @@ final class MeshLab implements AutoCloseable {
 
   Connection connect(int from, int to) throws IOException {
     Attached target = endpoints.get(to - 1);
+    capBackoff(endpoints.get(from - 1));
+    capBackoff(target);
     try (NetworkNamespace here = NetworkNamespace.open(endpoints.get(from - 1).netns());
         NetworkNamespace there = NetworkNamespace.open(target.netns());
         ServerSocket listener = there.call(() -> new ServerSocket(0, 1, target.address()))) {
       var connection =
           new Connection(
               here.call(() -> new Socket(target.address(), listener.getLocalPort())),
-              listener.accept());
+              listener.accept(), this::recentEvents);
       connection.client().setSoTimeout(TIMEOUT_MILLIS);
       connection.server().setSoTimeout(TIMEOUT_MILLIS);
       return connection;
+    }
+  }
+
+  /**
+   * TCP's exponential backoff can double an outage, so a path that recovered in half the timeout
+   * could still miss it. Linux has the cap from 6.15.
+   */
+  private static void capBackoff(Attached endpoint) {
+    try (NetworkNamespace namespace = NetworkNamespace.open(endpoint.netns())) {
+      Netns.sh(
+          namespace,
+          """
+          cd /proc/sys/net/ipv4
+          [ ! -e tcp_rto_max_ms ] || { echo 1000 >tcp_rto_max_ms && echo 255 >tcp_retries2; }
+          """);
+    }
+  }
+
+  private String recentEvents() {
+    return IntStream.rangeClosed(1, lab.hosts())
+        .mapToObj(host -> "host" + host + ":\n" + recentEvents(host))
+        .collect(Collectors.joining("\n"));
+  }
+
+  private String recentEvents(int host) {
+    try {
+      List<EventView> events = lab.client(host).events(0).events();
+      return events.stream()
+          .skip(Math.max(0, events.size() - REPORTED_EVENTS))
+          .map(e -> String.join(" ", e.time(), e.type(), e.subject(), e.cause()))
+          .collect(Collectors.joining("\n"));
+    } catch (ApiException e) {
+      return e.toString();
     }
   }
 
