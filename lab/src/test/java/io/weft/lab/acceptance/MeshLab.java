@@ -5,20 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.lab.LabTopology;
 import io.weft.lab.acceptance.AcceptanceLab.Attached;
 import io.weft.linux.netns.NetworkNamespace;
-import io.weft.node.api.view.TunnelView;
-import io.weft.node.testing.Netns;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.EventView;
+import io.weft.node.api.view.TunnelView;
+import io.weft.node.testing.Netns;
 import java.io.IOException;
-import java.net.SocketTimeoutException;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A lab with one endpoint on each host, for tests about the paths between them. */
@@ -85,7 +85,8 @@ final class MeshLab implements AutoCloseable {
   }
 
   /** Both ends of a TCP connection. */
-  record Connection(Socket client, Socket server, Supplier<String> diagnostics) implements AutoCloseable {
+  record Connection(Socket client, Socket server, Supplier<String> diagnostics)
+      implements AutoCloseable {
     void transfer() throws IOException {
       try {
         echoBlocks();
@@ -121,7 +122,8 @@ final class MeshLab implements AutoCloseable {
       var connection =
           new Connection(
               here.call(() -> new Socket(target.address(), listener.getLocalPort())),
-              listener.accept(), this::recentEvents);
+              listener.accept(),
+              this::recentEvents);
       connection.client().setSoTimeout(TIMEOUT_MILLIS);
       connection.server().setSoTimeout(TIMEOUT_MILLIS);
       return connection;

@@ -181,7 +181,9 @@ final class WireTest {
       sender.send(first.address(), Echo.PORT, repeated(secret));
       assertThat(target.receives(repeated(secret))).isTrue();
       AcceptanceLab.until("the tap inside has it", () -> inside.received(secret) == 1);
-      AcceptanceLab.until("the tap on the wire has it", () -> toFirst(onWire).stream().anyMatch(f -> f.bytes().length > SECRET_BYTES * REPEATS));
+      AcceptanceLab.until(
+          "the tap on the wire has it",
+          () -> toFirst(onWire).stream().anyMatch(f -> f.bytes().length > SECRET_BYTES * REPEATS));
       List<FrameTap.Frame> captured = toFirst(onWire);
       long before = replayDrops();
       for (FrameTap.Frame frame : captured) {
