@@ -5,8 +5,8 @@ import io.weft.linux.netlink.MessageWriter;
 import io.weft.linux.netlink.Netlink;
 import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.netlink.NetlinkMessage;
-import io.weft.linux.netlink.NetlinkNews;
 import io.weft.linux.netlink.NetlinkSocket;
+import io.weft.linux.netlink.NetlinkSubscription;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -39,7 +39,8 @@ public final class FlowLog implements AutoCloseable {
   private static final int IFINFO_BYTES = 16;
   private static final int IFLA_IFNAME = 3;
 
-  private final NetlinkNews packets = new NetlinkNews(Netlink.PROTOCOL_NETFILTER, 0);
+  private final NetlinkSubscription packets =
+      new NetlinkSubscription(Netlink.PROTOCOL_NETFILTER, 0);
   private final NetlinkSocket links = NetlinkSocket.open(Netlink.PROTOCOL_ROUTE);
 
   /**

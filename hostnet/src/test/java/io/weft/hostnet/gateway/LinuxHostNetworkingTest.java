@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.linux.netlink.Netlink;
 import io.weft.linux.netlink.NetlinkMessage;
-import io.weft.linux.netlink.NetlinkNews;
+import io.weft.linux.netlink.NetlinkSubscription;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.driver.Scope;
 import io.weft.vxlan.kernel.CachedKernel;
@@ -58,7 +58,8 @@ class LinuxHostNetworkingTest extends HostNetworkingContract {
 
   /** The types of the notifications, except for the kernel's own routes, which come late. */
   private static List<Integer> changes(NetworkNamespace namespace, Runnable work) {
-    try (var socket = namespace.call(() -> new NetlinkNews(Netlink.PROTOCOL_ROUTE, ROUTING))) {
+    try (var socket =
+        namespace.call(() -> new NetlinkSubscription(Netlink.PROTOCOL_ROUTE, ROUTING))) {
       work.run();
       return socket.take().stream()
           .filter(

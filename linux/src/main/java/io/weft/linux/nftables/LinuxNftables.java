@@ -7,8 +7,8 @@ import io.weft.linux.netlink.MessageWriter;
 import io.weft.linux.netlink.Netlink;
 import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.netlink.NetlinkMessage;
-import io.weft.linux.netlink.NetlinkNews;
 import io.weft.linux.netlink.NetlinkSocket;
+import io.weft.linux.netlink.NetlinkSubscription;
 import io.weft.linux.netlink.NetlinkWatch;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,7 +38,7 @@ public final class LinuxNftables implements Nftables, AutoCloseable {
   private final Map<Table, Drift> drift = new HashMap<>();
   private int fd = -1;
   private @Nullable NetlinkSocket reader;
-  private @Nullable NetlinkNews notifications;
+  private @Nullable NetlinkSubscription notifications;
 
   /** {@code namespace} runs a task in the network namespace, and waits for it. */
   public LinuxNftables(Executor namespace) {
@@ -193,7 +193,9 @@ public final class LinuxNftables implements Nftables, AutoCloseable {
   public Drift takeDrift(Table table) {
     if (watching && notifications == null) {
       namespace.execute(
-          () -> notifications = new NetlinkNews(Netlink.PROTOCOL_NETFILTER, NetlinkWatch.NFTABLES));
+          () ->
+              notifications =
+                  new NetlinkSubscription(Netlink.PROTOCOL_NETFILTER, NetlinkWatch.NFTABLES));
     }
     drain(null, this::resync);
     return Objects.requireNonNullElse(drift.put(table, Drift.NONE), Drift.UNKNOWN);

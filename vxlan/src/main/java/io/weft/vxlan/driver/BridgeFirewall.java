@@ -4,7 +4,7 @@ import io.weft.linux.ffi.LibcException;
 import io.weft.linux.netlink.Netlink;
 import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.netlink.NetlinkMessage;
-import io.weft.linux.netlink.NetlinkNews;
+import io.weft.linux.netlink.NetlinkSubscription;
 import io.weft.linux.netlink.NetlinkWatch;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.linux.nftables.Table;
@@ -96,7 +96,7 @@ public final class BridgeFirewall implements AutoCloseable {
   }
 
   private final NetworkNamespace host = NetworkNamespace.current();
-  private final @Nullable NetlinkNews rules;
+  private final @Nullable NetlinkSubscription rules;
   private final List<Rule> accepted;
   private String legacy = "";
   private List<ApplyFailure> failures = List.of();
@@ -158,9 +158,9 @@ public final class BridgeFirewall implements AutoCloseable {
                 "weft-replies", "-o " + links + " -m conntrack --ctstate RELATED,ESTABLISHED")));
   }
 
-  private @Nullable NetlinkNews watch() {
+  private @Nullable NetlinkSubscription watch() {
     try {
-      return new NetlinkNews(Netlink.PROTOCOL_NETFILTER, NetlinkWatch.NFTABLES);
+      return new NetlinkSubscription(Netlink.PROTOCOL_NETFILTER, NetlinkWatch.NFTABLES);
     } catch (LibcException e) {
       return null; // a kernel without nftables: then its rules are looked at from time to time
     }

@@ -6,7 +6,7 @@ import io.weft.linux.netlink.Attributes;
 import io.weft.linux.netlink.MessageWriter;
 import io.weft.linux.netlink.Netlink;
 import io.weft.linux.netlink.NetlinkMessage;
-import io.weft.linux.netlink.NetlinkNews;
+import io.weft.linux.netlink.NetlinkSubscription;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -40,7 +40,7 @@ final class BridgeQueue implements AutoCloseable {
   private static final int NFQA_L2HDR = 20;
   private static final int NF_ACCEPT = 1;
 
-  private final NetlinkNews socket = new NetlinkNews(Netlink.PROTOCOL_NETFILTER, 0);
+  private final NetlinkSubscription socket = new NetlinkSubscription(Netlink.PROTOCOL_NETFILTER, 0);
 
   /** Binds the queue in the calling thread's network namespace. */
   BridgeQueue() {

@@ -6,8 +6,8 @@ import io.weft.linux.ip.MacAddress;
 import io.weft.linux.netlink.Attributes;
 import io.weft.linux.netlink.Netlink;
 import io.weft.linux.netlink.NetlinkMessage;
-import io.weft.linux.netlink.NetlinkNews;
 import io.weft.linux.netlink.NetlinkSocket;
+import io.weft.linux.netlink.NetlinkSubscription;
 import io.weft.linux.netlink.NetlinkWatch;
 import io.weft.linux.nftables.Nftables;
 import io.weft.vxlan.collect.PersistentMap;
@@ -41,7 +41,7 @@ public final class CachedKernel implements Kernel {
   private static final Logger LOG = LoggerFactory.getLogger(CachedKernel.class);
 
   private final LinuxKernel kernel;
-  private final NetlinkNews notifications;
+  private final NetlinkSubscription notifications;
   private final boolean withEntries;
   private final Map<Integer, String> names = new HashMap<>();
   private final Map<Integer, Set<IpPrefix>> addresses = new TreeMap<>();
@@ -59,7 +59,7 @@ public final class CachedKernel implements Kernel {
     try {
       int groups = NetlinkWatch.LINKS | NetlinkWatch.ADDRESSES | NetlinkWatch.NETCONF;
       notifications =
-          new NetlinkNews(
+          new NetlinkSubscription(
               Netlink.PROTOCOL_ROUTE, groups | (withEntries ? NetlinkWatch.NEIGHBOURS : 0));
     } catch (RuntimeException e) {
       kernel.close();

@@ -1,7 +1,7 @@
 package io.weft.vxlan.xfrm;
 
 import io.weft.linux.netlink.Netlink;
-import io.weft.linux.netlink.NetlinkNews;
+import io.weft.linux.netlink.NetlinkSubscription;
 import java.util.List;
 
 /**
@@ -12,15 +12,18 @@ public final class Mappings implements AutoCloseable {
   /** XFRMNLGRP_MAPPING of {@code linux/xfrm.h}, as a bit. */
   private static final int GROUP = 1 << 7;
 
-  private final NetlinkNews news = new NetlinkNews(Netlink.PROTOCOL_XFRM, GROUP);
+  private final NetlinkSubscription notifications =
+      new NetlinkSubscription(Netlink.PROTOCOL_XFRM, GROUP);
 
   /** Returns pending notifications in order, without blocking. An overflow loses some. */
   public List<Mapping> take() {
-    return news.take().stream().flatMap(m -> m.read(XfrmCodec::decodeMapping).stream()).toList();
+    return notifications.take().stream()
+        .flatMap(m -> m.read(XfrmCodec::decodeMapping).stream())
+        .toList();
   }
 
   @Override
   public void close() {
-    news.close();
+    notifications.close();
   }
 }

@@ -9,7 +9,7 @@ import io.weft.hostnet.policy.KernelSupport;
 import io.weft.lab.acceptance.policy.PolicyRig.Pod;
 import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.netlink.Netlink;
-import io.weft.linux.netlink.NetlinkNews;
+import io.weft.linux.netlink.NetlinkSubscription;
 import io.weft.linux.netlink.NetlinkWatch;
 import io.weft.linux.nftables.Table;
 import io.weft.overlay.records.EndpointRecord;
@@ -439,9 +439,9 @@ class PolicyEnforcerTest {
     Pod late = rig.attach(rig.two, Map.of("app", "web"));
     assertDelivery(late, other, ++nextPort, false);
     assertDelivery(web, late, ++nextPort, false);
-    try (NetlinkNews changes =
+    try (NetlinkSubscription changes =
         host.namespace.call(
-            () -> new NetlinkNews(Netlink.PROTOCOL_NETFILTER, NetlinkWatch.NFTABLES))) {
+            () -> new NetlinkSubscription(Netlink.PROTOCOL_NETFILTER, NetlinkWatch.NFTABLES))) {
       rig.sync();
       rig.sync();
       // In each copy, six NFT_MSG_NEWSETELEM and the commit's NFT_MSG_NEWGEN.

@@ -15,7 +15,7 @@ import java.util.List;
  * A polled subscription to netlink multicast groups. Notifications are lost if the socket buffer
  * overflows. Not thread-safe.
  */
-public final class NetlinkNews implements AutoCloseable {
+public final class NetlinkSubscription implements AutoCloseable {
   private static final int RECEIVE_BYTES = 16_384;
 
   /** Exceeds the socket's capacity, and stops a steady stream from blocking the caller. */
@@ -31,7 +31,7 @@ public final class NetlinkNews implements AutoCloseable {
    * @param groups a bit mask
    * @throws LibcException EPROTONOSUPPORT if the kernel lacks the protocol
    */
-  public NetlinkNews(int protocol, int groups) {
+  public NetlinkSubscription(int protocol, int groups) {
     fd = NetlinkSocket.bound(protocol, groups, NetlinkSocket.ANSWER_TIMEOUT_SECONDS);
   }
 
