@@ -136,6 +136,7 @@ class TlsHandshakeTest {
                   @Override
                   protected void initChannel(Channel channel) {
                     SslHandler handler = server.newHandler(channel.alloc());
+                    handler.setHandshakeTimeoutMillis(PATIENCE.toMillis());
                     channel.pipeline().addLast(handler, ear);
                     accepted.complete(handler);
                   }
@@ -145,6 +146,8 @@ class TlsHandshakeTest {
             .channel();
     Tap tap = new Tap();
     SslHandler dialling = client.newHandler(listening.alloc());
+    // Netty's default of 10 s can expire while a busy machine loads classes.
+    dialling.setHandshakeTimeoutMillis(PATIENCE.toMillis());
     Channel channel =
         new Bootstrap()
             .group(LOOPS)
