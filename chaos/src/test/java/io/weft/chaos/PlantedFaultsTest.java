@@ -312,8 +312,11 @@ final class PlantedFaultsTest {
         && System.getenv("WEFT_UML_KERNEL") != null) {
       command.addFirst("../testing/uml/run");
     }
-    Process run =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder
+        .environment()
+        .put(PlantedMethods.RUN_VARIABLE, directory.resolve("run-" + seed).toString());
+    Process run = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {
       boolean ended = run.waitFor(LONGEST_MINUTES, TimeUnit.MINUTES);
       String told = Files.readString(log);

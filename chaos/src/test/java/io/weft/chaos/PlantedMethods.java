@@ -2,22 +2,21 @@ package io.weft.chaos;
 
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.VxlanSpec;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** What agents with a planted fault run in place of their own methods. */
 public final class PlantedMethods {
-  private static final int STARTING_SECONDS = 40;
+  static final String RUN_VARIABLE = "PLANTED_RUN_DIR";
 
   private PlantedMethods() {}
 
-  /** Agents that start side by side may suspect each other: the lab must come up all the same. */
+  /** Whether the cluster has formed. Agents that start together may suspect each other. */
   public static boolean hasStarted() {
-    Instant start = ProcessHandle.current().info().startInstant().orElseThrow();
-    return start.plusSeconds(STARTING_SECONDS).isBefore(Instant.now());
+    return Files.exists(Path.of(System.getenv(RUN_VARIABLE), "part-1"));
   }
 
   /** Of a tunnel's inbound associations only the newest. */
