@@ -28,7 +28,7 @@ record ClusterState(
         List.copyOf(core.registry().wantedVoters()));
   }
 
-  /** Voters first: only they can remove hosts, and they change least often. */
+  /** Voters first: they change least often. */
   Stream<Member> byPreference() {
     return liveMembers.stream()
         .sorted(

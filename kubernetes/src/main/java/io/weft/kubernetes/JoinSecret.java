@@ -5,6 +5,9 @@ import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.overlay.arbiter.Roster;
+import io.weft.security.token.InvalidTokenException;
+import io.weft.security.token.JoinToken;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -18,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 record JoinSecret(Secret object) {
   static final String NAME = "weft-join";
+
+  /** The prefix of the clusters that nodes found. */
+  static final String FOUNDED = "k8s-";
 
   static JoinSecret read(KubernetesClient client) {
     return of(client.secrets().withName(NAME).get());
@@ -40,13 +46,29 @@ record JoinSecret(Secret object) {
     return value("token");
   }
 
+  /** The CA that the token pins; empty without a valid token. */
+  String tokenCa() {
+    try {
+      return JoinToken.parse(token()).caFingerprint();
+    } catch (InvalidTokenException _) {
+      return "";
+    }
+  }
+
   List<String> seeds() {
     return Stream.of(value("seeds").split("[,\\s]+", -1)).filter(seed -> !seed.isEmpty()).toList();
   }
 
-  /** Derived, so that a founder recognizes its own claim after a crash. */
-  String clusterFoundedBy(String node) {
-    return "k8s-" + Names.digest(object.getMetadata().getUid() + node);
+  /**
+   * Derived, so that a founder recognizes its own claim after a crash, but never repeats a name.
+   */
+  String clusterFoundedBy(String node, Roster roster) {
+    return FOUNDED
+        + Names.digest(
+            object.getMetadata().getUid()
+                + node
+                + roster.cluster()
+                + String.join("", roster.retired()));
   }
 
   /** Fails if the Secret has changed since this version. */

@@ -73,7 +73,10 @@ public final class KubernetesCommand implements CommandProvider, Callable<Intege
             .run(config, flags);
       } catch (RuntimeException e) {
         new NodeCondition(client, options).reportStopped(); // a killed predecessor could not
-        throw e;
+        throw e instanceof ApiException refusal
+            ? new NodeEnrollment(client, options.node, config, flags)
+                .refused(refusal, new HostFiles(settings.dataDir()))
+            : e;
       }
     }
   }

@@ -5,7 +5,6 @@ import io.weft.node.agent.AgentExtension;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.view.LeaveRequest;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
@@ -28,7 +27,7 @@ final class NodeController implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
   private static final long INTERVAL_SECONDS = 2;
 
-  /** Time for a watch to reconnect, or for a deleted Node to register again. */
+  /** Time for a watch to reconnect. */
   private static final Duration GRACE = Duration.ofSeconds(10);
 
   private enum Step {
@@ -39,7 +38,7 @@ final class NodeController implements AutoCloseable {
     LABELS("policies still see a pod's previous labels; use fewer labels, or restore API access"),
     POLICY("restore the quorum, or reduce the policies; rejected rules allow nothing"),
     TOKEN("check the quorum and the Role 'weft'; new nodes cannot join"),
-    NODES("run 'weft node remove' on a voter if this persists"),
+    NODES("check the ConfigMap weft-nodes and the quorum; lost nodes are not replaced meanwhile"),
     CONDITION(
         "check the ClusterRole 'weft'; the scheduler cannot tell whether pods can start here"),
     CGROUP("run the pod privileged; until then, restarting it interrupts traffic");
@@ -59,37 +58,33 @@ final class NodeController implements AutoCloseable {
   private final Map<Step, Problem> problems = new ConcurrentSkipListMap<>();
   private final KubernetesClient client;
   private final CoreClient calls;
-  private final ApiClient api;
-  private final String node;
   private final Watches watches;
   private final PodNetwork network;
   private final NodeCondition condition;
   private final PolicySync policies;
   private final PodSync pods;
   private final TokenPublisher tokens;
-  private final NodeRoster roster;
+  private final NodeMembership membership;
   private final DataPlaneCgroup cgroup;
   private long watchingNanos = System.nanoTime();
-  private long nodeSeenNanos = System.nanoTime();
   private volatile boolean stopped;
 
   private NodeController(
       KubernetesClient client,
-      CoreClient calls,
+      AgentExtension.Agent agent,
       ApiClient api,
       CniFiles files,
       NodeOptions options) {
     this.client = client;
-    this.calls = calls;
-    this.api = api;
-    node = options.node;
+    calls = agent.calls();
+    String node = options.node;
     watches = new Watches(client, node, wake::release);
     network = new PodNetwork(client, calls, api, files, options);
     condition = new NodeCondition(client, options);
     policies = new PolicySync(client, calls, options.network);
     pods = new PodSync(client, calls, policies);
     tokens = new TokenPublisher(client, calls, api);
-    roster = new NodeRoster(client, calls, api);
+    membership = new NodeMembership(client, agent, api, node);
     cgroup = new DataPlaneCgroup(options.hostRoot.resolve("sys/fs/cgroup"), Path.of("/proc"));
   }
 
@@ -99,8 +94,9 @@ final class NodeController implements AutoCloseable {
       ApiClient api,
       CniFiles files,
       NodeOptions options) {
-    NodeController controller = new NodeController(client, agent.calls(), api, files, options);
-    agent.podHook().accept(controller.pods);
+    NodeController controller = new NodeController(client, agent, api, files, options);
+    agent.podHook().accept(controller.membership.guarding(controller.pods));
+    agent.health().add(controller.membership::problems);
     agent.health().add(controller.problems.values()::forEach);
     Thread.ofPlatform().name("weft-kubernetes").daemon().start(controller::run);
     return controller;
@@ -114,10 +110,20 @@ final class NodeController implements AutoCloseable {
         wake.drainPermits();
         attempt(Step.API, this::reportWatches);
         if (watches.current()) {
+          attempt(Step.NODES, () -> membership.reconcile(watches.nodeUid()));
           attempt(Step.CLUSTER, this::reconcile);
           attempt(
               Step.CONDITION,
-              () -> watches.node().ifPresent(own -> condition.reconcile(own, network.obstacle())));
+              () ->
+                  watches
+                      .node()
+                      .ifPresent(
+                          own ->
+                              condition.reconcile(
+                                  own,
+                                  membership.admits(watches.nodeUid())
+                                      ? network.obstacle()
+                                      : NodeMembership.NOT_ADMITTED)));
         }
       }
     } catch (InterruptedException e) {
@@ -153,12 +159,6 @@ final class NodeController implements AutoCloseable {
     boolean coordinator = state.isCoordinator();
     attempt(Step.LABELS, () -> pods.reconcile(watches));
     attemptIf(coordinator, Step.POLICY, () -> policies.reconcile(watches));
-    if (watches.nodeExists()) {
-      nodeSeenNanos = System.nanoTime();
-    } else if (pastGrace(nodeSeenNanos) && client.nodes().withName(node).get() == null) {
-      leave("the Node was deleted");
-      return;
-    }
     JoinSecret secret = watches.secret();
     String cluster = state.identity().cluster();
     boolean published = !secret.token().isEmpty();
@@ -166,18 +166,17 @@ final class NodeController implements AutoCloseable {
       yieldTo(secret, state);
       return;
     }
+    membership.requireAdmitted(watches.nodeUid());
     attemptIf(coordinator, Step.TOKEN, () -> tokens.reconcile(secret, state));
     if (published) {
-      roster.register(state.self().get(), node);
       attempt(Step.NETWORK, network::reconcile);
-      attemptIf(coordinator, Step.NODES, () -> roster.removeDeleted(state));
     }
   }
 
   /** A founder whose claim expired has no members and no network yet, so nothing is lost. */
   private void yieldTo(JoinSecret secret, ClusterState state) {
     String cluster = state.identity().cluster();
-    if (!cluster.equals(secret.clusterFoundedBy(node))
+    if (!cluster.startsWith(JoinSecret.FOUNDED)
         || state.activeHosts().size() > 1
         || calls.look(core -> !core.registry().networks().isEmpty())) {
       throw new ApiException(
@@ -185,14 +184,7 @@ final class NodeController implements AutoCloseable {
           "this node belongs to cluster '%s', not '%s'; to move it, drain it and run 'weft leave --purge'"
               .formatted(cluster, secret.cluster()));
     }
-    leave("another node founded the cluster first");
-  }
-
-  /** The agent exits, and its next container enrolls again. */
-  private void leave(String cause) {
-    LOG.info("event=kubernetes-leaving cause=\"{}\"", cause);
-    api.leave(new LeaveRequest(true));
-    stopped = true;
+    membership.discard("another node founded the cluster first");
   }
 
   private static boolean pastGrace(long sinceNanos) {

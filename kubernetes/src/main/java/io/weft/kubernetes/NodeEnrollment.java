@@ -8,11 +8,18 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.bootstrap.HostBootstrap;
 import io.weft.node.config.Settings;
+import io.weft.node.datadir.HostFiles;
+import io.weft.overlay.arbiter.NodeArbiter;
+import io.weft.overlay.arbiter.Roster;
+import io.weft.security.identity.KeyPairs;
+import io.weft.security.identity.NodeId;
+import io.weft.security.identity.NodeIdentity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -34,11 +41,15 @@ final class NodeEnrollment {
   private static final Duration CLAIM_TIMEOUT = Duration.ofSeconds(60);
   private static final int RETRY_MILLIS = 1_000;
   private static final int PROBED_NODES = 5;
+  private static final String DELETE_NODES =
+      "; run 'kubectl delete node NAME' for each node that is permanently gone";
 
   private final KubernetesClient client;
   private final String node;
   private final @Nullable Path config;
   private final SortedMap<String, String> flags;
+  private final NodeArbiter arbiter;
+  private KeyPair keys = KeyPairs.generate();
   private String claim = "";
   private long claimSeenNanos;
 
@@ -51,10 +62,13 @@ final class NodeEnrollment {
     this.node = node;
     this.config = config;
     this.flags = flags;
+    arbiter = new NodeArbiter(node, System.nanoTime());
   }
 
   /** Retries in this process, because the kubelet's restart backoff grows to minutes. */
   void run() throws IOException, InterruptedException {
+    new HostFiles(Settings.load(config, flags).dataDir())
+        .purge(); // in case a crash interrupted that
     String reported = "";
     while (true) {
       try {
@@ -71,18 +85,51 @@ final class NodeEnrollment {
     }
   }
 
+  /**
+   * Handles an agent that refuses its data directory, which nobody can repair in a pod that keeps
+   * exiting. Discards the directory once its host is lost.
+   *
+   * @return the error, with a remedy that works from outside the pod
+   */
+  ApiException refused(ApiException refusal, HostFiles files) throws IOException {
+    if (!files.initialised() || !refusal.line().contains(files.directory().toString())) {
+      return refusal;
+    }
+    String remedy =
+        "on Kubernetes, run 'kubectl delete node %s' instead, and restart its kubelet two minutes later"
+            .formatted(node);
+    try {
+      NodeIdentity identity = files.loadIdentity();
+      if (NodeRoster.read(client).roster().excludes(identity.id(), identity.cluster())) {
+        files.purge();
+        remedy = "its Node was deleted, so the next container joins as a new host";
+      }
+    } catch (KubernetesClientException _) {
+      return refusal;
+    }
+    return new ApiException(refusal.kind(), refusal.getMessage() + "; " + remedy, refusal);
+  }
+
   private void attempt() throws IOException {
     if (client.nodes().withName(node).get() == null) {
       throw waiting("there is no Node " + node + ": restart its kubelet to register it");
     }
     JoinSecret secret = JoinSecret.read(client);
-    if (!secret.token().isEmpty()) {
-      join(secret);
+    Roster roster = announce();
+    boolean retired = roster.retired().contains(secret.cluster());
+    if (!secret.token().isEmpty() && !retired) {
+      join(secret, roster);
       return;
     }
-    String cluster = secret.clusterFoundedBy(node);
+    String cluster = secret.clusterFoundedBy(node, roster);
     if (!secret.cluster().equals(cluster)) {
-      requireUnclaimed(secret);
+      if (secret.cluster().isEmpty() && roster.hasMembers()) {
+        throw waiting(
+            "the cluster's nodes have not filled the Secret " + JoinSecret.NAME + DELETE_NODES);
+      }
+      if (!retired) {
+        requireUnclaimed(secret);
+      }
       requireNoAgents();
       secret.replace(client, cluster, "", List.of());
     }
@@ -92,7 +139,24 @@ final class NodeEnrollment {
     LOG.info("event=kubernetes-cluster-founded cluster={}", cluster);
   }
 
-  private void join(JoinSecret secret) throws IOException {
+  private Roster announce() {
+    NodeRoster stored = NodeRoster.read(client);
+    if (stored.roster().lost().contains(NodeId.of(keys.getPublic()))) {
+      keys = KeyPairs.generate();
+    }
+    Roster next =
+        arbiter.enroll(
+            System.nanoTime(),
+            NodeId.of(keys.getPublic()),
+            stored.roster(),
+            name -> NodeRoster.nodeUid(client, name));
+    if (!stored.replace(client, next)) {
+      throw waiting("other nodes are updating the ConfigMap " + NodeRoster.NAME);
+    }
+    return next;
+  }
+
+  private void join(JoinSecret secret, Roster roster) throws IOException {
     List<String> seeds = new ArrayList<>(secret.seeds());
     if (seeds.isEmpty()) {
       throw waiting(
@@ -100,13 +164,15 @@ final class NodeEnrollment {
     }
     Collections.shuffle(seeds);
     try {
-      new HostBootstrap().join(config, flags, seeds, secret.token());
+      new HostBootstrap().join(config, flags, seeds, secret.token(), keys);
     } catch (ApiException e) {
       throw new ApiException(
           e.kind(),
           e.getMessage()
-              + "; if all members are permanently lost, clear the data of the Secret "
-              + JoinSecret.NAME,
+              + (roster.hasMembers()
+                  ? DELETE_NODES
+                  : "; no node is a member, so put a 'token' and 'seeds' from a host outside Kubernetes in the Secret, or start a new cluster: kubectl -n %s patch secret %s -p 'data: null'"
+                      .formatted(client.getNamespace(), JoinSecret.NAME)),
           e);
     }
   }

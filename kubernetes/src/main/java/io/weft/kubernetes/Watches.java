@@ -49,8 +49,9 @@ final class Watches implements AutoCloseable {
     return lastFailure;
   }
 
-  boolean nodeExists() {
-    return !node.getStore().list().isEmpty();
+  /** Empty if the Node does not exist. */
+  String nodeUid() {
+    return node().map(own -> own.getMetadata().getUid()).orElse("");
   }
 
   Optional<Node> node() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import io.weft.overlay.arbiter.Roster;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.junit.jupiter.api.Test;
@@ -34,10 +35,12 @@ class JoinSecretTest {
 
   @Test
   void aClaimBelongsToOneNodeAndOneInstallation() {
-    assertThat(secret("metadata: {uid: a}").clusterFoundedBy("one"))
-        .isEqualTo(secret("metadata: {uid: a, resourceVersion: '2'}").clusterFoundedBy("one"))
-        .isNotEqualTo(secret("metadata: {uid: a}").clusterFoundedBy("two"))
-        .isNotEqualTo(secret("metadata: {uid: b}").clusterFoundedBy("one"));
+    assertThat(secret("metadata: {uid: a}").clusterFoundedBy("one", Roster.EMPTY))
+        .isEqualTo(
+            secret("metadata: {uid: a, resourceVersion: '2'}")
+                .clusterFoundedBy("one", Roster.EMPTY))
+        .isNotEqualTo(secret("metadata: {uid: a}").clusterFoundedBy("two", Roster.EMPTY))
+        .isNotEqualTo(secret("metadata: {uid: b}").clusterFoundedBy("one", Roster.EMPTY));
   }
 
   private static JoinSecret secret(String yaml) {

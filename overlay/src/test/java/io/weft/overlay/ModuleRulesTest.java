@@ -22,6 +22,7 @@ class ModuleRulesTest {
     "io.weft.overlay.planner..",
     "io.weft.overlay.records..",
     "io.weft.overlay.agent..",
+    "io.weft.overlay.arbiter..",
     "io.weft.overlay.check..",
     "io.weft.overlay.endpoint..",
     "io.weft.overlay.path..",

@@ -19,6 +19,7 @@ final class KubernetesCluster implements AutoCloseable {
   private static final Path SCRIPT = Path.of("../testing/kubernetes/cluster").toAbsolutePath();
 
   private final DockerHosts hosts;
+  private String image;
 
   KubernetesCluster(String name) throws IOException {
     Prerequisite tools = new Prerequisite("kubernetes");
@@ -29,7 +30,7 @@ final class KubernetesCluster implements AutoCloseable {
   }
 
   void start(String proxyMode) throws Exception {
-    String image = System.getenv("KUBERNETES_IMAGE");
+    image = System.getenv("KUBERNETES_IMAGE");
     if (image == null) {
       image =
           exec(List.of(
@@ -40,11 +41,14 @@ final class KubernetesCluster implements AutoCloseable {
               .orElseThrow();
     }
     control("control");
-    for (String node : List.of("1", "2")) {
-      control("node", node, image);
-      control("proxy", node, proxyMode);
-    }
+    startNode(1, proxyMode);
+    startNode(2, proxyMode);
     await("kubectl get node/h1 node/h2 serviceaccount/default");
+  }
+
+  void startNode(int number, String proxyMode) throws Exception {
+    control("node", String.valueOf(number), image);
+    control("proxy", String.valueOf(number), proxyMode);
   }
 
   void control(String... arguments) throws Exception {
@@ -192,6 +196,7 @@ final class KubernetesCluster implements AutoCloseable {
     try (hosts) {
       host(1).spawn("weft", "cat /var/log/containers/weft-*");
       host(2).spawn("weft", "cat /var/log/containers/weft-*");
+      host(3).spawn("weft-pod", "cat /var/log/containers/weft-*");
     }
   }
 }

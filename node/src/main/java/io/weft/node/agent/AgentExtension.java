@@ -1,5 +1,6 @@
 package io.weft.node.agent;
 
+import io.weft.node.bootstrap.OnlineRecovery;
 import io.weft.node.control.CoreClient;
 import io.weft.node.health.HealthMonitor;
 import io.weft.node.runtime.PodHook;
@@ -7,8 +8,18 @@ import java.util.function.Consumer;
 
 /** Code from another module that runs inside the agent, such as the Kubernetes mode. */
 public interface AgentExtension {
-  /** What an extension may use. */
-  record Agent(CoreClient calls, HealthMonitor health, Consumer<PodHook> podHook) {}
+  /**
+   * What an extension may use.
+   *
+   * @param restartAfter closes the agent, runs the repair and starts the agent again
+   * @param abandon exits as after {@code weft leave --purge}, without telling the cluster
+   */
+  record Agent(
+      CoreClient calls,
+      HealthMonitor health,
+      Consumer<PodHook> podHook,
+      Consumer<OnlineRecovery.Repair> restartAfter,
+      Runnable abandon) {}
 
   /** Called before the API socket opens. The agent closes the result when it stops. */
   AutoCloseable start(Agent agent);

@@ -352,7 +352,9 @@ final class AgentProcess implements AutoCloseable {
     runtimes.forEach(runtime -> opened(runtime).start(agent));
     Consumer<PodHook> podHook = hook -> runtimes.forEach(runtime -> runtime.podHook(hook));
     for (AgentExtension extension : extensions) {
-      opened(extension.start(new AgentExtension.Agent(calls, health, podHook)));
+      opened(
+          extension.start(
+              new AgentExtension.Agent(calls, health, podHook, this::restartAfter, this::abandon)));
     }
     opened(ApiServer.start(settings.socket(), router));
     runtimes.forEach(RuntimeAdapter::serving);
@@ -431,6 +433,16 @@ final class AgentProcess implements AutoCloseable {
   /** Why the agent failed, as one clause. */
   String failure() {
     return failure;
+  }
+
+  private void restartAfter(OnlineRecovery.Repair repair) {
+    recovery.schedule(repair);
+    finish(End.RECOVERING);
+  }
+
+  private void abandon() {
+    purge.set(true);
+    finish(End.LEFT);
   }
 
   private void finish(End how) {

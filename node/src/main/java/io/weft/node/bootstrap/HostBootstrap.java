@@ -104,11 +104,21 @@ public final class HostBootstrap implements Bootstrap {
   public MembershipView join(
       @Nullable Path config, SortedMap<String, String> overrides, List<String> seeds, String text)
       throws IOException {
+    return join(config, overrides, seeds, text, KeyPairs.generate());
+  }
+
+  /** Joins under the ID of these keys. */
+  public MembershipView join(
+      @Nullable Path config,
+      SortedMap<String, String> overrides,
+      List<String> seeds,
+      String text,
+      KeyPair keys)
+      throws IOException {
     EffectiveConfig effective = Settings.effective(config, overrides);
     WeftConfig settings = effective.config();
     JoinToken token = token(text);
     List<PeerAddress> addresses = addresses(seeds, settings);
-    KeyPair keys = KeyPairs.generate();
     CertificateRequest request;
     try {
       request = CertificateRequest.create(keys, Settings.nodeName(settings));
@@ -138,7 +148,11 @@ public final class HostBootstrap implements Bootstrap {
   public static MembershipView renew(
       @Nullable Path config, SortedMap<String, String> overrides, List<String> seeds, String text)
       throws IOException {
-    WeftConfig settings = Settings.load(config, overrides);
+    return renew(Settings.load(config, overrides), seeds, text);
+  }
+
+  public static MembershipView renew(WeftConfig settings, List<String> seeds, String text)
+      throws IOException {
     JoinToken token = token(text);
     HostFiles files = member(settings);
     try (DirectoryLock _ = DirectoryLock.take(settings.dataDir())) {

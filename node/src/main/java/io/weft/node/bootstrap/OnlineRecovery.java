@@ -28,7 +28,12 @@ import org.slf4j.LoggerFactory;
 public final class OnlineRecovery {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
 
-  private final AtomicReference<@Nullable RecoveryRequest> pending = new AtomicReference<>();
+  /** Work on the data directory that needs the agent closed. */
+  public interface Repair {
+    void run(WeftConfig settings) throws IOException;
+  }
+
+  private final AtomicReference<@Nullable Repair> pending = new AtomicReference<>();
   private volatile RecoveryStatusView status = new RecoveryStatusView(0, null, null);
 
   /** What a recovery would start from. The Raft log may add entries, but it is in use. */
@@ -66,7 +71,11 @@ public final class OnlineRecovery {
   }
 
   public void schedule(RecoveryRequest request) {
-    if (!pending.compareAndSet(null, request)) {
+    schedule(settings -> recover(settings, request));
+  }
+
+  public void schedule(Repair repair) {
+    if (!pending.compareAndSet(null, repair)) {
       throw new ApiException(
           ErrorKind.REFUSED, "a recovery is already in progress; check 'weft status'");
     }
@@ -74,10 +83,17 @@ public final class OnlineRecovery {
 
   /** Runs the scheduled recovery, if any. A failure is recorded, so that the agent starts again. */
   public void runScheduled(WeftConfig settings) {
-    RecoveryRequest request = pending.getAndSet(null);
-    if (request == null) {
-      return;
+    Repair repair = pending.getAndSet(null);
+    try {
+      if (repair != null) {
+        repair.run(settings);
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.error("event=recovery-failed cause=\"{}\"", e.getMessage());
     }
+  }
+
+  private void recover(WeftConfig settings, RecoveryRequest request) {
     int finished = status.finished() + 1;
     try {
       RecoveryView done =

@@ -46,6 +46,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,7 @@ public final class RegistryRecovery {
   enum Mode {
     KEEP_CA,
     NEW_CA,
+    NEW_CA_IF_LOST,
     FOLLOW
   }
 
@@ -94,7 +96,32 @@ public final class RegistryRecovery {
     return run(Settings.load(config, overrides), Backup.read(backup), Mode.FOLLOW, commit);
   }
 
+  /** Begins the epoch that an arbiter assigned, with a new CA if this host lacks the key. */
+  public RecoveryView recoverInto(WeftConfig settings, long era) throws IOException {
+    return run(
+        settings,
+        null,
+        Mode.NEW_CA_IF_LOST,
+        true,
+        last -> Math.max(era, RecoveryEpoch.after(last, 0)));
+  }
+
   RecoveryView run(WeftConfig settings, @Nullable Backup given, Mode mode, boolean commit)
+      throws IOException {
+    return run(
+        settings,
+        given,
+        mode,
+        commit,
+        last -> RecoveryEpoch.after(last, random.nextInt(RecoveryEpoch.CHOICES)));
+  }
+
+  private RecoveryView run(
+      WeftConfig settings,
+      @Nullable Backup given,
+      Mode mode,
+      boolean commit,
+      LongUnaryOperator eraAfter)
       throws IOException {
     boolean follows = mode == Mode.FOLLOW;
     HostFiles files = new HostFiles(settings.dataDir());
@@ -148,12 +175,20 @@ public final class RegistryRecovery {
         files.saveRegistry(from.head().index(), from.bytes());
       } else if (commit) {
         ClusterCa newCa = null;
-        if (mode == Mode.NEW_CA) {
+        if (mode != Mode.KEEP_CA && !decrypts(caKey, identity)) {
           newCa = ClusterCa.successor(identity.caCertificate(), Instant.now());
           caKey =
               Optional.of(Blob.of(CaCustody.wrap(newCa, identity.certificate().getPublicKey())));
         }
-        write(logs, last, files, identity, from, own, caKey, newCa);
+        write(
+            logs,
+            eraAfter.applyAsLong(Math.max(last, from.head().index())),
+            files,
+            identity,
+            from,
+            own,
+            caKey,
+            newCa);
       }
       if (mode == Mode.KEEP_CA
           && (from.state().caExposed()
@@ -193,14 +228,20 @@ public final class RegistryRecovery {
 
   /** A new CA disconnects every other host, so it is only a last resort. */
   static void checkKeyIsLost(Optional<Blob> caKey, NodeIdentity identity) {
+    if (decrypts(caKey, identity)) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "this host has the CA key: omit --new-ca, and use 'weft ca rotate' to replace the CA");
+    }
+  }
+
+  private static boolean decrypts(Optional<Blob> caKey, NodeIdentity identity) {
     try {
       CaCustody.unwrap(caKey.orElse(Blob.EMPTY).toByteArray(), identity);
+      return true;
     } catch (GeneralSecurityException _) {
-      return;
+      return false;
     }
-    throw new ApiException(
-        ErrorKind.REFUSED,
-        "this host has the CA key: omit --new-ca, and use 'weft ca rotate' to replace the CA");
   }
 
   /**
@@ -251,7 +292,7 @@ public final class RegistryRecovery {
 
   private void write(
       EraLogs logs,
-      long last,
+      long era,
       HostFiles files,
       NodeIdentity identity,
       Backup from,
@@ -261,9 +302,6 @@ public final class RegistryRecovery {
       throws IOException {
     NodeIdentity trusting = newCa == null ? identity : identity.believing(newCa.certificate());
     caKey.ifPresent(key -> checkDecrypts(key, trusting));
-    long era =
-        RecoveryEpoch.after(
-            Math.max(last, from.head().index()), random.nextInt(RecoveryEpoch.CHOICES));
     RecoveryEpoch begin =
         new RecoveryEpoch(
             era,

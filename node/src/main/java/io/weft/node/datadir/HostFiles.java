@@ -228,6 +228,10 @@ public final class HostFiles {
 
   /** Removes Weft's files, and the directory if it is then empty. */
   public void purge() throws IOException {
+    // First, so that an interrupted purge leaves no partial identity that counts as one.
+    if (Files.isDirectory(identity(), LinkOption.NOFOLLOW_LINKS)) {
+      Files.deleteIfExists(identity().resolve(NodeIdentity.CERTIFICATE_FILE));
+    }
     for (String name : OWN_NAMES) {
       deleteTree(directory.resolve(name));
     }

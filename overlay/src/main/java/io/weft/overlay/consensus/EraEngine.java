@@ -150,7 +150,8 @@ public final class EraEngine implements ConsensusEngine {
     return isMarked(message) ? ByteBuffer.wrap(message).getLong(1) : 0;
   }
 
-  private static byte[] payload(byte[] message) {
+  /** A message without its epoch. */
+  public static byte[] payload(byte[] message) {
     return isMarked(message) ? Arrays.copyOfRange(message, HEAD_BYTES, message.length) : message;
   }
 

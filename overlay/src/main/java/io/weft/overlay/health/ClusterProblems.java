@@ -123,7 +123,7 @@ public final class ClusterProblems {
   }
 
   /** A list short enough for one line. */
-  static String names(List<String> names) {
+  public static String names(List<String> names) {
     String first = String.join(", ", names.stream().sorted().limit(MAX_NAMES).toList());
     return names.size() > MAX_NAMES
         ? first + " and " + (names.size() - MAX_NAMES) + " more"

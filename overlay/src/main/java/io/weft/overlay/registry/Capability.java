@@ -25,6 +25,7 @@ public enum Capability {
   MANY_POLICIES(3, "a batch of policies"),
   TEMPORARY_NETWORKS(3, "a temporary network"),
   OWNER_CONFIRMATIONS(3, "confirming an address's owner"),
+  BLOCK_HOLDS(3, "changing the hold on free blocks after a recovery"),
   CA_STANDBY(3, "a standby holder of the CA key");
 
   private final int level;

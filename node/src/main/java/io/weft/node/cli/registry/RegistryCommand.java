@@ -199,6 +199,7 @@ public final class RegistryCommand extends CommandGroup {
             "- A NEW CA replaces the lost one, and earlier backups become invalid. Every other host is");
         lines.add(
             "  cut off until you stop its agent and run 'weft join --renew' there with a new token.");
+        lines.add("  Kubernetes nodes renew by themselves.");
       } else if (!view.holdsCaKey()) {
         lines.add(
             "- THE CA KEY IS NOT ON THIS HOST: no new host will be able to join, and you must");

@@ -141,6 +141,18 @@ public final class LeaseRecovery implements Controller {
     return replica.view().era() > era;
   }
 
+  /** Whether the replica leases this host every address that it uses. */
+  public boolean hasReclaimed() {
+    return endpoints.inUse().stream()
+        .allMatch(
+            e ->
+                replica
+                    .view()
+                    .networkById(e.networkId())
+                    .flatMap(n -> unleased(n, e).findAny())
+                    .isEmpty());
+  }
+
   private static String key(String networkId, IpPrefix block) {
     return networkId + " " + block;
   }

@@ -39,7 +39,7 @@ public final class EraFounder implements AutoCloseable {
    *
    * @param random generates idempotency keys
    */
-  public EraFounder(EraLogs logs, long era, RandomGenerator random) {
+  public EraFounder(EraEngine.Logs logs, long era, RandomGenerator random) {
     this.random = random;
     this.engine = new EraEngine(logs, era, () -> machine, new Listener());
   }

@@ -1,6 +1,7 @@
 package io.weft.overlay.registry.cluster;
 
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.HostAnswer;
@@ -184,6 +185,39 @@ public final class ClusterCommands {
     }
   }
 
+  /**
+   * Restarts or ends the period after a recovery in which no free block is leased. Only for a
+   * caller that knows of every host whether it has reclaimed its blocks.
+   */
+  public record HoldBlocks(long era, boolean held) implements RegistryCommand {
+    @Override
+    public boolean permits(Requester from) {
+      return from.isVoter();
+    }
+
+    @Override
+    public Capability requirement() {
+      return Capability.BLOCK_HOLDS;
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      if (era == 0 || era != data.era) {
+        return new Refused(RefusalCode.CONFLICT, "the registry is not in recovery epoch " + era);
+      }
+      data.recoveryUntilMillis =
+          held
+              ? data.timeMillis + data.quarantineMillis
+              : Math.min(data.timeMillis, data.recoveryUntilMillis);
+      return new Done(new Nothing());
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope.getHoldBlocksBuilder().setEra(era).setHeld(held);
+    }
+  }
+
   public static @Nullable RegistryCommand decode(Command envelope)
       throws MalformedRegistryException {
     return switch (envelope.getBodyCase()) {
@@ -193,6 +227,8 @@ public final class ClusterCommands {
         yield new RaiseFeatureLevel(
             FeatureLevel.decode(c.getLevel()), ProtoValues.blob(c.getHostsDigest()));
       }
+      case HOLD_BLOCKS ->
+          new HoldBlocks(envelope.getHoldBlocks().getEra(), envelope.getHoldBlocks().getHeld());
       case BARRIER -> new Barrier();
       case RESTORE_STATE -> {
         var c = envelope.getRestoreState();

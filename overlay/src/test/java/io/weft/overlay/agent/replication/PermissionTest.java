@@ -113,6 +113,14 @@ class PermissionTest {
     }
   }
 
+  @Test
+  void onlyAVoterAtLevel3EndsTheHoldOnBlocks() {
+    RegistryCommand release = new ClusterCommands.HoldBlocks(1, false);
+    assertThat(whoMay(release)).isEmpty();
+    apply(ClusterCommands.RaiseFeatureLevel.to(3, state));
+    assertThat(whoMay(release)).containsExactly(VOTER);
+  }
+
   /** Nobody else could pass it on (random seed 903376). */
   @Test
   void whoVotesNoMoreButHoldsTheKeyOfTheCaLetsHostsInAndPassesItOn() {

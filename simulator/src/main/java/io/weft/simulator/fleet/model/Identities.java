@@ -54,7 +54,7 @@ public final class Identities {
             new NodeIdentity(
                 identity.id(),
                 identity.name(),
-                CLUSTER,
+                ClusterCa.clusterOf(Pem.certificate(ca)),
                 identity.privateKey(),
                 Pem.certificate(own),
                 Pem.certificate(ca),
@@ -67,7 +67,7 @@ public final class Identities {
   }
 
   private static final Map<String, Made> MADE = new TreeMap<>();
-  private static final ClusterCa CA = makeCa();
+  private static final ClusterCa CA = makeCa(CLUSTER);
 
   private Identities() {}
 
@@ -108,8 +108,8 @@ public final class Identities {
     }
   }
 
-  private static ClusterCa makeCa() {
-    return ofUsualLength(() -> ClusterCa.create(CLUSTER, Instant.ofEpochMilli(EPOCH_MILLIS)))
+  static ClusterCa makeCa(String cluster) {
+    return ofUsualLength(() -> ClusterCa.create(cluster, Instant.ofEpochMilli(EPOCH_MILLIS)))
         .findFirst()
         .orElseThrow();
   }
@@ -124,7 +124,7 @@ public final class Identities {
         .orElseThrow();
   }
 
-  private static Stream<ClusterCa> ofUsualLength(Supplier<ClusterCa> generator) {
+  static Stream<ClusterCa> ofUsualLength(Supplier<ClusterCa> generator) {
     return Stream.generate(generator)
         .limit(MAX_TRIES)
         .filter(ca -> ca.certificate().getSignature().length == SIGNATURE_BYTES)

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.agent.proto.JoinReply;
@@ -19,6 +20,7 @@ import io.weft.security.keyring.KeyringFile;
 import io.weft.security.token.JoinToken;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -35,6 +37,7 @@ final class Joining {
   private final Identities.Made made;
   private final RandomGenerator random;
   private long nextLinkId = 2;
+  private Predicate<HostCore> eligible = _ -> true;
   private int attempts;
   private String secret = "";
   private String tokenId = "";
@@ -59,6 +62,12 @@ final class Joining {
             });
   }
 
+  /** Starts over, with only these members. */
+  void through(Predicate<HostCore> members) {
+    eligible = members;
+    attempt();
+  }
+
   void attempt() {
     attempts++;
     List<Machine> members = new ArrayList<>();
@@ -66,6 +75,7 @@ final class Joining {
       var core = other.core();
       if (other.running()
           && core != null
+          && eligible.test(core)
           && core.registry().created()
           && host.environment().fabric().addressing().canDial(host.number(), other.number())) {
         members.add(other);

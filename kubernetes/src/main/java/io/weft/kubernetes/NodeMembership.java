@@ -1,0 +1,146 @@
+package io.weft.kubernetes;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.weft.node.agent.AgentExtension;
+import io.weft.node.api.ApiClient;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.view.LeaveRequest;
+import io.weft.node.bootstrap.HostBootstrap;
+import io.weft.node.bootstrap.OnlineRecovery;
+import io.weft.node.bootstrap.RegistryRecovery;
+import io.weft.node.runtime.PodHook;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.arbiter.HostFacts;
+import io.weft.overlay.arbiter.NodeArbiter;
+import io.weft.overlay.arbiter.Ruling;
+import io.weft.overlay.registry.CommandResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the {@link NodeArbiter} against the API server and the agent. */
+final class NodeMembership {
+  static final String NOT_ADMITTED =
+      "this node starts no pods until it has the cluster's current registry and is listed in the ConfigMap "
+          + NodeRoster.NAME;
+
+  private static final Logger LOG = LoggerFactory.getLogger("weft");
+
+  private final KubernetesClient client;
+  private final AgentExtension.Agent agent;
+  private final ApiClient api;
+  private final String node;
+  private final NodeArbiter arbiter;
+  private volatile String admittedUid = "";
+  private volatile List<Problem> problems = List.of();
+  private boolean stopping;
+
+  NodeMembership(KubernetesClient client, AgentExtension.Agent agent, ApiClient api, String node) {
+    this.client = client;
+    this.agent = agent;
+    this.api = api;
+    this.node = node;
+    arbiter = new NodeArbiter(node, System.nanoTime());
+  }
+
+  void problems(Consumer<Problem> report) {
+    problems.forEach(report);
+  }
+
+  /** Reads the Node for each pod, because a watch can stay silent for minutes after a partition. */
+  PodHook guarding(PodHook hook) {
+    return (namespace, name, uid) -> {
+      requireAdmitted(NodeRoster.nodeUid(client, node));
+      return hook.describe(namespace, name, uid);
+    };
+  }
+
+  boolean admits(String nodeUid) {
+    return NodeArbiter.admits(admittedUid, nodeUid);
+  }
+
+  void requireAdmitted(String nodeUid) {
+    if (!admits(nodeUid)) {
+      throw new ApiException(ErrorKind.REFUSED, NOT_ADMITTED);
+    }
+  }
+
+  void reconcile(String cachedUid) {
+    if (stopping
+        || !arbiter.isDue(System.nanoTime(), agent.calls().look(HostFacts::of), cachedUid)) {
+      return;
+    }
+    JoinSecret secret = JoinSecret.read(client);
+    NodeRoster stored = NodeRoster.read(client);
+    Ruling ruling =
+        arbiter.decide(
+            System.nanoTime(),
+            agent.calls().look(HostFacts::of),
+            new NodeArbiter.Observation(
+                secret.cluster(),
+                secret.tokenCa(),
+                stored.roster(),
+                name -> NodeRoster.nodeUid(client, name)));
+    if (ruling.admittedUid().isEmpty()) {
+      admittedUid = "";
+    }
+    if ((ruling.needsQuorum() && agent.calls().confirm().stale())
+        || !stored.replace(client, ruling.roster())) {
+      return;
+    }
+    arbiter.stored(System.nanoTime(), ruling);
+    admittedUid = ruling.admittedUid();
+    List<Problem> found = new ArrayList<>();
+    try {
+      for (Ruling.Act act : ruling.acts()) {
+        switch (act) {
+          case Ruling.Report report -> found.add(report.problem());
+          case Ruling.Discard _ -> discard("its Node was deleted or replaced");
+          case Ruling.Remove remove -> api.removeNode(remove.host().hex());
+          case Ruling.Hold hold ->
+              agent
+                  .calls()
+                  .<CommandResult.Answer>await(
+                      reply -> new HostInput.Submit(hold.command(), reply));
+          case Ruling.Recover recover ->
+              restart(
+                  "recovering",
+                  settings -> new RegistryRecovery().recoverInto(settings, recover.era()));
+          case Ruling.Renew _ ->
+              restart(
+                  "renewing",
+                  settings -> HostBootstrap.renew(settings, secret.seeds(), secret.token()));
+        }
+      }
+    } finally {
+      problems = List.copyOf(found);
+    }
+  }
+
+  /** The agent exits, and its next container enrolls again. Leaving first hands over any vote. */
+  void discard(String cause) {
+    if (stopping) {
+      return;
+    }
+    LOG.info("event=kubernetes-leaving cause=\"{}\"", cause);
+    stopping = true;
+    admittedUid = "";
+    try {
+      api.leave(new LeaveRequest(true));
+    } catch (ApiException e) {
+      LOG.warn("event=kubernetes-leave-forced cause=\"{}\"", e.getMessage());
+      agent.abandon().run();
+    }
+  }
+
+  private void restart(String purpose, OnlineRecovery.Repair repair) {
+    LOG.warn(
+        "event=kubernetes-{} cause=\"the registry's voters or its CA key were lost\"", purpose);
+    agent.restartAfter().accept(repair);
+    stopping = true;
+  }
+}

@@ -1,0 +1,218 @@
+package io.weft.overlay.arbiter;
+
+import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.arbiter.Roster.Epoch;
+import io.weft.overlay.arbiter.Roster.Status;
+import io.weft.overlay.registry.cluster.ClusterCommands;
+import io.weft.security.identity.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/**
+ * One node's decisions about its membership, for one run of its agent. Everything that must survive
+ * a crash is in the {@link Roster}; the fields here are only timers and the last admission.
+ */
+public final class NodeArbiter {
+  static final String DELETE_NODE =
+      "reconnect them, or run 'kubectl delete node NAME' for each that is permanently gone";
+
+  private static final long IDLE_POLL_NANOS = Duration.ofMinutes(1).toNanos();
+  private static final long FAILURE_POLL_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long BUSY_POLL_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** A renewal stops the agent, so a failed one is not repeated at once. */
+  private static final long RENEW_AFTER_NANOS = Duration.ofSeconds(20).toNanos();
+
+  /**
+   * What the API server said, read in this order and not from a cache.
+   *
+   * @param cluster the cluster that the join Secret names, if any
+   * @param tokenCa the CA that its token pins; empty without a token
+   * @param nodeUid looks up a Node now; empty if it does not exist
+   */
+  public record Observation(
+      String cluster, String tokenCa, Roster roster, UnaryOperator<String> nodeUid) {}
+
+  private final String node;
+  private final long startedNanos;
+  private final LossDetector losses = new LossDetector();
+  private final RecoveryElection election = new RecoveryElection();
+  private final Streak deleted = new Streak();
+  private Ruling last = new Ruling(Roster.EMPTY, "", false, List.of());
+  private long polledNanos;
+  private long holdNanos;
+
+  public NodeArbiter(String node, long now) {
+    this.node = node;
+    startedNanos = now;
+    polledNanos = now - IDLE_POLL_NANOS;
+    holdNanos = now;
+  }
+
+  /**
+   * For a node without an identity, which proves that its former host is lost. Listing the new host
+   * before it joins keeps it from ever passing for one outside Kubernetes.
+   */
+  public Roster enroll(long now, NodeId host, Roster roster, UnaryOperator<String> nodeUid) {
+    return losses.check(now, roster.with(host, node, Status.JOINING), Set.of(host), nodeUid, false);
+  }
+
+  /** Whether a pod may start, given the UID that this host's Node has now. */
+  public static boolean admits(String admittedUid, String currentUid) {
+    return !currentUid.isEmpty() && currentUid.equals(admittedUid);
+  }
+
+  /** Whether to read from the API server and {@link #decide}. A healthy cluster rarely does. */
+  public boolean isDue(long now, HostFacts host, String cachedUid) {
+    Roster roster = last.roster();
+    boolean steward = isSteward(host, roster);
+    boolean busy =
+        !admits(last.admittedUid(), cachedUid)
+            || RecoveryElection.isBroken(host, roster)
+            || roster.status(host.id()) != Status.MEMBER
+            || host.era() != roster.epoch().era()
+            || !last.acts().isEmpty()
+            || (steward && (host.recovering() || !describe(host, roster).equals(roster)));
+    boolean failures = steward && !host.live().containsAll(host.active().keySet());
+    return now - polledNanos
+        >= (busy ? BUSY_POLL_NANOS : failures ? FAILURE_POLL_NANOS : IDLE_POLL_NANOS);
+  }
+
+  public Ruling decide(long now, HostFacts host, Observation seen) {
+    Roster roster = seen.roster();
+    String cluster = host.identity().cluster();
+    String uid = seen.nodeUid().apply(node);
+    if (deleted.nanos(now, uid.isEmpty()) >= LossDetector.GRACE_NANOS
+        || roster.excludes(host.id(), cluster)) {
+      return new Ruling(
+          roster.losing(List.of(host.id())), "", false, List.of(new Ruling.Discard()));
+    }
+    if (uid.isEmpty() || !belongs(cluster, seen)) {
+      return new Ruling(roster, "", false, List.of());
+    }
+    boolean registered = host.active().containsKey(host.id());
+    boolean unlisted = false;
+    if (registered) {
+      roster = RecoveryElection.commit(host, roster.of(cluster));
+    }
+    boolean admitted = registered && host.era() == roster.epoch().era();
+    if (admitted) {
+      Status status = roster.status(host.id());
+      unlisted = status == null;
+      boolean behind = status != Status.MEMBER && !host.reclaimed();
+      roster = roster.with(host.id(), node, behind ? Status.BEHIND : Status.MEMBER);
+      if (!uid.equals(last.admittedUid())) {
+        roster = noteOutside(host, roster, true).admitting(uid);
+      }
+    }
+    boolean steward = admitted && isSteward(host, roster);
+    if (steward || !host.quorum()) {
+      roster = losses.check(now, roster, host.live(), seen.nodeUid(), steward);
+    }
+    List<Ruling.Act> acts = new ArrayList<>();
+    if (steward) {
+      roster = describe(host, roster);
+      maintain(now, host, roster, acts::add);
+    }
+    if (mustRenew(host, roster, seen.tokenCa()) && now - startedNanos >= RENEW_AFTER_NANOS) {
+      acts.add(new Ruling.Renew());
+    } else {
+      roster = election.step(now, host, roster, acts::add);
+    }
+    // An unlisted host may have been removed long ago, which only a quorum can tell it.
+    return new Ruling(roster, admitted ? uid : "", unlisted, acts);
+  }
+
+  /** Call once the ruling's roster is stored. */
+  public void stored(long now, Ruling ruling) {
+    last = ruling;
+    polledNanos = now;
+  }
+
+  /** The Secret decides between clusters, unless it was emptied. */
+  private static boolean belongs(String cluster, Observation seen) {
+    boolean emptied = seen.cluster().isEmpty() && seen.tokenCa().isEmpty();
+    String chosen = emptied ? seen.roster().cluster() : seen.cluster();
+    return chosen.isEmpty() || chosen.equals(cluster);
+  }
+
+  /** Voters keep the roster current; so does one more node, in case no node votes. */
+  private static boolean isSteward(HostFacts host, Roster roster) {
+    return host.quorum()
+        && (host.voters().contains(host.id())
+            || host.live().stream()
+                .filter(roster.hosts().keySet()::contains)
+                .limit(1)
+                .anyMatch(host.id()::equals));
+  }
+
+  /**
+   * A recovered registry may have forgotten hosts, so none is dropped until they had time to
+   * register.
+   */
+  private static Roster describe(HostFacts host, Roster roster) {
+    Epoch epoch = roster.epoch();
+    return noteOutside(host, roster, host.recovering())
+        .withEpoch(new Epoch(epoch.era(), host.ca(), epoch.reserved(), epoch.bid()))
+        .trimmed(host.active().keySet());
+  }
+
+  static Roster noteOutside(HostFacts host, Roster roster, boolean keepListed) {
+    SortedSet<NodeId> outside = new TreeSet<>(host.active().keySet());
+    if (keepListed) {
+      outside.addAll(roster.outside());
+    }
+    return roster.withOutside(outside);
+  }
+
+  /**
+   * Holds free blocks for as long as a node may be using them (INV-IPAM-1), and removes lost hosts.
+   */
+  private void maintain(long now, HostFacts host, Roster roster, Consumer<Ruling.Act> act) {
+    List<NodeId> dead =
+        roster.lost().stream()
+            .filter(id -> host.active().containsKey(id) && !host.live().contains(id))
+            .toList();
+    if (!host.voters().contains(host.id())) {
+      if (!dead.isEmpty() && roster.outside().containsAll(host.voters())) {
+        act.accept(
+            report(
+                "no node is a voter, so none can remove " + host.names(dead, roster),
+                "run 'weft node remove' on " + host.names(host.voters(), roster)));
+      }
+      return;
+    }
+    List<NodeId> behind = roster.select(Status::isBehind);
+    if (host.canHoldBlocks() && !behind.isEmpty()) {
+      act.accept(
+          report(
+              "no new address block is leased until the recovered registry has reached "
+                  + host.names(behind, roster),
+              DELETE_NODE));
+      if (now - holdNanos >= 0) {
+        holdNanos = now + Duration.ofMillis(host.quarantineMillis()).toNanos() / 8;
+        act.accept(new Ruling.Hold(new ClusterCommands.HoldBlocks(host.era(), true)));
+      }
+    } else if (host.canHoldBlocks() && host.recovering() && roster.outside().isEmpty()) {
+      act.accept(new Ruling.Hold(new ClusterCommands.HoldBlocks(host.era(), false)));
+    }
+    dead.forEach(id -> act.accept(new Ruling.Remove(id)));
+  }
+
+  private static boolean mustRenew(HostFacts host, Roster roster, String tokenCa) {
+    return host.era() < roster.epoch().era()
+        && tokenCa.equals(roster.epoch().ca())
+        && !host.identity().believes(tokenCa)
+        && roster.select(Status::isCertified).stream().anyMatch(id -> !id.equals(host.id()));
+  }
+
+  static Ruling.Report report(String message, String remedy) {
+    return new Ruling.Report(Problem.warn("kubernetes-recovery", message, remedy));
+  }
+}

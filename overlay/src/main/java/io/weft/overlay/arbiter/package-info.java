@@ -1,0 +1,8 @@
+/**
+ * Decides which hosts are lost and who recovers the registry, with the Kubernetes API server as the
+ * arbiter (docs/internals/kubernetes.md). No I/O, so the simulator runs it too.
+ */
+@NullMarked
+package io.weft.overlay.arbiter;
+
+import org.jspecify.annotations.NullMarked;
