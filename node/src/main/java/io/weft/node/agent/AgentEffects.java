@@ -22,6 +22,7 @@ import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.KnownPeer;
+import io.weft.overlay.agent.control.RegistryTail;
 import io.weft.overlay.agent.control.RegistryUpdate;
 import io.weft.overlay.consensus.EraEngine;
 import io.weft.overlay.dns.HostProbe;
@@ -230,6 +231,11 @@ final class AgentEffects implements HostEffects {
   @Override
   public void saveRegistry(long index, byte[] state) {
     registry.put(index, state);
+  }
+
+  @Override
+  public void saveRegistryTail(RegistryTail tail) {
+    registry.put(tail);
   }
 
   @Override

@@ -11,11 +11,13 @@ import io.weft.node.config.Settings;
 import io.weft.node.config.Underlay;
 import io.weft.node.datadir.HostFiles;
 import io.weft.node.datadir.PeerIdFile;
+import io.weft.node.datadir.PendingWrites;
 import io.weft.node.datadir.RegistryWriter;
 import io.weft.node.events.AuditTrail;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.control.HostOptions.SavedRegistry;
+import io.weft.overlay.agent.control.RegistryTail;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.consensus.ConsensusEngine;
 import io.weft.overlay.consensus.ConsensusListener;
@@ -150,15 +152,28 @@ public final class AgentStart {
 
   /** Saves each replica after the audit entries that it covers. */
   RegistryWriter.Saving replicaSaving(AuditTrail audit) {
-    return (index, state) ->
+    return new RegistryWriter.Saving() {
+      @Override
+      public void save(long index, byte[] state) {
+        attempt(() -> files.saveRegistry(index, state));
+      }
+
+      @Override
+      public void save(RegistryTail tail) {
+        attempt(() -> files.saveRegistryTail(tail));
+      }
+
+      private void attempt(PendingWrites.Write write) {
         files
             .pending()
             .attempt(
                 "registry",
                 () -> {
                   audit.force();
-                  files.saveRegistry(index, state);
+                  write.run();
                 });
+      }
+    };
   }
 
   /** An endpoint whose interfaces went (with its container, or a reboot) is no more. */

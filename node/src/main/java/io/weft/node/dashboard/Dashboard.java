@@ -75,7 +75,7 @@ public record Dashboard(
         List.copyOf(hosts.values()),
         health.addresses(),
         endpoints.find(search),
-        PolicyPanel.of(calls.look(core -> core.registry().policies()), policies),
+        PolicyPanel.of(calls.look(HostCore::policies), policies),
         services(),
         recentEvents());
   }

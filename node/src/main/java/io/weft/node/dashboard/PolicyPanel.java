@@ -6,24 +6,29 @@ import io.weft.node.resource.policies.FlowView;
 import io.weft.node.resource.policies.PolicyResource;
 import io.weft.node.resource.policies.PolicyStatusView;
 import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Puts policies and denials into words. */
 final class PolicyPanel {
   private static final int MAX_DENIALS = 50;
+  private static final int MAX_POLICIES = 1_024;
   private static final int MAX_RULES = 10;
 
   private PolicyPanel() {}
 
-  static DashboardState.Policies of(List<Policy> policies, PolicyResource resource) {
+  static DashboardState.Policies of(PolicyIndex policies, PolicyResource resource) {
     PolicyStatusView status = resource.getPolicyStatus();
     List<PolicyRow> rows =
-        policies.stream()
+        policies
+            .all()
+            .limit(MAX_POLICIES)
             .map(
                 p ->
                     new PolicyRow(
@@ -32,7 +37,11 @@ final class PolicyPanel {
                         p.select().toString(),
                         rules(p),
                         status.denied().get(p.id())))
-            .toList();
+            .collect(Collectors.toCollection(ArrayList::new));
+    if (policies.size() > MAX_POLICIES) {
+      String more = "and " + (policies.size() - MAX_POLICIES) + " more";
+      rows.add(new PolicyRow(more, "", "see 'weft policy ls'", List.of(), null));
+    }
     return new DashboardState.Policies(status.mode(), status.spoofed(), rows, denials(resource));
   }
 

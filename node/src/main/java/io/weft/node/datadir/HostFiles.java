@@ -3,6 +3,7 @@ package io.weft.node.datadir;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.control.HostOptions.SavedRegistry;
 import io.weft.overlay.agent.control.KnownPeer;
+import io.weft.overlay.agent.control.RegistryTail;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.atomix.EraLogs;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -90,6 +92,7 @@ public final class HostFiles {
           JOINED_CA,
           SAVED_SETTINGS,
           "registry",
+          "registry.tail",
           "raft",
           "audit.log",
           DirectoryLock.FILE);
@@ -102,6 +105,7 @@ public final class HostFiles {
   private final Path directory;
   private final EndpointJournal journal;
   private final PendingWrites pending;
+  private volatile long savedSnapshotIndex = -1;
 
   public HostFiles(Path directory) {
     this.directory = directory;
@@ -160,6 +164,11 @@ public final class HostFiles {
 
   private Path endpoints() {
     return directory.resolve("endpoints.json");
+  }
+
+  /** The log entries after the snapshot in {@link #registry}, under that snapshot's index. */
+  private Path registryTail() {
+    return directory.resolve("registry.tail");
   }
 
   private Path registry() {
@@ -311,15 +320,27 @@ public final class HostFiles {
     if (!Files.exists(registry())) {
       return null;
     }
-    ByteBuffer bytes = ByteBuffer.wrap(readBounded(registry(), MAX_STATE_BYTES));
+    SavedRegistry base = readIndexed(registry());
+    try {
+      SavedRegistry tail = readIndexed(registryTail());
+      return tail.index() == base.index() ? new RegistryTail(base, tail.state()).replay() : base;
+    } catch (NoSuchFileException _) {
+      return base;
+    } catch (IllegalArgumentException e) {
+      throw damaged(registryTail(), new IOException(e.getMessage(), e));
+    }
+  }
+
+  private SavedRegistry readIndexed(Path file) throws IOException {
+    ByteBuffer bytes = ByteBuffer.wrap(readBounded(file, MAX_STATE_BYTES));
     if (bytes.remaining() < CHECKSUM_BYTES + Long.BYTES) {
-      throw damaged(registry(), null);
+      throw damaged(file, null);
     }
     int checksum = bytes.getInt();
     CRC32C crc = new CRC32C();
     crc.update(bytes.duplicate());
     if ((int) crc.getValue() != checksum) {
-      throw damaged(registry(), null);
+      throw damaged(file, null);
     }
     long index = bytes.getLong();
     byte[] state = Arrays.copyOfRange(bytes.array(), bytes.position(), bytes.limit());
@@ -332,17 +353,33 @@ public final class HostFiles {
 
   /** When the replica was last saved, which is soon after each change. */
   public Instant registryTime() throws IOException {
-    return Files.getLastModifiedTime(registry()).toInstant().truncatedTo(ChronoUnit.SECONDS);
+    Path newest = Files.exists(registryTail()) ? registryTail() : registry();
+    return Files.getLastModifiedTime(newest).toInstant().truncatedTo(ChronoUnit.SECONDS);
   }
 
   public void saveRegistry(long index, byte[] state) throws IOException {
+    new GenerationFile(generation()).guardFor(FeatureLevel.ofSnapshot(state));
+    writeIndexed(registry(), index, state);
+    Files.deleteIfExists(registryTail());
+    savedSnapshotIndex = index;
+  }
+
+  /** Also writes the base, if its own write failed or was superseded. */
+  public void saveRegistryTail(RegistryTail tail) throws IOException {
+    long index = tail.base().index();
+    if (savedSnapshotIndex != index || !Files.exists(registry())) {
+      saveRegistry(index, tail.base().state().toByteArray());
+    }
+    writeIndexed(registryTail(), index, tail.entries().toByteArray());
+  }
+
+  private static void writeIndexed(Path file, long index, byte[] state) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(CHECKSUM_BYTES + Long.BYTES + state.length);
     bytes.position(CHECKSUM_BYTES).putLong(index).put(state);
     CRC32C crc = new CRC32C();
     crc.update(bytes.array(), CHECKSUM_BYTES, bytes.limit() - CHECKSUM_BYTES);
     bytes.putInt(0, (int) crc.getValue());
-    new GenerationFile(generation()).guardFor(FeatureLevel.ofSnapshot(state));
-    SecretFiles.write(registry(), bytes.array());
+    SecretFiles.write(file, bytes.array());
   }
 
   private static byte[] readBounded(Path file, long maxBytes) throws IOException {

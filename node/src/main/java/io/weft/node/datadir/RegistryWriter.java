@@ -1,7 +1,7 @@
 package io.weft.node.datadir;
 
 import io.weft.overlay.agent.control.HostOptions.SavedRegistry;
-import io.weft.overlay.registry.Blob;
+import io.weft.overlay.agent.control.RegistryTail;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -19,6 +19,11 @@ public final class RegistryWriter implements AutoCloseable {
   /** Writes a snapshot durably. */
   public interface Saving {
     void save(long index, byte[] state) throws IOException;
+
+    default void save(RegistryTail tail) throws IOException {
+      SavedRegistry whole = tail.replay();
+      save(whole.index(), whole.state().toByteArray());
+    }
   }
 
   private final Saving saving;
@@ -26,7 +31,7 @@ public final class RegistryWriter implements AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final Thread thread;
-  private @Nullable SavedRegistry next;
+  private PendingWrites.@Nullable Write next;
   private boolean writing;
   private boolean closed;
   private boolean ended;
@@ -44,9 +49,17 @@ public final class RegistryWriter implements AutoCloseable {
 
   /** Queues a snapshot, replacing any pending one. */
   public void put(long index, byte[] state) {
+    queue(() -> saving.save(index, state));
+  }
+
+  public void put(RegistryTail tail) {
+    queue(() -> saving.save(tail));
+  }
+
+  private void queue(PendingWrites.Write write) {
     lock.lock();
     try {
-      next = new SavedRegistry(index, Blob.of(state));
+      next = write;
       changed.signalAll();
     } finally {
       lock.unlock();
@@ -67,7 +80,7 @@ public final class RegistryWriter implements AutoCloseable {
 
   private void run() {
     try {
-      SavedRegistry copy;
+      PendingWrites.Write copy;
       while ((copy = take()) != null) {
         write(copy);
       }
@@ -79,9 +92,9 @@ public final class RegistryWriter implements AutoCloseable {
     }
   }
 
-  private void write(SavedRegistry copy) {
+  private void write(PendingWrites.Write copy) {
     try {
-      saving.save(copy.index(), copy.state().toByteArray());
+      copy.run();
     } catch (IOException | RuntimeException e) {
       // Only a copy: the voters hold the registry.
       LOG.warn("event=registry-not-saved cause=\"{}\"", e.getMessage());
@@ -102,13 +115,13 @@ public final class RegistryWriter implements AutoCloseable {
   }
 
   /** Waits for the next snapshot; returns null once closed and drained. */
-  private @Nullable SavedRegistry take() {
+  private PendingWrites.@Nullable Write take() {
     lock.lock();
     try {
       while (next == null && !closed) {
         changed.awaitUninterruptibly();
       }
-      SavedRegistry taken = next;
+      PendingWrites.Write taken = next;
       next = null;
       writing = taken != null;
       return taken;

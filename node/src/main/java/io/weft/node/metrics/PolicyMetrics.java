@@ -3,9 +3,13 @@ package io.weft.node.metrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Exports the kernel's drop counters. A policy's series ends with the policy. */
 public final class PolicyMetrics {
+  /** With more policies, a series starts with its first denial. */
+  private static final int MAX_IDLE_SERIES = 1_024;
+
   private final CounterFamily denied;
   private volatile long spoofed;
 
@@ -23,7 +27,11 @@ public final class PolicyMetrics {
 
   /** Sets the values for the next scrape. */
   public void update(Map<String, Long> deniedByPolicy, long spoofedFrames) {
-    denied.update(deniedByPolicy);
+    Map<String, Long> series = new TreeMap<>(deniedByPolicy);
+    if (series.size() > MAX_IDLE_SERIES) {
+      series.values().removeIf(packets -> packets == 0);
+    }
+    denied.update(series);
     spoofed = spoofedFrames;
   }
 }

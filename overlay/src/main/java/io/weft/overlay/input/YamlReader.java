@@ -26,6 +26,9 @@ final class YamlReader {
   private static final int MAX_DEPTH = 32;
   private static final int MAX_NODES = 500_000;
 
+  /** For policy files, which may fill the registry. */
+  private static final int MAX_STREAM_NODES = 1_500_000;
+
   /** Total size that aliases may add, counting one per node and one per character. */
   private static final int MAX_EXPANSION = 1_000_000;
 
@@ -36,6 +39,7 @@ final class YamlReader {
   private final Parser parser;
   private final Map<String, Anchor> anchors = new HashMap<>();
   private final List<YamlDocument.Duplicate> duplicates = new ArrayList<>();
+  private int maxNodes;
   private int nodes;
   private long size;
   private long expansion;
@@ -93,6 +97,7 @@ final class YamlReader {
   }
 
   private YamlDocument document(boolean several) {
+    maxNodes = several ? MAX_STREAM_NODES : MAX_NODES;
     List<YamlNode> roots = new ArrayList<>();
     YamlNode root = new YamlNode.Nothing(1);
     while (!parser.checkEvent(Event.ID.StreamEnd)) {
@@ -115,8 +120,8 @@ final class YamlReader {
   private YamlNode node(int depth) {
     NodeEvent event = (NodeEvent) parser.getEvent();
     int line = event.getStartMark().getLine() + 1;
-    if (++nodes > MAX_NODES) {
-      throw new InputException(line, "the file has more than " + MAX_NODES + " values");
+    if (++nodes > maxNodes) {
+      throw new InputException(line, "the file has more than " + maxNodes + " values");
     }
     String anchor = event.getAnchor();
     if (event.is(Event.ID.Alias)) {

@@ -12,6 +12,7 @@ import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.PolicyPeer;
 import io.weft.overlay.registry.codec.EncodedPolicy;
+import io.weft.vxlan.desired.PolicyDirection;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -46,9 +47,12 @@ class MetadataBudgetTest {
             "p",
             "blue",
             LabelSelector.ALL,
-            List.of(
-                Policy.Rule.parse(
-                    List.of(PolicyPeer.of(trusted, null, null)), List.of("tcp/http"))));
+            Map.of(
+                PolicyDirection.INGRESS,
+                List.of(
+                    Policy.Rule.parse(
+                        List.of(PolicyPeer.of(trusted, null, null)), List.of("tcp/http")))),
+            true);
     Metadata full =
         new Metadata(
             "a",

@@ -11,8 +11,10 @@ import io.weft.overlay.registry.codec.ProtoValues;
 import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
+import io.weft.overlay.registry.policies.PolicyCommands;
 import io.weft.overlay.registry.policies.PolicyCommands.ApplyPolicy;
 import io.weft.overlay.registry.policies.PolicyCommands.RemovePolicy;
+import io.weft.overlay.registry.policies.PolicyRules;
 import io.weft.overlay.registry.proto.Command;
 import io.weft.overlay.registry.proto.NetworkPolicy;
 import io.weft.overlay.registry.proto.Snapshot;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -135,6 +138,39 @@ class PolicyRulesTest {
     assertThat(restored.policies()).containsExactly(DB);
     assertThat(restored.policyRevision()).isEqualTo(commands.state.policyRevision());
     assertThat(restored.stateHash()).isEqualTo(commands.state.stateHash());
+  }
+
+  @Test
+  void level3AppliesBatchesAtomicallyUpToAHigherLimit() {
+    List<Policy> all =
+        IntStream.range(1, RegistryLimits.MAX_POLICIES)
+            .mapToObj(i -> new Policy("p" + i, "blue", ALL, List.of(ANY)))
+            .toList();
+    var two = new PolicyCommands.ApplyPolicies(List.of(DB, closed("x", "red").policy()));
+    commands.done(RaiseFeatureLevel.to(2, commands.state));
+    assertThat(commands.refused(two).message()).contains("requires feature level 3");
+    assertThat(PolicyRules.refusal(List.of(), List.of(all.subList(0, 1_025)), 2))
+        .get()
+        .asString()
+        .contains("1024 policies");
+    commands.done(RaiseFeatureLevel.to(3, commands.state));
+    PolicyCommands.ApplyPolicies.batches(all)
+        .forEach(batch -> commands.done(new PolicyCommands.ApplyPolicies(batch)));
+
+    PolicyIndex before = commands.state.policyIndex();
+    assertThat(commands.refused(two).code()).isEqualTo(RefusalCode.LIMIT);
+    assertThat(commands.state.policyIndex()).isSameAs(before);
+    commands.done(new ApplyPolicy(DB));
+  }
+
+  @Test
+  void allPoliciesTogetherFitASnapshot() {
+    LabelSelector wide = new LabelSelector(new TreeMap<>(Map.of("a", "x".repeat(8_000))));
+    List<Policy> all =
+        IntStream.range(0, 1_100)
+            .mapToObj(i -> new Policy("p" + i, "blue", wide, List.of()))
+            .toList();
+    assertThat(PolicyRules.refusal(List.of(), List.of(all), 3)).get().asString().contains("8 MiB");
   }
 
   @Test

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -47,7 +48,7 @@ import picocli.CommandLine.Parameters;
       "    - {cidr: 10.32.9.0/24, ports: [tcp/8000-8100]}"
     })
 final class PolicyApplyCommand implements Callable<Integer> {
-  private static final int MAX_KIB = 2_048;
+  private static final int MAX_KIB = 16_384;
   private static final String STDIN = "standard input";
 
   @Mixin private final SocketOption socket = new SocketOption();
@@ -77,20 +78,7 @@ final class PolicyApplyCommand implements Callable<Integer> {
     if (policies.size() > 1 || policies.getFirst().spec() != null) {
       requireNetworks(client, policies);
     }
-    List<PolicyView> applied = new ArrayList<>();
-    for (PolicyView policy : policies) {
-      try {
-        applied.add(client.applyPolicy(policy));
-      } catch (ApiException e) {
-        throw applied.isEmpty()
-            ? e
-            : new ApiException(
-                e.kind(),
-                "applied %d of %d policies, then '%s' failed: %s"
-                    .formatted(applied.size(), policies.size(), policy.name(), e.getMessage()),
-                e);
-      }
-    }
+    List<PolicyView> applied = PolicyUpload.apply(client, policies);
     output.print(
         applied.size() == 1 ? applied.getFirst() : Map.of("policies", applied),
         () -> PolicyCommand.table(applied, Map.of()));
@@ -145,7 +133,8 @@ final class PolicyApplyCommand implements Callable<Integer> {
   }
 
   private static void requireNetworks(ApiClient client, List<PolicyView> policies) {
-    List<String> networks = client.networks().networks().stream().map(NetworkView::name).toList();
+    Set<String> networks =
+        client.networks().networks().stream().map(NetworkView::name).collect(Collectors.toSet());
     for (PolicyView policy : policies) {
       if (!networks.contains(policy.network())) {
         throw new ApiException(

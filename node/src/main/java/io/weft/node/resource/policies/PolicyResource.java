@@ -118,6 +118,33 @@ public final class PolicyResource {
   }
 
   @Route(
+      value = "POST /v1/policy-batches",
+      summary = "Create or replace several policies atomically",
+      description =
+          "Takes 16 KiB in the registry's encoding, about 100 policies. Needs feature level 3.",
+      exactBody = true)
+  public CompletableFuture<PolicyBatchView> applyPolicies(PolicyBatchView request) {
+    List<Policy> policies =
+        PolicyViews.given(request.policies(), "the key 'policies'").stream()
+            .map(view -> PolicyViews.policy(PolicyViews.given(view, "a policy")))
+            .toList();
+    int fitting =
+        PolicyCommands.ApplyPolicies.batches(policies).stream()
+            .mapToInt(List::size)
+            .findFirst()
+            .orElse(0);
+    if (fitting < policies.size()) {
+      throw new ApiException(
+          ErrorKind.USAGE,
+          "only the first %d of these policies fit one batch; send the rest separately"
+              .formatted(fitting));
+    }
+    return calls
+        .submit(new PolicyCommands.ApplyPolicies(policies))
+        .thenApply(done -> new PolicyBatchView(policies.stream().map(PolicyViews::view).toList()));
+  }
+
+  @Route(
       value = "DELETE /v1/policies/{policy}",
       summary = "Remove a policy",
       description = "Endpoints that no other policy selects accept all traffic again.")

@@ -84,7 +84,7 @@ public final class PolicyViews {
     return new LabelSelector(labels);
   }
 
-  private static <T> T given(@Nullable T value, String what) {
+  static <T> T given(@Nullable T value, String what) {
     if (value == null) {
       throw new ApiException(ErrorKind.USAGE, "the request is missing " + what);
     }

@@ -90,6 +90,12 @@ public interface HostEffects {
    */
   void saveRegistry(long index, byte[] state);
 
+  /** Like {@link #saveRegistry}, but lets a disk that has the base write only the entries. */
+  default void saveRegistryTail(RegistryTail tail) {
+    HostOptions.SavedRegistry whole = tail.replay();
+    saveRegistry(whole.index(), whole.state().toByteArray());
+  }
+
   /**
    * Keeps the gossip keyring.
    *

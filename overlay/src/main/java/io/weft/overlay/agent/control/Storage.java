@@ -45,10 +45,18 @@ public final class Storage implements Controller {
   }
 
   public void saveRegistry(long index, byte[] state) {
+    saveReplica(() -> out.get().saveRegistry(index, state));
+  }
+
+  public void saveRegistry(RegistryTail tail) {
+    saveReplica(() -> out.get().saveRegistryTail(tail));
+  }
+
+  private void saveReplica(Runnable write) {
     if (isWritable()) {
-      out.get().saveRegistry(index, state);
+      write.run();
     } else {
-      postponedReplica = () -> out.get().saveRegistry(index, state);
+      postponedReplica = write;
     }
   }
 

@@ -26,7 +26,7 @@ final class EntryBatches {
         : batch.getEntryList().getLast().getIndex();
   }
 
-  private static Entries encode(List<RegistryReplica.Entry> batch) {
+  static Entries encode(List<RegistryReplica.Entry> batch) {
     Entries.Builder message = Entries.newBuilder().setAfterIndex(batch.getFirst().afterIndex());
     for (RegistryReplica.Entry entry : batch) {
       message.addEntry(

@@ -49,6 +49,7 @@ public final class ReplicationController implements Controller {
   private final LocalCa localCa;
 
   private final StateHashCheck hashes;
+  private final ReplicaSaver saver;
 
   /** A watcher that does not renew is forgotten: it has another source by now. */
   static final long WATCH_MILLIS = 3 * RENEW_MILLIS;
@@ -78,7 +79,6 @@ public final class ReplicationController implements Controller {
   private final SnapshotParts.Receiver incoming = new SnapshotParts.Receiver();
   private @Nullable NodeId source;
   private long saveNanos = Long.MAX_VALUE;
-  private int savedBytes;
   private long policyRevision;
   private long renewNanos;
   private long askAgainNanos;
@@ -98,6 +98,7 @@ public final class ReplicationController implements Controller {
     this.replica = cluster.replica();
     this.localCa = cluster.localCa();
 
+    this.saver = new ReplicaSaver(replica, context.storage);
     this.hashes = new StateHashCheck(context, cluster.links(), voters, replica);
   }
 
@@ -201,9 +202,7 @@ public final class ReplicationController implements Controller {
   void save() {
     if (saveNanos != Long.MAX_VALUE) {
       saveNanos = Long.MAX_VALUE;
-      byte[] state = replica.snapshot();
-      savedBytes = state.length;
-      context.storage.saveRegistry(replica.index(), state);
+      saver.save();
     }
   }
 
@@ -211,7 +210,7 @@ public final class ReplicationController implements Controller {
   private long saveAfterMillis() {
     int bytesPerMilli = topology.isSparse() ? SPARSE_SAVED_BYTES_A_MILLI : SAVED_BYTES_A_MILLI;
     long most = topology.isSparse() ? SAVE_SPARSE_AFTER_MILLIS : SAVE_LARGE_AFTER_MILLIS;
-    return Math.clamp(savedBytes / bytesPerMilli, SAVE_AFTER_MILLIS, most);
+    return Math.clamp(saver.snapshotBytes() / bytesPerMilli, SAVE_AFTER_MILLIS, most);
   }
 
   /** Sends a watcher what it lacks and says up to where it then is. */

@@ -1,0 +1,66 @@
+package io.weft.node.cli.policies;
+
+import io.weft.node.api.ApiClient;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.view.PolicyView;
+import io.weft.node.resource.policies.PolicyBatchView;
+import io.weft.node.resource.policies.PolicyViews;
+import io.weft.overlay.registry.Capability;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.policies.PolicyCommands;
+import io.weft.overlay.registry.policies.PolicyRules;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Applies policies in order, in as few registry commands as the cluster allows. */
+final class PolicyUpload {
+  private PolicyUpload() {}
+
+  /** Returns the policies as the registry has them. */
+  static List<PolicyView> apply(ApiClient client, List<PolicyView> views) {
+    if (views.size() == 1) {
+      return List.of(client.applyPolicy(views.getFirst()));
+    }
+    int level = client.status().featureLevel();
+    List<Policy> policies = views.stream().map(PolicyViews::policy).toList();
+    List<List<Policy>> batches =
+        Capability.MANY_POLICIES.availableAt(level)
+            ? PolicyCommands.ApplyPolicies.batches(policies)
+            : policies.stream().map(List::of).toList();
+    if (batches.size() > 1) {
+      // Stopping halfway would leave the remaining endpoints open.
+      List<Policy> existing =
+          client.policies().policies().stream().map(PolicyViews::policy).toList();
+      Optional<String> refusal = PolicyRules.refusal(existing, batches, level);
+      if (refusal.isPresent()) {
+        throw new ApiException(ErrorKind.REFUSED, "nothing was applied: " + refusal.get());
+      }
+    }
+    List<PolicyView> applied = new ArrayList<>();
+    for (List<Policy> batch : batches) {
+      try {
+        applied.addAll(send(client, views.subList(applied.size(), applied.size() + batch.size())));
+      } catch (ApiException e) {
+        throw applied.isEmpty()
+            ? e
+            : new ApiException(
+                e.kind(),
+                "applied %d of %d policies, then '%s' failed: %s"
+                    .formatted(
+                        applied.size(), views.size(), batch.getFirst().name(), e.getMessage()),
+                e);
+      }
+    }
+    return applied;
+  }
+
+  private static List<PolicyView> send(ApiClient client, List<PolicyView> batch) {
+    return batch.size() == 1
+        ? List.of(client.applyPolicy(batch.getFirst()))
+        : client
+            .call("POST", "/v1/policy-batches", new PolicyBatchView(batch), PolicyBatchView.class)
+            .policies();
+  }
+}
