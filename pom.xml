@@ -80,6 +80,7 @@
     <junit.version>6.1.3</junit.version>
     <logback.version>1.6.6</logback.version>
     <micrometer.version>1.17.2</micrometer.version>
+    <prometheus.version>1.7.0</prometheus.version> <!-- as in Micrometer's POM -->
     <jline.version>3.30.6</jline.version>
     <json-schema.version>1.5.9</json-schema.version>
     <netty.version>4.2.20.Final</netty.version>
@@ -330,6 +331,12 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.0</version>
+          <configuration>
+            <!-- Packages and images compress a whole jar better than a jar does its entries. -->
+            <archive>
+              <compress>false</compress>
+            </archive>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>

@@ -5,7 +5,8 @@
 sysroot_suite=trixie
 sysroot_packages="openjdk-$needed-jdk-headless busybox-static iptables nftables libc6 libc-bin
   libstdc++6 libgcc-s1 zlib1g libip4tc2 libip6tc2 libxtables12 libmnl0 libnftnl11 libnfnetlink0
-  libnetfilter-conntrack3 libnftables1 libedit2 libgmp10 libjansson4 libtinfo6 libbsd0 libmd0"
+  libnetfilter-conntrack3 libnftables1 libedit2 libgmp10 libjansson4 libtinfo6 libbsd0 libmd0
+  containernetworking-plugins"
 
 fetch_sysroot() {
   # shellcheck disable=SC2086
@@ -26,7 +27,7 @@ prepare_cross_build() { # sets sysroot and jmods
 }
 
 copy_sysroot() { # into the current directory
-  tar -C "$sysroot" --exclude usr/lib/jvm --exclude gconv --exclude systemd --exclude ldconfig \
+  tar -C "$sysroot" --exclude usr/lib/jvm --exclude usr/lib/cni --exclude gconv --exclude systemd --exclude ldconfig \
     -c usr/bin/busybox usr/lib usr/sbin | tar -x
   [ ! -d "$sysroot/usr/lib64" ] || cp -a "$sysroot/usr/lib64" usr
   for program in iptables ip6tables iptables-save ip6tables-save; do

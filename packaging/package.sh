@@ -77,15 +77,16 @@ sbom() { # PACKAGE PREFIX [PURL...]: completes Maven's list from what is really 
     "$known" "$@" >"$2/share/doc/$1/sbom.cdx.json"
 }
 
-# weft-raft-engine contains these, patched.
+# The plugin contains Go's library, and weft-raft-engine a patched Atomix.
 embedded_libraries() {
+  echo "pkg:golang/stdlib@$(go env GOVERSION | sed 's/^go//; s/ .*//')"
   atomix=$(sed -n 's|.*<atomix.version>\(.*\)<.*|\1|p' "$home/pom.xml")
   sed -n "s|.*<artifactId>\(atomix-.*\)<.*|pkg:maven/io.atomix/\1@$atomix|p" \
     "$home/overlay/raft-engine/pom.xml" | sort -u
 }
 
 lay_out() {
-  stage "$1/weft"
+  stage "$1/weft" "$work/plugin"
   cd "$1" || return
   cp -R "$work/runtime/jre" weft/lib/weft
   mkdir -p weft-tools/lib/weft/lib
@@ -114,6 +115,8 @@ build_rpm() { plugin de.dentrassi.maven:rpm:rpm@weft de.dentrassi.maven:rpm:rpm@
 
 # shellcheck source=image/image.sh
 . "$home/packaging/image/image.sh"
+# shellcheck source=image/cni-plugins.sh
+. "$home/packaging/image/cni-plugins.sh"
 # shellcheck source=cross.sh
 . "$home/packaging/cross.sh"
 
@@ -155,6 +158,9 @@ package_command() {
     *) fail 2 "--arch must be amd64 or arm64, not '$arch'" ;;
   esac
   case $formats in *image* | *kubernetes*) check_image_tools ;; esac
+  case $formats in *kubernetes*) check_cni_plugins ;; esac
+  PATH=$PATH:/usr/local/go/bin
+  command -v go >/dev/null || fail 5 "the CNI plugin needs Go to build; run: $(go_install_command)"
   find_maven
   ensure_built
   umask 022
@@ -172,7 +178,8 @@ package_command() {
   [ -z "$cross" ] || prepare_cross_build
   cached runtime "$(digest "$jdk/release" ${jmods:+"$jmods"}) $runtime_modules" link_runtime
   cached dependencies "$(digest "$home/pom.xml" "$home"/*/pom.xml "$home"/*/*/pom.xml)" list_dependencies
-  inputs=$(digest "$dist/lib" "$dist/kubernetes" "$home/weft" "$home/packaging" "$home/node/src/main/packaging" "$work/runtime.key")
+  step "$home/runtimes/plugin/build" "$work/plugin" "$deb_arch"
+  inputs=$(digest "$work/plugin" "$dist/lib" "$dist/kubernetes" "$home/weft" "$home/packaging" "$home/node/src/main/packaging" "$work/runtime.key")
   cached tree "$inputs" lay_out
   for name in weft weft-tools; do
     step cp "$work/tree/$name/share/doc/$name/sbom.cdx.json" "$out/$name-$version$cross.cdx.json"
@@ -180,6 +187,7 @@ package_command() {
   for format in $formats; do
     variant=$revision
     case $format in image | kubernetes) variant=$(base_digest) ;; esac
+    [ "$format" != kubernetes ] || variant="$variant $(cni_packages)"
     cached "$format" "$inputs $variant" "build_$format"
     for file in "$work/$format"/weft*; do
       step cp "$file" "$out/"

@@ -108,7 +108,6 @@
                   <flags><flag>GREATER</flag><flag>EQUAL</flag></flags>
                 </require>
                 <require><name>grep</name></require>
-                <require><name>/usr/bin/curl</name></require>
                 <require><name>/usr/bin/setsid</name></require>
                 <require><name>/usr/sbin/groupadd</name></require>
               </requires>

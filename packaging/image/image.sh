@@ -29,8 +29,11 @@ base_programs() {
 
 base_files() {
   base_programs
-  { base_programs && find "$work/runtime/jre" -name '*.so'; } | xargs -d '\n' ldd 2>/dev/null |
-    grep -vF "$work" | sed -n 's|^[^/]*\(/[^ ]*\) (0x.*|\1|p' | sort -u
+  { base_programs && find "$work/runtime/jre" -name '*.so'; } | libraries
+}
+
+libraries() { # of the programs that standard input lists
+  xargs -d '\n' ldd 2>/dev/null | grep -vF "$work" | sed -n 's|^[^/]*\(/[^ ]*\) (0x.*|\1|p' | sort -u
 }
 
 base_digest() {
@@ -45,16 +48,20 @@ base_digest() {
 
 base_packages() { # as package URLs
   [ -z "$base" ] || { echo "pkg:docker/${base%:*}@$(base_digest)" && return; }
-  [ -z "$sysroot" ] || { sed '/^openjdk/d; s|^|pkg:deb/debian/|' "$sysroot/packages" && return; }
+  [ -z "$sysroot" ] || { sed '/^openjdk/d; /^containernetworking/d; s|^|pkg:deb/debian/|' "$sysroot/packages" && return; }
+  base_files | owning_packages
+}
+
+owning_packages() { # of the files that standard input lists
   # shellcheck source=/dev/null
   vendor=$(. /etc/os-release && echo "$ID")
   if [ -f /etc/debian_version ]; then
     # dpkg may know a file by its path from before the /usr merge.
     # shellcheck disable=SC2016
-    base_files | xargs realpath | sed 'p; s|^/usr||' | xargs dpkg -S 2>/dev/null | grep -v '^diversion' |
+    xargs realpath | sed 'p; s|^/usr||' | xargs dpkg -S 2>/dev/null | grep -v '^diversion' |
       sed 's/: .*//' | sort -u | xargs dpkg-query -Wf "pkg:deb/$vendor/"'${Package}@${Version}\n'
   elif command -v rpm >/dev/null; then
-    base_files | xargs realpath | xargs rpm -qf --qf "pkg:rpm/$vendor/%{NAME}@%{VERSION}-%{RELEASE}\n" |
+    xargs realpath | xargs rpm -qf --qf "pkg:rpm/$vendor/%{NAME}@%{VERSION}-%{RELEASE}\n" |
       grep '^pkg:' | sort -u
   fi
 }
@@ -123,22 +130,23 @@ build_image() {
   write_image "$1" weft
 }
 
-# Adds the Kubernetes client, and the JDK's HTTP client that it uses.
+# Adds the Kubernetes client, the JDK's HTTP client that it uses, and the standard CNI plugins.
 build_kubernetes() {
   mkdir "$1/root"
   cp -R "$work/tree/weft" "$1/root/usr"
   cp -R "$dist/kubernetes" "$1/root/usr/lib/weft"
   rm -r "$1/root/usr/lib/weft/jre" "$1/root/usr/share/doc/weft/sbom.cdx.json"
   link_runtime "$1/root/usr/lib/weft" java.net.http
-  write_image "$1" weft-kubernetes
+  add_cni_plugins "$1/root/usr"
+  write_image "$1" weft-kubernetes "$(cni_packages)"
 }
 
-write_image() { # DIR NAME
+write_image() { # DIR NAME [PACKAGE_URLS]
   cd "$1" || return
   mkdir -p "$work/maven/classes"
   cp "$home/packaging/image/entrypoint" root/usr/bin/weft-entrypoint
   # shellcheck disable=SC2046
-  sbom "$2" root/usr $(embedded_libraries) $(base_packages)
+  sbom "$2" root/usr $(embedded_libraries) $({ base_packages; echo "${3:-}"; } | sort -u)
   cp "root/usr/share/doc/$2/sbom.cdx.json" "$2-$version$cross-image.cdx.json"
   if [ -n "$base" ]; then
     add_busybox

@@ -13,7 +13,7 @@ Install this checkout's build or unpacked tarball, or remove an installation. In
 Installed files:
   DIR/bin/weft    the command; if installed from a checkout, it needs a JDK $needed
   DIR/lib/weft    its libraries
-  DIR/lib/cni     the CNI plugin; DIR/lib/netavark has the one for podman 5
+  DIR/lib/cni     the CNI plugin; DIR/lib/netavark has the one for podman 5; a checkout needs Go for both
   DIR/lib         the systemd unit, the group, sysctl and network manager settings
   DIR/share       man pages and shell completions
 Neither command changes /etc/weft or /var/lib/weft.
@@ -47,15 +47,29 @@ installed_files() {
     printf '%s\n' bin/weft lib/systemd/system/weft.service lib/sysusers.d/weft.conf
 }
 
-stage() ( # DIR: lays out this checkout's build as a prefix, for installations and packages alike
+go_install_command() {
+  if [ -f /etc/debian_version ]; then package_install_command golang-go; else package_install_command go; fi
+}
+
+# Without Go, everything else is still installed. An older plugin works with a newer agent.
+build_plugin() { # sets plugin_file
+  plugin_file=$scratch/plugin
+  errors=$("$home/runtimes/plugin/build" "$plugin_file" 2>&1) && return
+  plugin_file=$prefix/lib/cni/weft outcome=upgraded
+  [ -f "$plugin_file" ] || plugin_file='' outcome=installed
+  echo "weft: the plugin for CNI and podman is not $outcome ($(echo "$errors" | tail -n 1));" \
+    "install again with Go 1.18 or newer: $(go_install_command)" >&2
+}
+
+stage() ( # DIR [PLUGIN]: lays out this checkout's build as a prefix, for installations and packages alike
   packaging=$home/node/src/main/packaging
   install -D "$home/weft" "$1/bin/weft" && cd "$1" &&
     install -Dm 644 "$packaging/install.sh" lib/weft/install.sh &&
     install -Dm 644 "$packaging/systemd/weft.service" lib/systemd/system/weft.service &&
     install -Dm 644 "$packaging/systemd/weft.sysusers.conf" lib/sysusers.d/weft.conf &&
-    install -D "$packaging/lib/cni/weft" lib/netavark/weft &&
     mkdir -p share/weft && cp -R "$packaging/monitoring" share/weft &&
     cp -R "$packaging/lib/." lib && cp -R "$dist/lib" lib/weft || exit
+  [ -z "${2:-}" ] || { install -D "$2" lib/cni/weft && install -D "$2" lib/netavark/weft; } || exit
   [ ! -f "$dist/agent-jars" ] || cp "$dist/agent-jars" lib/weft || exit
   "$jdk/bin/java" $short_flags $common_flags -cp "$dist/lib/*" io.weft.node.cli.ShareFiles share >/dev/null &&
     find . -path ./lib/weft -prune -o -type f -print | cut -c 3- | sort >lib/weft/files &&
@@ -65,9 +79,11 @@ stage() ( # DIR: lays out this checkout's build as a prefix, for installations a
 do_install() {
   if [ "$checkout" = yes ]; then
     ensure_built
-    tree=$(mktemp -d) || fail 5 "cannot create a temporary directory: check TMPDIR"
-    trap 'rm -rf "$tree"' EXIT
-    stage "$tree" || fail 5 "cannot lay out the installation in $tree: check its free space"
+    scratch=$(mktemp -d) || fail 5 "cannot create a temporary directory: check TMPDIR"
+    trap 'rm -rf "$scratch"' EXIT
+    tree=$scratch/tree
+    build_plugin
+    stage "$tree" "$plugin_file" || fail 5 "cannot lay out the installation in $tree: check its free space"
   else
     tree=$(dirname "$home")
     [ ! -f "$dist/installed" ] && [ "$tree" != /usr ] && ! [ "$tree" -ef "$prefix" ] ||

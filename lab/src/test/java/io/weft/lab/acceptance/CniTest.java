@@ -131,7 +131,8 @@ final class CniTest {
     assertThat(call(two, "CHECK", "c", config).out()).contains("default route");
     two.sh("ip -n c -4 address flush eth0");
     assertThat(call(two, "CHECK", "c", config).out()).contains("lacks the address");
-    succeeded(run(two, environment("DEL", "c") + " CNI_NETNS= " + SharedHosts.PLUGIN, config()));
+    succeeded(
+        run(two, environment("DEL", "c") + " CNI_NETNS= " + PluginExecutable.path(), config()));
     assertThat(two.sh("ip -n c link")).doesNotContain("eth0");
     succeeded(call(two, "DEL", "c", config));
     assertThat(code(call(two, "CHECK", "c", config))).isEqualTo(3);
@@ -169,7 +170,10 @@ final class CniTest {
       assertThat(code(call(two, "ADD", "deleted", config()))).isEqualTo(11);
       assertThat(two.sh("ip -n deleted link")).doesNotContain("eth0");
       succeeded(
-          run(two, environment("DEL", "queued") + " CNI_NETNS= " + SharedHosts.PLUGIN, config()));
+          run(
+              two,
+              environment("DEL", "queued") + " CNI_NETNS= " + PluginExecutable.path(),
+              config()));
       assertThat(seenBy(ROUTER, two, in("running"))).isEqualTo("192.0.2.2");
     } finally {
       two.startAgent();
@@ -203,7 +207,10 @@ final class CniTest {
             "CNI_IFNAME=a/b",
             "CNI_CONTAINERID=-x")) {
       Outcome refused =
-          run(two, environment("ADD", "bad") + " " + setting + " " + SharedHosts.PLUGIN, config());
+          run(
+              two,
+              environment("ADD", "bad") + " " + setting + " " + PluginExecutable.path(),
+              config());
       assertThat(code(refused)).as(setting).isEqualTo(4);
       assertThat(refused.out()).contains(setting.substring(0, setting.indexOf('=')));
     }
@@ -220,14 +227,120 @@ final class CniTest {
   }
 
   @Test
-  void worksWithEitherPerlOrCurl() throws Exception {
-    for (String tool : List.of("perl", "curl")) {
-      String without =
-          "unshare --mount sh -c 'mount --bind /dev/null /usr/bin/%s && %s'"
-              .formatted(tool, SharedHosts.PLUGIN);
-      assertThat(run(two, "CNI_COMMAND=STATUS " + without, config().put("name", "nowhere")).out())
-          .contains("no network 'nowhere'");
+  void needsNoOtherFileOnTheHost() throws Exception {
+    two.sh(
+        "ip netns add bare; install -D "
+            + PluginExecutable.path()
+            + " /var/lib/bare/weft; mkdir /var/lib/bare/run");
+    String bare =
+        " unshare --mount sh -c 'mount --rbind /run /var/lib/bare/run && chroot /var/lib/bare /weft'";
+    succeeded(run(two, environment("ADD", "bare") + bare, config()));
+    assertThat(seenBy(ROUTER, two, in("bare"))).isEqualTo("192.0.2.2");
+    succeeded(
+        run(two, environment("DEL", "bare") + bare, config().put("socket", "/run/down.sock")));
+    assertThat(two.sh("ip -n bare link")).doesNotContain("eth0");
+    assertThat(two.sh("ls /run/down.sock.removed")).endsWith(".call");
+    succeeded(run(two, environment("DEL", "bare") + bare, config()));
+  }
+
+  @Test
+  void onlyTopLevelKeysAreSettings() {
+    succeeded(
+        call(
+            two,
+            "STATUS",
+            "",
+            """
+        {"prevResult": {"cniVersion": "0.1.0"}, "note": "\\"}", "cniVersion": "1.1.0", "name": "pods",
+         "socket": "\\/run\\u002fweft/weft.sock", "Socket": "/run/none.sock",
+         "runtimeConfig": {"annotations": {"a": "}", "socket": "/run/none.sock"}}}"""));
+  }
+
+  @Test
+  void aSecondaryInterfaceLeavesThePrimaryAlone() throws Exception {
+    String peer = ip(add(one, "storage", config()), 0);
+    two.sh("ip netns add multi");
+    succeeded(
+        run(
+            two,
+            environment("ADD", "multi") + " /usr/lib/cni/ptp",
+            """
+        {"cniVersion": "1.0.0", "name": "primary", "type": "ptp", "ipMasq": true,
+         "ipam": {"type": "host-local", "subnet": "172.29.70.0/24", "routes": [{"dst": "0.0.0.0/0"}]}}"""));
+    String routes = two.sh("ip -n multi route");
+    String net1 = " CNI_IFNAME=net1 " + PluginExecutable.path();
+    for (boolean defaultRoute : List.of(false, true)) {
+      ObjectNode config = config().put("defaultRoute", defaultRoute).put("resolver", false);
+      JsonNode result =
+          JSON.readTree(succeeded(run(two, environment("ADD", "multi") + net1, config)));
+      until("net1 reaches the peer", () -> seenBy(peer, two, in("multi")).equals(ip(result, 0)));
+      assertThat(two.sh("ip -n multi route get " + ROUTER)).contains("dev eth0");
+      assertThat(seenBy(ROUTER, two, in("multi"))).isEqualTo("192.0.2.2");
+      config.set("prevResult", result);
+      succeeded(run(two, environment("CHECK", "multi") + net1, config));
+      succeeded(run(two, environment("DEL", "multi") + net1, config));
+      assertThat(two.sh("ip -n multi route")).isEqualTo(routes);
     }
+    succeeded(call(two, "DEL", "multi", config().put("socket", "/run/none.sock")));
+    assertThat(two.sh("ip -n multi route")).as("eth0 is not Weft's").isEqualTo(routes);
+    two.sh("ip netns del multi");
+  }
+
+  @Test
+  @Tag("slow")
+  void policySeesTheOriginalPortsOfTrafficBetweenSidecars() throws Exception {
+    new Prerequisite("docker").program("haproxy");
+    SharedHosts.createNetwork(one, "mesh", "10.170.0.0/16", null);
+    String server = addWithSidecar(two, "server");
+    addWithSidecar(one, "client");
+    String stranger = addWithSidecar(two, "stranger");
+    two.sh(in("server") + "busybox httpd -p 81 -h /run/www");
+    // The application sees its own proxy as the client.
+    until("the client is served", () -> seenBy(server + ":81", one, in("client")).equals(server));
+    until("the stranger is served", () -> seenBy(server, two, in("stranger")).equals(server));
+    until("the stranger serves", () -> seenBy(stranger, one, in("client")).equals(stranger));
+
+    SharedHosts.applyPolicy(
+        two,
+        "mesh",
+        """
+        {podSelector: {matchExpressions: [{key: app, operator: In, values: [client, server]}]},
+         ingress: [{from: [{podSelector: {matchLabels: {app: client}}}], ports: [{port: 80}]}],
+         egress: [{to: [{podSelector: {matchLabels: {app: server}}}]}]}""");
+    until("egress is denied", () -> seenBy(stranger, one, in("client")).isEmpty());
+    until("ingress is denied", () -> seenBy(server, two, in("stranger")).isEmpty());
+    assertThat(seenBy(server + ":81", one, in("client"))).isEmpty();
+    until("port 80 is allowed", () -> seenBy(server, one, in("client")).equals(server));
+    assertThat(one.sh(in("client") + "curl -si -m 10 http://" + server))
+        .contains("via: client", "via: server");
+    two.client().removePolicy("mesh");
+  }
+
+  /** Redirects TCP in both directions to a proxy in the pod, as Istio and Linkerd do. */
+  private static String addWithSidecar(Host host, String app) throws Exception {
+    ObjectNode config = config().put("name", "mesh");
+    config.withArray("/args/cni/labels").addObject().put("key", "app").put("value", app);
+    String address = ip(add(host, app, config), 0);
+    host.sh(
+        """
+        cat >/run/%1$s.cfg <<END
+        global
+          uid 1337
+          maxconn 50
+        listen sidecar
+          bind :15001,:15006
+          mode http
+          retries 0
+          timeout connect 1s
+          http-response add-header via %1$s
+          server original 0.0.0.0
+        END
+        %2$s haproxy -q -D -f /run/%1$s.cfg
+        %2$s iptables -t nat -A PREROUTING -p tcp -j REDIRECT --to-ports 15006
+        %2$s iptables -t nat -A OUTPUT -p tcp -m owner ! --uid-owner 1337 -j REDIRECT --to-ports 15001
+        """
+            .formatted(app, in(app)));
+    return address;
   }
 
   private static ObjectNode config() {
@@ -250,7 +363,7 @@ final class CniTest {
   }
 
   private static Outcome call(Host host, String command, String container, Object input) {
-    return run(host, environment(command, container) + " " + SharedHosts.PLUGIN, input);
+    return run(host, environment(command, container) + " " + PluginExecutable.path(), input);
   }
 
   private static Outcome run(Host host, String command, Object input) {

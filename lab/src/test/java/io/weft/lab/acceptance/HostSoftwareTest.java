@@ -59,7 +59,7 @@ final class HostSoftwareTest {
           weft attach red --netns red --name red%1$d --default-route
           for name in blue red; do nsenter --net=/run/netns/$name busybox httpd -h /etc; done
           """
-              .formatted(n, SharedHosts.PLUGIN));
+              .formatted(n, PluginExecutable.path()));
     }
     one.sh(
         """

@@ -190,9 +190,11 @@ class PackagesTest {
               "sbom.cdx.json")
           .doesNotContain("testcontainers", "kubernetes-client");
     }
+    assertThat(one.sh(cd + "cat weft-kubernetes-*.cdx.json"))
+        .contains("containernetworking-plugins");
     assertThat(packages.resolve("weft-" + WeftVersion.current() + ".cdx.json"))
         .content()
-        .contains("openjdk", "atomix-raft")
+        .contains("openjdk", "atomix-raft", "pkg:golang/stdlib@1.")
         .contains(one.sh("sha256sum /var/lib/opt/lib/weft/lib/picocli-* | cut -c -64"))
         .doesNotContain("testcontainers");
   }

@@ -137,7 +137,7 @@ final class PodmanTest {
         runtime = "runc"
         helper_binaries_dir = ["%3$s/usr/lib/podman"]
         """
-            .formatted(backend, SharedHosts.PLUGIN.getParent(), root));
+            .formatted(backend, PluginExecutable.path().getParent(), root));
     host.sh(podman + " import -q /run/busybox.tar localhost/busybox");
   }
 

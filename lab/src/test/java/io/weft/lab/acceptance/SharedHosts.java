@@ -3,7 +3,6 @@ package io.weft.lab.acceptance;
 import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.node.api.view.CreateNetworkRequest;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -16,8 +15,6 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * Its users pick their own names and subnets, and undo the faults that they inject.
  */
 final class SharedHosts implements BeforeAllCallback, ParameterResolver {
-  static final Path PLUGIN =
-      Path.of("../node/src/main/packaging/lib/cni/weft").toAbsolutePath().normalize();
   private static final String WEB_ROOT =
       """
       mkdir -p /run/www/cgi-bin; cd /run/www/cgi-bin

@@ -40,6 +40,7 @@ final class InstallTest {
         copy(file, checkout.resolve("node").resolve(file));
       }
     }
+    pluginBuild("echo plugin >$1");
     write("target/dist/lib/a.jar", "first");
     write("target/dist/lib/old.jar", "old");
     write("target/dist/built", "");
@@ -63,6 +64,13 @@ final class InstallTest {
     Path path = checkout.resolve(file);
     Files.createDirectories(path.resolveSibling("."));
     Files.writeString(path, text);
+  }
+
+  /** The quick tests cannot rely on Go. */
+  private void pluginBuild(String script) throws IOException {
+    write("runtimes/plugin/build", "#!/bin/sh\n" + script);
+    Files.setPosixFilePermissions(
+        checkout.resolve("runtimes/plugin/build"), PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
   private record Outcome(int code, List<String> lines) {}
@@ -106,8 +114,8 @@ final class InstallTest {
             "lib/weft/installed",
             "lib/weft/lib/a.jar",
             "lib/weft/lib/old.jar");
-    assertThat(run(prefix.resolve("lib/cni/weft")).lines().getFirst()).contains("CNI_COMMAND");
-    assertThat(run(prefix.resolve("lib/netavark/weft"), "info").code()).isZero();
+    assertThat(prefix.resolve("lib/cni/weft")).isExecutable().hasContent("plugin");
+    assertThat(prefix.resolve("lib/netavark/weft")).isExecutable().hasContent("plugin");
     assertThat(prefix.resolve("lib/systemd/system/weft.service"))
         .content()
         .contains("ExecStart=" + prefix + "/bin/weft agent\n");
@@ -121,6 +129,21 @@ final class InstallTest {
     assertThat(checkout("install", "--prefix=usr/").code()).isZero();
     assertThat(files()).doesNotContain("lib/weft/lib/old.jar");
     assertThat(prefix.resolve("lib/weft/lib/a.jar")).hasContent("second");
+  }
+
+  @Test
+  void withoutGoTheRestIsInstalledAndAnEarlierPluginStays() throws Exception {
+    pluginBuild("exit 127");
+    assertThat(checkout("install", "--prefix=usr").lines().getFirst())
+        .contains("not installed", "with Go");
+    assertThat(files()).contains("bin/weft").doesNotContain("lib/cni/weft");
+    pluginBuild("echo plugin >$1");
+    assertThat(checkout("install", "--prefix=usr").code()).isZero();
+    pluginBuild("exit 127");
+    Outcome upgrade = checkout("install", "--prefix=usr");
+    assertThat(upgrade.code()).isZero();
+    assertThat(upgrade.lines().getFirst()).contains("not upgraded");
+    assertThat(prefix.resolve("lib/cni/weft")).isExecutable().hasContent("plugin");
   }
 
   @Test

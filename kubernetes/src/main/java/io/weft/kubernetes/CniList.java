@@ -1,0 +1,65 @@
+package io.weft.kubernetes;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Weft's part of a CNI configuration list. Service meshes add their own plugins to that list. */
+record CniList(String network, Path socket, Predicate<String> installed) {
+  private static final ObjectMapper JSON =
+      new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+  static ObjectNode empty() {
+    return JSON.createObjectNode().set("plugins", JSON.createArrayNode());
+  }
+
+  /** Empty if no runtime would accept it. */
+  static Optional<ObjectNode> parse(byte[] content) {
+    try {
+      return JSON.readTree(content) instanceof ObjectNode list
+              && list.path("plugins").isArray()
+              && !types(list).contains("")
+          ? Optional.of(list)
+          : Optional.empty();
+    } catch (IOException _) {
+      return Optional.empty();
+    }
+  }
+
+  static List<String> types(ObjectNode list) {
+    return list.path("plugins").valueStream().map(entry -> entry.path("type").asText("")).toList();
+  }
+
+  /** A copy with Weft's settings, and every other entry and key in its place. */
+  ObjectNode mergeInto(ObjectNode found) {
+    // containerd 1.6 rejects results of version 1.1.0.
+    ObjectNode list = found.deepCopy().put("cniVersion", "1.0.0").put("name", network);
+    entry(list, "weft").put("socket", socket.toString()).put("resolver", false);
+    chain(list, "bandwidth", "bandwidth");
+    chain(list, "portmap", "portMappings");
+    return list;
+  }
+
+  private void chain(ObjectNode list, String type, String capability) {
+    if (installed.test(type)) {
+      entry(list, type).putObject("capabilities").put(capability, true);
+    } else {
+      list.withArrayProperty("plugins").removeIf(entry -> entry.path("type").asText().equals(type));
+    }
+  }
+
+  /** A new entry goes right after Weft's, because a mesh expects to run last. */
+  private static ObjectNode entry(ObjectNode list, String type) {
+    ArrayNode entries = list.withArrayProperty("plugins");
+    List<String> types = types(list);
+    return types.contains(type)
+        ? (ObjectNode) entries.get(types.indexOf(type))
+        : entries.insertObject(types.indexOf("weft") + 1).put("type", type);
+  }
+}

@@ -1,0 +1,4 @@
+package main
+
+// The syscall package lacks this number on amd64.
+const sysSetns = 308
