@@ -3,6 +3,8 @@ package io.weft.overlay.records;
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
 import io.weft.vxlan.collect.PersistentMap;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -25,6 +27,14 @@ public final class EndpointReader {
   private final Map<String, String> waitsFor = new TreeMap<>();
   private PersistentMap<String, EndpointRecord> endpoints = PersistentMap.empty();
 
+  /** Those unchanged since the peer restarted. It may have deleted them without telling anyone. */
+  private PersistentMap<String, EndpointRecord> inherited = PersistentMap.empty();
+
+  /** Inherited endpoints that are hidden, because a newer one has their address (INV-POL-1). */
+  private final Map<String, EndpointRecord> displaced = new TreeMap<>();
+
+  private long generation;
+
   /** Calls {@code malformed} for each record that it cannot read. */
   public EndpointReader(Runnable malformed) {
     this.malformed = malformed;
@@ -40,6 +50,14 @@ public final class EndpointReader {
     return endpoints;
   }
 
+  /** Sets the peer's generation, to which the following changes belong. */
+  public void generation(long current) {
+    if (current != generation) {
+      generation = current;
+      inherited = endpoints;
+    }
+  }
+
   /** Takes a record's new value, or null if it was removed. */
   public void changed(String key, byte @Nullable [] value) {
     if (key.startsWith(EndpointRecord.KEY_PREFIX)) {
@@ -47,11 +65,42 @@ public final class EndpointReader {
       String id = key.substring(EndpointRecord.KEY_PREFIX.length());
       EndpointRecord endpoint = value == null ? null : decode(key, value);
       endpoints = endpoints.with(endpoint == null ? id : endpoint.id(), endpoint);
+      inherited = inherited.without(id);
+      displaced.remove(id);
+      restoreUndisputed();
+      if (endpoint != null) {
+        displaceFormerOwners(endpoint);
+      }
     } else if (value == null) {
       labelSets.remove(key); // its users keep their labels until their own updates arrive
     } else {
       addLabelSet(key, value);
     }
+  }
+
+  private void displaceFormerOwners(EndpointRecord owner) {
+    for (EndpointRecord old : inherited.values()) {
+      if (shareAddress(old, owner)) {
+        displaced.put(old.id(), old);
+        endpoints = endpoints.without(old.id());
+        inherited = inherited.without(old.id());
+      }
+    }
+  }
+
+  /** A restored disk can republish a displaced record unchanged, which gossip does not report. */
+  private void restoreUndisputed() {
+    for (EndpointRecord old : List.copyOf(displaced.values())) {
+      if (endpoints.values().stream().noneMatch(other -> shareAddress(old, other))) {
+        displaced.remove(old.id());
+        endpoints = endpoints.with(old.id(), old);
+        inherited = inherited.with(old.id(), old);
+      }
+    }
+  }
+
+  private static boolean shareAddress(EndpointRecord a, EndpointRecord b) {
+    return !Collections.disjoint(a.ips(), b.ips()) && a.networkId().equals(b.networkId());
   }
 
   private void addLabelSet(String key, byte[] value) {

@@ -36,6 +36,7 @@ public final class RemoteEndpoints {
     if (event instanceof GossipEvent.RecordChanged record && EndpointReader.reads(record.key())) {
       EndpointReader reader =
           readers.computeIfAbsent(member.id(), _ -> new EndpointReader(() -> malformed++));
+      reader.generation(member.generation());
       reader.changed(record.key(), record.value());
       known = known.with(member.id(), reader.endpoints());
     }
