@@ -10,7 +10,9 @@ import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.FleetHost;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 
 /** Checks that every endpoint's address is leased and unique. */
 final class AddressMonitor {
@@ -30,9 +32,12 @@ final class AddressMonitor {
 
   private final Fleet fleet;
   private final RaftTruth truth;
+  private final QuorumLoss quorum;
+  private final Set<FleetHost> exempt = new LinkedHashSet<>();
   private boolean dirty;
 
-  AddressMonitor(Fleet fleet, RaftTruth truth) {
+  AddressMonitor(Fleet fleet, RaftTruth truth, QuorumLoss quorum) {
+    this.quorum = quorum;
     this.fleet = fleet;
     this.truth = truth;
   }
@@ -43,7 +48,7 @@ final class AddressMonitor {
   }
 
   void look() {
-    if (dirty) {
+    if (dirty || !exempt.stream().allMatch(this::mayMissRemoval)) {
       check();
     }
   }
@@ -51,17 +56,18 @@ final class AddressMonitor {
   /** Checks INV-IPAM-1 and 2 on the disks, since a stopped host returns with those endpoints. */
   void check() {
     dirty = false;
+    exempt.clear();
     Map<Address, Holder> holders = new LinkedHashMap<>();
     for (FleetHost host : fleet.hosts()) {
       if (host.hasLeft()) {
         continue;
       }
       boolean overruled =
-          fleet.disruptions().everLost(host.number)
-              && truth.isOverruled(host.identity(), registryIndex(host));
+          mayMissRemoval(host) && truth.isOverruled(host.identity(), registryIndex(host));
       for (LocalEndpoint endpoint : host.disk().local.endpoints()) {
         if (overruled) {
           fleet.findings().exempt(Exemption.HOST_REMOVED);
+          exempt.add(host);
           checkReleased(host, endpoint);
           continue;
         }
@@ -78,6 +84,11 @@ final class AddressMonitor {
         }
       }
     }
+  }
+
+  private boolean mayMissRemoval(FleetHost host) {
+    return fleet.disruptions().mayMissRemoval(host)
+        || (quorum.isExcused() && fleet.disruptions().everLost(host.number));
   }
 
   /** The host's registry index, in memory or else on disk. */

@@ -14,6 +14,7 @@ final class Container {
   final AttachOrder order;
   final IpAddress ip;
   final int vni;
+  final long attachedNanos;
 
   /** All containers that have ever had this address, including this one. */
   final List<Container> owners;
@@ -27,6 +28,7 @@ final class Container {
     this.order = order;
     this.owners = owners;
     ip = port.order().addresses().getFirst().ip();
+    attachedNanos = host.world().nowNanos();
     vni = port.order().vni();
   }
 

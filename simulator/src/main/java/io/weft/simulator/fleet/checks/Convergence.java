@@ -365,16 +365,12 @@ public final class Convergence {
       if (registry.host(id).isPresent() && !registry.active(id)) {
         continue;
       }
+      List<InetAddress> held = fleet.disruptions().addressesOf(id);
       HostRecord host = core.host(id);
-      if (host != null) {
-        silent.add(Objects.requireNonNullElse(core.tunnelHandle(id), host.vtep()));
-      } else if (monitor.restartedWithin(at, FORMER_KEYS_NANOS)) {
-        core.members().stream()
-            .filter(member -> member.id().equals(id))
-            .forEach(member -> silent.add(member.address().ip()));
-        at.disk().peersAtStart.stream()
-            .filter(peer -> id.equals(peer.id()))
-            .forEach(peer -> silent.add(peer.address().ip()));
+      if (host != null && held.contains(host.vtep())) {
+        silent.add(at.vtepOf(id, host.vtep()));
+      } else if (host == null && monitor.restartedWithin(at, FORMER_KEYS_NANOS)) {
+        silent.addAll(held);
       }
     }
     return silent;

@@ -54,7 +54,7 @@ public final class FeatureMonitor implements Probes {
     trips = new RoundTrips(fleet, containers);
     services = new Services(fleet, truth, containers, trips);
     routes = new SubnetRoutes(fleet, truth, trips);
-    policies = new PolicyMonitor(fleet, containers);
+    policies = new PolicyMonitor(fleet, containers, ways.exemptions());
     dns = new DnsChecker();
     used =
         fleet.scenario().workload().stream()

@@ -74,7 +74,7 @@ public final class InvariantMonitor implements HostMonitor {
             fleet.configuration(Map.of()).registry().quarantineMillis(),
             (invariant, detail) -> findings.violated(invariant, currentHost, detail));
     this.quorum = new QuorumLoss(fleet.host(fleet.scenario().founder().orElseThrow()).identity());
-    this.addresses = new AddressMonitor(fleet, truth);
+    this.addresses = new AddressMonitor(fleet, truth, quorum);
     this.tunnels = new TunnelMonitor(fleet);
     this.members = new MemberMonitor(fleet);
     this.ways = new FrameWays(fleet, truth);

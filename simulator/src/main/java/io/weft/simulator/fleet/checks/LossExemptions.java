@@ -15,6 +15,7 @@ import io.weft.simulator.fleet.model.Disruptions;
 import io.weft.simulator.fleet.model.Disruptions.Disruption;
 import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.FleetHost;
+import io.weft.simulator.fleet.model.RelayGraph;
 import io.weft.simulator.fleet.model.UnderlayWalk.Leg;
 import io.weft.simulator.network.NatProfile;
 import io.weft.simulator.scenario.FaultKind;
@@ -52,7 +53,7 @@ final class LossExemptions {
   void removed(String shortId) {
     fleet.hosts().stream()
         .filter(host -> host.identity().shortForm().equals(shortId))
-        .filter(host -> faults.removalRequested(host.number))
+        .filter(host -> faults.removalUnderWay(host.number))
         .forEach(host -> removedNanos.put(host.number, fleet.world().nowNanos()));
   }
 
@@ -60,7 +61,6 @@ final class LossExemptions {
   boolean mayLoseEndpoints(FleetHost host) {
     long justNow = fleet.world().nowNanos() - DESTRUCTION_NANOS;
     return host.disk().endpointsDiscardedNanos >= justNow
-        || removedNanos.getOrDefault(host.number, Long.MIN_VALUE) >= justNow
         || faults.removalUnderWay(host.number)
         || faults.since(
             0,
@@ -70,6 +70,16 @@ final class LossExemptions {
                     && (fault.is(FaultKind.LEAVE)
                         ? !faults.settledSince(fault.fromNanos())
                         : fault.fromNanos() >= justNow));
+  }
+
+  /** Whether a host may still lack a record that its owner published at this time. */
+  boolean mayMissUpdate(FleetHost host, FleetHost owner, long publishedNanos) {
+    return fleet.world().nowNanos() <= publishedNanos + faults.recoveryNanos()
+        || faults.recent(_ -> true)
+        || faults.removalUnderWay(owner.number)
+        || !new RelayGraph(fleet)
+            .reachable(host, fleet.hosts().stream().filter(each -> !each.hasLeft()).toList())
+            .contains(owner);
   }
 
   /**

@@ -43,11 +43,13 @@ final class PolicyMonitor {
 
   private final Fleet fleet;
   private final Containers containers;
+  private final LossExemptions exemptions;
   private final PolicyOracle oracle;
   private final Set<String> networks = new TreeSet<>();
   private final Map<FilterModel, Watched> watched = new LinkedHashMap<>();
 
-  PolicyMonitor(Fleet fleet, Containers containers) {
+  PolicyMonitor(Fleet fleet, Containers containers, LossExemptions exemptions) {
+    this.exemptions = exemptions;
     this.fleet = fleet;
     this.containers = containers;
     List<FeatureWork.ApplyPolicy> steps = fleet.scenario().steps(FeatureWork.ApplyPolicy.class);
@@ -189,13 +191,18 @@ final class PolicyMonitor {
     for (Container owner : local.owners) {
       leaked &= ~oracle.allowed(filter(peer.host).highestRevision(), owner, pair.direction(), peer);
     }
-    if (leaked == 0 || peer != peer.owners.getLast() || !isKnown(local, peer.host)) {
+    boolean peerCannotTell =
+        leaked == 0 || peer != peer.owners.getLast() || !isKnown(local, peer.host);
+    if (peerCannotTell
+        && exemptions.mayMissUpdate(local.host, peer.host, peer.owners.getLast().attachedNanos)) {
       fleet.findings().exempt(Exemption.ADDRESS_JUST_REUSED);
     } else {
       fleet
           .findings()
           .violated(
-              "INV-POL-1", peer.host, "an address's new owner inherits " + describe(pair, leaked));
+              "INV-POL-1",
+              peer.host,
+              "an address's new owner inherits " + describe(pair, leaked == 0 ? stale : leaked));
     }
   }
 

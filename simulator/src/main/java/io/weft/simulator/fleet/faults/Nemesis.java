@@ -310,7 +310,7 @@ public final class Nemesis {
             });
     if (f.forMillis() == 0) {
       gone.add(host.number);
-      fleet.disruptions().silenced().add(host.identity());
+      fleet.disruptions().silence(host);
     } else {
       lift(f, () -> fleet.world().after(STRIKE_NANOS, () -> restart(host)));
     }
@@ -372,7 +372,7 @@ public final class Nemesis {
       return;
     }
     gone.remove(host.number);
-    fleet.disruptions().silenced().add(host.identity());
+    fleet.disruptions().silence(host);
     host.wipe();
     fleet.world().after(RESTART_NANOS, () -> restart(host));
   }

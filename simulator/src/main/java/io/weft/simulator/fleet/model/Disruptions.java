@@ -9,10 +9,12 @@ import io.weft.simulator.scenario.Protocol;
 import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.Work;
 import io.weft.simulator.world.World;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -60,7 +62,7 @@ public final class Disruptions {
   private final World world;
   private final List<Disruption> all = new ArrayList<>();
 
-  private final Set<NodeId> silenced = new TreeSet<>();
+  private final Map<NodeId, List<InetAddress>> silenced = new TreeMap<>();
 
   Disruptions(Scenario scenario, World world) {
     this.scenario = scenario;
@@ -77,7 +79,16 @@ public final class Disruptions {
 
   /** The identities that a wipe or a permanent crash has stopped; the nemesis updates this. */
   public Set<NodeId> silenced() {
-    return silenced;
+    return silenced.keySet();
+  }
+
+  public void silence(FleetHost host) {
+    silenced.put(host.identity(), host.addressesHeld());
+  }
+
+  /** Every address that a silenced identity's host had; a peer may have missed its moves. */
+  public List<InetAddress> addressesOf(NodeId id) {
+    return silenced.getOrDefault(id, List.of());
   }
 
   /** Whether the convergence bound has passed without a fault at any point since this time. */
@@ -106,11 +117,7 @@ public final class Disruptions {
     return scenario.expect().convergedWithinMillis() * NANOS_PER_MILLI;
   }
 
-  /** Whether the workload has had an operator remove the host. */
-  public boolean removalRequested(int host) {
-    return removals(host).findAny().isPresent();
-  }
-
+  /** Whether an operator has removed the host, and the cluster may not have converged since. */
   public boolean removalUnderWay(int host) {
     return removals(host).anyMatch(at -> !settledSince(at));
   }
@@ -124,7 +131,20 @@ public final class Disruptions {
 
   /** Whether a fault or an operator has ever taken the host away. */
   public boolean everLost(int host) {
-    return removalRequested(host) || since(0, each -> each.losesHost() && each.names(host));
+    return removals(host).findAny().isPresent()
+        || since(0, each -> each.losesHost() && each.names(host));
+  }
+
+  /** Whether a host may have been removed without having had the time to learn of it. */
+  public boolean mayMissRemoval(FleetHost host) {
+    return removalUnderWay(host.number)
+        || (everLost(host.number) && silenced.containsKey(host.identity()))
+        || since(
+            0,
+            each ->
+                each.is(FaultKind.RESTORE)
+                    && each.names(host.number)
+                    && !settledSince(each.fromNanos()));
   }
 
   /** Whether the scenario keeps any host from using the newest features, such as relays. */

@@ -15,6 +15,7 @@ import io.weft.security.keyring.GossipKeys;
 import io.weft.simulator.scenario.ScenarioHost;
 import io.weft.simulator.world.World;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -52,6 +53,7 @@ public final class FleetHost implements Machine {
   private final HostDisk disk = new HostDisk();
   private final RandomGenerator faultRandom;
   private PeerAddress address;
+  private final List<InetAddress> addressesHeld = new ArrayList<>();
   private WeftConfig config;
   private Phase phase = Phase.NEW;
   private int wipes;
@@ -87,6 +89,7 @@ public final class FleetHost implements Machine {
         new ProcessScheduler(
             environment.world(), () -> life, frozen -> environment.fabric().freeze(number, frozen));
     this.address = address;
+    addressesHeld.add(address.ip());
     this.config = config;
     RandomGenerator clocks = environment.world().random().stream("clock", number);
     this.clock = new HostClock(-clocks.nextLong(1L << 50), spec.clockDrift());
@@ -351,12 +354,18 @@ public final class FleetHost implements Machine {
 
   /** The address that stands for another host in its forwarding entries. */
   public InetAddress vtepOf(FleetHost other) {
+    return vtepOf(other.identity(), other.address().ip());
+  }
+
+  public InetAddress vtepOf(NodeId peer, InetAddress at) {
     // Only NATs call for aliases; elsewhere the checks need not trust the agent.
     InetAddress handle =
-        core == null || environment.scenario().nats().isEmpty()
-            ? null
-            : core.tunnelHandle(other.identity());
-    return handle == null ? other.address().ip() : handle;
+        core == null || environment.scenario().nats().isEmpty() ? null : core.tunnelHandle(peer);
+    return handle == null ? at : handle;
+  }
+
+  List<InetAddress> addressesHeld() {
+    return List.copyOf(addressesHeld);
   }
 
   boolean wasInstalledAnew() {
@@ -398,6 +407,7 @@ public final class FleetHost implements Machine {
 
   public void readdress(PeerAddress to) {
     address = to;
+    addressesHeld.add(to.ip());
     environment.fabric().addressing().readdress(number, to);
   }
 

@@ -28,9 +28,6 @@ public final class HostDisk {
   public Instance instance = Instance.UNKNOWN;
   public boolean ranBefore;
 
-  /** The peers that the last start has read. */
-  public List<KnownPeer> peersAtStart = List.of();
-
   public LocalState local = LocalState.NONE;
   public HostOptions.@Nullable SavedRegistry registry;
 

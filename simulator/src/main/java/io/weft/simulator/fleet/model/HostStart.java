@@ -80,7 +80,6 @@ final class HostStart {
    */
   HostCore core(Identities.Made made, EraEngine engine, long life) {
     RandomGenerator random = random("core", life);
-    disk.peersAtStart = disk.peers == null ? List.of() : disk.peers;
     try {
       HostCore core =
           new HostCore(
@@ -151,7 +150,7 @@ final class HostStart {
             disk.wrappedCaKey,
             madeEngine.hasState(),
             disk.ranBefore,
-            disk.peersAtStart,
+            disk.peers == null ? List.of() : disk.peers,
             disk.aliased,
             disk.registry,
             disk.local));

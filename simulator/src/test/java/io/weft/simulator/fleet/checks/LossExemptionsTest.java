@@ -66,12 +66,34 @@ class LossExemptionsTest {
     assertThat(new LossExemptions(fleet).mayLoseEndpoints(fleet.host(2))).isEqualTo(exempt);
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, 49, true", "0, 50, false", "25, 55, true", "25, 56, false"})
+  void aRecordMayBeMissingOnlyJustAfterItsPublicationOrAFault(
+      long published, long seconds, boolean exempt) {
+    Fleet fleet = after("for: 9s, crash: {hosts: [2]}", seconds);
+
+    assertThat(
+            new LossExemptions(fleet)
+                .mayMissUpdate(fleet.host(2), fleet.host(3), published * SECOND))
+        .isEqualTo(exempt);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"6, 11, false", "6, 49, true", "6, 50, false", "2, 20, false"})
+  void onlyARemovedHostMayMissItsRemovalAndOnlyWithinTheBound(
+      int host, long seconds, boolean exempt) {
+    Fleet fleet = after("for: 9s, crash: {hosts: [2], loseUnsynced: true}", seconds);
+
+    assertThat(fleet.disruptions().mayMissRemoval(fleet.host(host))).isEqualTo(exempt);
+  }
+
   private static Fleet after(String fault, long lostAtSeconds) {
     String text =
         """
         name: exemptions
         duration: 60s
-        hosts: 5
+        hosts: 6
+        workload: [{at: 12s, removeHost: {host: 6}}]
         nats: [{hosts: [4]}, {hosts: [5]}]
         faults: [{at: 10s, %s}]
         expect: {convergedWithin: 30s}
