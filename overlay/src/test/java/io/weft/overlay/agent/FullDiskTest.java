@@ -89,6 +89,20 @@ class FullDiskTest {
   }
 
   @Test
+  void aCrashJustAfterAReleaseDoesNotBringTheLeaseBack_INV_IPAM_2() {
+    LocalEndpoint pinned = world.await(world.attaching(2, world.order("blue", RESERVED))).granted();
+    world.run(5_000);
+    world.await(world.detaching(2, pinned.record().id())).granted();
+    assertThat(host.saved.returns()).isEmpty();
+
+    host.crash();
+    world.get(1).crash();
+    host.restart();
+    world.run(1_000);
+    assertThat(host.registry().leases()).hasSize(1);
+  }
+
+  @Test
   void aRemovedHostRejoinsOnlyOnceItsLossesAreSaved_INV_IPAM_1() {
     host.crash();
     world.until(

@@ -152,10 +152,15 @@ public final class ReplicationController implements Controller {
     hashes.applied(beforeMillis);
     RegistryUpdate news = replica.news(era);
     context.out().registryNews(news);
-    applied.ifPresent(context.bus::publish);
     boolean read =
-        applied.isPresent() && applied.get().command() instanceof ClusterCommands.Barrier;
-    if (read && news.changes().isEmpty()) {
+        applied.isPresent()
+            && applied.get().command() instanceof ClusterCommands.Barrier
+            && news.changes().isEmpty();
+    if (!read) {
+      scheduleSave(); // first, because a proposer may save state that relies on this entry
+    }
+    applied.ifPresent(context.bus::publish);
+    if (read) {
       tellWatchers(); // no host writes its copy because somebody reads
     } else {
       changed(news);
@@ -171,6 +176,7 @@ public final class ReplicationController implements Controller {
         if (RecoveryEpoch.of(index) != era) {
           watchers.clear(); // they find one that can prove the new era to them
         }
+        scheduleSave();
         changed(news);
       }
     } catch (MalformedRegistryException e) {
@@ -182,13 +188,16 @@ public final class ReplicationController implements Controller {
     }
   }
 
-  private void changed(RegistryUpdate news) {
+  private void scheduleSave() {
     saveNanos = Math.min(saveNanos, context.inMillis(saveAfterMillis()));
     if (policyRevision != replica.view().policyRevision()) {
       policyRevision = replica.view().policyRevision();
       // In this step, or a start after a crash would attach open what a policy closes.
       saveNanos = context.now();
     }
+  }
+
+  private void changed(RegistryUpdate news) {
     context.bus.publish(new Signal.RegistryUpdated(news));
     tellWatchers();
   }
