@@ -59,6 +59,9 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [list, watch]
+  - apiGroups: [""]
+    resources: [events]
+    verbs: [create]
 ---
 # Source: weft/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1

@@ -15,6 +15,11 @@ network:
   # Prefix length of the address blocks that nodes lease. 0: Weft's default.
   hostBlock: 0
 
+policy:
+  # An ipBlock that contains a node's address also matches that node's traffic to pods, as webhooks
+  # need. That includes the Service traffic that the node masquerades.
+  matchNodeAddresses: false
+
 # The container runtime's directories on each node.
 cni:
   binDir: /opt/cni/bin

@@ -48,6 +48,9 @@ spec:
             {{- with .Values.network.hostBlock }}
             - --host-block={{ . }}
             {{- end }}
+            {{- if (.Values.policy).matchNodeAddresses }}
+            - --match-node-addresses
+            {{- end }}
             {{- if (.Values.nodeCondition).enabled }}
             - --node-condition
             {{- end }}

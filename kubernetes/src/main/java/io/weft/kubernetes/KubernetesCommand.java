@@ -61,15 +61,20 @@ public final class KubernetesCommand implements CommandProvider, Callable<Intege
         new TreeMap<>(Map.of("name", Names.fit(options.node, MAX_HOST_NAME)));
     WeftConfig settings = Settings.load(config, flags);
     LogLevels.set(settings.log().level());
-    try (KubernetesClient client = connect()) {
+    try (KubernetesClient client = connect();
+        PolicySource policies = new PolicySource(client, settings, options.network)) {
       if (!new HostFiles(settings.dataDir()).initialised()) {
         new NodeCondition(client, options).reportStopped();
         new NodeEnrollment(client, options.node, config, flags).run();
       }
+      policies.open();
       ApiClient api = new ApiClient(settings.socket());
       CniFiles files = new CniFiles(options.hostRoot, options.network, settings.socket());
       try {
-        return new AgentMain(agent -> NodeController.start(client, agent, api, files, options))
+        return new AgentMain(
+                policies,
+                agent -> PolicyLoop.start(client, agent, policies, options.node),
+                agent -> NodeController.start(client, agent, api, files, policies, options))
             .run(config, flags);
       } catch (RuntimeException e) {
         new NodeCondition(client, options).reportStopped(); // a killed predecessor could not

@@ -35,8 +35,8 @@ final class NodeController implements AutoCloseable {
         "check the API server, kube-proxy and the service account; traffic continues, but pods cannot start"),
     CLUSTER("check the Secret weft-join and the ConfigMap weft-nodes"),
     NETWORK("check the chart's 'network' and 'cni' values, and the node's CNI directories"),
-    LABELS("policies still see a pod's previous labels; use fewer labels, or restore API access"),
-    POLICY("restore the quorum, or reduce the policies; rejected rules allow nothing"),
+    LABELS("restore API access, or use fewer labels; a pod whose labels do not fit is isolated"),
+    ADDRESSES("check the Node's addresses; an ipBlock still sees the previous ones"),
     TOKEN("check the quorum and the Role 'weft'; new nodes cannot join"),
     NODES("check the ConfigMap weft-nodes and the quorum; lost nodes are not replaced meanwhile"),
     CONDITION(
@@ -61,7 +61,7 @@ final class NodeController implements AutoCloseable {
   private final Watches watches;
   private final PodNetwork network;
   private final NodeCondition condition;
-  private final PolicySync policies;
+  private final NodeAddressSync addresses;
   private final PodSync pods;
   private final TokenPublisher tokens;
   private final NodeMembership membership;
@@ -74,14 +74,15 @@ final class NodeController implements AutoCloseable {
       AgentExtension.Agent agent,
       ApiClient api,
       CniFiles files,
+      PolicySource policies,
       NodeOptions options) {
     this.client = client;
     calls = agent.calls();
     String node = options.node;
-    watches = new Watches(client, node, wake::release);
+    watches = new Watches(client, node, policies.watch, wake::release);
     network = new PodNetwork(client, calls, api, files, options);
     condition = new NodeCondition(client, options);
-    policies = new PolicySync(client, calls, options.network);
+    addresses = new NodeAddressSync(calls, options);
     pods = new PodSync(client, calls, policies);
     tokens = new TokenPublisher(client, calls, api);
     membership = new NodeMembership(client, agent, api, node);
@@ -93,8 +94,9 @@ final class NodeController implements AutoCloseable {
       AgentExtension.Agent agent,
       ApiClient api,
       CniFiles files,
+      PolicySource policies,
       NodeOptions options) {
-    NodeController controller = new NodeController(client, agent, api, files, options);
+    NodeController controller = new NodeController(client, agent, api, files, policies, options);
     agent.podHook().accept(controller.membership.guarding(controller.pods));
     agent.health().add(controller.membership::problems);
     agent.health().add(controller.problems.values()::forEach);
@@ -158,7 +160,7 @@ final class NodeController implements AutoCloseable {
     }
     boolean coordinator = state.isCoordinator();
     attempt(Step.LABELS, () -> pods.reconcile(watches));
-    attemptIf(coordinator, Step.POLICY, () -> policies.reconcile(watches));
+    attempt(Step.ADDRESSES, () -> watches.node().ifPresent(addresses::reconcile));
     JoinSecret secret = watches.secret();
     String cluster = state.identity().cluster();
     boolean published = !secret.token().isEmpty();

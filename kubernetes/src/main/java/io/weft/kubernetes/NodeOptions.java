@@ -35,6 +35,11 @@ final class NodeOptions {
   @Nullable Integer hostBlock;
 
   @Option(
+      names = "--match-node-addresses",
+      description = "Let an ipBlock that contains this Node's address match its traffic to pods.")
+  boolean matchNodeAddresses;
+
+  @Option(
       names = "--host-root",
       paramLabel = "DIR",
       description =

@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.records.RecordLimits;
-import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.overlay.registry.PolicyLabels;
 import java.util.List;
 import java.util.Locale;
@@ -21,6 +21,9 @@ final class PodMetadata {
   static final String POD = OWN + "pod";
   static final String UID = OWN + "uid";
 
+  /** Replaces {@link #NAMESPACE} on a pod whose labels do not fit. */
+  static final String OVERFLOW = OWN + "overflow";
+
   /** With such labels, a pod could pose as a member of another namespace. */
   private static final List<String> RESERVED =
       List.of(OWN, PolicyLabels.NAMESPACE, PolicyLabels.PORT);
@@ -31,7 +34,7 @@ final class PodMetadata {
   private PodMetadata() {}
 
   /** If the labels do not all fit, keeps those that the policies depend on. */
-  static Metadata of(Pod pod, Namespace namespace, List<Policy> policies) {
+  static Metadata of(Pod pod, Namespace namespace, NetworkPolicies policies) {
     ObjectMeta meta = pod.getMetadata();
     Map<String, String> identity =
         Map.of(NAMESPACE, meta.getNamespace(), POD, meta.getName(), UID, uid(pod));
@@ -53,13 +56,21 @@ final class PodMetadata {
                 all.putIfAbsent(
                     PolicyLabels.PORT + port.getName(),
                     port.getProtocol().toLowerCase(Locale.ROOT) + "/" + port.getContainerPort()));
-    SortedMap<String, String> labels = fit(all) ? all : PolicyLabels.required(all, policies);
+    SortedMap<String, String> labels = fit(all) ? all : policies.requiredLabels(all);
     labels.putAll(identity);
     return new Metadata(
         Names.fit(meta.getName() + "." + meta.getNamespace(), RecordLimits.MAX_TEXT),
         labels,
         List.of(),
         List.of());
+  }
+
+  /** The same pod, with labels that no NetworkPolicy matches. */
+  static Metadata overflow(Metadata pod) {
+    SortedMap<String, String> labels = new TreeMap<>(pod.labels());
+    labels.put(OVERFLOW, labels.getOrDefault(NAMESPACE, ""));
+    labels.keySet().retainAll(List.of(OVERFLOW, POD, UID));
+    return new Metadata(pod.name(), labels, List.of(), List.of());
   }
 
   /** The UID that the kubelet uses: a static pod's differs from its mirror pod's. */

@@ -14,7 +14,7 @@ import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.Stage;
-import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.NetworkPolicies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,12 +23,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Labels this node's pod endpoints before their first packet, and keeps the labels current. */
-record PodSync(KubernetesClient client, CoreClient calls, PolicySync policies) implements PodHook {
+record PodSync(KubernetesClient client, CoreClient calls, PolicySource policies)
+    implements PodHook {
   /** Reads from the API server: the kubelet's watch may be ahead of this node's caches. */
   @Override
   public Metadata describe(String namespace, String name, String uid) {
     try {
-      policies.ensureCurrent(namespace);
+      policies.watch.refresh(namespace);
       return fetch(namespace, name, uid)
           .orElseThrow(
               () ->
@@ -42,11 +43,12 @@ record PodSync(KubernetesClient client, CoreClient calls, PolicySync policies) i
   }
 
   void reconcile(Watches watches) {
-    List<Policy> stored = storedPolicies();
+    NetworkPolicies stored = storedPolicies();
     List<CompletableFuture<LocalEndpoint>> updates = new ArrayList<>();
     for (LocalEndpoint endpoint : calls.look(HostCore::localEndpoints)) {
       Map<String, String> labels = endpoint.record().labels();
-      String namespace = labels.getOrDefault(PodMetadata.NAMESPACE, "");
+      String namespace =
+          labels.getOrDefault(PodMetadata.NAMESPACE, labels.getOrDefault(PodMetadata.OVERFLOW, ""));
       String name = labels.getOrDefault(PodMetadata.POD, "");
       String uid = labels.getOrDefault(PodMetadata.UID, "");
       Optional<Metadata> cached =
@@ -56,10 +58,31 @@ record PodSync(KubernetesClient client, CoreClient calls, PolicySync policies) i
               uid,
               stored);
       if (cached.isPresent() && !cached.get().labels().equals(labels)) {
-        fetch(namespace, name, uid).ifPresent(metadata -> updates.add(relabel(endpoint, metadata)));
+        fetch(namespace, name, uid)
+            .ifPresent(metadata -> updates.add(relabelOrIsolate(endpoint, metadata)));
       }
     }
     updates.forEach(CompletableFuture::join); // last, so that one refusal does not block other pods
+  }
+
+  /** With its previous labels, a pod could escape a policy. */
+  private CompletableFuture<LocalEndpoint> relabelOrIsolate(
+      LocalEndpoint endpoint, Metadata metadata) {
+    return relabel(endpoint, metadata)
+        .exceptionallyComposeAsync(
+            refusal -> {
+              if (refusal instanceof ApiException e && e.kind() == ErrorKind.NOT_FOUND_OR_FALSE) {
+                return CompletableFuture.completedFuture(endpoint); // deleted meanwhile
+              }
+              policies.isolateOverflow();
+              return relabel(endpoint, PodMetadata.overflow(metadata))
+                  .thenCompose(
+                      _ ->
+                          CompletableFuture.failedFuture(
+                              new ApiException(
+                                  ErrorKind.REFUSED,
+                                  metadata.name() + ": " + refusal.getMessage())));
+            });
   }
 
   private CompletableFuture<LocalEndpoint> relabel(LocalEndpoint endpoint, Metadata metadata) {
@@ -81,13 +104,13 @@ record PodSync(KubernetesClient client, CoreClient calls, PolicySync policies) i
 
   /** A StatefulSet reuses names, hence the UID. Some runtimes do not pass one. */
   private static Optional<Metadata> metadata(
-      @Nullable Pod pod, @Nullable Namespace namespace, String uid, List<Policy> stored) {
+      @Nullable Pod pod, @Nullable Namespace namespace, String uid, NetworkPolicies stored) {
     return pod != null && namespace != null && (uid.isEmpty() || uid.equals(PodMetadata.uid(pod)))
         ? Optional.of(PodMetadata.of(pod, namespace, stored))
         : Optional.empty();
   }
 
-  private List<Policy> storedPolicies() {
-    return calls.look(core -> core.registry().policies());
+  private NetworkPolicies storedPolicies() {
+    return calls.look(core -> core.policies().in(policies.translation.network()));
   }
 }

@@ -1,212 +1,233 @@
 package io.weft.kubernetes;
 
-import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.control.CoreClient;
-import io.weft.overlay.agent.control.HostInput;
-import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.registry.StoredPolicy;
+import io.weft.overlay.registry.codec.EncodedPolicy;
 import io.weft.overlay.registry.policies.PolicyCommands;
 import io.weft.overlay.registry.state.RegistryCommand;
-import io.weft.overlay.request.Reply;
-import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
-import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Copies NetworkPolicy objects to the registry, from which every host enforces them. */
+/**
+ * Keeps copies of the policies in the registry, for hosts that do not watch the API server. One
+ * placeholder isolates the namespaces whose copies are missing. Work follows the changes.
+ */
 final class PolicySync {
-  /** A watch whose server has vanished without closing it looks idle for minutes. */
-  private static final Duration RELIST_INTERVAL = Duration.ofMinutes(1);
+  private static final int MAX_WRITES_PER_PASS = 50;
 
-  /** Split policies must leave room for other namespaces' default denies. */
-  private static final int PART_LIMIT = RegistryLimits.MAX_POLICIES * 3 / 4;
+  /** Each call may block, or throw to end the pass. */
+  interface Backend {
+    PolicyIndex stored();
 
-  private final KubernetesClient client;
-  private final CoreClient calls;
+    int capacity();
+
+    /** Waits until {@link #stored} has every committed change. */
+    void catchUp();
+
+    /** The watched policies, with this namespace read from the API server again. */
+    PolicyIndex refresh(String namespace);
+
+    /** Returns the registry's refusal, if any. */
+    Optional<String> submit(RegistryCommand command);
+
+    Set<String> namespacesWithEndpoints();
+  }
+
   private final PolicyTranslation translation;
+  private final Backend backend;
+  private final Policy isolateAll;
+  private final SequencedSet<String> dirty = new LinkedHashSet<>();
+  private final Set<String> incomplete = new TreeSet<>();
 
-  /** Why some rules of a namespace are not in the registry. */
-  private final SortedMap<String, String> rejected = new ConcurrentSkipListMap<>();
+  /** Causes by namespace and policy ID. */
+  private final Map<String, Map<String, String>> rejected = new TreeMap<>();
 
-  private String reconciledVersion = "";
-  private long relistedNanos = System.nanoTime();
+  private PolicyIndex seenWatched = PolicyIndex.EMPTY;
+  private PolicyIndex seenStored = PolicyIndex.EMPTY;
 
-  PolicySync(KubernetesClient client, CoreClient calls, String network) {
-    this.client = client;
-    this.calls = calls;
-    translation = new PolicyTranslation(network);
+  PolicySync(PolicyTranslation translation, Backend backend) {
+    this.translation = translation;
+    this.backend = backend;
+    isolateAll = translation.isolateAll();
   }
 
-  /** Throws while some rules are rejected. */
-  void reconcile(Watches watches) {
-    String version =
-        watches.policies.lastSyncResourceVersion()
-            + "/"
-            + calls.look(core -> core.registry().policyRevision());
-    if (!version.equals(reconciledVersion)) {
-      writeDiffering(watches.policies.getStore().list());
-      reconciledVersion = version;
-    } else if (System.nanoTime() - relistedNanos > RELIST_INTERVAL.toNanos()) {
-      writeDiffering(client.resources(NetworkPolicy.class).inAnyNamespace().list().getItems());
-      relistedNanos = System.nanoTime();
-    }
-    Map.Entry<String, String> first = rejected.firstEntry();
-    if (first != null) {
-      throw new ApiException(ErrorKind.REFUSED, first.getValue());
+  /** Whether some host may be relying on the copies. */
+  boolean isCopied() {
+    return backend.stored().get(isolateAll.id()).filter(isolateAll::equals).isEmpty();
+  }
+
+  /** Why a policy's copy lacks rules, by ID. */
+  Map<String, String> rejected() {
+    Map<String, String> all = new TreeMap<>();
+    rejected.values().forEach(all::putAll);
+    return all;
+  }
+
+  void retryRejected() {
+    dirty.addAll(rejected.keySet());
+  }
+
+  /** One pass towards a copy of each policy. */
+  void copy(PolicyIndex watched) {
+    pass(watched, backend::refresh);
+    if (dirty.isEmpty()) {
+      requireAccepted(setPlaceholder(placeholder()));
     }
   }
 
-  /** Returns once this host has every policy that the namespace had when it was called. */
-  void ensureCurrent(String namespace) {
-    if (fetch(namespace).equals(stored().getOrDefault(namespace, Set.of()))) {
-      return;
-    }
-    if (!write(namespace)) {
-      throw new ApiException(
-          ErrorKind.REFUSED,
-          "cannot enforce a NetworkPolicy: "
-              + rejected.getOrDefault(namespace, "the registry is full"));
-    }
-    catchUp();
+  /** One pass towards only the placeholder, which protects the next host that joins. */
+  void clear() {
+    Optional<String> refusal = setPlaceholder(isolateAll);
+    pass(PolicyIndex.EMPTY, _ -> PolicyIndex.EMPTY);
+    requireAccepted(refusal);
   }
 
-  private void writeDiffering(List<NetworkPolicy> all) {
-    Map<String, List<NetworkPolicy>> seen =
-        all.stream().collect(Collectors.groupingBy(policy -> policy.getMetadata().getNamespace()));
-    Map<String, Set<Policy>> stored = stored();
-    Set<String> namespaces = new TreeSet<>(seen.keySet());
-    namespaces.addAll(stored.keySet());
-    rejected.clear();
-    for (String namespace : namespaces) {
-      Set<Policy> desired = translate(namespace, seen.getOrDefault(namespace, List.of()));
-      if (!desired.equals(stored.getOrDefault(namespace, Set.of()))) {
-        write(namespace);
+  private void pass(PolicyIndex watched, Function<String, PolicyIndex> refresh) {
+    PolicyIndex stored = backend.stored();
+    markChanges(seenWatched, watched);
+    markChanges(seenStored, stored);
+    seenWatched = watched;
+    seenStored = stored;
+    int writes = 0;
+    while (!dirty.isEmpty() && writes < MAX_WRITES_PER_PASS) {
+      String namespace = dirty.getFirst();
+      rejected.remove(namespace);
+      incomplete.remove(namespace);
+      if (!entries(watched, namespace).equals(entries(stored, namespace))) {
+        writes++;
+        // The registry is read first, so that a policy that another node has just added stays.
+        backend.catchUp();
+        Set<Policy> before = entries(backend.stored(), namespace);
+        replace(namespace, before, entries(refresh.apply(namespace), namespace));
+      }
+      dirty.removeFirst();
+    }
+  }
+
+  private void markChanges(PolicyIndex before, PolicyIndex after) {
+    after
+        .byId()
+        .diff(
+            before.byId(),
+            (_, old, now) ->
+                Stream.concat(Stream.ofNullable(old), Stream.ofNullable(now))
+                    .forEach(
+                        stored -> translation.namespaceOf(stored.policy()).ifPresent(dirty::add)));
+  }
+
+  private Set<Policy> entries(PolicyIndex policies, String namespace) {
+    return translation.inNamespace(policies, namespace).values().stream()
+        .map(StoredPolicy::policy)
+        .filter(translation::isTranslated)
+        .flatMap(policy -> translation.entries(policy).stream())
+        .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  /** Allow rules, then default denies, then removals: no gap in either direction. */
+  private void replace(String namespace, Set<Policy> stored, Set<Policy> desired) {
+    List<Policy> missing =
+        desired.stream()
+            .filter(policy -> !stored.contains(policy))
+            .sorted(Comparator.comparing(policy -> policy.rules().findAny().isEmpty()))
+            .toList();
+    for (Policy policy : missing) {
+      Policy closed = PolicyTranslation.withoutRules(policy);
+      boolean isolated =
+          apply(namespace, policy)
+              || PolicyTranslation.isPart(policy)
+              || stored.contains(closed)
+              || apply(namespace, closed);
+      if (!isolated) {
+        incomplete.add(namespace);
       }
     }
-  }
-
-  /** Returns whether every selected pod is at least isolated. */
-  private synchronized boolean write(String namespace) {
-    // The registry is read first, so that a policy that another node has just added is not removed.
-    catchUp();
-    Set<Policy> stored = stored().getOrDefault(namespace, Set.of());
-    return new Writer(
-            this::submit,
-            () -> calls.look(core -> core.registry().policies().size()),
-            cause -> rejected.put(namespace, cause))
-        .replace(stored, fetch(namespace));
-  }
-
-  /** Orders one namespace's writes. {@code submit} returns the registry's refusal, if any. */
-  record Writer(
-      Function<RegistryCommand, Optional<String>> submit,
-      IntSupplier policyCount,
-      Consumer<String> rejected) {
-    boolean replace(Set<Policy> stored, Set<Policy> desired) {
-      // Allow rules, then default denies, then removals: no gap in either direction.
-      List<Policy> missing =
-          desired.stream()
-              .filter(policy -> !stored.contains(policy))
-              .sorted(Comparator.comparing(policy -> policy.rules().findAny().isEmpty()))
-              .toList();
-      boolean isolated = true;
-      for (Policy policy : missing) {
-        Policy closed = PolicyTranslation.withoutRules(policy);
-        isolated &=
-            apply(policy)
-                || PolicyTranslation.isPart(policy)
-                || stored.contains(closed)
-                || apply(closed);
-      }
-      Set<String> kept = desired.stream().map(Policy::id).collect(Collectors.toSet());
-      stored.stream()
-          .map(Policy::id)
-          .filter(id -> !kept.contains(id))
-          .forEach(
-              id -> {
-                var _ = submit.apply(new PolicyCommands.RemovePolicy(id)); // may be gone already
-              });
-      return isolated;
+    Set<String> kept = desired.stream().map(Policy::id).collect(Collectors.toSet());
+    List<String> obsolete =
+        stored.stream().map(Policy::id).filter(id -> !kept.contains(id)).toList();
+    if (incomplete.contains(namespace) && !obsolete.isEmpty() && isCopied()) {
+      var _ = setPlaceholder(placeholder()); // a refusal is reported at the end of the pass
     }
+    obsolete.forEach(this::remove);
+  }
 
-    private boolean apply(Policy policy) {
-      Optional<String> refusal =
-          PolicyCommands.defect(policy)
-              .or(() -> noRoomForPart(policy))
-              .or(() -> submit.apply(new PolicyCommands.ApplyPolicy(policy)));
-      refusal.ifPresent(cause -> rejected.accept(policy.name() + ": " + cause));
-      return refusal.isEmpty();
+  private boolean apply(String namespace, Policy policy) {
+    Optional<String> refusal =
+        PolicyCommands.defect(policy)
+            .or(
+                () ->
+                    hasRoom(policy)
+                        ? backend.submit(new PolicyCommands.ApplyPolicy(policy))
+                        : Optional.of("the registry is full"));
+    refusal.ifPresent(
+        cause ->
+            rejected
+                .computeIfAbsent(namespace, _ -> new TreeMap<>())
+                .put(
+                    PolicyTranslation.wholeId(policy),
+                    "on hosts outside Kubernetes and older nodes only: " + cause));
+    return refusal.isEmpty();
+  }
+
+  private void remove(String id) {
+    var _ = backend.submit(new PolicyCommands.RemovePolicy(id)); // may be gone already
+  }
+
+  /** Copies leave room for the placeholder, and parts for other namespaces' default denies. */
+  private boolean hasRoom(Policy policy) {
+    PolicyIndex before = backend.stored().without(isolateAll.id());
+    PolicyIndex after = before.with(EncodedPolicy.of(policy));
+    double share = PolicyTranslation.isPart(policy) ? 0.75 : 1;
+    return after.size() <= Math.max(before.size(), share * (backend.capacity() - 1))
+        && after.bytes()
+            <= Math.max(
+                (double) before.bytes(),
+                share * (RegistryLimits.MAX_POLICIES_BYTES - RegistryLimits.MAX_POLICY_BYTES));
+  }
+
+  private @Nullable Policy placeholder() {
+    if (incomplete.isEmpty()) {
+      return null;
     }
-
-    private Optional<String> noRoomForPart(Policy policy) {
-      return PolicyTranslation.isPart(policy) && policyCount.getAsInt() >= PART_LIMIT
-          ? Optional.of("a large policy needs one entry per rule, and the registry is nearly full")
-          : Optional.empty();
+    Policy exact = translation.isolate(incomplete);
+    if (PolicyCommands.defect(exact).isEmpty()) {
+      return exact;
     }
+    // Too many to name, so it names the namespaces in use that need no isolation.
+    Set<String> spared = new TreeSet<>(backend.namespacesWithEndpoints());
+    spared.removeAll(incomplete);
+    Policy inverse = spared.isEmpty() ? isolateAll : translation.isolateExcept(spared);
+    return PolicyCommands.defect(inverse).isEmpty() ? inverse : isolateAll;
   }
 
-  /** Returns the registry's refusal, if any. Throws if the registry did not decide. */
-  private Optional<String> submit(RegistryCommand command) {
-    return calls.await(reply -> new HostInput.Submit(command, decision(reply)));
-  }
-
-  private static Reply<CommandResult.Answer> decision(Reply<Optional<String>> reply) {
-    return Reply.of(
-        _ -> reply.done(Optional.empty()),
-        refusal -> {
-          switch (refusal.kind()) {
-            case NO_QUORUM, FAILED -> reply.refused(refusal);
-            case REFUSED, INVALID, NOT_FOUND -> reply.done(Optional.of(refusal.message()));
-          }
-        });
-  }
-
-  private void catchUp() {
-    if (calls.confirm().stale()) {
-      throw new ApiException(
-          ErrorKind.REFUSED,
-          "a NetworkPolicy change is waiting for the registry's quorum; see 'weft voters'");
+  private Optional<String> setPlaceholder(@Nullable Policy wanted) {
+    if (backend.stored().get(isolateAll.id()).equals(Optional.ofNullable(wanted))) {
+      return Optional.empty();
     }
+    backend.catchUp();
+    return backend.submit(
+        wanted == null
+            ? new PolicyCommands.RemovePolicy(isolateAll.id())
+            : new PolicyCommands.ApplyPolicy(wanted));
   }
 
-  private Set<Policy> fetch(String namespace) {
-    return translate(
-        namespace, client.resources(NetworkPolicy.class).inNamespace(namespace).list().getItems());
-  }
-
-  private Set<Policy> translate(String namespace, List<NetworkPolicy> sources) {
-    Set<Policy> policies = new LinkedHashSet<>();
-    for (NetworkPolicy source : sources) {
-      policies.addAll(translation.translate(source, cause -> rejected.put(namespace, cause)));
+  private void requireAccepted(Optional<String> refusal) {
+    if (refusal.isPresent()) {
+      throw new ApiException(ErrorKind.REFUSED, isolateAll.name() + ": " + refusal.get());
     }
-    return policies;
-  }
-
-  private Map<String, Set<Policy>> stored() {
-    Map<String, Set<Policy>> byNamespace = new HashMap<>();
-    for (Policy policy : calls.look(core -> core.registry().policies())) {
-      translation
-          .namespaceOf(policy)
-          .ifPresent(
-              namespace ->
-                  byNamespace.computeIfAbsent(namespace, _ -> new HashSet<>()).add(policy));
-    }
-    return byNamespace;
   }
 }

@@ -2,26 +2,30 @@ package io.weft.kubernetes;
 
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicySpec;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicySpecBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
-import io.weft.overlay.input.InputException;
 import io.weft.overlay.input.YamlDocument;
 import io.weft.overlay.policy.NetworkPolicyReader;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.PolicyPeer;
 import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.registry.StoredPolicy;
+import io.weft.overlay.registry.codec.EncodedPolicy;
 import io.weft.overlay.registry.policies.PolicyCommands;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns a namespaced NetworkPolicy into policies of the pod network, which all namespaces share.
@@ -35,6 +39,16 @@ record PolicyTranslation(String network) {
 
   private static final int PEERS_PER_PART = 16;
 
+  /** Every node holds every policy. */
+  private static final int MAX_BYTES = 131_072;
+
+  private static final String PENDING = PREFIX + "pending";
+  private static final Map<PolicyDirection, List<Policy.Rule>> CLOSED =
+      Map.of(PolicyDirection.INGRESS, List.of(), PolicyDirection.EGRESS, List.of());
+
+  /** {@code unsupported} says why the policy has lost its rules, if it has. */
+  record Result(Policy policy, @Nullable String unsupported) {}
+
   /** The namespace that a policy was translated from; empty for an operator's own policy. */
   Optional<String> namespaceOf(Policy policy) {
     return policy.network().equals(network) && policy.name().startsWith(PREFIX)
@@ -42,18 +56,106 @@ record PolicyTranslation(String network) {
         : Optional.empty();
   }
 
-  /** If the rules cannot be expressed, reports why and still isolates the selected pods. */
-  List<Policy> translate(NetworkPolicy source, Consumer<String> unsupported) {
+  /** Whether it comes from Kubernetes, and not from an operator. */
+  boolean isTranslated(Policy policy) {
+    return namespaceOf(policy).isPresent() || policy.id().equals(network + "/" + PENDING);
+  }
+
+  String id(NetworkPolicy source) {
+    return network + "/" + name(source);
+  }
+
+  /** By ID. */
+  Map<String, StoredPolicy> inNamespace(PolicyIndex policies, String namespace) {
+    String prefix = network + "/" + PREFIX + namespace + "_";
+    return policies.byId().range(prefix, prefix + Character.MAX_VALUE);
+  }
+
+  /** Stands in for policies that are not known yet. */
+  Policy isolateAll() {
+    return pending(withinAny(LabelSelector.ALL));
+  }
+
+  /** The same for some namespaces, under the same ID. */
+  Policy isolate(Collection<String> namespaces) {
+    var among =
+        new LabelSelector.Expression(
+            PodMetadata.NAMESPACE, LabelSelector.Operator.IN, List.copyOf(namespaces));
+    return pending(new LabelSelector(new TreeMap<>(), List.of(among)));
+  }
+
+  Policy isolateExcept(Collection<String> namespaces) {
+    var others =
+        new LabelSelector.Expression(
+            PodMetadata.NAMESPACE, LabelSelector.Operator.NOT_IN, List.copyOf(namespaces));
+    return pending(withinAny(new LabelSelector(new TreeMap<>(), List.of(others))));
+  }
+
+  Policy isolateOverflow() {
+    var marked =
+        new LabelSelector.Expression(
+            PodMetadata.OVERFLOW, LabelSelector.Operator.EXISTS, List.of());
+    return new Policy(
+        PREFIX + "too-many-labels",
+        network,
+        new LabelSelector(new TreeMap<>(), List.of(marked)),
+        CLOSED,
+        true);
+  }
+
+  private Policy pending(LabelSelector select) {
+    return new Policy(PENDING, network, select, CLOSED, true);
+  }
+
+  /** If the rules cannot be expressed, says why and still isolates the selected pods. */
+  Result translate(NetworkPolicy source) {
     try {
       Policy whole = read(source, source.getSpec());
-      return PolicyCommands.defect(whole).isEmpty() ? List.of(whole) : split(whole);
-    } catch (InputException e) {
-      Policy closed =
-          read(
-              source, source.getSpec().edit().withIngress(List.of()).withEgress(List.of()).build());
-      unsupported.accept(closed.name() + ": " + e.getMessage());
-      return List.of(closed);
+      return EncodedPolicy.of(whole).bytes().size() <= MAX_BYTES
+          ? new Result(whole, null)
+          : new Result(
+              withoutRules(whole), "it exceeds " + MAX_BYTES + " bytes when encoded; split it");
+    } catch (RuntimeException e) { // whatever it is, it must not stop other namespaces' updates
+      return new Result(closed(source), Objects.requireNonNullElse(e.getMessage(), e.toString()));
     }
+  }
+
+  /** Isolates the whole namespace if not even the selector can be read. */
+  private Policy closed(NetworkPolicy source) {
+    try {
+      NetworkPolicySpec spec = source.getSpec();
+      return read(
+          source,
+          new NetworkPolicySpecBuilder()
+              .withPodSelector(spec.getPodSelector())
+              .withPolicyTypes(spec.getPolicyTypes())
+              .build());
+    } catch (RuntimeException _) {
+      return new Policy(
+          name(source),
+          network,
+          within(source.getMetadata().getNamespace(), LabelSelector.ALL),
+          CLOSED,
+          true);
+    }
+  }
+
+  /**
+   * A policy's registry entries. Older nodes derive the same ones, or they would undo each write.
+   */
+  List<Policy> entries(Policy whole) {
+    return PolicyCommands.defect(whole).isEmpty() ? List.of(whole) : split(whole);
+  }
+
+  /** The ID of the policy that an entry belongs to. */
+  static String wholeId(Policy entry) {
+    return isPart(entry) ? entry.id().substring(0, entry.id().lastIndexOf('_')) : entry.id();
+  }
+
+  private static String name(NetworkPolicy source) {
+    return Names.fit(
+        PREFIX + source.getMetadata().getNamespace() + "_" + source.getMetadata().getName(),
+        MAX_NAME);
   }
 
   /** Whether it is one rule of a split policy, which isolates the pods without it. */
@@ -70,7 +172,7 @@ record PolicyTranslation(String network) {
 
   private Policy read(NetworkPolicy source, NetworkPolicySpec spec) {
     String namespace = source.getMetadata().getNamespace();
-    String name = Names.fit(PREFIX + namespace + "_" + source.getMetadata().getName(), MAX_NAME);
+    String name = name(source);
     String json =
         Serialization.asJson(
             Map.of(

@@ -5,13 +5,15 @@ import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
-import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Informable;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
+import io.fabric8.kubernetes.client.informers.cache.BasicItemStore;
+import io.fabric8.kubernetes.client.informers.cache.Cache;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
@@ -20,18 +22,20 @@ import java.util.concurrent.CompletionException;
  * This node's caches of API objects. They reconnect indefinitely, and relist when a watch expires.
  */
 final class Watches implements AutoCloseable {
+  private static final long PAGE_SIZE = 200;
+
   final SharedIndexInformer<Pod> pods;
   final SharedIndexInformer<Namespace> namespaces;
-  final SharedIndexInformer<NetworkPolicy> policies;
+  private final PolicyWatch policies;
   private final SharedIndexInformer<Node> node;
   private final SharedIndexInformer<Secret> secret;
   private final List<SharedIndexInformer<?>> all = new ArrayList<>();
   private volatile String lastFailure = "not connected";
 
-  Watches(KubernetesClient client, String nodeName, Runnable changed) {
+  Watches(KubernetesClient client, String nodeName, PolicyWatch policies, Runnable changed) {
     pods = watch(client.pods().inAnyNamespace().withField("spec.nodeName", nodeName), changed);
-    namespaces = watch(client.namespaces(), changed);
-    policies = watch(client.resources(NetworkPolicy.class).inAnyNamespace(), changed);
+    namespaces = watch(client.namespaces().withLimit(PAGE_SIZE), changed);
+    this.policies = policies;
     node = watch(client.nodes().withName(nodeName), changed);
     secret = watch(client.secrets().withName(JoinSecret.NAME), changed);
   }
@@ -39,14 +43,15 @@ final class Watches implements AutoCloseable {
   /** Whether every cache is filled and receives updates. */
   boolean current() {
     try {
-      return all.stream().allMatch(informer -> informer.hasSynced() && informer.isWatching());
+      return policies.isCurrent()
+          && all.stream().allMatch(informer -> informer.hasSynced() && informer.isWatching());
     } catch (CancellationException | CompletionException _) {
       return false; // isWatching rethrows the failure of the last attempt
     }
   }
 
   String lastFailure() {
-    return lastFailure;
+    return policies.failure().orElse(lastFailure);
   }
 
   /** Empty if the Node does not exist. */
@@ -65,6 +70,7 @@ final class Watches implements AutoCloseable {
   private <T extends HasMetadata> SharedIndexInformer<T> watch(
       Informable<T> resource, Runnable changed) {
     SharedIndexInformer<T> informer = resource.runnableInformer(0);
+    informer.itemStore(new CompactStore<>());
     informer.exceptionHandler(
         (_, failure) -> {
           lastFailure = Failures.describe(failure);
@@ -74,7 +80,9 @@ final class Watches implements AutoCloseable {
         new ResourceEventHandler<T>() {
           @Override
           public void onAdd(T object) {
-            changed.run();
+            if (!(object instanceof Namespace)) { // a new one has no pods
+              changed.run();
+            }
           }
 
           @Override
@@ -90,6 +98,24 @@ final class Watches implements AutoCloseable {
     informer.start().thenRun(changed);
     all.add(informer);
     return informer;
+  }
+
+  /** Drops the bulk of a namespace, which nothing reads. */
+  private static final class CompactStore<T extends HasMetadata> extends BasicItemStore<T> {
+    CompactStore() {
+      super(Cache::metaNamespaceKeyFunc);
+    }
+
+    @Override
+    public T put(String key, T object) {
+      if (object instanceof Namespace namespace) {
+        namespace.getMetadata().setManagedFields(List.of());
+        namespace.getMetadata().setAnnotations(Map.of());
+        namespace.setSpec(null);
+        namespace.setStatus(null);
+      }
+      return super.put(key, object);
+    }
   }
 
   @Override

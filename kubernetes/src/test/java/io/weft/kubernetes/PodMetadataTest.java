@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.weft.overlay.records.RecordLimits;
-import java.util.List;
+import io.weft.overlay.registry.NetworkPolicies;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -67,7 +67,8 @@ class PodMetadataTest {
   }
 
   private static Map<String, String> labels(Pod pod) {
-    return PodMetadata.of(pod, Serialization.unmarshal("metadata: {}", Namespace.class), List.of())
+    return PodMetadata.of(
+            pod, Serialization.unmarshal("metadata: {}", Namespace.class), NetworkPolicies.NONE)
         .labels();
   }
 }

@@ -92,7 +92,7 @@ class PolicyTranslationTest {
     assertThat(closed)
         .map(Policy::directions)
         .containsExactly(Map.of(PolicyDirection.EGRESS, List.of()));
-    assertThat(unsupported).singleElement().asString().contains("k8s_shop_p", "at most 100");
+    assertThat(unsupported).singleElement().asString().contains("at most 100");
   }
 
   @Test
@@ -111,8 +111,9 @@ class PolicyTranslationTest {
 
   private List<Policy> translate(String name, String spec) {
     String yaml = "metadata: {namespace: shop, name: %s}\nspec: %s".formatted(name, spec);
-    return translation.translate(
-        Serialization.unmarshal(yaml, NetworkPolicy.class), unsupported::add);
+    var result = translation.translate(Serialization.unmarshal(yaml, NetworkPolicy.class));
+    Optional.ofNullable(result.unsupported()).ifPresent(unsupported::add);
+    return translation.entries(result.policy());
   }
 
   private static Map<String, String> labels(String namespace, String own, Policy policy) {
@@ -125,7 +126,7 @@ class PolicyTranslationTest {
     return PodMetadata.of(
             Serialization.unmarshal(pod, Pod.class),
             Serialization.unmarshal("metadata: {labels: {team: ''}}", Namespace.class),
-            List.of(policy))
+            TestPolicies.index(policy).in("shop"))
         .labels();
   }
 

@@ -12,13 +12,10 @@ import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.view.LeaseView;
 import io.weft.node.api.view.StatusView;
-import io.weft.overlay.registry.RegistryLimits;
 import io.weft.security.token.JoinToken;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -170,7 +167,7 @@ class KubernetesTest {
   }
 
   @Test
-  void theServiceAccountCanWriteOnlyItsOwnTwoObjects() {
+  void theServiceAccountCannotWriteOtherObjects() {
     String ask = "kubectl auth can-i -n weft --as system:serviceaccount:weft:weft ";
     assertThat(cluster.sh(ask + "update secret/weft-join")).isEqualTo("yes");
     for (String denied :
@@ -262,20 +259,6 @@ class KubernetesTest {
     cluster.sh("kubectl -n weft patch secret weft-join -p '{\"data\": null}'");
     cluster.await(
         read.formatted("cluster") + " | grep -x " + cluster.host(2).client().status().cluster());
-  }
-
-  @Test
-  void rulesBeyondTheNetworksLimitAllowNothingAndAreReported() {
-    String filler =
-        IntStream.rangeClosed(1, RegistryLimits.MAX_NETWORK_PORTS)
-            .mapToObj(i -> "{port: " + (1_000 + i) + "}")
-            .collect(Collectors.joining(","));
-    cluster.apply(policy("default", "web", WEB.formatted("{ports: [" + filler + ", {port: 80}]}")));
-    await(cluster.host(2), API + "status | grep kubernetes-policy");
-    cluster.sh(dropped("near", web));
-    cluster.apply(policy("default", "web", WEB.formatted("{ports: [{port: 80}]}")));
-    cluster.await(fetch("near", web));
-    await(cluster.host(2), API + "status | grep -v kubernetes-policy");
   }
 
   @Test

@@ -4,6 +4,9 @@ import io.weft.node.bootstrap.OnlineRecovery;
 import io.weft.node.control.CoreClient;
 import io.weft.node.health.HealthMonitor;
 import io.weft.node.runtime.PodHook;
+import io.weft.overlay.agent.control.HostInput;
+import java.io.IOException;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** Code from another module that runs inside the agent, such as the Kubernetes mode. */
@@ -20,6 +23,11 @@ public interface AgentExtension {
       Consumer<PodHook> podHook,
       Consumer<OnlineRecovery.Repair> restartAfter,
       Runnable abandon) {}
+
+  /** Inputs that the core must have before its first plan. Called before {@link #start}. */
+  default List<HostInput> firstInputs() throws IOException {
+    return List.of();
+  }
 
   /** Called before the API socket opens. The agent closes the result when it stops. */
   AutoCloseable start(Agent agent);

@@ -28,9 +28,9 @@ public final class AgentMain implements AgentLauncher {
     extensions = List.of();
   }
 
-  /** An agent that also runs the extension. */
-  public AgentMain(AgentExtension extension) {
-    extensions = List.of(extension);
+  /** An agent that also runs the extensions. */
+  public AgentMain(AgentExtension... extensions) {
+    this.extensions = List.of(extensions);
   }
 
   @Override

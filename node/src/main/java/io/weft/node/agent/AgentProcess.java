@@ -300,6 +300,9 @@ final class AgentProcess implements AutoCloseable {
     opened(paths);
     inbox.open(loop::put);
     loop.put(new HostInput.Start(instance));
+    for (AgentExtension extension : extensions) {
+      extension.firstInputs().forEach(loop::put);
+    }
     loop.put(new UnderlayInput.FormerDetours(PeerIdFile.detoured(files.directory()).load()));
     files.pending().onFailure(cause -> loop.put(new Storage.WriteFailed(cause)));
     HostMonitor monitor = opened(new HostMonitor(settings, local, plane, loop));

@@ -10,6 +10,7 @@ import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PolicyGroup;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Compiles the policies of one selector for the data plane. */
@@ -17,7 +18,8 @@ record CompiledGroup(
     String id,
     boolean selectsAll,
     PersistentMap<String, StoredPolicy> policies,
-    List<PublishedAccess.Target> published)
+    List<PublishedAccess.Target> published,
+    Set<String> nodeGroups)
     implements PolicyGroup {
   @Override
   public List<FilterPolicy> compile() {
@@ -36,15 +38,19 @@ record CompiledGroup(
 
   private List<FilterPolicy.Rule> rules(PolicyDirection direction, List<Policy.Rule> rules) {
     return Stream.concat(
-            rules.stream().map(CompiledGroup::rule),
+            rules.stream().map(rule -> rule(direction, rule)),
             PublishedAccess.gatewayRules(
                 rules, direction == PolicyDirection.INGRESS ? published : List.of()))
         .toList();
   }
 
-  private static FilterPolicy.Rule rule(Policy.Rule rule) {
+  private FilterPolicy.Rule rule(PolicyDirection direction, Policy.Rule rule) {
+    Stream<String> nodes =
+        direction == PolicyDirection.INGRESS && !nodeGroups.isEmpty()
+            ? rule.blocks().map(NodeAddresses::group).filter(nodeGroups::contains)
+            : Stream.of();
     return new FilterPolicy.Rule(
-        rule.selectors().map(LabelSelector::id).toList(),
+        Stream.concat(rule.selectors().map(LabelSelector::id), nodes).toList(),
         rule.peers().isEmpty() ? IpBlock.ANY : rule.blocks().toList(),
         rule.ports(),
         rule.namedPorts());

@@ -38,6 +38,7 @@ final class NetworkGroups {
   private Map<Map<String, String>, List<String>> matches = new LinkedHashMap<>();
 
   private final PortPolicies policies = new PortPolicies();
+  private final NodeAddresses nodes = new NodeAddresses();
   private boolean known;
   private List<PublishedAccess.Target> published = List.of();
   private List<Service> services = List.of();
@@ -75,6 +76,7 @@ final class NetworkGroups {
     }
     network.holders().diff(holders, (ip, _, holder) -> updateAddress(ip, holder));
     holders = network.holders();
+    followNodes();
     unconfirmed.diff(wasUnconfirmed, (id, _, _) -> updateAddresses(id));
     changed.forEach(id -> updatePort(id, namespaces));
     matches = new LinkedHashMap<>();
@@ -129,6 +131,16 @@ final class NetworkGroups {
     return !addedOrRemoved.isEmpty() || !wasPublished.isEmpty() || !published.isEmpty();
   }
 
+  private void followNodes() {
+    Set<String> before = nodes.inUse();
+    nodes
+        .update(definitions.ingressBlocks(), holders)
+        .forEach(ip -> updateAddress(ip, holders.get(ip)));
+    if (!before.equals(nodes.inUse())) {
+      definitions.groups().forEach(this::updateCatalog);
+    }
+  }
+
   private void updateCatalog(String id, NetworkPolicies.@Nullable Group group) {
     catalog =
         group == null || group.policies().isEmpty()
@@ -136,7 +148,11 @@ final class NetworkGroups {
             : catalog.with(
                 id,
                 new CompiledGroup(
-                    id, group.selector().equals(LabelSelector.ALL), group.policies(), published));
+                    id,
+                    group.selector().equals(LabelSelector.ALL),
+                    group.policies(),
+                    published,
+                    nodes.inUse()));
   }
 
   private void updateAddresses(String id) {
@@ -150,8 +166,7 @@ final class NetworkGroups {
     addresses =
         holder == null
             ? addresses.without(ip)
-            : addresses.with(
-                ip, identity(holder.endpoint(), unconfirmed.containsKey(holder.endpoint().id())));
+            : addresses.with(ip, identity(holder.endpoint(), addressGroups(ip, holder.endpoint())));
   }
 
   private void updatePort(String id, UnaryOperator<String> namespaces) {
@@ -174,19 +189,24 @@ final class NetworkGroups {
         ports.with(
             id,
             new FilterNetwork.Port(
-                new LocalPort(id, endpoint.mac()), netns, identity(endpoint, false)));
+                new LocalPort(id, endpoint.mac()), netns, identity(endpoint, List.of())));
   }
 
-  private FilterNetwork.Identity identity(EndpointRecord endpoint, boolean isUnconfirmed) {
+  private List<String> addressGroups(InetAddress ip, EndpointRecord owner) {
+    return unconfirmed.containsKey(owner.id())
+        ? Stream.concat(nodes.groupsOf(ip).stream(), Stream.of(FilterNetwork.UNCONFIRMED)).toList()
+        : nodes.groupsOf(ip);
+  }
+
+  private FilterNetwork.Identity identity(EndpointRecord endpoint, List<String> moreGroups) {
     boolean isLocal = endpoint.equals(local.get(endpoint.id()));
     return new FilterNetwork.Identity(
         isLocal ? endpoint.id() : null,
         endpoint.mac(),
         endpoint.allowedAddresses(),
-        isUnconfirmed
-            ? Stream.concat(groupsOf(endpoint).stream(), Stream.of(FilterNetwork.UNCONFIRMED))
-                .toList()
-            : groupsOf(endpoint),
+        moreGroups.isEmpty()
+            ? groupsOf(endpoint)
+            : Stream.concat(groupsOf(endpoint).stream(), moreGroups.stream()).toList(),
         published.isEmpty()
             ? PolicyLabels.namedPorts(endpoint.labels())
             : PublishedAccess.namedPorts(definitions, endpoint, published));

@@ -61,7 +61,9 @@ public final class PolicyEvaluator {
       List<Policy.Rule> rules = policy.rules(direction);
       for (int i = 0; i < rules.size(); i++) {
         Policy.Rule rule = rules.get(i);
-        if (onPort.test(rule) && matches(rule, policy.network(), peer)) {
+        if (onPort.test(rule)
+            && (matches(rule, policy.network(), peer)
+                || (direction == PolicyDirection.INGRESS && NodeAddresses.admits(rule, peer)))) {
           return new Verdict.Decision(
               true,
               List.of(policy.name()),

@@ -24,6 +24,7 @@ public enum Capability {
   PUBLISH_OPTIONS(3, "publishing on one address or on several ports"),
   MANY_POLICIES(3, "a batch of policies"),
   TEMPORARY_NETWORKS(3, "a temporary network"),
+  WATCHED_POLICIES(3, "enforcing NetworkPolicy without the registry"),
   OWNER_CONFIRMATIONS(3, "confirming an address's owner"),
   BLOCK_HOLDS(3, "changing the hold on free blocks after a recovery"),
   CA_STANDBY(3, "a standby holder of the CA key");

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /** One network's policies, indexed by selector. Immutable, and compared by identity. */
 public final class NetworkPolicies {
   public static final NetworkPolicies NONE =
-      new NetworkPolicies("", PersistentMap.empty(), SelectorTree.EMPTY, PersistentMap.empty());
+      new NetworkPolicies(
+          "", PersistentMap.empty(), SelectorTree.EMPTY, PersistentMap.empty(), IngressBlocks.NONE);
 
   /**
    * A distinct selector.
@@ -29,16 +30,23 @@ public final class NetworkPolicies {
   private final PersistentMap<String, Group> groups;
   private final SelectorTree tree;
   private final PersistentMap<String, Integer> portLabelUses;
+  private final IngressBlocks ingressBlocks;
 
   private NetworkPolicies(
       String network,
       PersistentMap<String, Group> groups,
       SelectorTree tree,
-      PersistentMap<String, Integer> portLabelUses) {
+      PersistentMap<String, Integer> portLabelUses,
+      IngressBlocks ingressBlocks) {
     this.network = network;
     this.groups = groups;
     this.tree = tree;
     this.portLabelUses = portLabelUses;
+    this.ingressBlocks = ingressBlocks;
+  }
+
+  public IngressBlocks ingressBlocks() {
+    return ingressBlocks;
   }
 
   public boolean isEmpty() {
@@ -113,6 +121,7 @@ public final class NetworkPolicies {
       int uses = ports.getOrDefault(label, 0) + delta;
       ports = ports.with(label, uses == 0 ? null : uses);
     }
-    return new NetworkPolicies(policy.network(), nextGroups, nextTree, ports);
+    return new NetworkPolicies(
+        policy.network(), nextGroups, nextTree, ports, ingressBlocks.update(policy, delta));
   }
 }

@@ -3,12 +3,9 @@ package io.weft.overlay.registry;
 import io.weft.vxlan.desired.NamedPort;
 import io.weft.vxlan.desired.PortRange;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** The endpoint labels that stand in for Kubernetes' container ports and namespace labels. */
 public final class PolicyLabels {
@@ -62,29 +59,5 @@ public final class PolicyLabels {
           "'" + named.name() + "' must be one port, such as tcp/8080");
     }
     return port;
-  }
-
-  /** The labels that an endpoint must publish for these policies to treat it correctly. */
-  public static SortedMap<String, String> required(
-      SortedMap<String, String> labels, List<Policy> policies) {
-    Set<String> keys = new TreeSet<>();
-    for (Policy policy : policies) {
-      // Omitting a label could make an expression such as NotIn match, but never an equality.
-      policy
-          .selectors()
-          .filter(selector -> new LabelSelector(selector.labels()).matches(labels))
-          .forEach(
-              selector -> {
-                keys.addAll(selector.labels().keySet());
-                selector.expressions().forEach(expression -> keys.add(expression.key()));
-              });
-      policy
-          .rules()
-          .flatMap(rule -> rule.namedPorts().stream())
-          .forEach(port -> keys.add(PORT + port.name()));
-    }
-    SortedMap<String, String> required = new TreeMap<>(labels);
-    required.keySet().retainAll(keys);
-    return required;
   }
 }

@@ -8,6 +8,8 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -117,6 +119,26 @@ public final class PersistentMap<K, V> extends AbstractMap<K, V> {
   @Override
   public int size() {
     return weight(root) - 1;
+  }
+
+  /** A copy of the entries from one key up to, but without, another. */
+  public SortedMap<K, V> range(K from, K to) {
+    SortedMap<K, V> found = new TreeMap<>(order);
+    collect(root, from, to, found);
+    return found;
+  }
+
+  private void collect(@Nullable Node<K, V> node, K from, K to, Map<K, V> found) {
+    if (node == null) {
+      return;
+    }
+    boolean afterStart = order.compare(node.key, from) >= 0;
+    boolean beforeEnd = order.compare(node.key, to) < 0;
+    if (afterStart && beforeEnd) {
+      found.put(node.key, node.value);
+    }
+    collect(afterStart ? node.left : null, from, to, found);
+    collect(beforeEnd ? node.right : null, from, to, found);
   }
 
   /** Reports how this map differs from an earlier one with the same order. */

@@ -159,6 +159,14 @@ public final class PolicyResource {
     List<Policy> found =
         (network == null ? index.networks() : Set.of(network))
             .stream().flatMap(candidate -> index.named(candidate, name).stream()).toList();
+    PolicyIndex enforced = calls.look(HostCore::policies);
+    if (found.isEmpty()
+        && (network == null ? enforced.networks() : Set.of(network))
+            .stream().anyMatch(candidate -> enforced.named(candidate, name).isPresent())) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "policy '%s' comes from Kubernetes; delete it with kubectl".formatted(name));
+    }
     if (found.size() > 1) {
       throw new ApiException(
           ErrorKind.USAGE,

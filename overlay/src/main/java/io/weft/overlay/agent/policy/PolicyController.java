@@ -7,11 +7,14 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyIndex;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Turns the data plane's reports on enforcement into events and problems. */
 public final class PolicyController implements Controller {
@@ -28,6 +31,15 @@ public final class PolicyController implements Controller {
   /** The policies whose rules exceed a limit on this host, and why, by ID. */
   public record OverLimit(SortedMap<String, String> policies) implements HostInput {}
 
+  /**
+   * All policies of a source on this host, which needs no quorum. The first must arrive in the step
+   * that starts the host.
+   *
+   * @param isCopy finds the registry's copies of that source's policies, which this host ignores
+   */
+  public record LocalPolicies(PolicyIndex policies, Predicate<Policy> isCopy)
+      implements HostInput {}
+
   private final HostContext context;
   private final RegistryReplica replica;
   private SortedMap<String, String> overLimit = Collections.emptySortedMap();
@@ -41,6 +53,12 @@ public final class PolicyController implements Controller {
   @Override
   public void subscribe(Bus bus) {
     bus.on(Enforcement.class, this::update);
+    bus.on(
+        LocalPolicies.class,
+        local -> {
+          replica.setLocalPolicies(local.policies(), local.isCopy());
+          context.endpointsChanged();
+        });
     bus.on(OverLimit.class, this::limitsChanged);
   }
 

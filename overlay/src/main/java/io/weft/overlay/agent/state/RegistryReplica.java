@@ -6,6 +6,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.registry.RegistryView;
@@ -19,6 +20,8 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The local registry replica. Applies committed commands in log order, from the local engine or a
@@ -42,6 +45,7 @@ public final class RegistryReplica {
       implements Signal {}
 
   private final Deque<Entry> recent = new ArrayDeque<>();
+  private @Nullable EffectivePolicies effective;
   private RegistryState state;
   private long index;
   private long currentNanos;
@@ -57,7 +61,15 @@ public final class RegistryReplica {
 
   /** The policies that this host enforces. */
   public PolicyIndex policies() {
-    return state.policyIndex();
+    return effective == null ? state.policyIndex() : effective.with(state.policyIndex());
+  }
+
+  /** Adds a local source's policies to {@link #policies}. A host has one source at most. */
+  public void setLocalPolicies(PolicyIndex policies, Predicate<Policy> isCopy) {
+    if (effective == null) {
+      effective = new EffectivePolicies(isCopy);
+    }
+    effective.setLocal(policies);
   }
 
   public long index() {
