@@ -152,7 +152,9 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     }
     int parts = folder.parts();
     try {
-      stages.now(Nemeses.needs(sofar.nemesis())).run(folder, timeLimit.untilNanos(), _ -> {});
+      stages
+          .now(Testbed.spec(sofar.workload(), sofar.nemesis()))
+          .run(folder, timeLimit.untilNanos(), _ -> {});
       show(folder.summary());
     } catch (RuntimeException | IOException e) {
       if (folder.parts() == parts) {

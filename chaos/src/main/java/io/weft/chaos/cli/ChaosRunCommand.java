@@ -216,7 +216,9 @@ final class ChaosRunCommand implements Callable<Integer> {
         "%s %s: starting %d hosts; report: %s%n"
             .formatted(plan.backend(), Testbed.name(), plan.hosts(), folder.path()));
     return new Testbed(
-        Backend.valueOf(plan.backend()), plan.hosts(), Nemeses.needs(plan.nemesis()));
+        Backend.valueOf(plan.backend()),
+        plan.hosts(),
+        Testbed.spec(plan.workload(), plan.nemesis()));
   }
 
   private RunDirectory begin() throws IOException {
@@ -274,7 +276,8 @@ final class ChaosRunCommand implements Callable<Integer> {
       throw new ApiException(
           ErrorKind.USAGE, "--nodes must be at least 3 for a quorum to survive a failure");
     }
-    Backend.valueOf(plan.backend()).check(plan.hosts(), Nemeses.needs(plan.nemesis()));
+    Backend.valueOf(plan.backend())
+        .check(plan.hosts(), Testbed.spec(plan.workload(), plan.nemesis()));
     return plan;
   }
 

@@ -2,10 +2,12 @@ package io.weft.chaos.cli;
 
 import io.weft.chaos.cluster.ClusterSpec;
 import io.weft.chaos.cluster.LiveCluster;
+import io.weft.chaos.nemesis.Nemeses;
 import io.weft.chaos.run.ChaosRun;
 import io.weft.chaos.run.RoundResult;
 import io.weft.chaos.run.RunDirectory;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,19 @@ final class Testbed implements AutoCloseable {
   Testbed(LiveCluster cluster) {
     this.cluster = cluster;
     Runtime.getRuntime().addShutdownHook(hook);
+  }
+
+  /** What the cluster of a run must be built with. */
+  static ClusterSpec spec(String workload, String nemesis) {
+    ClusterSpec needed = Nemeses.needs(nemesis);
+    boolean wipes =
+        Nemeses.named(nemesis).stream()
+            .flatMap(List::stream)
+            .anyMatch(fault -> fault.nemesis().name().equals("wipe"));
+    // That workload reuses a wiped host's address within the round.
+    return wipes && workload.equals("features")
+        ? needed.and(ClusterSpec.of(ClusterSpec.Part.SHORT_QUARANTINE))
+        : needed;
   }
 
   /** What the cluster is called. */
