@@ -147,7 +147,7 @@ spec:
             - name: WEFT_ADVERTISE
               valueFrom: {fieldRef: {fieldPath: status.hostIP}}
           securityContext: {privileged: true}
-          resources: {"requests":{"cpu":"50m","memory":"256Mi"}}
+          resources: {"requests":{"cpu":"100m","memory":"384Mi"}}
           # A rollout waits for this: the node can start pods, and has reached a quorum.
           startupProbe:
             exec: {command: [test, -e, /tmp/weft-started]}

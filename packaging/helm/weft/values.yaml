@@ -53,10 +53,11 @@ test: {}
 
 env: []
 podAnnotations: {}
+# These also reserve room for the encryptor, which runs outside the pod's cgroup.
 resources:
   requests:
-    cpu: 50m
-    memory: 256Mi
+    cpu: 100m
+    memory: 384Mi
 nodeSelector:
   kubernetes.io/os: linux
 tolerations:
