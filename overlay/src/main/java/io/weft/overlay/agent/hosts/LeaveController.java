@@ -216,7 +216,9 @@ public final class LeaveController implements Controller {
     boolean alone =
         voters.status().voterIds().equals(List.of(context.self))
             && voters.voterHosts().isEmpty()
-            && !voters.othersPresent();
+            && !voters.othersPresent()
+            // A failed host may only be partitioned, and would be left without a registry.
+            && replica.view().hosts().stream().noneMatch(host -> host.state() == HostState.ACTIVE);
     boolean late = handoverDeadlineNanos <= context.now();
     boolean handedOver = !voters.engineServes() || alone || (late && voters.dispensable());
     // An engine that waits for its disk is stopped, but may still have a vote.
@@ -242,7 +244,10 @@ public final class LeaveController implements Controller {
           new Refusal(
               Refusal.Kind.NO_QUORUM,
               "this host's blocks were released, but the registry has no quorum without its vote; the"
-                  + " agent will stop once other voters are reachable"));
+                  + " agent will stop once other voters are reachable"
+                  + (voters.status().voterIds().size() == 1
+                      ? ", or all other hosts are removed with 'weft node remove'"
+                      : "")));
     }
   }
 
