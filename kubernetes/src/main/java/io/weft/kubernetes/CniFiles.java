@@ -1,6 +1,9 @@
 package io.weft.kubernetes;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.overlay.input.InputText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -56,9 +59,22 @@ final class CniFiles {
       NodeFiles.replace(
           configuration, (lastValid + "\n").getBytes(StandardCharsets.UTF_8), "rw-r--r--");
     }
+  }
+
+  /** Throws only to warn, because the runtime may search more directories than the pod mounts. */
+  void checkChainedPlugins() {
     for (String type : CniList.types(lastValid)) {
-      plugins.require(type);
+      if (!plugins.has(type)) {
+        throw new ApiException(
+            ErrorKind.REFUSED,
+            "the chained CNI plugin '%s' is not in cni.binDir; pods start only if the runtime finds it elsewhere"
+                .formatted(InputText.excerpt(type)));
+      }
     }
+  }
+
+  boolean isConfigured() {
+    return Files.exists(configuration);
   }
 
   boolean hasPlugin(String name) {

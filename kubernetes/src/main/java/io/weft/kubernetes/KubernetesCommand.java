@@ -63,25 +63,41 @@ public final class KubernetesCommand implements CommandProvider, Callable<Intege
     LogLevels.set(settings.log().level());
     try (KubernetesClient client = connect();
         PolicySource policies = new PolicySource(client, settings, options.network)) {
-      if (!new HostFiles(settings.dataDir()).initialised()) {
+      HostFiles data = new HostFiles(settings.dataDir());
+      var damaged =
+          new DamagedDirectory(
+              data, settings.socket().resolveSibling("kubernetes-refused"), options.node);
+      if (!data.initialised()) {
         new NodeCondition(client, options).reportStopped();
         new NodeEnrollment(client, options.node, config, flags).run();
       }
-      policies.open();
       ApiClient api = new ApiClient(settings.socket());
       CniFiles files = new CniFiles(options.hostRoot, options.network, settings.socket());
       try {
+        policies.open();
         return new AgentMain(
                 policies,
                 agent -> PolicyLoop.start(client, agent, policies, options.node),
-                agent -> NodeController.start(client, agent, api, files, policies, options))
+                agent -> {
+                  damaged.forgetRefusal();
+                  return NodeController.start(client, agent, api, files, policies, options);
+                })
             .run(config, flags);
-      } catch (RuntimeException e) {
-        new NodeCondition(client, options).reportStopped(); // a killed predecessor could not
-        throw e instanceof ApiException refusal
-            ? new NodeEnrollment(client, options.node, config, flags)
-                .refused(refusal, new HostFiles(settings.dataDir()))
-            : e;
+      } catch (IOException | RuntimeException e) {
+        if (!NodeCondition.mayRollBack(data)) {
+          new NodeCondition(client, options).reportStopped(); // a killed predecessor could not
+        }
+        ApiException refusal =
+            switch (e) {
+              case ApiException known -> known;
+              case IOException _ ->
+                  new ApiException(ErrorKind.REFUSED, String.valueOf(e.getMessage()), e);
+              default -> throw e;
+            };
+        throw damaged.refused(
+            refusal,
+            () -> NodeRoster.nodeUid(client, options.node),
+            () -> NodeRoster.read(client).roster());
       }
     }
   }

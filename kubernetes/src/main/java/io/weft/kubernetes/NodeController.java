@@ -8,6 +8,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.registry.Capability;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,6 +69,9 @@ final class NodeController implements AutoCloseable {
   private final DataPlaneCgroup cgroup;
   private long watchingNanos = System.nanoTime();
   private volatile boolean stopped;
+
+  /** False while the next agent may be 0.2.0, which never clears the condition. */
+  private volatile boolean reportsStop;
 
   private NodeController(
       KubernetesClient client,
@@ -154,6 +158,7 @@ final class NodeController implements AutoCloseable {
   }
 
   private void reconcile() {
+    reportsStop = calls.look(core -> core.registry().supports(Capability.STOPPED_CONDITION));
     ClusterState state = calls.look(ClusterState::of);
     if (state.self().isEmpty()) {
       return; // the registry is not synchronized yet
@@ -216,7 +221,11 @@ final class NodeController implements AutoCloseable {
   public void close() throws IOException {
     stopped = true;
     watches.close();
-    condition.reportStopped();
+    if (reportsStop) {
+      condition.reportStopped();
+    } else {
+      condition.stopUpdating();
+    }
     cgroup.adoptHelpers();
   }
 }

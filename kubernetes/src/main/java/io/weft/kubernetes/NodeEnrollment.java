@@ -8,12 +8,12 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.bootstrap.HostBootstrap;
 import io.weft.node.config.Settings;
+import io.weft.node.datadir.DiscardedState;
 import io.weft.node.datadir.HostFiles;
 import io.weft.overlay.arbiter.NodeArbiter;
 import io.weft.overlay.arbiter.Roster;
 import io.weft.security.identity.KeyPairs;
 import io.weft.security.identity.NodeId;
-import io.weft.security.identity.NodeIdentity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -67,8 +67,8 @@ final class NodeEnrollment {
 
   /** Retries in this process, because the kubelet's restart backoff grows to minutes. */
   void run() throws IOException, InterruptedException {
-    new HostFiles(Settings.load(config, flags).dataDir())
-        .purge(); // in case a crash interrupted that
+    // Whatever has outlived its identity would block the join.
+    DiscardedState.discard(new HostFiles(Settings.load(config, flags).dataDir()));
     String reported = "";
     while (true) {
       try {
@@ -83,31 +83,6 @@ final class NodeEnrollment {
       }
       Thread.sleep(ThreadLocalRandom.current().nextInt(RETRY_MILLIS, 2 * RETRY_MILLIS));
     }
-  }
-
-  /**
-   * Handles an agent that refuses its data directory, which nobody can repair in a pod that keeps
-   * exiting. Discards the directory once its host is lost.
-   *
-   * @return the error, with a remedy that works from outside the pod
-   */
-  ApiException refused(ApiException refusal, HostFiles files) throws IOException {
-    if (!files.initialised() || !refusal.line().contains(files.directory().toString())) {
-      return refusal;
-    }
-    String remedy =
-        "on Kubernetes, run 'kubectl delete node %s' instead, and restart its kubelet two minutes later"
-            .formatted(node);
-    try {
-      NodeIdentity identity = files.loadIdentity();
-      if (NodeRoster.read(client).roster().excludes(identity.id(), identity.cluster())) {
-        files.purge();
-        remedy = "its Node was deleted, so the next container joins as a new host";
-      }
-    } catch (KubernetesClientException _) {
-      return refusal;
-    }
-    return new ApiException(refusal.kind(), refusal.getMessage() + "; " + remedy, refusal);
   }
 
   private void attempt() throws IOException {

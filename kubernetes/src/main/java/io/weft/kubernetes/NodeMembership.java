@@ -129,8 +129,9 @@ final class NodeMembership {
     LOG.info("event=kubernetes-leaving cause=\"{}\"", cause);
     stopping = true;
     admittedUid = "";
+    agent.discardOnLeave().run();
     try {
-      api.leave(new LeaveRequest(true));
+      api.leave(new LeaveRequest(false));
     } catch (ApiException e) {
       LOG.warn("event=kubernetes-leave-forced cause=\"{}\"", e.getMessage());
       agent.abandon().run();

@@ -84,11 +84,9 @@ final class PodNetwork {
       }
       throw e;
     }
-    if (!Files.exists(STARTED) && calls.look(HostCore::registryInReach)) {
-      Files.createFile(STARTED);
-    }
     requireSubnet(network.subnet(), options.subnet);
     requireSubnet(network.subnet6(), options.subnet6);
+    files.checkChainedPlugins();
     if (!files.hasPlugin("portmap")) {
       throw new ApiException(
           ErrorKind.REFUSED, "hostPort is ignored because the node lacks the CNI plugin 'portmap'");
@@ -107,10 +105,18 @@ final class PodNetwork {
       gateways.pin(options.network);
     }
     Optional<String> cause = calls.look(core -> AttachReadiness.obstacle(core, network));
+    // A full subnet must not stall a rollout, but a build that cannot attach pods should.
+    if (cause.isEmpty()
+        || (files.isConfigured()
+            && calls.look(core -> AttachReadiness.fault(core, network)).isEmpty())) {
+      files.install();
+      if (!Files.exists(STARTED) && calls.look(HostCore::registryInReach)) {
+        Files.createFile(STARTED);
+      }
+    }
     if (cause.isPresent()) {
       throw new ApiException(ErrorKind.REFUSED, cause.get());
     }
-    files.install();
     return network;
   }
 

@@ -61,7 +61,7 @@ final class PolicyLoop implements AutoCloseable {
         if (source.watch.isCurrent()) {
           attempt(
               "kubernetes-policy-copies",
-              "restore the quorum; hosts outside Kubernetes and older nodes keep the previous policies",
+              "until that is fixed, hosts outside Kubernetes and older nodes keep the previous policies",
               this::reconcileCopies);
           attempt(
               "kubernetes-policy",

@@ -86,6 +86,9 @@ final class PolicySync {
   void copy(PolicyIndex watched) {
     pass(watched, backend::refresh);
     if (dirty.isEmpty()) {
+      if (!incomplete.isEmpty() && lacksPlaceholderSlot()) {
+        freeSlot();
+      }
       requireAccepted(setPlaceholder(placeholder()));
     }
   }
@@ -151,7 +154,9 @@ final class PolicySync {
           apply(namespace, policy)
               || PolicyTranslation.isPart(policy)
               || stored.contains(closed)
-              || apply(namespace, closed);
+              || apply(namespace, closed)
+              || stored.stream()
+                  .anyMatch(other -> covers(other, policy) && desired.contains(other));
       if (!isolated) {
         incomplete.add(namespace);
       }
@@ -199,6 +204,40 @@ final class PolicySync {
                 share * (RegistryLimits.MAX_POLICIES_BYTES - RegistryLimits.MAX_POLICY_BYTES));
   }
 
+  /** 0.2.0 fills the registry to the last entry. */
+  private boolean lacksPlaceholderSlot() {
+    PolicyIndex stored = backend.stored();
+    return stored.size() >= backend.capacity() && stored.get(isolateAll.id()).isEmpty();
+  }
+
+  /** Removes a copy whose pods stay isolated without it, which can only deny more. */
+  private void freeSlot() {
+    backend.catchUp();
+    PolicyIndex stored = backend.stored();
+    if (lacksPlaceholderSlot()) {
+      stored
+          .all()
+          .filter(policy -> isCovered(policy, stored))
+          .min(Comparator.comparingLong(policy -> policy.rules().count()))
+          .map(Policy::id)
+          .ifPresent(this::remove);
+    }
+  }
+
+  private boolean isCovered(Policy policy, PolicyIndex stored) {
+    return translation.namespaceOf(policy).stream()
+        .flatMap(namespace -> translation.inNamespace(stored, namespace).values().stream())
+        .anyMatch(other -> covers(other.policy(), policy));
+  }
+
+  /** Whether the other entry isolates every pod that the policy does, in the same directions. */
+  private static boolean covers(Policy other, Policy policy) {
+    return !other.id().equals(policy.id())
+        && other.directions().keySet().containsAll(policy.directions().keySet())
+        && policy.select().labels().entrySet().containsAll(other.select().labels().entrySet())
+        && policy.select().expressions().containsAll(other.select().expressions());
+  }
+
   private @Nullable Policy placeholder() {
     if (incomplete.isEmpty()) {
       return null;
@@ -227,7 +266,10 @@ final class PolicySync {
 
   private void requireAccepted(Optional<String> refusal) {
     if (refusal.isPresent()) {
-      throw new ApiException(ErrorKind.REFUSED, isolateAll.name() + ": " + refusal.get());
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "namespaces without copies are not isolated, because the registry refused %s (%s); delete a policy to make room"
+              .formatted(isolateAll.name(), refusal.get()));
     }
   }
 }

@@ -96,11 +96,13 @@ final class CniFilesTest {
     CniFiles agent = agent();
     installMeshes();
     Files.delete(bin.resolve("istio-cni"));
-    assertThatThrownBy(agent::install).hasMessageContaining("'istio-cni'");
+    agent.install();
+    assertThatThrownBy(agent::checkChainedPlugins).hasMessageContaining("'istio-cni'");
     assertThat(list).hasContent(MESHED);
 
     Files.writeString(list, MESHED.replaceAll(".*istio.*", ""));
     agent.install();
+    agent.checkChainedPlugins();
     assertThat(CniList.types(read())).containsExactly("weft", "portmap", "linkerd-cni");
   }
 

@@ -94,6 +94,22 @@ class PolicySyncTest implements PolicySync.Backend {
   }
 
   @Test
+  void aRegistryThatAnOlderNodeFilledGivesUpAnAllowCopyForThePlaceholder() {
+    Policy sole = policy("alone", "web", ALLOW);
+    Policy egress = policy("shop", "out", "{policyTypes: [Egress]}");
+    Policy web = policy("shop", "web", "{podSelector: {matchLabels: {app: web}}, ingress: [{}]}");
+    capacity = 4;
+    stored = index(sole, egress, deny, web);
+
+    IntStream.range(0, 3).forEach(_ -> copy(sole, egress, deny, web, policy("late", "deny", DENY)));
+
+    assertThat(committed)
+        .containsExactly(
+            new PolicyCommands.RemovePolicy(web.id()), apply(TRANSLATION.isolate(List.of("late"))));
+    assertThat(sync.rejected()).containsKey(web.id());
+  }
+
+  @Test
   void moreMissingNamespacesThanOneEntryCanNameAreIsolatedToo() {
     List<String> namespaces = IntStream.range(0, 190).mapToObj(i -> "n".repeat(60) + i).toList();
     onServer = index(namespaces.stream().map(n -> policy(n, "deny", DENY)).toArray(Policy[]::new));

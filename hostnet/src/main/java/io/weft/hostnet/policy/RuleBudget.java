@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,11 +17,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
  * Bounds the rules of local endpoints. An endpoint whose policies do not fit stays isolated and
- * gets none of their rules. The smallest are admitted first, so a large tenant displaces no other.
+ * gets none of their rules. The smallest tenants are admitted first, so a large one displaces no
+ * other.
  */
 final class RuleBudget {
   /** In units of {@link FilterPolicy#size}. All that feature level 2 allows fits. */
@@ -28,8 +32,14 @@ final class RuleBudget {
 
   static final int PER_NETWORK = 20_480;
 
-  /** The endpoints that the same policies select. */
-  private record Demand(List<FilterNetwork.Port> ports, List<FilterPolicy> policies, int size) {}
+  /** The ID of a policy from Kubernetes is NETWORK/k8s_NAMESPACE_NAME. */
+  private static final Pattern NAMESPACE = Pattern.compile("/k8s_[^_]+_");
+
+  /**
+   * The endpoints that the same policies select. Outside a namespace, they are their own tenant.
+   */
+  private record Demand(
+      List<FilterNetwork.Port> ports, List<FilterPolicy> policies, int size, String tenant) {}
 
   private SortedMap<String, String> overLimit = new TreeMap<>();
   private DesiredPolicy requested = DesiredPolicy.NONE;
@@ -114,13 +124,30 @@ final class RuleBudget {
           .ports()
           .add(port);
     }
-    return demands.values().stream().sorted(Comparator.comparingInt(Demand::size)).toList();
+    Map<String, Set<String>> groupsByTenant = new HashMap<>();
+    demands.forEach(
+        (groups, demand) ->
+            groupsByTenant.computeIfAbsent(demand.tenant(), _ -> new HashSet<>()).addAll(groups));
+    Map<String, Integer> totals = new HashMap<>();
+    groupsByTenant.forEach(
+        (tenant, groups) -> totals.put(tenant, demand(List.copyOf(groups), byGroup).size()));
+    return demands.values().stream()
+        .sorted(
+            Comparator.comparingInt((Demand d) -> totals.getOrDefault(d.tenant(), 0))
+                .thenComparingInt(Demand::size))
+        .toList();
   }
 
   private static Demand demand(List<String> groups, Map<String, List<FilterPolicy>> byGroup) {
     List<FilterPolicy> policies =
         groups.stream().flatMap(group -> byGroup.getOrDefault(group, List.of()).stream()).toList();
-    return new Demand(new ArrayList<>(), policies, size(policies));
+    String tenant =
+        policies.stream()
+            .flatMap(policy -> NAMESPACE.matcher(policy.name()).results())
+            .map(MatchResult::group)
+            .findFirst()
+            .orElseGet(groups::toString);
+    return new Demand(new ArrayList<>(), policies, size(policies), tenant);
   }
 
   private static String reason(Demand demand) {

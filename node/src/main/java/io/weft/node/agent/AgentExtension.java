@@ -15,13 +15,15 @@ public interface AgentExtension {
    * What an extension may use.
    *
    * @param restartAfter closes the agent, runs the repair and starts the agent again
-   * @param abandon exits as after {@code weft leave --purge}, without telling the cluster
+   * @param discardOnLeave has the agent set its files aside once it has left
+   * @param abandon exits as after {@code weft leave}, without telling the cluster
    */
   record Agent(
       CoreClient calls,
       HealthMonitor health,
       Consumer<PodHook> podHook,
       Consumer<OnlineRecovery.Repair> restartAfter,
+      Runnable discardOnLeave,
       Runnable abandon) {}
 
   /** Inputs that the core must have before its first plan. Called before {@link #start}. */

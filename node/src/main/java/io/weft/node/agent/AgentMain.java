@@ -7,6 +7,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.bootstrap.OnlineRecovery;
 import io.weft.node.config.LogLevels;
 import io.weft.node.config.Settings;
+import io.weft.node.datadir.DiscardedState;
 import io.weft.node.datadir.HostFiles;
 import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.config.EffectiveConfig;
@@ -89,6 +90,8 @@ public final class AgentMain implements AgentLauncher {
       case LEFT -> {
         if (process.purgeWanted()) {
           new HostFiles(settings.dataDir()).purge();
+        } else if (process.discardWanted()) {
+          DiscardedState.discard(new HostFiles(settings.dataDir()));
         }
         LoggerFactory.getLogger("weft").info("event=agent-left");
         yield 0;

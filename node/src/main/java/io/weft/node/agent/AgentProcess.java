@@ -113,6 +113,7 @@ final class AgentProcess implements AutoCloseable {
   private final Deque<AutoCloseable> open = new ArrayDeque<>();
   private final CountDownLatch ended = new CountDownLatch(1);
   private final AtomicBoolean purge = new AtomicBoolean();
+  private final AtomicBoolean discard = new AtomicBoolean();
   private final KnownHosts knownHosts = new KnownHosts();
   private final List<RuntimeAdapter> runtimes = RuntimeAdapter.load();
   private volatile End end = End.STOPPED;
@@ -357,7 +358,13 @@ final class AgentProcess implements AutoCloseable {
     for (AgentExtension extension : extensions) {
       opened(
           extension.start(
-              new AgentExtension.Agent(calls, health, podHook, this::restartAfter, this::abandon)));
+              new AgentExtension.Agent(
+                  calls,
+                  health,
+                  podHook,
+                  this::restartAfter,
+                  () -> discard.set(true),
+                  this::abandon)));
     }
     opened(ApiServer.start(settings.socket(), router));
     runtimes.forEach(RuntimeAdapter::serving);
@@ -444,7 +451,6 @@ final class AgentProcess implements AutoCloseable {
   }
 
   private void abandon() {
-    purge.set(true);
     finish(End.LEFT);
   }
 
@@ -465,6 +471,10 @@ final class AgentProcess implements AutoCloseable {
   /** Whether the data directory is to be removed once the agent has left. */
   boolean purgeWanted() {
     return purge.get();
+  }
+
+  boolean discardWanted() {
+    return discard.get();
   }
 
   @Override

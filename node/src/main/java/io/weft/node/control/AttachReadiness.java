@@ -27,6 +27,12 @@ public final class AttachReadiness {
 
   /** Why an attach would fail. For the control thread. */
   public static Optional<String> obstacle(HostCore core, Network network) {
+    return fault(core, network)
+        .or(() -> addressShortage(core, core.controller(LocalEndpoints.class), network));
+  }
+
+  /** Why an attach would fail even with a free address. */
+  public static Optional<String> fault(HostCore core, Network network) {
     if (network.kind() == NetworkKind.POOL || !core.registry().supports(Capability.GATEWAYS)) {
       return Optional.of("the plugin needs an overlay network and feature level 2");
     }
@@ -35,8 +41,7 @@ public final class AttachReadiness {
         .filter(problem -> BLOCKING.contains(problem.code()))
         .findFirst()
         .map(problem -> problem.message() + "; " + problem.remedy())
-        .or(() -> local.lifecycle().planFailure(network.vni()).map(PlanFailure::text))
-        .or(() -> addressShortage(core, local, network));
+        .or(() -> local.lifecycle().planFailure(network.vni()).map(PlanFailure::text));
   }
 
   private static Optional<String> addressShortage(

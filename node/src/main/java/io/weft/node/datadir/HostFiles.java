@@ -47,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  * raft/           the registry's log, vote and snapshot (docs/internals/registry.md); raft-N/ and raft.era
  *                 after a recovery; raft-clock, the log's time for the next process
  * backups/        automatic backups of the registry
+ * discarded/      the files of former hosts, see {@link DiscardedState}
  * audit.log       joins, refusals, changes, each line chained to the one before
  * </pre>
  */
@@ -73,7 +74,7 @@ public final class HostFiles {
   public static final Pattern AUTOMATIC_BACKUP =
       Pattern.compile("(\\d{6,18})-(\\d{4}-\\d\\d-\\d\\d)T\\d{6}Z\\.backup");
 
-  private static final List<String> OWN_NAMES =
+  static final List<String> OWN_NAMES =
       List.of(
           "identity",
           "gossip-keys",
@@ -237,6 +238,11 @@ public final class HostFiles {
 
   /** Removes Weft's files, and the directory if it is then empty. */
   public void purge() throws IOException {
+    deleteTree(directory.resolve(DiscardedState.DIRECTORY));
+    purgeCurrent();
+  }
+
+  void purgeCurrent() throws IOException {
     // First, so that an interrupted purge leaves no partial identity that counts as one.
     if (Files.isDirectory(identity(), LinkOption.NOFOLLOW_LINKS)) {
       Files.deleteIfExists(identity().resolve(NodeIdentity.CERTIFICATE_FILE));

@@ -157,6 +157,33 @@ class HostFilesTest {
   }
 
   @Test
+  void discardingKeepsTheLastThreeHostsUntilAPurge() throws IOException {
+    HostFiles files = initialised();
+    String backup = "000001-2026-01-01T000000Z.backup";
+    Files.writeString(Files.createDirectories(files.backups()).resolve(backup), "saved");
+    Files.createDirectories(data().resolve("raft-7"));
+    Files.delete(files.identity().resolve("cert.pem"));
+    Path root = data().resolve("discarded");
+
+    DiscardedState.discard(files);
+
+    assertThat(names(data())).containsExactly("discarded");
+    assertThat(List.of("identity/key.pem", "raft-7", "backups/" + backup))
+        .allMatch(name -> Files.exists(root.resolve("1/" + name)));
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(root)))
+        .isEqualTo("rwx------");
+    for (int i = 0; i < 3; i++) {
+      files.saveRegistry(3, new byte[] {1});
+      DiscardedState.discard(files);
+      DiscardedState.discard(files); // finds nothing to keep
+    }
+    assertThat(names(root)).containsExactlyInAnyOrder("2", "3", "4");
+    assertThat(root.resolve("4/registry")).exists();
+    files.purge();
+    assertThat(data()).doesNotExist();
+  }
+
+  @Test
   void purgeTakesWhatIsWeftsAndNothingElse() throws IOException {
     HostFiles files = initialised();
     files.saveLocal(LocalState.NONE.with(List.of(endpoint("ab", true))));

@@ -27,6 +27,7 @@ public enum Capability {
   WATCHED_POLICIES(3, "enforcing NetworkPolicy without the registry"),
   OWNER_CONFIRMATIONS(3, "confirming an address's owner"),
   BLOCK_HOLDS(3, "changing the hold on free blocks after a recovery"),
+  STOPPED_CONDITION(3, "marking the Node of a stopped agent"),
   CA_STANDBY(3, "a standby holder of the CA key");
 
   private final int level;

@@ -3,6 +3,7 @@ package io.weft.node.cli.policies;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.api.view.PoliciesView;
 import io.weft.node.api.view.PolicyView;
 import io.weft.node.resource.policies.PolicyBatchView;
 import io.weft.node.resource.policies.PolicyViews;
@@ -32,7 +33,9 @@ final class PolicyUpload {
     if (batches.size() > 1) {
       // Stopping halfway would leave the remaining endpoints open.
       List<Policy> existing =
-          client.policies().policies().stream().map(PolicyViews::policy).toList();
+          client.get("/v1/policies?registry=true", PoliciesView.class).policies().stream()
+              .map(PolicyViews::policy)
+              .toList();
       Optional<String> refusal = PolicyRules.refusal(existing, batches, level);
       if (refusal.isPresent()) {
         throw new ApiException(ErrorKind.REFUSED, "nothing was applied: " + refusal.get());

@@ -42,10 +42,19 @@ public final class PolicyResource {
       summary = "List network policies",
       description = "Ordered by name.")
   public PoliciesView listPolicies(
-      @Param(name = "local", description = Param.LOCAL) boolean local) {
+      @Param(name = "local", description = Param.LOCAL) boolean local,
+      @Param(
+              name = "registry",
+              description =
+                  "List the registry's policies, not those that a Kubernetes node enforces.")
+          boolean registry) {
     FreshnessView freshness = calls.freshness(local);
     return new PoliciesView(
-        calls.look(HostCore::policies).all().map(PolicyViews::view).toList(),
+        calls
+            .look(core -> registry ? core.registry().policyIndex() : core.policies())
+            .all()
+            .map(PolicyViews::view)
+            .toList(),
         freshness.stale(),
         freshness.ageSeconds(),
         getPolicyStatus().denied());
