@@ -12,10 +12,10 @@
 
   <artifactId>weft-raft-engine</artifactId>
   <name>Weft Raft engine</name>
-  <description>Atomix's Raft core, mended at build time.</description>
+  <description>Atomix's Raft core, patched at build time.</description>
 
   <dependencies>
-    <!-- The original, to be mended; its classes are repackaged, so nobody downstream sees it. -->
+    <!-- The original, to be patched; its classes are repackaged, so nobody downstream sees it. -->
     <dependency>
       <groupId>io.atomix</groupId>
       <artifactId>atomix-raft</artifactId>
@@ -29,7 +29,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The original, to be mended; its classes are repackaged, so nobody downstream sees it. -->
+    <!-- The original, to be patched; its classes are repackaged, so nobody downstream sees it. -->
     <dependency>
       <groupId>io.atomix</groupId>
       <artifactId>atomix-primitive</artifactId>
@@ -43,7 +43,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The original, to be mended; its classes are repackaged, so nobody downstream sees it. -->
+    <!-- The original, to be patched; its classes are repackaged, so nobody downstream sees it. -->
     <dependency>
       <groupId>io.atomix</groupId>
       <artifactId>atomix-storage</artifactId>
@@ -57,7 +57,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The original, to be mended; its classes are repackaged, so nobody downstream sees it. -->
+    <!-- The original, to be patched; its classes are repackaged, so nobody downstream sees it. -->
     <dependency>
       <groupId>io.atomix</groupId>
       <artifactId>atomix-cluster</artifactId>
@@ -71,7 +71,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The original, to be mended; its classes are repackaged, so nobody downstream sees it. -->
+    <!-- The original, to be patched; its classes are repackaged, so nobody downstream sees it. -->
     <dependency>
       <groupId>io.atomix</groupId>
       <artifactId>atomix-utils</artifactId>
@@ -117,7 +117,7 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
-            <id>mend-atomix</id>
+            <id>patch-atomix</id>
             <phase>process-classes</phase>
             <goals>
               <goal>java</goal>

@@ -7,7 +7,7 @@ import java.util.concurrent.ThreadFactory;
 
 /**
  * Maps Atomix's three threads onto the engine thread, so that Raft, the state machine and sessions
- * cannot race (see patch 8 in {@link io.weft.raft.mend.Mends}).
+ * cannot race (see patch 8 in {@link io.weft.raft.patch.Patches}).
  */
 public final class EngineContext implements ThreadContext {
   private final RaftRuntime runtime = RaftRuntime.current();

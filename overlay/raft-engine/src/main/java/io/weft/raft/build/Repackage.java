@@ -1,7 +1,7 @@
 package io.weft.raft.build;
 
-import io.weft.raft.mend.Mend;
-import io.weft.raft.mend.Mends;
+import io.weft.raft.patch.Patch;
+import io.weft.raft.patch.Patches;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;
@@ -83,15 +83,15 @@ public final class Repackage {
     for (String jar : List.of(args).subList(1, args.length)) {
       jars.add(Path.of(jar).toUri().toURL());
     }
-    List<Mend> mends = new ArrayList<>(Mends.REPAIRS);
-    mends.addAll(Mends.FITTINGS);
+    List<Patch> patches = new ArrayList<>(Patches.FIXES);
+    patches.addAll(Patches.ADAPTATIONS);
     try (URLClassLoader originals =
         new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
       Map<String, byte[]> needed = needed(originals);
       for (Map.Entry<String, byte[]> each : needed.entrySet()) {
         Path file = output.resolve(each.getKey() + ".class");
         Files.createDirectories(file.getParent());
-        byte[] patched = Mends.apply(each.getValue(), mends, originals);
+        byte[] patched = Patches.apply(each.getValue(), patches, originals);
         // A new timestamp would make Maven recompile every dependent module.
         if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), patched)) {
           Files.write(file, patched);

@@ -4,7 +4,7 @@ import io.atomix.cluster.MemberId;
 import io.atomix.protocols.raft.protocol.ConfigureRequest;
 import java.util.concurrent.Callable;
 
-/** Mend 1: a leader is told of the next term by that term's leader. */
+/** Patch 1: a leader is told of the next term by that term's leader. */
 public final class ConfigureOfALaterTerm implements Callable<String> {
   @Override
   public String call() throws Exception {

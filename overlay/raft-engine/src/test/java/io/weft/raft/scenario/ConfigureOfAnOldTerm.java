@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/** Mend 4: in term 5, a message of term 3's leader arrives late and takes b out. */
+/** Patch 4: in term 5, a message of term 3's leader arrives late and takes b out. */
 public final class ConfigureOfAnOldTerm implements Callable<String> {
   @Override
   public String call() throws Exception {

@@ -7,8 +7,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mend 12: of three members the leader takes itself out, and only one of the other two answers: one
- * of two is no majority.
+ * Patch 12: of three members the leader takes itself out, and only one of the other two answers:
+ * one of two is no majority.
  */
 public final class LeaderTakesItselfOut implements Callable<String> {
   @Override

@@ -3,7 +3,7 @@ package io.weft.raft.scenario;
 import io.atomix.protocols.raft.RaftServer;
 import java.util.concurrent.Callable;
 
-/** Mend 16: a, which has entries that it does not know to be committed, is no voter any more. */
+/** Patch 16: a, which has entries that it does not know to be committed, is no voter any more. */
 public final class LogOfOneThatIsOut implements Callable<String> {
   @Override
   public String call() throws Exception {

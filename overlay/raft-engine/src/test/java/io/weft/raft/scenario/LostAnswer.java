@@ -2,7 +2,7 @@ package io.weft.raft.scenario;
 
 import java.util.concurrent.Callable;
 
-/** Mend 11: the others have a new leader's first entry, but only answer its heartbeats. */
+/** Patch 11: the others have a new leader's first entry, but only answer its heartbeats. */
 public final class LostAnswer implements Callable<String> {
   @Override
   public String call() throws Exception {

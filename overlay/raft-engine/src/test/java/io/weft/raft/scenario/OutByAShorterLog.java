@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 /**
- * Mend 13: b, which leads, takes itself out and tells a so before a has the entry. Then a leads by
+ * Patch 13: b, which leads, takes itself out and tells a so before a has the entry. Then a leads by
  * its own shorter log, and takes c out.
  */
 public final class OutByAShorterLog implements Callable<String> {

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 /**
- * Mend 3: b committed a new value with c; a has it in its log, becomes leader, and is read at once.
+ * Patch 3: b committed a new value with c; a has it in its log, becomes leader, and is read at
+ * once.
  */
 public final class ReadByANewLeader implements Callable<String> {
   @Override

@@ -4,7 +4,7 @@ import io.atomix.protocols.raft.RaftServer;
 import io.weft.raft.store.Forgotten;
 import java.util.concurrent.Callable;
 
-/** Mend 18: a had a longer log than it has now, and all others would vote for it. */
+/** Patch 18: a had a longer log than it has now, and all others would vote for it. */
 public final class StandWithLess implements Callable<String> {
   @Override
   public String call() throws Exception {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
-/** Mend 17: two members ask the leader to be taken out, one right after the other. */
+/** Patch 17: two members ask the leader to be taken out, one right after the other. */
 public final class TwoLeaveAtOnce implements Callable<String> {
   @Override
   public String call() throws Exception {

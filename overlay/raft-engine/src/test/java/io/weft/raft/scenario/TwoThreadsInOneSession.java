@@ -5,7 +5,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.util.concurrent.Callable;
 
-/** Mend 8: while one thread is in the middle of a session's numbers, can another change them? */
+/** Patch 8: while one thread is in the middle of a session's numbers, can another change them? */
 public final class TwoThreadsInOneSession implements Callable<String> {
   @Override
   public String call() throws Exception {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 /**
- * Mend 2: a follower votes for b, follows it, hears it no more, and is asked by c, all in term 5.
+ * Patch 2: a follower votes for b, follows it, hears it no more, and is asked by c, all in term 5.
  */
 public final class VoteAfterSilence implements Callable<String> {
   @Override

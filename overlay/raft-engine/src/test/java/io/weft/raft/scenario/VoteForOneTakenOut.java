@@ -6,7 +6,7 @@ import io.atomix.protocols.raft.protocol.VoteResponse;
 import java.util.concurrent.Callable;
 
 /**
- * Mend 14: c, which is not in a's configuration, has the longer log and asks for a's vote; then b
+ * Patch 14: c, which is not in a's configuration, has the longer log and asks for a's vote; then b
  * asks in the same term.
  */
 public final class VoteForOneTakenOut implements Callable<String> {

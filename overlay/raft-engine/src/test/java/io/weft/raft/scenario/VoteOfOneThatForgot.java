@@ -6,7 +6,7 @@ import io.atomix.protocols.raft.protocol.VoteResponse;
 import io.weft.raft.store.Forgotten;
 import java.util.concurrent.Callable;
 
-/** Mend 15: a had a log, and begins anew. Some have less than it had, and ask for its vote. */
+/** Patch 15: a had a log, and begins anew. Some have less than it had, and ask for its vote. */
 public final class VoteOfOneThatForgot implements Callable<String> {
   @Override
   public String call() throws Exception {

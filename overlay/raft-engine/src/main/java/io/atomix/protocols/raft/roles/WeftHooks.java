@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The code called by the patches in {@code io.weft.raft.mend}. It is in this package to access the
+ * The code called by the patches in {@code io.weft.raft.patch}. It is in this package to access the
  * leader's appender.
  */
 public final class WeftHooks {

@@ -1,4 +1,4 @@
-package io.weft.raft.mend;
+package io.weft.raft.patch;
 
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
@@ -15,7 +15,7 @@ import java.lang.constant.MethodTypeDesc;
  * classes run on one thread in production and in virtual time in the simulator. Also gives sets of
  * members the same order in each JVM, by hashing classes by name.
  */
-public final class InjectRuntime implements Mend {
+public final class InjectRuntime implements Patch {
   private static final ClassDesc RUNTIME = ClassDesc.of("io.weft.raft.RaftRuntime");
   private static final ClassDesc SYSTEM = ClassDesc.of("java.lang.System");
   private static final ClassDesc INSTANT = ClassDesc.of("java.time.Instant");
@@ -28,7 +28,7 @@ public final class InjectRuntime implements Mend {
 
   @Override
   public byte[] apply(ClassFile classFile, ClassModel model, byte[] original) {
-    if (Mend.nameOf(model).startsWith("io.atomix.utils.concurrent.SingleThreadContext")) {
+    if (Patch.nameOf(model).startsWith("io.atomix.utils.concurrent.SingleThreadContext")) {
       return original;
     }
     return classFile.transformClass(

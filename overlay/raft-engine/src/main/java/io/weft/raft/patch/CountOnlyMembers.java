@@ -1,4 +1,4 @@
-package io.weft.raft.mend;
+package io.weft.raft.patch;
 
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeBuilder;
@@ -13,7 +13,7 @@ import java.lang.constant.MethodTypeDesc;
  * RaftClusterContext.getQuorum}. With three voters, it and one other can commit an entry that the
  * third never sees. It must replicate without counting itself (Raft paper, section 6).
  */
-public final class CountOnlyMembers extends ClassMend {
+public final class CountOnlyMembers extends ClassPatch {
   @Override
   boolean concerns(String className) {
     return className.equals(Atomix.CLUSTER);

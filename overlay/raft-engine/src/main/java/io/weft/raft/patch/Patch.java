@@ -1,10 +1,10 @@
-package io.weft.raft.mend;
+package io.weft.raft.patch;
 
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 
 /** A patch to Atomix's class files. */
-public interface Mend {
+public interface Patch {
   /** Identifies the patch in build errors and in tests that omit it. */
   default String name() {
     return getClass().getSimpleName();

@@ -1,4 +1,4 @@
-package io.weft.raft.mend;
+package io.weft.raft.patch;
 
 import java.lang.classfile.ClassBuilder;
 import java.lang.classfile.ClassFile;
@@ -12,26 +12,26 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** A patch of specific classes, which fails unless it changes the expected number of sites. */
-abstract class ClassMend implements Mend {
+abstract class ClassPatch implements Patch {
   @Override
   public final byte[] apply(ClassFile classFile, ClassModel model, byte[] original) {
-    if (!concerns(Mend.nameOf(model))) {
+    if (!concerns(Patch.nameOf(model))) {
       return original;
     }
     Hits hits = new Hits();
-    byte[] mended = classFile.transformClass(model, transform(Mend.nameOf(model), hits));
-    if (hits.count != expectedHits(Mend.nameOf(model))) {
+    byte[] patched = classFile.transformClass(model, transform(Patch.nameOf(model), hits));
+    if (hits.count != expectedHits(Patch.nameOf(model))) {
       throw new IllegalStateException(
           name()
               + " changed "
               + hits.count
               + " places of "
-              + Mend.nameOf(model)
+              + Patch.nameOf(model)
               + ", expected "
-              + expectedHits(Mend.nameOf(model))
+              + expectedHits(Patch.nameOf(model))
               + ": is this another version of Atomix?");
     }
-    return mended;
+    return patched;
   }
 
   /** Whether to patch this class. */

@@ -1,4 +1,4 @@
-package io.weft.raft.mend;
+package io.weft.raft.patch;
 
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.Opcode;
@@ -11,7 +11,7 @@ import java.lang.constant.MethodTypeDesc;
  * committed. This makes queries wait until its term's first entry is applied (Raft paper, section
  * 8).
  */
-public final class ReadAfterFirstEntry extends ClassMend {
+public final class ReadAfterFirstEntry extends ClassPatch {
   @Override
   boolean concerns(String className) {
     return className.equals(Atomix.LEADER_ROLE);

@@ -1,4 +1,4 @@
-package io.weft.raft.mend;
+package io.weft.raft.patch;
 
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassTransform;
@@ -11,7 +11,7 @@ import java.util.Set;
  * CandidateRole} adopt the higher term but keep their role, so two histories get committed. This
  * steps down first (Raft paper, section 5.1), and lets the follower handle the request.
  */
-public final class StepDownOnConfigure extends ClassMend {
+public final class StepDownOnConfigure extends ClassPatch {
   private static final Set<String> CLASSES =
       Set.of(Atomix.LEADER_ROLE, Atomix.ROLES + "CandidateRole");
 

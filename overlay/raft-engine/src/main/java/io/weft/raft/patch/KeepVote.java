@@ -1,4 +1,4 @@
-package io.weft.raft.mend;
+package io.weft.raft.patch;
 
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.Opcode;
@@ -10,7 +10,7 @@ import java.lang.classfile.instruction.InvokeInstruction;
  * memory and on disk, whenever a leader is found or lost, contrary to figure 2 of the Raft paper.
  * This drops both writes; {@code setTerm} still clears the vote.
  */
-public final class KeepVote extends ClassMend {
+public final class KeepVote extends ClassPatch {
   @Override
   boolean concerns(String className) {
     return className.equals("io.atomix.protocols.raft.impl.RaftContext");

@@ -1,8 +1,8 @@
 package io.weft.raft;
 
 import io.weft.raft.build.Repackage;
-import io.weft.raft.mend.Mend;
-import io.weft.raft.mend.Mends;
+import io.weft.raft.patch.Patch;
+import io.weft.raft.patch.Patches;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.MalformedURLException;
@@ -16,24 +16,24 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /**
- * Loads Atomix's original classes and applies all mends but some, so that a test sees what happens
- * without one. Our own classes that touch Atomix, and the scenario, are loaded by it too.
+ * Loads Atomix's original classes and applies all patches but some, so that a test sees what
+ * happens without one. Our own classes that touch Atomix, and the scenario, are loaded by it too.
  */
-final class MendingLoader extends URLClassLoader {
-  private final List<Mend> mends = new ArrayList<>();
+final class PatchingLoader extends URLClassLoader {
+  private final List<Patch> patches = new ArrayList<>();
 
-  /** Leaves out the mend of this class, or none. */
-  MendingLoader(Optional<Class<? extends Mend>> without) {
-    super(jarsAndOurs(), MendingLoader.class.getClassLoader());
-    Mends.REPAIRS.stream()
-        .filter(mend -> without.isEmpty() || !without.get().isInstance(mend))
-        .forEach(mends::add);
-    mends.addAll(Mends.FITTINGS);
+  /** Leaves out the patch of this class, or none. */
+  PatchingLoader(Optional<Class<? extends Patch>> without) {
+    super(jarsAndOurs(), PatchingLoader.class.getClassLoader());
+    Patches.FIXES.stream()
+        .filter(patch -> without.isEmpty() || !without.get().isInstance(patch))
+        .forEach(patches::add);
+    patches.addAll(Patches.ADAPTATIONS);
   }
 
   /** Runs the scenario in this loader's world. */
-  static String run(Class<?> scenario, Optional<Class<? extends Mend>> without) throws Exception {
-    try (MendingLoader loader = new MendingLoader(without)) {
+  static String run(Class<?> scenario, Optional<Class<? extends Patch>> without) throws Exception {
+    try (PatchingLoader loader = new PatchingLoader(without)) {
       Class<?> copy = loader.loadClass(scenario.getName());
       var constructor = copy.getDeclaredConstructor();
       constructor.setAccessible(true);
@@ -45,7 +45,7 @@ final class MendingLoader extends URLClassLoader {
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
     boolean ours =
         name.startsWith("io.atomix.")
-            || (name.startsWith("io.weft.raft.") && !name.startsWith("io.weft.raft.mend."));
+            || (name.startsWith("io.weft.raft.") && !name.startsWith("io.weft.raft.patch."));
     if (!ours) {
       return super.loadClass(name, resolve);
     }
@@ -69,7 +69,7 @@ final class MendingLoader extends URLClassLoader {
     try (InputStream in = resource.openStream()) {
       byte[] bytes = in.readAllBytes();
       if (resource.getProtocol().equals("jar")) {
-        bytes = Mends.apply(bytes, mends, this);
+        bytes = Patches.apply(bytes, patches, this);
       }
       return defineClass(name, bytes, 0, bytes.length);
     } catch (IOException e) {
@@ -77,7 +77,7 @@ final class MendingLoader extends URLClassLoader {
     }
   }
 
-  /** Atomix's own jars, which stand on the test's class path behind the mended classes. */
+  /** Atomix's own jars, which stand on the test's class path behind the patched classes. */
   private static URL[] jarsAndOurs() {
     List<URL> urls = new ArrayList<>();
     String path =

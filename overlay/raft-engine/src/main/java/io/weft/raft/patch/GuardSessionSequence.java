@@ -1,4 +1,4 @@
-package io.weft.raft.mend;
+package io.weft.raft.patch;
 
 import java.lang.classfile.AccessFlags;
 import java.lang.classfile.ClassFile;
@@ -13,7 +13,7 @@ import java.util.Set;
  * This synchronizes the methods; {@link io.weft.raft.EngineContext} also runs both on one thread,
  * so the lock is uncontended.
  */
-public final class GuardSessionSequence extends ClassMend {
+public final class GuardSessionSequence extends ClassPatch {
   private static final Set<String> METHODS =
       Set.of(
           "getRequestSequence",

@@ -1,4 +1,4 @@
-package io.weft.raft.mend;
+package io.weft.raft.patch;
 
 import java.lang.classfile.ClassTransform;
 import java.lang.constant.ClassDesc;
@@ -10,7 +10,7 @@ import java.lang.constant.MethodTypeDesc;
  * changes: it confirms a removal but keeps counting that voter, and may reload the stale
  * configuration on restart. A later term must override an earlier one (Raft paper, figure 7).
  */
-public final class FollowLaterLeader extends ClassMend {
+public final class FollowLaterLeader extends ClassPatch {
   private static final ClassDesc CONFIGURATION =
       ClassDesc.of("io.atomix.protocols.raft.storage.system.Configuration");
 

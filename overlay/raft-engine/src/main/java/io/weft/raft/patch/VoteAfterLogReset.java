@@ -1,4 +1,4 @@
-package io.weft.raft.mend;
+package io.weft.raft.patch;
 
 import java.lang.classfile.ClassTransform;
 import java.lang.constant.ClassDesc;
@@ -10,7 +10,7 @@ import java.lang.constant.MethodTypeDesc;
  * voter could win with that vote and overwrite committed entries. This also compares candidates
  * with the discarded log's end (Raft paper, section 5.4.1).
  */
-public final class VoteAfterForgetting extends ClassMend {
+public final class VoteAfterLogReset extends ClassPatch {
   @Override
   boolean concerns(String className) {
     return className.equals(Atomix.ROLES + "ActiveRole");

@@ -1,4 +1,4 @@
-package io.weft.raft.mend;
+package io.weft.raft.patch;
 
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeBuilder;
@@ -10,7 +10,7 @@ import java.lang.classfile.CodeTransform;
  * is 0 after a restart. It may have acknowledged those entries, and would then vote for any
  * candidate. This keeps them; the leader's appends truncate any conflicts.
  */
-public final class KeepWhatWasPromised extends ClassMend {
+public final class KeepAcknowledgedEntries extends ClassPatch {
   @Override
   boolean concerns(String className) {
     return className.equals(Atomix.ROLES + "PassiveRole");

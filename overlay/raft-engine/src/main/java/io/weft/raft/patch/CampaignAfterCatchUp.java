@@ -1,4 +1,4 @@
-package io.weft.raft.mend;
+package io.weft.raft.patch;
 
 import java.lang.classfile.ClassTransform;
 import java.lang.constant.ClassDesc;
@@ -8,9 +8,9 @@ import java.lang.constant.MethodTypeDesc;
 /**
  * Patch 18: a node that discarded its log can campaign before catching up, and win the votes of
  * equally stale nodes. This makes it wait until its log reaches the discarded one's end; see {@link
- * VoteAfterForgetting}.
+ * VoteAfterLogReset}.
  */
-public final class StandOnlyWithAll extends ClassMend {
+public final class CampaignAfterCatchUp extends ClassPatch {
   @Override
   boolean concerns(String className) {
     return className.equals(Atomix.ROLES + "FollowerRole");

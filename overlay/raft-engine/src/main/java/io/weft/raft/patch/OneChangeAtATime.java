@@ -1,4 +1,4 @@
-package io.weft.raft.mend;
+package io.weft.raft.patch;
 
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.instruction.InvokeInstruction;
@@ -11,7 +11,7 @@ import java.lang.constant.MethodTypeDesc;
  * leaves then both succeed, yet one member stays. Changes must be serial (Raft dissertation,
  * section 4.1).
  */
-public final class OneChangeAtATime extends ClassMend {
+public final class OneChangeAtATime extends ClassPatch {
   private static final ClassDesc FUNCTION = ClassDesc.of("java.util.function.Function");
 
   @Override

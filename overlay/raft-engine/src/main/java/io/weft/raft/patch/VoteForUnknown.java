@@ -1,4 +1,4 @@
-package io.weft.raft.mend;
+package io.weft.raft.patch;
 
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.instruction.InvokeInstruction;
@@ -13,7 +13,7 @@ import java.lang.constant.MethodTypeDesc;
  *
  * <p>Atomix also looks up its earlier vote for logging, and that candidate may be unknown too.
  */
-public final class VoteForUnknown extends ClassMend {
+public final class VoteForUnknown extends ClassPatch {
   private static final String ACTIVE_ROLE = Atomix.ROLES + "ActiveRole";
   private static final ClassDesc MEMBER =
       ClassDesc.of("io.atomix.protocols.raft.cluster.impl.DefaultRaftMember");

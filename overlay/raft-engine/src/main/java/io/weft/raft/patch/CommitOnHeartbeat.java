@@ -1,4 +1,4 @@
-package io.weft.raft.mend;
+package io.weft.raft.patch;
 
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.instruction.InvokeInstruction;
@@ -8,7 +8,7 @@ import java.lang.classfile.instruction.InvokeInstruction;
  * non-empty appends. If such a response is lost for the term's first entry, the cluster stalls
  * permanently. This recounts after every successful response, including heartbeats.
  */
-public final class CommitOnHeartbeat extends ClassMend {
+public final class CommitOnHeartbeat extends ClassPatch {
   @Override
   boolean concerns(String className) {
     return className.equals(Atomix.ROLES + "LeaderAppender");

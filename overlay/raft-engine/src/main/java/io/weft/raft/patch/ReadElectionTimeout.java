@@ -1,4 +1,4 @@
-package io.weft.raft.mend;
+package io.weft.raft.patch;
 
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.Opcode;
@@ -11,7 +11,7 @@ import java.lang.constant.MethodTypeDesc;
  * Makes a leader use the current election timeout, which adapts to latency, rather than the value
  * at its election (docs/internals/registry.md).
  */
-public final class ReadElectionTimeout extends ClassMend {
+public final class ReadElectionTimeout extends ClassPatch {
   private static final ClassDesc DURATION = ClassDesc.of("java.time.Duration");
 
   @Override

@@ -1,4 +1,4 @@
-package io.weft.raft.mend;
+package io.weft.raft.patch;
 
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;

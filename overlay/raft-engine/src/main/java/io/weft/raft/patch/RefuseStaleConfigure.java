@@ -1,4 +1,4 @@
-package io.weft.raft.mend;
+package io.weft.raft.patch;
 
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.Opcode;
@@ -10,7 +10,7 @@ import java.lang.constant.MethodTypeDesc;
  * Patch 4: {@code InactiveRole.onConfigure} never compares terms, so a deposed leader can change
  * its followers' configuration. This rejects lower terms (Raft paper, figure 2).
  */
-public final class RefuseStaleConfigure extends ClassMend {
+public final class RefuseStaleConfigure extends ClassPatch {
   @Override
   boolean concerns(String className) {
     return className.equals(Atomix.ROLES + "InactiveRole");

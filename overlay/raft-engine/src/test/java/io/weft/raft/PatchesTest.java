@@ -2,20 +2,20 @@ package io.weft.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.raft.mend.CommitOnHeartbeat;
-import io.weft.raft.mend.CountOnlyMembers;
-import io.weft.raft.mend.FollowLaterLeader;
-import io.weft.raft.mend.GuardSessionSequence;
-import io.weft.raft.mend.KeepVote;
-import io.weft.raft.mend.KeepWhatWasPromised;
-import io.weft.raft.mend.Mend;
-import io.weft.raft.mend.OneChangeAtATime;
-import io.weft.raft.mend.ReadAfterFirstEntry;
-import io.weft.raft.mend.RefuseStaleConfigure;
-import io.weft.raft.mend.StandOnlyWithAll;
-import io.weft.raft.mend.StepDownOnConfigure;
-import io.weft.raft.mend.VoteAfterForgetting;
-import io.weft.raft.mend.VoteForUnknown;
+import io.weft.raft.patch.CampaignAfterCatchUp;
+import io.weft.raft.patch.CommitOnHeartbeat;
+import io.weft.raft.patch.CountOnlyMembers;
+import io.weft.raft.patch.FollowLaterLeader;
+import io.weft.raft.patch.GuardSessionSequence;
+import io.weft.raft.patch.KeepAcknowledgedEntries;
+import io.weft.raft.patch.KeepVote;
+import io.weft.raft.patch.OneChangeAtATime;
+import io.weft.raft.patch.Patch;
+import io.weft.raft.patch.ReadAfterFirstEntry;
+import io.weft.raft.patch.RefuseStaleConfigure;
+import io.weft.raft.patch.StepDownOnConfigure;
+import io.weft.raft.patch.VoteAfterLogReset;
+import io.weft.raft.patch.VoteForUnknown;
 import io.weft.raft.scenario.ConfigureOfALaterTerm;
 import io.weft.raft.scenario.ConfigureOfAnOldTerm;
 import io.weft.raft.scenario.LeaderTakesItselfOut;
@@ -34,16 +34,19 @@ import io.weft.raft.scenario.VoteOfOneThatForgot;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Each mend against the original: the fault is there without it, and gone with it (INV-RAFT-1). */
-class MendsTest {
+/**
+ * Each patch against the original: the fault is there without it, and gone with it (INV-RAFT-1).
+ */
+class PatchesTest {
   private static void shows(
-      Class<?> scenario, Class<? extends Mend> mend, String without, String with) throws Exception {
-    assertThat(MendingLoader.run(scenario, Optional.of(mend))).as("without").isEqualTo(without);
-    assertThat(MendingLoader.run(scenario, Optional.empty())).as("with").isEqualTo(with);
+      Class<?> scenario, Class<? extends Patch> patch, String without, String with)
+      throws Exception {
+    assertThat(PatchingLoader.run(scenario, Optional.of(patch))).as("without").isEqualTo(without);
+    assertThat(PatchingLoader.run(scenario, Optional.empty())).as("with").isEqualTo(with);
   }
 
   @Test
-  void mend1AStaleLeaderStepsDownWhenItIsConfiguredByTheNextTerm() throws Exception {
+  void patch1AStaleLeaderStepsDownWhenItIsConfiguredByTheNextTerm() throws Exception {
     shows(
         ConfigureOfALaterTerm.class,
         StepDownOnConfigure.class,
@@ -52,7 +55,7 @@ class MendsTest {
   }
 
   @Test
-  void mend2AFollowerVotesOnceInATerm() throws Exception {
+  void patch2AFollowerVotesOnceInATerm() throws Exception {
     shows(
         VoteAfterSilence.class,
         KeepVote.class,
@@ -61,12 +64,12 @@ class MendsTest {
   }
 
   @Test
-  void mend3ANewLeaderIsReadOnlyAfterItsFirstEntryIsCommitted() throws Exception {
+  void patch3ANewLeaderIsReadOnlyAfterItsFirstEntryIsCommitted() throws Exception {
     shows(ReadByANewLeader.class, ReadAfterFirstEntry.class, "old", "new");
   }
 
   @Test
-  void mend4AConfigurationOfAnOldTermIsRefused() throws Exception {
+  void patch4AConfigurationOfAnOldTermIsRefused() throws Exception {
     shows(
         ConfigureOfAnOldTerm.class,
         RefuseStaleConfigure.class,
@@ -76,22 +79,22 @@ class MendsTest {
 
   @Test
   void commandsThatCameTogetherCostTheLeaderOneWriteToDisk() throws Exception {
-    assertThat(MendingLoader.run(ManyCommandsAtOnce.class, Optional.empty()))
+    assertThat(PatchingLoader.run(ManyCommandsAtOnce.class, Optional.empty()))
         .isEqualTo("alone: 1, with followers: 1");
   }
 
   @Test
-  void mend8ASessionsNumbersAreChangedByOneThreadAtATime() throws Exception {
+  void patch8ASessionsNumbersAreChangedByOneThreadAtATime() throws Exception {
     shows(TwoThreadsInOneSession.class, GuardSessionSequence.class, "it passes", "it waits");
   }
 
   @Test
-  void mend11AnEntryIsCommittedThoughTheAnswerThatSaidSoWasLost() throws Exception {
+  void patch11AnEntryIsCommittedThoughTheAnswerThatSaidSoWasLost() throws Exception {
     shows(LostAnswer.class, CommitOnHeartbeat.class, "committed: false", "committed: true");
   }
 
   @Test
-  void mend12ALeaderThatTakesItselfOutDoesNotCountItself() throws Exception {
+  void patch12ALeaderThatTakesItselfOutDoesNotCountItself() throws Exception {
     shows(
         LeaderTakesItselfOut.class,
         CountOnlyMembers.class,
@@ -100,7 +103,8 @@ class MendsTest {
   }
 
   @Test
-  void mend13ALeaderGoesByItsOwnChangesThoughItWasToldOfAConfigurationFurtherOn() throws Exception {
+  void patch13ALeaderGoesByItsOwnChangesThoughItWasToldOfAConfigurationFurtherOn()
+      throws Exception {
     shows(
         OutByAShorterLog.class,
         FollowLaterLeader.class,
@@ -111,12 +115,12 @@ class MendsTest {
   /** An answer of an earlier term is thrown away: seed 30001076. */
   @Test
   void whoIsAboutToVoteAnswersInTheTermOfWhoAsks() throws Exception {
-    assertThat(MendingLoader.run(PollOfAJoiner.class, Optional.empty()))
+    assertThat(PatchingLoader.run(PollOfAJoiner.class, Optional.empty()))
         .isEqualTo("would vote: true, in term 5");
   }
 
   @Test
-  void mend14AVoteGoesAlsoToWhoIsNotInOnesOwnConfiguration() throws Exception {
+  void patch14AVoteGoesAlsoToWhoIsNotInOnesOwnConfiguration() throws Exception {
     shows(
         VoteForOneTakenOut.class,
         VoteForUnknown.class,
@@ -125,25 +129,25 @@ class MendsTest {
   }
 
   @Test
-  void mend15WhoForgotItsLogVotesForNobodyWhoHasLess() throws Exception {
+  void patch15WhoForgotItsLogVotesForNobodyWhoHasLess() throws Exception {
     shows(
         VoteOfOneThatForgot.class,
-        VoteAfterForgetting.class,
+        VoteAfterLogReset.class,
         "older: true, shorter: true, the same: true, newer: true",
         "older: false, shorter: false, the same: true, newer: true");
   }
 
   @Test
-  void mend16WhoVotesNoMoreKeepsItsLog() throws Exception {
+  void patch16WhoVotesNoMoreKeepsItsLog() throws Exception {
     shows(
         LogOfOneThatIsOut.class,
-        KeepWhatWasPromised.class,
+        KeepAcknowledgedEntries.class,
         "entries are kept: false",
         "entries are kept: true");
   }
 
   @Test
-  void mend17OfTwoChangesTheSecondWaitsForTheFirst() throws Exception {
+  void patch17OfTwoChangesTheSecondWaitsForTheFirst() throws Exception {
     shows(
         TwoLeaveAtOnce.class,
         OneChangeAtATime.class,
@@ -152,7 +156,7 @@ class MendsTest {
   }
 
   @Test
-  void mend18WhoHasNotGotBackWhatItForgotDoesNotStand() throws Exception {
-    shows(StandWithLess.class, StandOnlyWithAll.class, "leads: true", "leads: false");
+  void patch18WhoHasNotGotBackWhatItForgotDoesNotStand() throws Exception {
+    shows(StandWithLess.class, CampaignAfterCatchUp.class, "leads: true", "leads: false");
   }
 }

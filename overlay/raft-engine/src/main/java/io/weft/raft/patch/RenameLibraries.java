@@ -1,4 +1,4 @@
-package io.weft.raft.mend;
+package io.weft.raft.patch;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -16,7 +16,7 @@ import java.util.Map;
  * entries. Kryo would deserialize untrusted bytes from peers and disks, and needs access to JDK
  * internals.
  */
-public final class RenameLibraries implements Mend {
+public final class RenameLibraries implements Patch {
   private static final Map<String, String> NAMES = new LinkedHashMap<>();
 
   static {

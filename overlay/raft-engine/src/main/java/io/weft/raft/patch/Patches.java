@@ -1,4 +1,4 @@
-package io.weft.raft.mend;
+package io.weft.raft.patch;
 
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassHierarchyResolver;
@@ -9,9 +9,9 @@ import java.util.List;
  * docs/internals/atomix-patches.md. Defects 5, 6, 7, 9 and 10 were in the storage layer, which
  * {@link io.weft.raft.store} replaces.
  */
-public final class Mends {
+public final class Patches {
   /** Bug fixes. */
-  public static final List<Mend> REPAIRS =
+  public static final List<Patch> FIXES =
       List.of(
           new StepDownOnConfigure(),
           new KeepVote(),
@@ -22,33 +22,33 @@ public final class Mends {
           new CountOnlyMembers(),
           new FollowLaterLeader(),
           new VoteForUnknown(),
-          new VoteAfterForgetting(),
-          new KeepWhatWasPromised(),
+          new VoteAfterLogReset(),
+          new KeepAcknowledgedEntries(),
           new OneChangeAtATime(),
-          new StandOnlyWithAll());
+          new CampaignAfterCatchUp());
 
   /** Adaptations: injected clock, timeouts and thread, and fewer dependencies. */
-  public static final List<Mend> FITTINGS =
+  public static final List<Patch> ADAPTATIONS =
       List.of(new ReadElectionTimeout(), new InjectRuntime(), new RenameLibraries());
 
-  private Mends() {}
+  private Patches() {}
 
   /**
    * Patches a class file.
    *
    * @param original the bytes as Atomix ships them
-   * @param mends the patches, in order
+   * @param patches the patches, in order
    * @param classes resolves the superclasses that stack maps need
    */
-  public static byte[] apply(byte[] original, List<Mend> mends, ClassLoader classes) {
+  public static byte[] apply(byte[] original, List<Patch> patches, ClassLoader classes) {
     ClassFile classFile =
         ClassFile.of(
             ClassFile.ClassHierarchyResolverOption.of(
                 ClassHierarchyResolver.ofResourceParsing(classes)
                     .orElse(ClassHierarchyResolver.defaultResolver())));
     byte[] bytes = original;
-    for (Mend mend : mends) {
-      bytes = mend.apply(classFile, classFile.parse(bytes), bytes);
+    for (Patch patch : patches) {
+      bytes = patch.apply(classFile, classFile.parse(bytes), bytes);
     }
     return bytes;
   }
