@@ -52,6 +52,10 @@ final class Elements {
     return SetElement.of("", Arrays.copyOf(key, length)).key();
   }
 
+  List<SetElement> inheritedFor(InetAddress ip) {
+    return inherited.getOrDefault(SetElement.of("", ip.getAddress()).key(), List.of());
+  }
+
   void dropInherited() {
     dropInherited(_ -> true);
   }
@@ -180,7 +184,7 @@ final class Elements {
     }
   }
 
-  private static void ofAddress(
+  static void ofAddress(
       int vni, InetAddress ip, FilterNetwork.Identity owner, Consumer<SetElement> out) {
     InetAddress linkLocal = owner.mac().linkLocal();
     out.accept(SetElement.of(SetNames.macs(vni), owner.mac().octets()));

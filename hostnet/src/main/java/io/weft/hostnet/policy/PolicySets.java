@@ -11,6 +11,7 @@ import java.util.List;
 final class PolicySets {
   final PreviousRun previous;
   final Elements elements = new Elements();
+  private final InheritedConfirmations confirmations = new InheritedConfirmations();
   private boolean started;
 
   /** Begins with the elements found in the kernel. */
@@ -26,11 +27,16 @@ final class PolicySets {
 
   /** {@code settled} says whether every host has reported its endpoints since the agent started. */
   SetContents update(DesiredPolicy desired, boolean settled) {
+    if (!started) {
+      confirmations.find(desired, previous, elements);
+    }
     started = true;
-    elements.update(desired.networks());
+    elements.update(confirmations.applyTo(desired));
     if (settled) {
       // A host that has not reported may still forward, and its policies still apply here.
-      boolean needed = desired.networks().stream().anyMatch(this::hasUnconfirmed);
+      boolean needed =
+          !desired.restored().isEmpty()
+              || desired.networks().stream().anyMatch(this::hasUnconfirmed);
       elements.dropInherited(set -> !needed || !SetNames.describesRemotes(set));
     }
     desired.networks().forEach(n -> elements.remotes(n.vni()).update(n.catalog()));

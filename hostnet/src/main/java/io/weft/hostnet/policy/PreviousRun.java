@@ -8,6 +8,8 @@ import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.math.BigInteger;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,6 +25,7 @@ final class PreviousRun {
 
   private final Set<SetElement> local = new HashSet<>();
   private final List<SetElement> peers = new ArrayList<>();
+  private final Set<String> setNames = new HashSet<>();
   private long revision = -1;
 
   /** The elements that matter, from the kernel. */
@@ -30,13 +33,14 @@ final class PreviousRun {
     Predicate<String> sets =
         set ->
             SetNames.isClusterWide(set)
-                || set.matches("revision|migrating|(ports|isolated|docker)-.*");
+                || set.matches("revision|migrating|own[.]v[46]|(ports|isolated|docker)-.*");
     Set<SetElement> owned = nftables.elements(Table.bridge(PolicyTables.OWNED), sets);
     return owned.isEmpty() ? nftables.elements(Table.bridge(PolicyTables.PLAIN), sets) : owned;
   }
 
   PreviousRun(Collection<SetElement> found) {
     for (SetElement element : found) {
+      setNames.add(element.set());
       if (element.set().equals(SetNames.REVISION)) {
         revision = new BigInteger(element.bytes()).longValue();
       } else {
@@ -72,6 +76,19 @@ final class PreviousRun {
                 network ->
                     network.ports().values().stream()
                         .anyMatch(port -> had(SetNames.ports(network.vni()), port)));
+  }
+
+  /** The set of unconfirmed addresses exists only together with that of the remote members. */
+  boolean recordedUnconfirmed(int vni) {
+    return setNames.contains(SetNames.members(vni));
+  }
+
+  boolean hadAddress(String endpointId, InetAddress ip) {
+    return local.contains(
+        SetElement.of(
+            SetNames.family(SetNames.OWN, ip instanceof Inet6Address),
+            SetElement.device(DeviceNames.port(endpointId)),
+            ip.getAddress()));
   }
 
   boolean had(String set, FilterNetwork.Port port) {

@@ -53,7 +53,8 @@ final class RuleBudget {
               desired.revision(),
               desired.networks().stream().map(this::fit).toList(),
               desired.rollbackPossible(),
-              desired.anyEgress());
+              desired.anyEgress(),
+              desired.restored());
     }
     requested = desired;
     return fitted;

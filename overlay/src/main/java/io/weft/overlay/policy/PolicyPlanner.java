@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
@@ -26,10 +27,16 @@ import java.util.function.UnaryOperator;
 public final class PolicyPlanner {
   private Map<String, NetworkGroups> networks = Map.of();
   private PersistentMap<String, EndpointRecord> unconfirmed = PersistentMap.empty();
+  private Set<String> restored = Set.of();
 
   /** Sets the members of {@link FilterNetwork#UNCONFIRMED} for later plans, by ID. */
   public void unconfirmed(PersistentMap<String, EndpointRecord> endpoints) {
     unconfirmed = endpoints;
+  }
+
+  /** Sets {@link DesiredPolicy#restored} for later plans. */
+  public void restored(Set<String> ids) {
+    restored = ids;
   }
 
   /**
@@ -67,6 +74,7 @@ public final class PolicyPlanner {
                 planned.isEmpty() ? 0 : registry.policyRevision(),
                 planned,
                 !registry.supports(Capability.HOST_POLICY),
-                policies.hasEgress()));
+                policies.hasEgress(),
+                restored));
   }
 }

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -135,6 +136,35 @@ class StalePeerTest {
     ClusterEndpoints names = observer.core().controller(NameController.class).resolvable();
     assertThat(names.of(world.get(3).id).keySet()).hasSize(2);
     assertThat(names.of(silent.id).keySet()).doesNotContain(former).hasSize(1);
+  }
+
+  @Test
+  void onlyEndpointsFromBeforeARestartAreRestoredAndOnlyForAMinute() { // INV-POL-2
+    world.get(3).crash();
+    world.get(1).restart();
+    world.run(20_000);
+    String added = world.attached(1, "blue").record().id();
+    world.run(30_000);
+    assertThat(restored()).hasSize(1).doesNotContain(added);
+
+    world.run(15_000);
+    assertThat(restored()).isEmpty();
+  }
+
+  @Test
+  void aPeersRestartVoidsThePreviousAgentsConfirmations() { // INV-POL-1
+    world.get(3).crash();
+    world.get(1).restart();
+    world.run(10_000);
+    assertThat(restored()).hasSize(1);
+
+    world.get(2).restart();
+    world.run(10_000);
+    assertThat(restored()).isEmpty();
+  }
+
+  private Set<String> restored() {
+    return world.get(1).core().controller(PlanController.class).inForce().policy().restored();
   }
 
   private List<InetAddress> unconfirmed() {

@@ -1,6 +1,7 @@
 package io.weft.vxlan.desired;
 
 import java.util.List;
+import java.util.Set;
 
 /**
  * The policies and source checks that a host enforces.
@@ -10,14 +11,26 @@ import java.util.List;
  *     on the host in force
  * @param anyEgress whether any network has an egress policy; a gateway device can come up before
  *     its network is planned here
+ * @param restored the IDs of the endpoints that are {@link FilterNetwork#UNCONFIRMED} only because
+ *     this agent has just started
  */
 public record DesiredPolicy(
-    long revision, List<FilterNetwork> networks, boolean rollbackPossible, boolean anyEgress) {
+    long revision,
+    List<FilterNetwork> networks,
+    boolean rollbackPossible,
+    boolean anyEgress,
+    Set<String> restored) {
   /** Of a host without endpoints. */
   public static final DesiredPolicy NONE = new DesiredPolicy(0, List.of(), true, false);
 
   /** Copies the list. */
   public DesiredPolicy {
     networks = List.copyOf(networks);
+  }
+
+  /** Without restored endpoints. */
+  public DesiredPolicy(
+      long revision, List<FilterNetwork> networks, boolean rollbackPossible, boolean anyEgress) {
+    this(revision, networks, rollbackPossible, anyEgress, Set.of());
   }
 }

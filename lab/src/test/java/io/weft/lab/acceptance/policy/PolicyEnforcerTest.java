@@ -30,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -116,6 +117,7 @@ class PolicyEnforcerTest {
                 r.mac(),
                 new TreeMap<>(),
                 r.fence()));
+    rig.two.planner.restored(Set.of(r.id()));
     // The second plan is that of a restarted agent, to which the other host never reports.
     for (List<Pod> known : List.of(List.of(db, heir, other), List.of(heir))) {
       rig.two.restart();
@@ -124,6 +126,54 @@ class PolicyEnforcerTest {
       assertDelivery(db, heir, ++nextPort, false);
       assertDelivery(heir, other, ++nextPort, true);
     }
+  }
+
+  @Test
+  void aRestartKeepsAFlowThatWasAllowedWhileTheAgentWasDown() throws IOException { // INV-POL-2
+    rig.enforce(DB.replace("web", "admin"));
+    DesiredPolicy saved = restoredPlan(rig.pods);
+    rig.two.down = true;
+    rig.enforce(DB);
+    assertDelivery(web, db, ++nextPort, true);
+
+    rig.two.restart();
+    rig.two.apply(saved, true);
+    assertDelivery(web, db, ++nextPort, true);
+
+    // Once the confirmation has expired, no restart brings it back.
+    rig.two.apply(new DesiredPolicy(saved.revision(), saved.networks(), false, false), true);
+    assertDelivery(web, db, ++nextPort, false);
+    rig.two.restart();
+    rig.two.apply(saved, true);
+    assertDelivery(web, db, ++nextPort, false);
+  }
+
+  @Test
+  void aRestartChecksAnEndpointThatLostALabelJustBefore() throws IOException { // INV-POL-1
+    rig.enforce(DB);
+    EndpointRecord r = web.record();
+    Pod relabelled =
+        new Pod(
+            rig.two,
+            web.namespace(),
+            new EndpointRecord(
+                r.id(),
+                r.name(),
+                r.networkId(),
+                r.vni(),
+                r.ips(),
+                r.mac(),
+                new TreeMap<>(),
+                r.fence()));
+    rig.two.restart();
+    rig.two.apply(restoredPlan(List.of(db, relabelled)), true);
+    assertDelivery(relabelled, db, ++nextPort, false);
+  }
+
+  private DesiredPolicy restoredPlan(List<Pod> known) {
+    rig.two.unconfirmed = true;
+    rig.two.planner.restored(Set.of(web.record().id()));
+    return rig.two.plan(known);
   }
 
   @Test

@@ -86,7 +86,7 @@ final class PolicyRig implements AutoCloseable {
   final class Node {
     final NetworkNamespace namespace = newNamespace();
     Kernel kernel = namespace.call(CachedKernel::openForLinks);
-    private final PolicyPlanner planner = new PolicyPlanner();
+    final PolicyPlanner planner = new PolicyPlanner();
     Scope scope = Scope.DRIFT;
     @Nullable List<ServiceNetwork> services;
     private ServiceManager balancer;

@@ -176,6 +176,7 @@ public final class PlanController implements Controller {
     log.endpoints(endpoints);
     networks = plan.networks();
     policies.unconfirmed(confirmations.plan(networks, hostsChanged));
+    policies.restored(confirmations.restored());
     report(plan.findings());
     forgetKeysOfLosers(plan.findings());
     DesiredState desired =

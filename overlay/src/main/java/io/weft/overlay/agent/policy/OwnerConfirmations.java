@@ -43,6 +43,10 @@ public final class OwnerConfirmations implements Controller {
   private static final int MAX_IN_FLIGHT = 32;
   private static final long MIN_RETRY_MILLIS = 50;
   private static final long MAX_RETRY_MILLIS = 10_000;
+
+  /** Bounded, because a peer may have restarted unnoticed while this agent was down. */
+  private static final long RESTORED_MILLIS = 60_000;
+
   private static final byte[] CONFIRMED = {1};
 
   private static final class Peer {
@@ -72,6 +76,9 @@ public final class OwnerConfirmations implements Controller {
   private List<NetworkEndpoints> networks = List.of();
   private Set<String> withPolicies = Set.of();
   private PolicyIndex plannedPolicies = PolicyIndex.EMPTY;
+  private final Set<String> restored = new TreeSet<>();
+  private long restoredUntilNanos;
+  private boolean planned;
   private long sequence;
   private long confirmedByAll;
   private long appliedVersion;
@@ -131,7 +138,18 @@ public final class OwnerConfirmations implements Controller {
         dueNanos = Math.min(dueNanos, context.inMillis(1));
       }
     }
+    if (!planned) {
+      planned = true;
+      restored.addAll(unconfirmed.keySet());
+      restoredUntilNanos = context.inMillis(RESTORED_MILLIS);
+    }
+    restored.removeIf(id -> !unconfirmed.containsKey(id));
     return unconfirmed;
+  }
+
+  /** The endpoints of the last plan for which the previous agent's confirmations still count. */
+  public Set<String> restored() {
+    return new TreeSet<>(restored);
   }
 
   /** The hosts that may exchange frames with this one. A restarted agent must confirm again. */
@@ -148,6 +166,9 @@ public final class OwnerConfirmations implements Controller {
     for (NodeId id : ids) {
       long generation = cluster.directory().member(id).map(Member::generation).orElse(-1L);
       Peer known = peers.get(id);
+      if (known == null || (known.generation >= 0 && known.generation != generation)) {
+        restored.clear();
+      }
       current.put(
           id, known != null && known.generation == generation ? known : new Peer(id, generation));
     }
@@ -175,6 +196,7 @@ public final class OwnerConfirmations implements Controller {
   }
 
   private void changed(String id, @Nullable EndpointRecord endpoint) {
+    restored.remove(id);
     Long old = sequences.remove(id);
     if (old != null) {
       bySequence.remove(old);
@@ -201,6 +223,10 @@ public final class OwnerConfirmations implements Controller {
 
   @Override
   public void runDue() {
+    if (!restored.isEmpty() && restoredUntilNanos <= context.now()) {
+      restored.clear();
+      context.endpointsChanged();
+    }
     if (dueNanos > context.now()) {
       return;
     }
@@ -288,6 +314,6 @@ public final class OwnerConfirmations implements Controller {
 
   @Override
   public long nextDeadlineNanos() {
-    return dueNanos;
+    return restored.isEmpty() ? dueNanos : Math.min(dueNanos, restoredUntilNanos);
   }
 }
