@@ -30,6 +30,7 @@ class ChartTest {
         """
         nodeCondition: null
         podMonitor: null
+        policy: null
         test: null
         image: {tag: 7}
         imagePullSecrets: [{name: registry}]
