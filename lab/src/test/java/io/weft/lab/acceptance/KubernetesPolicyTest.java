@@ -64,6 +64,7 @@ class KubernetesPolicyTest {
   /** Outside a pod, which saves building the release's image. */
   private void startReleased(int number) {
     Host host = cluster.host(number);
+    host.sh("cp /usr/lib/cni/{loopback,portmap} /opt/cni/bin"); // 0.2.0 supplies neither
     host.sh(
         "mkdir -p /run/old/{bin,lib} /etc/cni/net.d; cp -r %s/node/src/main/packaging/lib/cni /run/old/lib; kubectl config view --raw >/run/old/config"
             .formatted(Path.of(RELEASED).getParent()));
