@@ -225,8 +225,7 @@ class KubernetesTest {
 
   @Test
   void thePodCidrsAreKubeadms() {
-    assertThat(cluster.host(1).sh(API + "networks/kubernetes"))
-        .contains("10.244.0.0/17", "fd00:244::/64");
+    assertThat(cluster.host(1).sh(API + "networks")).contains("10.244.0.0/17", "fd00:244::/64");
   }
 
   @Test
