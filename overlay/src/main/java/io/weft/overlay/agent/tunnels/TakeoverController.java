@@ -56,6 +56,7 @@ public final class TakeoverController implements Controller {
   private long giveUpNanos = Long.MAX_VALUE;
   private long lookNanos = Long.MAX_VALUE;
   private long keysEndNanos = Long.MAX_VALUE;
+  private long retainUntilNanos = Long.MAX_VALUE;
   private boolean formerKeys = true;
 
   public TakeoverController(Cluster cluster, TunnelController tunnels) {
@@ -77,6 +78,7 @@ public final class TakeoverController implements Controller {
         .filter(host -> host.state() == HostState.FENCED)
         .forEach(host -> removedBefore.add(host.id()));
     giveUpNanos = context.inMillis(PATIENCE_MILLIS);
+    retainUntilNanos = context.options.ranBefore() ? giveUpNanos : Long.MAX_VALUE;
     lookNanos = context.inMillis(LOOK_MILLIS);
     keysEndNanos = context.inMillis(FORMER_KEYS_MILLIS);
   }
@@ -87,13 +89,18 @@ public final class TakeoverController implements Controller {
     return formerKeys ? desired : desired.withoutFormerKeys();
   }
 
-  /** Whether the previous agent's tunnel to a peer, if it had one, is still left in place. */
+  /**
+   * Whether the previous agent's tunnel to a peer, if it had one, is still left in place. A sparse
+   * mesh settles peers without new keys, so there all count for {@link #PATIENCE_MILLIS}
+   * (INV-POL-2).
+   */
   public boolean awaits(NodeId id) {
-    if (!context.options.ranBefore() || settled.equals(Settled.ALL) || isGone(id)) {
+    if (!context.options.ranBefore() || isGone(id)) {
       return false;
     }
     InetAddress handle = directory.tunnelHandle(id);
-    return handle != null && !settled.contains(handle);
+    boolean retained = topology.isSparse() && retainUntilNanos != Long.MAX_VALUE;
+    return handle != null && (retained || !settled.contains(handle));
   }
 
   /** Somebody may have been shut out, and is to get nothing more. */
@@ -105,6 +112,12 @@ public final class TakeoverController implements Controller {
 
   @Override
   public void runDue() {
+    if (retainUntilNanos <= context.now()) {
+      retainUntilNanos = Long.MAX_VALUE;
+      if (topology.isSparse()) {
+        context.planIsStale();
+      }
+    }
     if (keysEndNanos <= context.now()) {
       keysEndNanos = Long.MAX_VALUE;
       formerKeys = false;
@@ -221,6 +234,7 @@ public final class TakeoverController implements Controller {
 
   @Override
   public long nextDeadlineNanos() {
-    return Math.min(lookNanos, keysEndNanos);
+    long next = Math.min(lookNanos, keysEndNanos);
+    return topology.isSparse() ? Math.min(next, retainUntilNanos) : next;
   }
 }
