@@ -35,7 +35,11 @@ class KubernetesCniTest {
   @AfterAll
   void removeCluster() {
     if (cluster != null) {
-      cluster.close();
+      try {
+        cluster.host(2).sh("umount $(realpath /bin/sh)"); // collecting the logs needs it
+      } finally {
+        cluster.close();
+      }
     }
   }
 
