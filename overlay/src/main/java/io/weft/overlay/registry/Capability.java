@@ -28,6 +28,7 @@ public enum Capability {
   OWNER_CONFIRMATIONS(3, "confirming an address's owner"),
   BLOCK_HOLDS(3, "changing the hold on free blocks after a recovery"),
   STOPPED_CONDITION(3, "marking the Node of a stopped agent"),
+  ROLES(3, "a role, scope or ephemeral host"),
   CA_STANDBY(3, "a standby holder of the CA key");
 
   private final int level;

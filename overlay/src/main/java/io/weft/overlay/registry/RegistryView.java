@@ -123,6 +123,21 @@ public interface RegistryView {
     return host(id).filter(host -> host.state() == HostState.ACTIVE).isPresent();
   }
 
+  /** Whether the host is an active admin. An unknown host is neither an admin nor a worker. */
+  default boolean isAdmin(NodeId id) {
+    return active(id) && !isWorker(id);
+  }
+
+  /** Whether the host is registered as a worker, in any state. */
+  default boolean isWorker(NodeId id) {
+    return grant(id).filter(Grant::isWorker).isPresent();
+  }
+
+  /** The host's role and limits; empty for an unknown host. */
+  default Optional<Grant> grant(NodeId id) {
+    return host(id).map(Host::grant);
+  }
+
   /** The rotations that revocations call for; none at feature level 1. */
   RequiredKeys requiredKeys();
 

@@ -18,9 +18,14 @@ public record Token(
     long expiresAtMillis,
     int usesAllowed,
     SortedSet<NodeId> usedBy,
-    boolean revoked) {
+    boolean revoked,
+    Grant grant) {
   public Token {
     usedBy = Collections.unmodifiableSortedSet(new TreeSet<>(usedBy));
+  }
+
+  public Token asRevoked() {
+    return new Token(id, secretHash, expiresAtMillis, usesAllowed, usedBy, true, grant);
   }
 
   public int usesLeft() {

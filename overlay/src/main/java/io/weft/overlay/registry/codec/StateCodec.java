@@ -118,7 +118,9 @@ public final class StateCodec {
   }
 
   public static io.weft.overlay.registry.proto.Host host(Host h) {
-    return io.weft.overlay.registry.proto.Host.newBuilder()
+    var proto = io.weft.overlay.registry.proto.Host.newBuilder();
+    GrantCodec.write(h.grant(), proto::setGrant);
+    return proto
         .setId(ProtoValues.node(h.id()))
         .setName(h.name())
         .setState(
@@ -143,11 +145,18 @@ public final class StateCodec {
               throw new MalformedRegistryException("a host has no state");
           case UNRECOGNIZED -> throw MalformedRegistryException.unsupported("unknown host state");
         };
-    return new Host(ProtoValues.node(h.getId()), h.getName(), state, h.getSinceMillis());
+    return new Host(
+        ProtoValues.node(h.getId()),
+        h.getName(),
+        state,
+        h.getSinceMillis(),
+        GrantCodec.decode(h.getGrant()));
   }
 
   public static io.weft.overlay.registry.proto.Token token(Token t) {
-    return io.weft.overlay.registry.proto.Token.newBuilder()
+    var proto = io.weft.overlay.registry.proto.Token.newBuilder();
+    GrantCodec.write(t.grant(), proto::setGrant);
+    return proto
         .setId(t.id())
         .setSecretHash(ProtoValues.bytes(t.secretHash()))
         .setExpiresAtMillis(t.expiresAtMillis())
@@ -165,7 +174,8 @@ public final class StateCodec {
         t.getExpiresAtMillis(),
         t.getUsesAllowed(),
         new TreeSet<>(ProtoValues.nodes(t.getUsedByList())),
-        t.getRevoked());
+        t.getRevoked(),
+        GrantCodec.decode(t.getGrant()));
   }
 
   public static io.weft.overlay.registry.proto.VoterPolicy voterPolicy(VoterPolicy p) {

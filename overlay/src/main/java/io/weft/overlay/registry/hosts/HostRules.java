@@ -5,6 +5,7 @@ import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.HostAnswer;
 import io.weft.overlay.registry.CommandResult.LeaseAnswer;
 import io.weft.overlay.registry.CommandResult.Refused;
+import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.Lease;
@@ -70,7 +71,7 @@ public final class HostRules {
   public static Host put(RegistryData data, NodeId id, String name, HostState state) {
     Host known = data.hosts.get(id);
     long since = known != null && known.state() == state ? known.sinceMillis() : data.timeMillis;
-    Host host = new Host(id, name, state, since);
+    Host host = new Host(id, name, state, since, known == null ? Grant.ADMIN : known.grant());
     data.put(host);
     return host;
   }

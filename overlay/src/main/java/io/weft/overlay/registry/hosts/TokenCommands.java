@@ -1,8 +1,11 @@
 package io.weft.overlay.registry.hosts;
 
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.codec.GrantCodec;
 import io.weft.overlay.registry.codec.ProtoValues;
 import io.weft.overlay.registry.proto.Command;
 import io.weft.overlay.registry.state.CommandOutcome;
@@ -17,8 +20,17 @@ public final class TokenCommands {
   private TokenCommands() {}
 
   /** Registers a join token; its secret never enters the log. */
-  public record CreateToken(String id, Blob secretHash, long expiresAtMillis, int uses)
+  public record CreateToken(String id, Blob secretHash, long expiresAtMillis, int uses, Grant grant)
       implements RegistryCommand {
+    /** A plain token, which admits admins. */
+    public CreateToken(String id, Blob secretHash, long expiresAtMillis, int uses) {
+      this(id, secretHash, expiresAtMillis, uses, Grant.ADMIN);
+    }
+
+    @Override
+    public Capability requirement() {
+      return grant.equals(Grant.ADMIN) ? Capability.BASIC : Capability.ROLES;
+    }
 
     @Override
     public boolean permits(Requester from) {
@@ -38,6 +50,7 @@ public final class TokenCommands {
           .setSecretHash(ProtoValues.bytes(secretHash))
           .setExpiresAtMillis(expiresAtMillis)
           .setUses(uses);
+      GrantCodec.write(grant, envelope.getCreateTokenBuilder()::setGrant);
     }
 
     @Override
@@ -116,7 +129,11 @@ public final class TokenCommands {
       case CREATE_TOKEN -> {
         var c = envelope.getCreateToken();
         yield new CreateToken(
-            c.getId(), ProtoValues.blob(c.getSecretHash()), c.getExpiresAtMillis(), c.getUses());
+            c.getId(),
+            ProtoValues.blob(c.getSecretHash()),
+            c.getExpiresAtMillis(),
+            c.getUses(),
+            GrantCodec.decode(c.getGrant()));
       }
       case USE_TOKEN -> {
         var c = envelope.getUseToken();

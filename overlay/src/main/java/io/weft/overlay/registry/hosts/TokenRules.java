@@ -5,6 +5,7 @@ import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.HostAnswer;
 import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.CommandResult.TokenAnswer;
+import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.RefusalCode;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.Token;
@@ -51,7 +52,14 @@ final class TokenRules {
           "%d tokens are valid already; wait until some expire".formatted(data.tokens.size()));
     }
     Token token =
-        new Token(c.id(), c.secretHash(), c.expiresAtMillis(), c.uses(), new TreeSet<>(), false);
+        new Token(
+            c.id(),
+            c.secretHash(),
+            c.expiresAtMillis(),
+            c.uses(),
+            new TreeSet<>(),
+            false,
+            c.grant());
     data.tokens.put(token.id(), token);
     return new Done(new TokenAnswer(token));
   }
@@ -96,9 +104,16 @@ final class TokenRules {
               token.expiresAtMillis(),
               token.usesAllowed(),
               usedBy,
-              false));
+              false,
+              token.grant()));
     }
-    return new Done(new HostAnswer(HostRules.activate(data, c.host(), c.hostName())));
+    boolean known = data.hosts.containsKey(c.host());
+    Host host = HostRules.activate(data, c.host(), c.hostName());
+    if (!known) {
+      host = host.withGrant(token.grant());
+      data.put(host);
+    }
+    return new Done(new HostAnswer(host));
   }
 
   static CommandResult revoke(RegistryData data, RevokeToken c) {
@@ -106,14 +121,7 @@ final class TokenRules {
     if (token == null) {
       return new Refused(RefusalCode.UNKNOWN, "there is no token %s".formatted(c.id()));
     }
-    Token revoked =
-        new Token(
-            token.id(),
-            token.secretHash(),
-            token.expiresAtMillis(),
-            token.usesAllowed(),
-            token.usedBy(),
-            true);
+    Token revoked = token.asRevoked();
     data.tokens.put(token.id(), revoked);
     return new Done(new TokenAnswer(revoked));
   }

@@ -13,6 +13,10 @@ public record Requester(RegistryView registry, NodeId id) {
     return registry.active(id);
   }
 
+  public boolean isAdmin() {
+    return registry.isAdmin(id);
+  }
+
   public boolean isVoter() {
     return isActive() && registry.wantedVoters().contains(id);
   }
