@@ -32,7 +32,7 @@ final class PolicyPanel {
             .map(
                 p ->
                     new PolicyRow(
-                        p.name(),
+                        p.name() + (p.audit() ? " (audit)" : ""),
                         p.network(),
                         p.select().toString(),
                         rules(p),

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads {@code networking.k8s.io/v1} NetworkPolicy manifests, with the API server's defaults. */
 public final class NetworkPolicyReader {
+  /** The annotation that selects audit mode. */
+  static final String AUDIT = "weft/audit";
+
   private static final String KIND = "NetworkPolicy";
   private static final List<String> VERSIONS =
       List.of("networking.k8s.io/v1", "extensions/v1beta1");
@@ -103,7 +106,22 @@ public final class NetworkPolicyReader {
             : metadata.text("namespace").filter(name -> !name.isEmpty()).orElse("default"),
         spec.get("podSelector").map(NetworkPolicyReader::selector).orElse(LabelSelector.ALL),
         directions,
-        true);
+        true,
+        metadata
+            .get("annotations")
+            .filter(YamlNode.Mapping.class::isInstance)
+            .flatMap(all -> new Fields(all, "annotations").get(AUDIT))
+            .map(NetworkPolicyReader::audit)
+            .orElse(false));
+  }
+
+  /** Reads the value that turns audit mode on or off. */
+  public static boolean audit(YamlNode node) {
+    return switch (Fields.text(node)) {
+      case "true" -> true;
+      case "false" -> false;
+      default -> throw new InputException(node.line(), "audit must be true or false");
+    };
   }
 
   private static PolicyDirection type(YamlNode node) {

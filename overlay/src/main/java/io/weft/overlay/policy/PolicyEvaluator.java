@@ -24,6 +24,17 @@ public final class PolicyEvaluator {
    */
   public static Verdict evaluate(
       NetworkPolicies policies, Party from, Party to, @Nullable PortRange port) {
+    return evaluateAll(List.of(policies), from, to, port);
+  }
+
+  /** The verdict if the policies in audit mode were enforced too. */
+  public static Verdict audit(
+      NetworkPolicies policies, Party from, Party to, @Nullable PortRange port) {
+    return evaluateAll(List.of(policies, policies.audited()), from, to, port);
+  }
+
+  private static Verdict evaluateAll(
+      List<NetworkPolicies> policies, Party from, Party to, @Nullable PortRange port) {
     if (from.equals(to)) {
       Verdict.Decision own = open("an endpoint can always reach itself");
       return new Verdict(own, own);
@@ -45,7 +56,7 @@ public final class PolicyEvaluator {
   }
 
   private static Verdict.Decision decide(
-      NetworkPolicies policies,
+      List<NetworkPolicies> policies,
       PolicyDirection direction,
       Party subject,
       Party peer,
@@ -53,7 +64,11 @@ public final class PolicyEvaluator {
     EndpointRecord endpoint = subject.endpoint();
     List<String> isolating = new ArrayList<>();
     for (Policy policy :
-        endpoint == null ? List.<Policy>of() : policies.selecting(endpoint.labels())) {
+        endpoint == null
+            ? List.<Policy>of()
+            : policies.stream()
+                .flatMap(mode -> mode.selecting(endpoint.labels()).stream())
+                .toList()) {
       if (!policy.directions().containsKey(direction)) {
         continue;
       }

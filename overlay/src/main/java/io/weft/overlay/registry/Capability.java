@@ -23,6 +23,7 @@ public enum Capability {
   PRESERVE_CLIENT(3, "--preserve-client"),
   PUBLISH_OPTIONS(3, "publishing on one address or on several ports"),
   MANY_POLICIES(3, "a batch of policies"),
+  POLICY_AUDIT(3, "audit mode"),
   TEMPORARY_NETWORKS(3, "a temporary network"),
   WATCHED_POLICIES(3, "enforcing NetworkPolicy without the registry"),
   OWNER_CONFIRMATIONS(3, "confirming an address's owner"),

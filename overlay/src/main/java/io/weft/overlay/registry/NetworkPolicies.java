@@ -9,13 +9,19 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One network's policies, indexed by selector. Immutable, and compared by identity. */
+/** One network's enforced policies, indexed by selector. Immutable, and compared by identity. */
 public final class NetworkPolicies {
   public static final NetworkPolicies NONE =
       new NetworkPolicies(
-          "", PersistentMap.empty(), SelectorTree.EMPTY, PersistentMap.empty(), IngressBlocks.NONE);
+          "",
+          PersistentMap.empty(),
+          SelectorTree.EMPTY,
+          PersistentMap.empty(),
+          IngressBlocks.NONE,
+          null);
 
   /**
    * A distinct selector.
@@ -31,18 +37,33 @@ public final class NetworkPolicies {
   private final SelectorTree tree;
   private final PersistentMap<String, Integer> portLabelUses;
   private final IngressBlocks ingressBlocks;
+  private final @Nullable NetworkPolicies audited;
 
   private NetworkPolicies(
       String network,
       PersistentMap<String, Group> groups,
       SelectorTree tree,
       PersistentMap<String, Integer> portLabelUses,
-      IngressBlocks ingressBlocks) {
+      IngressBlocks ingressBlocks,
+      @Nullable NetworkPolicies audited) {
     this.network = network;
     this.groups = groups;
     this.tree = tree;
     this.portLabelUses = portLabelUses;
     this.ingressBlocks = ingressBlocks;
+    this.audited = audited;
+  }
+
+  /** The policies in audit mode. They are indexed apart, so that no plan can contain them. */
+  public NetworkPolicies audited() {
+    return audited == null ? NONE : audited;
+  }
+
+  /** The IDs of the policies in either mode. */
+  public Stream<String> ids() {
+    return Stream.of(this, audited())
+        .flatMap(mode -> mode.groups.values().stream())
+        .flatMap(group -> group.policies().keySet().stream());
   }
 
   public IngressBlocks ingressBlocks() {
@@ -91,6 +112,9 @@ public final class NetworkPolicies {
     }
     SortedMap<String, String> required = new TreeMap<>(labels);
     required.keySet().removeIf(key -> !keys.contains(key) && !portLabelUses.containsKey(key));
+    if (audited != null) {
+      required.putAll(audited.requiredLabels(labels));
+    }
     return required;
   }
 
@@ -100,6 +124,18 @@ public final class NetworkPolicies {
 
   /** Adds a policy that is absent or, if {@code stored} is null, removes one that is present. */
   NetworkPolicies update(String policyId, Policy policy, @Nullable StoredPolicy stored) {
+    return policy.audit()
+        ? new NetworkPolicies(
+            policy.network(),
+            groups,
+            tree,
+            portLabelUses,
+            ingressBlocks,
+            audited().index(policyId, policy, stored))
+        : index(policyId, policy, stored);
+  }
+
+  private NetworkPolicies index(String policyId, Policy policy, @Nullable StoredPolicy stored) {
     int delta = stored == null ? -1 : 1;
     PersistentMap<String, Group> nextGroups = groups;
     SelectorTree nextTree = tree;
@@ -122,6 +158,11 @@ public final class NetworkPolicies {
       ports = ports.with(label, uses == 0 ? null : uses);
     }
     return new NetworkPolicies(
-        policy.network(), nextGroups, nextTree, ports, ingressBlocks.update(policy, delta));
+        policy.network(),
+        nextGroups,
+        nextTree,
+        ports,
+        ingressBlocks.update(policy, delta),
+        audited);
   }
 }

@@ -21,22 +21,40 @@ import org.jspecify.annotations.Nullable;
  *
  * @param network its name
  * @param kubernetes whether it was written as a NetworkPolicy; Weft's own format is a subset
+ * @param audit whether it only reports what it would deny, and neither isolates nor allows
  */
 public record Policy(
     String name,
     String network,
     LabelSelector select,
     Map<PolicyDirection, List<Rule>> directions,
-    boolean kubernetes) {
+    boolean kubernetes,
+    boolean audit) {
   public Policy {
     SortedMap<PolicyDirection, List<Rule>> copy = new TreeMap<>();
     directions.forEach((direction, rules) -> copy.put(direction, List.copyOf(rules)));
     directions = Collections.unmodifiableMap(copy);
   }
 
+  /** An enforced policy. */
+  public Policy(
+      String name,
+      String network,
+      LabelSelector select,
+      Map<PolicyDirection, List<Rule>> directions,
+      boolean kubernetes) {
+    this(name, network, select, directions, kubernetes, false);
+  }
+
   /** A policy in Weft's own format. */
   public Policy(String name, String network, LabelSelector select, List<Rule> allow) {
     this(name, network, select, Map.of(PolicyDirection.INGRESS, allow), false);
+  }
+
+  public Policy withAudit(boolean wanted) {
+    return wanted == audit
+        ? this
+        : new Policy(name, network, select, directions, kubernetes, wanted);
   }
 
   /** Unique in the cluster. A NetworkPolicy's name is unique only in its network. */

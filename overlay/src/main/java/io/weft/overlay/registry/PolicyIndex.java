@@ -4,6 +4,8 @@ import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** An immutable set of policies, compared by identity. Neither a change nor a lookup scans them. */
@@ -46,8 +48,12 @@ public final class PolicyIndex {
     NetworkPolicies network = in(policy.network()).update(id, policy, value);
     return new PolicyIndex(
         byId.with(id, value),
-        byNetwork.with(policy.network(), network.isEmpty() ? null : network),
-        withEgress + (policy.directions().containsKey(PolicyDirection.EGRESS) ? delta : 0),
+        byNetwork.with(
+            policy.network(), network.isEmpty() && network.audited().isEmpty() ? null : network),
+        withEgress
+            + (!policy.audit() && policy.directions().containsKey(PolicyDirection.EGRESS)
+                ? delta
+                : 0),
         bytes + (long) delta * stored.bytes().size());
   }
 
@@ -72,8 +78,15 @@ public final class PolicyIndex {
     return byId.values().stream().map(StoredPolicy::policy);
   }
 
-  /** The names of the networks that have policies. */
+  /** The names of the networks that have enforced policies. */
   public Set<String> networks() {
+    return networksWithAudited().stream()
+        .filter(name -> !in(name).isEmpty())
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** The names of the networks that have policies in either mode. */
+  public Set<String> networksWithAudited() {
     return byNetwork.keySet();
   }
 

@@ -74,6 +74,31 @@ class PolicyRulesTest {
   }
 
   @Test
+  void anAuditedPolicyIsNeverPlannedAndCannotLiftAnEnforcedOne() throws Exception {
+    Policy draft =
+        new Policy(
+            "db", "blue", DB.select(), Map.of(PolicyDirection.EGRESS, List.of()), true, true);
+    assertThat(FeatureLevel.requiredBy(new ApplyPolicy(DB.withAudit(true)))).isEqualTo(3);
+    commands.done(RaiseFeatureLevel.to(3, commands.state));
+    commands.done(new ApplyPolicy(draft));
+
+    PolicyIndex index = RegistryState.restore(commands.state.snapshot()).policyIndex();
+    assertThat(index.all()).containsExactly(draft);
+    assertThat(index.networks()).isEmpty();
+    assertThat(index.hasEgress()).isFalse();
+    assertThat(index.in("blue").groups()).isEmpty();
+    assertThat(index.in("blue").ids()).containsExactly("blue/db");
+    assertThat(index.in("blue").requiredLabels(DB.select().labels())).containsKey("app");
+
+    commands.done(new ApplyPolicy(DB));
+    assertThat(commands.state.policyIndex().in("blue").audited().isEmpty()).isTrue();
+    assertThat(
+            PolicyRules.refusal(commands.state.policies(), List.of(List.of(draft)), 3)
+                .orElseThrow())
+        .contains("audit mode would lift it");
+  }
+
+  @Test
   void aPolicyIsReplacedByNameAndTheSameAgainChangesNothing() {
     commands.done(closed("db", "blue"));
     commands.done(new ApplyPolicy(DB));

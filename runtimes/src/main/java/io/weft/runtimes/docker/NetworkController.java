@@ -330,7 +330,7 @@ final class NetworkController {
   }
 
   private static boolean isShared(RegistryView registry, NodeId self, Network network) {
-    return !registry.policyIndex().in(network.name()).isEmpty()
+    return registry.policyIndex().networksWithAudited().contains(network.name())
         || registry.services().stream().anyMatch(s -> network.reserves(s.address()))
         || registry.leases().stream()
             .anyMatch(

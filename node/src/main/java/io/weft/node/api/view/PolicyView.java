@@ -12,16 +12,33 @@ import org.jspecify.annotations.Nullable;
  * @param allow the permitted ingress, in addition to replies
  * @param spec for a Kubernetes NetworkPolicy; {@code select} then repeats its labels, and {@code
  *     allow} is empty
+ * @param audit true if it only reports what it would deny
  */
 public record PolicyView(
     String name,
     String network,
     SortedMap<String, String> select,
     List<PolicyRuleView> allow,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable PolicySpecView spec) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable PolicySpecView spec,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean audit) {
+  /** An enforced policy. */
+  public PolicyView(
+      String name,
+      String network,
+      SortedMap<String, String> select,
+      List<PolicyRuleView> allow,
+      @Nullable PolicySpecView spec) {
+    this(name, network, select, allow, spec, null);
+  }
+
   /** A policy in Weft's own format. */
   public PolicyView(
       String name, String network, SortedMap<String, String> select, List<PolicyRuleView> allow) {
     this(name, network, select, allow, null);
+  }
+
+  /** False is omitted, because older agents reject the key. */
+  public PolicyView withAudit(boolean wanted) {
+    return new PolicyView(name, network, select, allow, spec, wanted ? true : null);
   }
 }

@@ -71,9 +71,14 @@ final class PolicyApplyCommand implements Callable<Integer> {
       description = "Apply to this network (default: each policy's network or namespace).")
   private @Nullable String network;
 
+  @Option(
+      names = "--audit",
+      description = "Enforce nothing; 'weft flows --audit' shows what the policies would deny.")
+  private boolean audit;
+
   @Override
   public Integer call() throws IOException {
-    List<PolicyView> policies = read();
+    List<PolicyView> policies = read().stream().map(p -> audit ? p.withAudit(true) : p).toList();
     ApiClient client = socket.client();
     if (policies.size() > 1 || policies.getFirst().spec() != null) {
       requireNetworks(client, policies);

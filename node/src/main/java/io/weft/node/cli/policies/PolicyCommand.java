@@ -58,7 +58,7 @@ public final class PolicyCommand extends CommandGroup {
                             ingress ? peers : null,
                             ports,
                             ingress ? null : peers,
-                            denied.get(policy.id()));
+                            policy.audit() ? "(audit)" : denied.get(policy.id()));
                 if (rules.isEmpty()) {
                   row.accept("nobody", "-");
                 }

@@ -77,25 +77,28 @@ final class PolicyFile {
     String network = null;
     SortedMap<String, String> select = null;
     List<PolicyRuleView> allow = List.of();
+    boolean audit = false;
     for (YamlNode.Entry entry :
         expect(root, Mapping.class, "a policy has the keys " + KEYS).entries()) {
       switch (entry.key()) {
         case "name" -> name = value(entry, "name: db").text();
         case "network" -> network = value(entry, "network: blue").text();
+        case "audit" -> audit = NetworkPolicyReader.audit(entry.value());
         case "select" -> select = labels(entry);
         case "allow" ->
             allow =
                 expect(entry.value(), Sequence.class, RULES).items().stream()
                     .map(PolicyFile::rule)
                     .toList();
-        default -> throw unknownKey(entry, "a policy has " + KEYS);
+        default -> throw unknownKey(entry, "a policy has " + KEYS + ", and may have audit");
       }
     }
     return new PolicyView(
-        given(name, root, "name: db"),
-        given(override != null ? override : network, root, "network: blue"),
-        given(select, root, "select: {app: db}"),
-        allow);
+            given(name, root, "name: db"),
+            given(override != null ? override : network, root, "network: blue"),
+            given(select, root, "select: {app: db}"),
+            allow)
+        .withAudit(audit);
   }
 
   private static PolicyRuleView rule(YamlNode node) {

@@ -26,6 +26,11 @@ final class PolicyUpload {
     }
     int level = client.status().featureLevel();
     List<Policy> policies = views.stream().map(PolicyViews::policy).toList();
+    if (!Capability.POLICY_AUDIT.availableAt(level) && policies.stream().anyMatch(Policy::audit)) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "nothing was applied: audit mode needs feature level 3; upgrade every host");
+    }
     List<List<Policy>> batches =
         Capability.MANY_POLICIES.availableAt(level)
             ? PolicyCommands.ApplyPolicies.batches(policies)

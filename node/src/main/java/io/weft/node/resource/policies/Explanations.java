@@ -55,6 +55,7 @@ record Explanations(List<EndpointRecord> endpoints, List<Network> networks, Poli
     Party b = party(to, target, ipv6);
     String name = networkOf(either);
     Verdict verdict = PolicyEvaluator.evaluate(policies.in(name), a, b, number);
+    Verdict audited = PolicyEvaluator.audit(policies.in(name), a, b, number);
     Verdict.Decision deciding = verdict.deciding();
     return new PolicyVerdictView(
         a.name(),
@@ -63,8 +64,13 @@ record Explanations(List<EndpointRecord> endpoints, List<Network> networks, Poli
         verdict.allowed(),
         deciding.policies().stream().findFirst().orElse(null),
         deciding.rule() == 0 ? null : deciding.rule(),
-        verdict.egress().reason(),
-        verdict.ingress().reason());
+        reason(verdict.egress(), audited.egress()),
+        reason(verdict.ingress(), audited.ingress()));
+  }
+
+  private static String reason(Verdict.Decision enforced, Verdict.Decision audited) {
+    return enforced.reason()
+        + (enforced.allowed() == audited.allowed() ? "" : "; in audit mode: " + audited.reason());
   }
 
   private List<EndpointRecord> find(String text, String network) {

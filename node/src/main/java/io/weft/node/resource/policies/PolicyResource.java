@@ -166,7 +166,7 @@ public final class PolicyResource {
     var _ = calls.freshness(false);
     PolicyIndex index = calls.look(core -> core.registry().policyIndex());
     List<Policy> found =
-        (network == null ? index.networks() : Set.of(network))
+        (network == null ? index.networksWithAudited() : Set.of(network))
             .stream().flatMap(candidate -> index.named(candidate, name).stream()).toList();
     PolicyIndex enforced = calls.look(HostCore::policies);
     if (found.isEmpty()

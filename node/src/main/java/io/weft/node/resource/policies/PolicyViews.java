@@ -10,6 +10,7 @@ import io.weft.overlay.registry.Policy;
 import io.weft.vxlan.desired.PortRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -20,17 +21,19 @@ public final class PolicyViews {
   public static PolicyView view(Policy policy) {
     if (policy.kubernetes()) {
       return new PolicyView(
-          policy.name(),
-          policy.network(),
-          policy.select().labels(),
-          List.of(),
-          SpecViews.view(policy));
+              policy.name(),
+              policy.network(),
+              policy.select().labels(),
+              List.of(),
+              SpecViews.view(policy))
+          .withAudit(policy.audit());
     }
     return new PolicyView(
-        policy.name(),
-        policy.network(),
-        policy.select().labels(),
-        policy.rules().map(PolicyViews::view).toList());
+            policy.name(),
+            policy.network(),
+            policy.select().labels(),
+            policy.rules().map(PolicyViews::view).toList())
+        .withAudit(policy.audit());
   }
 
   private static PolicyRuleView view(Policy.Rule rule) {
@@ -46,8 +49,9 @@ public final class PolicyViews {
    * @throws ApiException of kind USAGE that says what does not fit
    */
   public static Policy policy(PolicyView request) {
+    boolean audit = Objects.requireNonNullElse(request.audit(), false);
     if (request.spec() != null) {
-      return SpecViews.policy(request, request.spec());
+      return SpecViews.policy(request, request.spec()).withAudit(audit);
     }
     List<Policy.Rule> rules = new ArrayList<>();
     for (PolicyRuleView rule : given(request.allow(), "the key 'allow'")) {
@@ -59,10 +63,11 @@ public final class PolicyViews {
       }
     }
     return new Policy(
-        given(request.name(), "the key 'name'"),
-        given(request.network(), "the key 'network'"),
-        selector(given(request.select(), "the key 'select'")),
-        rules);
+            given(request.name(), "the key 'name'"),
+            given(request.network(), "the key 'network'"),
+            selector(given(request.select(), "the key 'select'")),
+            rules)
+        .withAudit(audit);
   }
 
   private static Policy.Rule rule(PolicyRuleView rule) {

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.PolicyRuleView;
 import io.weft.node.api.view.PolicyView;
+import io.weft.node.resource.policies.PolicyViews;
+import io.weft.overlay.policy.NetworkPolicyWriter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +39,26 @@ class PolicyFileTest {
         .containsExactly(
             new PolicyRuleView(new TreeMap<>(), null, List.of("tcp/1-9")),
             new PolicyRuleView(null, "10.0.0.0/8", null));
+  }
+
+  @Test
+  void aWrittenPolicyIsReadBackUnchanged() {
+    PolicyView policy =
+        parse(
+                MANIFEST
+                    + """
+        podSelector: {matchLabels: {a: "null", b: "1.10", "c: d": "\\"}\\n\\e\\U0001f600", e: ""}}
+          ingress: [{}, {ports: [{port: http}, {protocol: UDP}]}]
+          egress:
+          - to:
+            - ipBlock: {cidr: "::/0", except: ["fd00::/8"]}
+            - podSelector: {}
+              namespaceSelector: {matchExpressions: [{key: k, operator: In, values: [x, "no"]}]}
+        """)
+            .withAudit(true);
+    assertThat(parse(NetworkPolicyWriter.write(PolicyViews.policy(policy)))).isEqualTo(policy);
+    assertThat(parse(HEAD + "audit: true").audit()).isTrue();
+    assertRefused(HEAD + "audit: maybe", "f:4: audit must be true or false");
   }
 
   @Test

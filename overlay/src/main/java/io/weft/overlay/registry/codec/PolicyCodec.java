@@ -26,6 +26,7 @@ public final class PolicyCodec {
         NetworkPolicy.newBuilder()
             .setName(policy.name())
             .setNetwork(policy.network())
+            .setAudit(policy.audit())
             .setSelect(policy.select().encode());
     if (policy.kubernetes()) {
       policy
@@ -95,7 +96,9 @@ public final class PolicyCodec {
       LabelSelector select = selector(proto.getSelect());
       return directions.isEmpty()
           ? new Policy(proto.getName(), proto.getNetwork(), select, allowed(proto))
-          : new Policy(proto.getName(), proto.getNetwork(), select, directions, true);
+              .withAudit(proto.getAudit())
+          : new Policy(
+              proto.getName(), proto.getNetwork(), select, directions, true, proto.getAudit());
     } catch (IllegalArgumentException e) {
       throw new MalformedRegistryException(String.valueOf(e.getMessage()));
     }

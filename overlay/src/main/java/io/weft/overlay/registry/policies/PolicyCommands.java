@@ -30,6 +30,9 @@ public final class PolicyCommands {
   public record ApplyPolicy(Policy policy) implements RegistryCommand {
     @Override
     public Capability requirement() {
+      if (policy.audit()) {
+        return Capability.POLICY_AUDIT;
+      }
       if (policy.kubernetes()) {
         return Capability.KUBERNETES_POLICIES;
       }
@@ -58,7 +61,10 @@ public final class PolicyCommands {
 
     @Override
     public void announce(CommandOutcome outcome) {
-      outcome.event("policy-applied", policy.id(), "to network " + policy.network());
+      outcome.event(
+          "policy-applied",
+          policy.id(),
+          "to network " + policy.network() + (policy.audit() ? ", in audit mode" : ""));
     }
 
     @Override

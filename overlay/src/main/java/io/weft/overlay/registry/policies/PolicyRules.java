@@ -6,7 +6,6 @@ import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.Nothing;
 import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RefusalCode;
@@ -76,8 +75,18 @@ public final class PolicyRules {
     return Optional.empty();
   }
 
-  /** A file that was copied for another network must not open the first one's endpoints. */
+  /** Neither audit mode nor a file copied for another network may lift an enforced policy. */
   private static @Nullable Refused conflict(PolicyIndex index, Policy policy) {
+    if (policy.audit()
+        && index
+            .named(policy.network(), policy.name())
+            .filter(former -> !former.audit())
+            .isPresent()) {
+      return new Refused(
+          RefusalCode.CONFLICT,
+          "policy '%s' is enforced, and audit mode would lift it; choose another name, or remove it first"
+              .formatted(policy.name()));
+    }
     return index
         .get(policy.id())
         .filter(former -> !former.network().equals(policy.network()))
@@ -181,10 +190,8 @@ public final class PolicyRules {
   /** A later network of the same name begins without policies. */
   public static void removeAllOf(RegistryData data, Network network) {
     PolicyIndex next = data.policies;
-    for (NetworkPolicies.Group group : data.policies.in(network.name()).groups().values()) {
-      for (String id : group.policies().keySet()) {
-        next = next.without(id);
-      }
+    for (String id : data.policies.in(network.name()).ids().toList()) {
+      next = next.without(id);
     }
     commit(data, next);
   }
