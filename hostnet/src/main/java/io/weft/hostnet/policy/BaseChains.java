@@ -134,7 +134,8 @@ final class BaseChains {
 
   private void jumpFrom(Layout.Network network, String base, String chain) {
     rules.rule(base).in(NamedSet.of(SetNames.ports(network.vni()), IIFNAME)).jump(chain);
-    from(base, DeviceNames.vxlan(network.vni())).jump(chain);
+    DeviceNames.tunnelPorts(network.vni())
+        .forEach(port -> rules.rule(base).inByName(port).jump(chain));
   }
 
   /** The host's own packets pass as replies, as Kubernetes requires for a node and its pods. */
@@ -173,7 +174,9 @@ final class BaseChains {
     NamedSet ports = NamedSet.of(SetNames.ports(vni), IIFNAME);
     for (boolean ipv6 : List.of(false, true)) {
       rules.rule(chain).family(ipv6).in(ports).setConntrackZone(zone).end();
-      from(chain, DeviceNames.vxlan(vni)).family(ipv6).setConntrackZone(zone).end();
+      for (String port : DeviceNames.tunnelPorts(vni)) {
+        rules.rule(chain).inByName(port).family(ipv6).setConntrackZone(zone).end();
+      }
     }
   }
 

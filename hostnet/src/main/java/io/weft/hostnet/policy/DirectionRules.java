@@ -9,7 +9,6 @@ import io.weft.linux.nftables.Field;
 import io.weft.linux.nftables.NamedSet;
 import io.weft.linux.nftables.RuleWriter;
 import io.weft.linux.nftables.Ruleset;
-import io.weft.linux.nftables.SetElement;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.FilterPolicy;
 import io.weft.vxlan.desired.IpBlock;
@@ -17,7 +16,6 @@ import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.NamedPort;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -77,9 +75,11 @@ final class DirectionRules {
     }
   }
 
-  RuleWriter onTunnel(RuleWriter rule, int vni) {
-    String exact = new String(SetElement.device(DeviceNames.vxlan(vni)), StandardCharsets.US_ASCII);
-    return ingress ? rule.outByName(exact) : rule.inByName(exact);
+  void jumpOnTunnel(String base, int vni, String target) {
+    for (String port : DeviceNames.tunnelPorts(vni)) {
+      RuleWriter rule = rules.rule(base);
+      (ingress ? rule.outByName(port) : rule.inByName(port)).jump(target);
+    }
   }
 
   private void write(String chain) {
@@ -236,7 +236,7 @@ final class DirectionRules {
           SetNames.peerPort(vni, port.name()),
           Field::destination,
           DirectionRules::withPort,
-          match -> finish.accept(ingress ? onTunnel(match, vni) : match));
+          match -> finish.accept(ingress ? match.outByName(DeviceNames.VXLAN) : match));
     }
     return chain;
   }

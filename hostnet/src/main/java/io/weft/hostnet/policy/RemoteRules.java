@@ -48,7 +48,7 @@ final class RemoteRules {
       shared.matchAddress(
           entry, vni, unconfirmed, shared::peer, NamedSet::of, match -> match.jump(identify));
     }
-    shared.onTunnel(rules.rule(base), vni).jump(entry);
+    shared.jumpOnTunnel(base, vni, entry);
   }
 
   /** A frame may carry a gateway's, a virtual or a group MAC instead of the endpoint's own. */

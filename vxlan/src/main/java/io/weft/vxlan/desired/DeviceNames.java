@@ -1,5 +1,6 @@
 package io.weft.vxlan.desired;
 
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
@@ -34,13 +35,15 @@ public final class DeviceNames {
   /** Prefix of the bridge port that stands for a network's virtual addresses. */
   public static final String SERVICES = "wfs";
 
-  /** Prefix of VXLAN devices. */
+  /** Prefix of VXLAN devices and TAP ports. */
   public static final String VXLAN = "wfx";
 
   /** Prefix of bridge ports. */
   public static final String PORT = "wfe";
 
   private static final Pattern CANONICAL_VNI = Pattern.compile("[1-9][0-9]{0,7}");
+
+  private static final Pattern TAP = Pattern.compile(VXLAN + "[0-9]+t(0|[1-9][0-9]*)");
 
   private DeviceNames() {}
 
@@ -52,6 +55,35 @@ public final class DeviceNames {
   /** {@code wfx<vni>}. */
   public static String vxlan(int vni) {
     return VXLAN + vni;
+  }
+
+  /** {@code wfx<vni>t<queue>}, a bridge port of the {@code user} driver's encryptor. */
+  public static String tap(int vni, int queue) {
+    return tapPrefix(vni) + queue;
+  }
+
+  public static String tapPrefix(int vni) {
+    return vxlan(vni) + 't';
+  }
+
+  /** Name prefixes that match exactly the ports between a network and other hosts. */
+  public static List<String> tunnelPorts(int vni) {
+    String vxlan = vxlan(vni);
+    return List.of(vxlan + "\0".repeat(MAX_LENGTH + 1 - vxlan.length()), tapPrefix(vni));
+  }
+
+  /** The VNI in a TAP port's name; empty for other names. */
+  public static OptionalInt vniOfTap(String name) {
+    int end = name.indexOf('t');
+    return end > 0 && TAP.matcher(name).matches()
+        ? vniOfVxlan(name.substring(0, end))
+        : OptionalInt.empty();
+  }
+
+  /** Maps a TAP port to its network's VXLAN device, and any other name to itself. */
+  public static String tunnelOf(String name) {
+    OptionalInt vni = vniOfTap(name);
+    return vni.isPresent() ? vxlan(vni.getAsInt()) : name;
   }
 
   /**

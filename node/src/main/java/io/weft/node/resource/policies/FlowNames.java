@@ -83,7 +83,7 @@ final class FlowNames {
 
   private Optional<Origin> origin(String port) {
     for (NetworkEndpoints network : networks) {
-      if (port.equals(DeviceNames.vxlan(network.vni()))) {
+      if (DeviceNames.tunnelOf(port).equals(DeviceNames.vxlan(network.vni()))) {
         return Optional.of(new Origin(network, null));
       }
       for (EndpointRecord endpoint : network.local().values()) {
