@@ -92,7 +92,7 @@ final class ReversePaths {
       change
           .rule(MARK)
           .inByName(bridge)
-          .is(Field.MARK, 0)
+          .has(Field.MARK, ~KernelIds.MARK_IN_SCOPE, 0)
           .count(MARKED)
           .setMark(ALL_BITS, mark)
           .accept();

@@ -22,6 +22,7 @@ public record Field(String expression, List<Integer> arguments, int bytes, int t
   private static final int LINK = 0;
   private static final int NETWORK = 1;
   private static final int TRANSPORT = 2;
+  private static final int UDP_HEADER_BYTES = 8;
 
   /** The EtherType behind the first VLAN tag, if any. */
   public static final Field ETHER_TYPE = meta(1, 2, TYPE_INTEGER);
@@ -62,6 +63,11 @@ public record Field(String expression, List<Integer> arguments, int bytes, int t
   /** The IP destination address. The rule must check the family first. */
   public static Field destination(boolean ipv6) {
     return ipv6 ? payload(NETWORK, 24, 16, TYPE_IPV6) : payload(NETWORK, 16, 4, TYPE_IPV4);
+  }
+
+  /** A field of this size and type at an offset into the UDP payload. */
+  public Field inUdpAt(int offset) {
+    return payload(TRANSPORT, UDP_HEADER_BYTES + offset, bytes, type);
   }
 
   /** This address, masked to a prefix length. */

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param outbound what we send with; null until keys are agreed, and then nothing is sent
  * @param path where its packets go first
  * @param expectsDetour whether the peer may be about to leave the default path
+ * @param scope what a worker may send; null for an admin
  */
 public record DesiredTunnel(
     InetAddress peer,
@@ -24,7 +25,8 @@ public record DesiredTunnel(
     List<SecurityAssociation> inbound,
     @Nullable SecurityAssociation outbound,
     TunnelPath path,
-    boolean expectsDetour) {
+    boolean expectsDetour,
+    @Nullable FrameScope scope) {
 
   /** A tunnel whose peer is not about to leave the default path. */
   public DesiredTunnel(
@@ -34,7 +36,7 @@ public record DesiredTunnel(
       List<SecurityAssociation> inbound,
       @Nullable SecurityAssociation outbound,
       TunnelPath path) {
-    this(peer, udpPort, encapsulation, inbound, outbound, path, false);
+    this(peer, udpPort, encapsulation, inbound, outbound, path, false, null);
   }
 
   /** A tunnel to the peer's home address. */
@@ -59,7 +61,7 @@ public record DesiredTunnel(
 
   /** The same path under other keys. */
   public DesiredTunnel withKeys(List<SecurityAssociation> in, @Nullable SecurityAssociation out) {
-    return new DesiredTunnel(peer, udpPort, encapsulation, in, out, path, expectsDetour);
+    return new DesiredTunnel(peer, udpPort, encapsulation, in, out, path, expectsDetour, scope);
   }
 
   /** Whether this host's kernel or encryptor sends and receives it as ESP in UDP. */
@@ -69,12 +71,18 @@ public record DesiredTunnel(
 
   /** The same keys on another path. */
   public DesiredTunnel withPath(TunnelPath next) {
-    return new DesiredTunnel(peer, udpPort, encapsulation, inbound, outbound, next, expectsDetour);
+    return new DesiredTunnel(
+        peer, udpPort, encapsulation, inbound, outbound, next, expectsDetour, scope);
   }
 
   /** The same tunnel, ready to receive on any path. */
   public DesiredTunnel expectingDetour() {
-    return new DesiredTunnel(peer, udpPort, encapsulation, inbound, outbound, path, true);
+    return new DesiredTunnel(peer, udpPort, encapsulation, inbound, outbound, path, true, scope);
+  }
+
+  public DesiredTunnel withScope(@Nullable FrameScope next) {
+    return new DesiredTunnel(
+        peer, udpPort, encapsulation, inbound, outbound, path, expectsDetour, next);
   }
 
   /** Whether the peer's packets are accepted in UDP, from any source. */

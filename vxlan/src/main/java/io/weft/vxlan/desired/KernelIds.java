@@ -11,6 +11,7 @@ public final class KernelIds {
   public static final int MARK_PUBLISHED = 0x10; // podman's DNAT, not a service's
   public static final int MARK_KNOWN_GATEWAY = 0x20; // from a known port of docker_gwbridge
   public static final int MARK_ADMITTED = 0x40; // policy admits it to a gateway
+  public static final int MARK_IN_SCOPE = 0x80; // a worker's frame, for its IPsec policy
   public static final int MARK_REPLY = 0x1000; // carries conntrack state to bridge rules
 
   // Connection mark bits of services.
@@ -37,6 +38,7 @@ public final class KernelIds {
   public static final int CHAIN_ACCESS_SNAT = 100;
   public static final int CHAIN_HOLD = 400; // a denied frame opens no tunnel
   public static final int CHAIN_GUARD = 500; // after rules that reroute or translate
+  public static final int CHAIN_SCOPES = 505;
   public static final int CHAIN_PATH_DIVERT = 510;
   public static final int CHAIN_SERVICE_RETURN = 900; // before policy marks replies
 

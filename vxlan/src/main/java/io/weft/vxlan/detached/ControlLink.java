@@ -1,11 +1,15 @@
 package io.weft.vxlan.detached;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DesiredForwarding;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
+import io.weft.vxlan.desired.FrameScope;
 import io.weft.vxlan.desired.RelayEntry;
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.desired.Settled;
@@ -29,7 +33,10 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -115,6 +122,7 @@ final class ControlLink implements AutoCloseable {
         tunnel -> {
           writeTunnel(tunnel);
           writePath(tunnel.path());
+          writeScope(tunnel.scope());
         });
     out.writeBoolean(state.settled().byDefault());
     writeList(state.settled().exceptions(), this::writeAddress);
@@ -126,7 +134,7 @@ final class ControlLink implements AutoCloseable {
     return new DesiredState(
         readAddress(),
         List.of(),
-        readList(() -> readTunnel().withPath(readPath())),
+        readList(() -> readTunnel().withPath(readPath()).withScope(readScope())),
         new Settled(in.readBoolean(), readList(this::readAddress)),
         DesiredPolicy.NONE,
         in.readBoolean(),
@@ -147,6 +155,9 @@ final class ControlLink implements AutoCloseable {
     for (Handover one : state.tunnels()) {
       writePath(one.tunnel().path());
     }
+    for (Handover one : state.tunnels()) {
+      writeScope(one.tunnel().scope());
+    }
   }
 
   HandoverState readHandover() throws IOException {
@@ -158,10 +169,55 @@ final class ControlLink implements AutoCloseable {
       for (Handover one : atHome) {
         tunnels.add(new Handover(one.tunnel().withPath(readPath()), one.sent(), one.received()));
       }
-      return new HandoverState(tunnels, forwarding);
+      return new HandoverState(withScopes(tunnels), forwarding);
     } catch (EOFException _) {
       return new HandoverState(atHome, DesiredForwarding.NONE); // a build without relays
     }
+  }
+
+  private List<Handover> withScopes(List<Handover> tunnels) throws IOException {
+    in.mark(1);
+    if (tunnels.isEmpty() || in.read() < 0) {
+      return tunnels; // a build without workers
+    }
+    in.reset();
+    List<Handover> scoped = new ArrayList<>();
+    try {
+      for (Handover one : tunnels) {
+        scoped.add(new Handover(one.tunnel().withScope(readScope()), one.sent(), one.received()));
+      }
+    } catch (EOFException e) {
+      throw new IOException("the handover ended within its scopes", e);
+    }
+    return scoped;
+  }
+
+  private void writeScope(@Nullable FrameScope scope) throws IOException {
+    out.writeInt(scope == null ? -1 : scope.networks().size());
+    for (var network :
+        Objects.requireNonNullElse(scope, FrameScope.NOTHING).networks().entrySet()) {
+      out.writeInt(network.getKey());
+      writeList(network.getValue().macs(), mac -> out.writeLong(mac.bits()));
+      writeList(
+          network.getValue().prefixes(),
+          prefix -> {
+            writeOctets(prefix.base().toBytes());
+            out.writeInt(prefix.length());
+          });
+    }
+  }
+
+  private @Nullable FrameScope readScope() throws IOException {
+    int count = in.readInt();
+    SortedMap<Integer, FrameScope.Sources> networks = new TreeMap<>();
+    for (int i = 0; i < count; i++) {
+      networks.put(
+          in.readInt(),
+          new FrameScope.Sources(
+              readList(() -> new MacAddress(in.readLong())),
+              readList(() -> new IpPrefix(IpAddress.ofBytes(readOctets()), in.readInt()))));
+    }
+    return count < 0 ? null : new FrameScope(networks);
   }
 
   private void writeForwarding(DesiredForwarding forwarding) throws IOException {

@@ -3,10 +3,12 @@ package io.weft.vxlan.detached;
 import io.weft.vxlan.desired.DesiredForwarding;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
+import io.weft.vxlan.desired.FrameScope;
 import io.weft.vxlan.desired.RelayEntry;
 import io.weft.vxlan.desired.SecurityAssociation;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,9 +27,11 @@ import java.util.stream.Stream;
 final class FormerKeys {
   private List<DesiredTunnel> left;
   private final List<RelayEntry> relays;
+  private final Map<InetAddress, FrameScope> scopes = new HashMap<>();
 
   FormerKeys(List<DesiredTunnel> tunnels, List<RelayEntry> relays) {
     left = tunnels;
+    tunnels.forEach(tunnel -> scopes.compute(tunnel.peer(), (_, _) -> tunnel.scope()));
     this.relays = new ArrayList<>(relays);
   }
 
@@ -84,6 +88,11 @@ final class FormerKeys {
       }
     }
     left = needed;
+    scopes.keySet().removeIf(desired::isSettled);
+    scopes.forEach(
+        (peer, former) ->
+            all.computeIfPresent(
+                peer, (_, now) -> now.withScope(FrameScope.inherit(former, now.scope()))));
     return List.copyOf(all.values());
   }
 }

@@ -1,7 +1,9 @@
 package io.weft.vxlan.driver;
 
+import io.weft.linux.ffi.LibcException;
 import io.weft.linux.ip.AddressOrder;
 import io.weft.linux.netlink.Netlink;
+import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.netlink.NetlinkWatch;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.DesiredState;
@@ -9,11 +11,13 @@ import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.SecurityAssociation;
+import io.weft.vxlan.desired.Settled;
 import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.VxlanFactory;
 import io.weft.vxlan.relay.SidebandMessage;
+import io.weft.vxlan.scope.ScopeTable;
 import io.weft.vxlan.xfrm.LinuxXfrm;
 import io.weft.vxlan.xfrm.SaState;
 import io.weft.vxlan.xfrm.XfrmProbe;
@@ -51,6 +55,7 @@ final class KernelDataPlane implements DataPlane {
   private final EncapsulationSocket encapsulation;
   private final NetworkNamespace namespace = NetworkNamespace.current();
   private final GuardTable table;
+  private final ScopeTable scopes;
   private final KernelForwarding forwarding;
   private final NetlinkWatch policies;
   private final SaCounters counters = new SaCounters();
@@ -80,6 +85,7 @@ final class KernelDataPlane implements DataPlane {
     associations =
         new XfrmReconciler(xfrm, config.local(), config.vxlanPort(), config.espUdpPort());
     table = new GuardTable(namespace, host.nftables(), config.vxlanPort(), config.espUdpPort());
+    scopes = new ScopeTable(host.nftables(), config.local(), config.vxlanPort());
     forwarding = new KernelForwarding(namespace, host, config);
     policies =
         NetlinkWatch.open(Netlink.PROTOCOL_XFRM, NetlinkWatch.XFRM_POLICIES, this::guardAgain);
@@ -204,6 +210,7 @@ final class KernelDataPlane implements DataPlane {
       devices = devices.and(encapsulation.keep(namespace));
     }
     devices = devices.and(forwarding.beforeKeys(desired, installed, underlay.index()));
+    devices = devices.and(applyScopes(desired));
     XfrmReport keys = associations.reconcile(desired);
     devices = devices.and(forwarding.afterKeys(desired, associations.keyedPeers()));
     List<ApplyFailure> failures = new ArrayList<>(table.failures());
@@ -216,6 +223,26 @@ final class KernelDataPlane implements DataPlane {
     damage.addAll(keys.damage());
     damage.addAll(devices.damage());
     return new ApplyReport(found, damage, failures, keys.lost(), keys.refused());
+  }
+
+  private ApplyReport applyScopes(DesiredState desired) {
+    try {
+      List<String> damage =
+          scopes.apply(desired)
+              ? List.of(
+                  "the table weft-scopes, which checks workers' frames, was modified or deleted")
+              : List.of();
+      return new ApplyReport(damage, damage, List.of());
+    } catch (LibcException | NetlinkException e) {
+      String text =
+          "workers' frames cannot be checked: %s; use a kernel with nf_tables, or the user driver"
+              .formatted(e.getMessage());
+      return scopes.workers().isEmpty()
+          ? ApplyReport.UNCHANGED
+          : ApplyReport.UNCHANGED.and(List.of(new ApplyFailure(null, text)));
+    } finally {
+      associations.restrict(scopes.workers());
+    }
   }
 
   private void guard() {
@@ -232,7 +259,7 @@ final class KernelDataPlane implements DataPlane {
       associations.removeAll();
       namespace.run(GuardTable::remove);
     }
-    return gone;
+    return gone.and(applyScopes(nothing.settled(Settled.ALL)));
   }
 
   /** The kernel forgets an SA's counters with the SA: they are read before one can go. */
@@ -311,6 +338,7 @@ final class KernelDataPlane implements DataPlane {
   public SortedMap<String, Long> drops() {
     SortedMap<String, Long> drops = XfrmDrops.read();
     drops.putAll(table.drops());
+    drops.put(ScopeTable.OUT_OF_SCOPE, namespace.call(ScopeTable::dropped));
     drops.put("not_relayed", forwarding.paths().dropped());
     return drops;
   }

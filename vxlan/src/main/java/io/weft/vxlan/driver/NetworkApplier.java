@@ -1,5 +1,6 @@
 package io.weft.vxlan.driver;
 
+import io.weft.linux.nftables.LinuxNftables;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.detached.EncryptorProcess;
@@ -11,6 +12,7 @@ import io.weft.vxlan.kernel.VxlanFactory;
 import io.weft.vxlan.reconcile.IncrementalReconciler;
 import io.weft.vxlan.reconcile.ReconcileReport;
 import io.weft.vxlan.reconcile.Reconciler;
+import io.weft.vxlan.scope.ScopeTable;
 import io.weft.vxlan.xfrm.LinuxXfrm;
 import io.weft.vxlan.xfrm.Xfrm;
 import io.weft.vxlan.xfrm.XfrmReconciler;
@@ -98,6 +100,7 @@ final class NetworkApplier implements AutoCloseable {
   static void deleteGuards(DataPlaneConfig config) {
     cleanXfrm(config, XfrmReconciler::removeAll);
     GuardTable.remove();
+    LinuxNftables.remove(ScopeTable.TABLE);
     KernelForwarding.removeAll(config);
   }
 

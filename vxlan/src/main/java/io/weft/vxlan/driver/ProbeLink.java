@@ -11,6 +11,7 @@ import io.weft.linux.ffi.Sockets;
 import io.weft.linux.ip.MacAddress;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.DesiredNetwork;
+import io.weft.vxlan.desired.ProbeMacs;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -121,7 +122,7 @@ public final class ProbeLink {
     if (index == 0) {
       return;
     }
-    byte[] mac = ProbeNetwork.mac(peer).octets();
+    byte[] mac = ProbeMacs.of(peer).octets();
     target.set(JAVA_INT, SOCKADDR_INDEX, index);
     MemorySegment.copy(mac, 0, target, JAVA_BYTE, SOCKADDR_MAC, mac.length);
     MemorySegment.copy(mac, 0, out, JAVA_BYTE, 0, mac.length);

@@ -7,6 +7,7 @@ import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.ProbeMacs;
 import io.weft.vxlan.desired.RemoteEndpoint;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
@@ -17,9 +18,6 @@ import io.weft.vxlan.kernel.VxlanSpec;
 import io.weft.vxlan.reconcile.ReconcileReport;
 import io.weft.vxlan.reconcile.Reconciler;
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -33,12 +31,6 @@ import org.jspecify.annotations.Nullable;
  * network meets nothing but a packet socket.
  */
 final class ProbeNetwork implements AutoCloseable {
-  private static final int IPV4_BYTES = 4;
-
-  /** First octets of one station's address that was given out locally (IEEE 802, section 8.4). */
-  private static final long FROM_IPV4 = 0x02L << 40;
-
-  private static final long FROM_IPV6 = 0x06L << 40;
 
   private final InetAddress local;
   private final MacAddress own;
@@ -57,7 +49,7 @@ final class ProbeNetwork implements AutoCloseable {
    */
   ProbeNetwork(DataPlaneConfig config, Kernel sockets) {
     local = config.local();
-    own = mac(config.advertised());
+    own = ProbeMacs.of(config.advertised());
     senders = new ProbeStations(own);
     this.sockets = sockets;
     reconciler = new Reconciler(config.vxlanPort(), NetworkApplier.DONT_FRAGMENT);
@@ -73,20 +65,6 @@ final class ProbeNetwork implements AutoCloseable {
       }
       space.close();
       throw e;
-    }
-  }
-
-  /** Each host's station, from where its tunnels end: unique for IPv4, and as good as for IPv6. */
-  static MacAddress mac(InetAddress vtep) {
-    byte[] octets = vtep.getAddress();
-    if (octets.length == IPV4_BYTES) {
-      return new MacAddress(FROM_IPV4 | Integer.toUnsignedLong(ByteBuffer.wrap(octets).getInt()));
-    }
-    try {
-      byte[] hash = MessageDigest.getInstance("SHA-256").digest(octets);
-      return new MacAddress(FROM_IPV6 | ByteBuffer.wrap(hash).getLong() >>> 24);
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every JDK has SHA-256", e);
     }
   }
 
@@ -124,7 +102,7 @@ final class ProbeNetwork implements AutoCloseable {
       return DesiredState.empty(local);
     }
     List<RemoteEndpoint> stations = new ArrayList<>();
-    peers.forEach(peer -> stations.add(new RemoteEndpoint(mac(peer), List.of(), peer)));
+    peers.forEach(peer -> stations.add(new RemoteEndpoint(ProbeMacs.of(peer), List.of(), peer)));
     DesiredNetwork network =
         new DesiredNetwork(
             DesiredNetwork.PROBE_VNI, DesiredNetwork.MAX_MTU, List.of(), stations, List.of());

@@ -2,6 +2,7 @@ package io.weft.vxlan.driver;
 
 import io.weft.linux.ip.MacAddress;
 import io.weft.vxlan.desired.DesiredTunnel;
+import io.weft.vxlan.desired.ProbeMacs;
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.desired.TunnelPath;
 import java.net.InetAddress;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * uses for it. Away from home it therefore sends from a MAC derived from the outbound SPI.
  */
 final class ProbeStations {
-  private static final long FROM_SPI = 0x0aL << 40;
 
   private final MacAddress own;
   private final Map<MacAddress, InetAddress> peers = new HashMap<>();
@@ -37,17 +37,13 @@ final class ProbeStations {
     peers.clear();
     sources.clear();
     for (DesiredTunnel tunnel : next) {
-      peers.put(ProbeNetwork.mac(tunnel.peer()), tunnel.peer());
-      tunnel.inbound().forEach(sa -> peers.put(macOf(sa), tunnel.peer()));
+      ProbeMacs.inbound(tunnel).forEach(mac -> peers.put(mac, tunnel.peer()));
       SecurityAssociation out = tunnel.outbound();
       sources.put(
-          tunnel.peer(), out != null && tunnel.path() instanceof TunnelPath.Hop ? macOf(out) : own);
+          tunnel.peer(),
+          out != null && tunnel.path() instanceof TunnelPath.Hop ? ProbeMacs.of(out) : own);
     }
     packets.keySet().retainAll(sources.keySet());
-  }
-
-  private static MacAddress macOf(SecurityAssociation sa) {
-    return new MacAddress(FROM_SPI | Integer.toUnsignedLong(sa.spi()));
   }
 
   /** Counts a probe to a peer, and returns its source address. */

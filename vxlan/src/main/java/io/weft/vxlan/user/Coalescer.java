@@ -6,6 +6,7 @@ import static io.weft.vxlan.user.Packets.VXLAN_BYTES;
 import io.weft.linux.ffi.NativeBuffer;
 import io.weft.vxlan.esp.EspVerdict;
 import io.weft.vxlan.esp.InboundSa;
+import io.weft.vxlan.scope.FrameFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,6 +134,11 @@ final class Coalescer {
             && buffer.u16(offset + 2) == vxlanPort) {
           PeerCounters.add(peer.rxPackets, 1);
           PeerCounters.add(peer.rxBytes, bytes);
+          FrameFilter filter = entrance.filter();
+          if (filter != null && !filter.admits(buffer, offset + UDP_BYTES, offset + datagram)) {
+            drops.add(DropCause.OUT_OF_SCOPE);
+            return 0;
+          }
           return datagram;
         }
         drops.add(DropCause.BAD_PAYLOAD);

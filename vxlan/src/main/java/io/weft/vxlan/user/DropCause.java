@@ -32,6 +32,8 @@ public enum DropCause {
   NOT_AUTHENTIC,
   /** Authentic, but not a VXLAN packet in UDP. */
   BAD_PAYLOAD,
+  /** Authentic, but outside the sending worker's scope (INV-SEC-7). */
+  OUT_OF_SCOPE,
   /** Authentic and empty (RFC 4303, section 2.6): not an error. */
   DUMMY,
   /** The write to the TAP failed. */

@@ -9,6 +9,7 @@ import io.weft.vxlan.esp.InboundSa;
 import io.weft.vxlan.esp.OutboundSa;
 import io.weft.vxlan.esp.ReplayWindow;
 import io.weft.vxlan.roaming.PeerLocation;
+import io.weft.vxlan.scope.FrameFilter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -136,6 +137,7 @@ final class SaStore {
     for (DesiredTunnel tunnel : tunnels) {
       InetAddress peer = tunnel.peer();
       Peer known = peerOf(tunnel);
+      FrameFilter filter = FrameFilter.of(tunnel);
       @Nullable InboundSa newest = null;
       for (SecurityAssociation sa : tunnel.inbound().reversed()) {
         Owned<InboundSa> owned = inboundFor(steering.queueOf(peer), sa);
@@ -148,7 +150,8 @@ final class SaStore {
                 AddressTable.high(peer),
                 AddressTable.low(peer),
                 owned.sa(),
-                newest));
+                newest,
+                filter));
         newest = newest == null ? owned.sa() : newest;
       }
       @Nullable OutboundSa out = null;

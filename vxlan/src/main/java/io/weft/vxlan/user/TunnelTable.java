@@ -3,6 +3,7 @@ package io.weft.vxlan.user;
 import io.weft.vxlan.esp.InboundSa;
 import io.weft.vxlan.esp.OutboundSa;
 import io.weft.vxlan.roaming.PeerLocation;
+import io.weft.vxlan.scope.FrameFilter;
 import java.net.InetAddress;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ record TunnelTable(AddressTable<Path> outbound, SpiTable inbound) {
    * A peer's inbound SA; high and low are the halves of its advertised address.
    *
    * @param successor the peer's newest SA, or null if this is it
+   * @param filter null unless the peer is a worker
    */
   record Entrance(
       PeerCounters counters,
@@ -33,7 +35,8 @@ record TunnelTable(AddressTable<Path> outbound, SpiTable inbound) {
       long high,
       long low,
       InboundSa sa,
-      @Nullable InboundSa successor) {
+      @Nullable InboundSa successor,
+      @Nullable FrameFilter filter) {
     /** Whether the peer has switched to a newer key, so packets under this one are stale. */
     boolean isDraining() {
       return successor != null && successor.packets() > 0;

@@ -2,9 +2,22 @@ package io.weft.vxlan.xfrm;
 
 import io.weft.linux.ip.IpPrefix;
 
-/** One of Weft's XFRM policies, matching UDP to the VXLAN port. */
+/**
+ * One of Weft's XFRM policies, matching UDP to the VXLAN port.
+ *
+ * @param mark the packet mark bits that it also requires
+ */
 public record Policy(
-    Direction direction, IpPrefix source, IpPrefix destination, int udpPort, Rule rule) {
+    Direction direction, IpPrefix source, IpPrefix destination, int udpPort, Rule rule, int mark) {
+
+  public Policy(
+      Direction direction, IpPrefix source, IpPrefix destination, int udpPort, Rule rule) {
+    this(direction, source, destination, udpPort, rule, 0);
+  }
+
+  Policy withMark(int bits) {
+    return new Policy(direction, source, destination, udpPort, rule, bits);
+  }
 
   String describe() {
     return "the policy for what %s, from %s to %s"
@@ -32,6 +45,6 @@ public record Policy(
 
   /** The kernel identifies a policy by all fields except the rule. */
   public Policy withRule(Rule other) {
-    return new Policy(direction, source, destination, udpPort, other);
+    return new Policy(direction, source, destination, udpPort, other, mark);
   }
 }

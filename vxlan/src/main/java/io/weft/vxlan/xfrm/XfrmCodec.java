@@ -33,6 +33,7 @@ final class XfrmCodec {
   private static final int XFRMA_ENCAP = 4;
   private static final int XFRMA_TMPL = 5;
   private static final int XFRMA_ALG_AEAD = 18;
+  private static final int XFRMA_MARK = 21;
   private static final int XFRMA_REPLAY_ESN_VAL = 23;
   private static final int XFRMA_IF_ID = 31;
   private static final int XFRMA_MTIMER_THRESH = 32;
@@ -137,6 +138,15 @@ final class XfrmCodec {
         template(message, policy, protect.spi());
       }
     }
+    return withMark(message, policy);
+  }
+
+  /** {@code struct xfrm_mark}: the value and the mask. */
+  private static MessageWriter withMark(MessageWriter message, Policy policy) {
+    if (policy.mark() != 0) {
+      int start = message.begin(XFRMA_MARK);
+      message.u32(policy.mark()).u32(policy.mark()).end(start);
+    }
     return message;
   }
 
@@ -156,7 +166,7 @@ final class XfrmCodec {
   static MessageWriter removePolicy(Policy policy) {
     MessageWriter message = new MessageWriter(DELPOLICY, Netlink.ACK);
     selector(message, policy.source(), policy.destination(), policy.udpPort());
-    return message.u32(0).u8(policy.direction().code()).zeros(3);
+    return withMark(message.u32(0).u8(policy.direction().code()).zeros(3), policy);
   }
 
   /** {@code struct xfrm_selector}, 56 octets: UDP to one port. */
@@ -288,12 +298,14 @@ final class XfrmCodec {
       // Without a template it allows plaintext, so use an SPI that matches no desired rule.
       rule = new Policy.Protect(template == null ? -1 : be32(template, 16));
     }
+    ByteBuffer mark = message.attributes(POLICY_BYTES).find(XFRMA_MARK);
     return new Policy(
         Direction.of(policy.get(160)),
         new IpPrefix(address(policy, 16, family), policy.get(43) & 0xff),
         new IpPrefix(address(policy, 0, family), policy.get(42) & 0xff),
         be16(policy, 32),
-        rule);
+        rule,
+        mark == null ? 0 : mark.getInt(0));
   }
 
   private static int be16(ByteBuffer from, int at) {

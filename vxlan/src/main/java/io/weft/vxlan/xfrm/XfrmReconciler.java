@@ -4,6 +4,7 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.Encapsulation;
+import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.SecurityAssociation;
 import io.weft.vxlan.desired.TunnelPath;
 import io.weft.vxlan.kernel.KernelException;
@@ -58,6 +59,7 @@ public final class XfrmReconciler {
   /** The last reconcile's UDP twins by their original, to derive each key only once. */
   private Map<SecurityAssociation, SecurityAssociation> twinsBefore = Map.of();
 
+  private Set<InetAddress> workers = Set.of();
   private boolean inheritedLoaded;
 
   /**
@@ -156,7 +158,7 @@ public final class XfrmReconciler {
         run.addInUdp(tunnel, inbound(tunnel, inbound), present, wanted);
       }
       if (!tunnel.inbound().isEmpty()) {
-        Policy accept = policy(Direction.IN, tunnel.peer(), local, new Policy.Protect(0));
+        Policy accept = accept(tunnel.peer(), tunnel.scope() != null);
         wantedPolicies.add(accept);
         run.put(accept, presentPolicies);
       }
@@ -185,9 +187,10 @@ public final class XfrmReconciler {
     Set<Id> keep = new HashSet<>(wanted.keySet());
     for (SaState sa : stillInherited(tunnels, settled, present, wanted.keySet())) {
       keep.add(new Id(sa.destination(), sa.spi()));
-      Direction direction = sa.source().equals(local) ? Direction.OUT : Direction.IN;
-      int spi = direction == Direction.OUT ? sa.spi() : 0;
-      Policy former = policy(direction, sa.source(), sa.destination(), new Policy.Protect(spi));
+      Policy former =
+          sa.source().equals(local)
+              ? policy(Direction.OUT, local, sa.destination(), new Policy.Protect(sa.spi()))
+              : accept(sa.source(), presentPolicies.contains(accept(sa.source(), true)));
       if (Stream.concat(presentPolicies.stream(), wantedPolicies.stream())
           .noneMatch(other -> other.withRule(former.rule()).equals(former))) {
         run.put(former, presentPolicies);
@@ -287,6 +290,17 @@ public final class XfrmReconciler {
             () -> xfrm.removeAssociation(id.destination(), id.spi()));
       }
     }
+  }
+
+  /** A worker's frames must carry the mark of the scope table; the block policy drops the rest. */
+  private Policy accept(InetAddress peer, boolean worker) {
+    return policy(Direction.IN, peer, local, new Policy.Protect(0))
+        .withMark(worker || workers.contains(peer) ? KernelIds.MARK_IN_SCOPE : 0);
+  }
+
+  /** Names the peers whose frames the scope table checks, including those with inherited SAs. */
+  public void restrict(Set<InetAddress> peers) {
+    workers = peers;
   }
 
   private Policy policy(

@@ -53,6 +53,12 @@ class KernelDriverTest {
     EspKernel.run(thisKernelHasEsp(), MINUTES, EspKernel.Clock.REAL, KernelRelayCases.class);
   }
 
+  @Test
+  @Tag("slow")
+  void workersFramesStayInScope() throws Exception {
+    EspKernel.run(thisKernelHasEsp(), MINUTES, EspKernel.Clock.REAL, KernelScopeCases.class);
+  }
+
   private static boolean thisKernelHasEsp() {
     try (NetworkNamespace here = Namespaces.create()) {
       DataPlaneConfig config =

@@ -83,7 +83,13 @@ final class HostilePackets implements AutoCloseable {
             Map.of(
                 SPI,
                 new TunnelTable.Entrance(
-                    counters, where, AddressTable.high(vtep), AddressTable.low(vtep), in, null))));
+                    counters,
+                    where,
+                    AddressTable.high(vtep),
+                    AddressTable.low(vtep),
+                    in,
+                    null,
+                    null))));
   }
 
   private static io.weft.vxlan.esp.Aead crypto() {

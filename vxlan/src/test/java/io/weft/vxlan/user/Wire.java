@@ -43,7 +43,7 @@ final class Wire implements AutoCloseable {
     InboundSa in = new InboundSa(SPI, SALT, AeadProvider.best().create(KEY));
     entrance =
         new TunnelTable.Entrance(
-            counters, where, AddressTable.high(LOCAL), AddressTable.low(LOCAL), in, null);
+            counters, where, AddressTable.high(LOCAL), AddressTable.low(LOCAL), in, null, null);
   }
 
   private int udp() {
