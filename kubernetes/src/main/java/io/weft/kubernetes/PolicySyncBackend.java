@@ -56,7 +56,7 @@ record PolicySyncBackend(CoreClient calls, PolicySource source) implements Polic
         _ -> reply.done(Optional.empty()),
         refusal -> {
           switch (refusal.kind()) {
-            case NO_QUORUM, FAILED -> reply.refused(refusal);
+            case NO_QUORUM, FAILED, FORBIDDEN -> reply.refused(refusal);
             case REFUSED, INVALID, NOT_FOUND -> reply.done(Optional.of(refusal.message()));
           }
         });

@@ -34,6 +34,7 @@ import io.weft.node.api.view.RegistryCopyView;
 import io.weft.node.api.view.RemovedPolicyView;
 import io.weft.node.api.view.RemovedView;
 import io.weft.node.api.view.RevokedView;
+import io.weft.node.api.view.RoleView;
 import io.weft.node.api.view.RotationView;
 import io.weft.node.api.view.RttView;
 import io.weft.node.api.view.ServiceRequest;
@@ -49,6 +50,7 @@ import io.weft.node.api.view.TunnelsView;
 import io.weft.node.api.view.VoterPolicyView;
 import io.weft.node.api.view.VotersRequest;
 import io.weft.node.api.view.VotersView;
+import io.weft.node.api.view.WorkerLimits;
 import io.weft.security.PublicApi;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -279,6 +281,16 @@ public final class ApiClient {
   /** Removes a permanently failed host by name, ID or ID prefix. */
   public RemovedView removeNode(String node) {
     return call("POST", "/v1/nodes/" + encoded(node) + "/remove", null, RemovedView.class);
+  }
+
+  /** Makes a host an admin. */
+  public RoleView promoteNode(String node) {
+    return call("POST", "/v1/nodes/" + encoded(node) + "/promote", null, RoleView.class);
+  }
+
+  /** Makes a host a worker, or changes a worker's limits. */
+  public RoleView demoteNode(String node, WorkerLimits limits) {
+    return call("POST", "/v1/nodes/" + encoded(node) + "/demote", limits, RoleView.class);
   }
 
   /** Sets the voter policy. */

@@ -46,6 +46,8 @@ public final class OnlineRecovery {
     Optional<Blob> caKey = view.wrappedCaKey(identity.id());
     if (newCa) {
       RegistryRecovery.checkKeyIsLost(caKey, identity);
+    } else {
+      RegistryRecovery.requireAdmin(view, identity.id());
     }
     List<String> holders = Quorum.of(core).caKeyHolders();
     if (caKey.isEmpty() && !holders.isEmpty()) {

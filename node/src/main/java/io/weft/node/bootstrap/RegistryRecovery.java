@@ -23,6 +23,7 @@ import io.weft.overlay.registry.atomix.EraFounder.Founded;
 import io.weft.overlay.registry.atomix.EraLogs;
 import io.weft.overlay.registry.cluster.RecoveryEpoch;
 import io.weft.overlay.registry.machine.RegistryState;
+import io.weft.overlay.registry.state.Requester;
 import io.weft.security.custody.CaCustody;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeId;
@@ -152,6 +153,9 @@ public final class RegistryRecovery {
                 .formatted(
                     from.head().cluster(), from.head().caFingerprint(), identity.caFingerprint()));
       }
+      if (mode == Mode.KEEP_CA) {
+        requireAdmin((own != null ? own : from).state(), identity.id());
+      }
       Optional<Blob> caKey = from.state().wrappedCaKey(identity.id());
       if (caKey.isEmpty() && own != null) {
         caKey = own.state().wrappedCaKey(identity.id());
@@ -224,6 +228,15 @@ public final class RegistryRecovery {
         .map(id -> HostLookup.name(view, id))
         .sorted()
         .toList();
+  }
+
+  static void requireAdmin(RegistryView view, NodeId self) {
+    if (view.isWorker(self)) {
+      throw new ApiException(
+          ErrorKind.NOT_PERMITTED,
+          new Requester(view, self).needsAdmin("a recovery")
+              + "; if every admin is lost, stop the agent and run 'weft registry recover --new-ca'");
+    }
   }
 
   /** A new CA disconnects every other host, so it is only a last resort. */
@@ -317,7 +330,7 @@ public final class RegistryRecovery {
                     Blob.of(Pem.der(newCa.certificate()))));
     Founded founded;
     try (EraFounder founder = new EraFounder(logs, era, random)) {
-      byte[] state = own == null ? from.bytes() : own.state().addTombstonesTo(from.bytes());
+      byte[] state = own == null ? from.bytes() : own.state().addRestrictionsTo(from.bytes());
       founded = founder.found(begin, state).get(WRITE_SECONDS, TimeUnit.SECONDS);
       if (newCa != null) {
         trusting.save(files.identity()); // the agent finishes the rotation when it starts

@@ -143,6 +143,7 @@ public final class CoreClient {
             switch (refusal.kind()) {
               case NOT_FOUND -> ErrorKind.NOT_FOUND_OR_FALSE;
               case INVALID -> ErrorKind.USAGE;
+              case FORBIDDEN -> ErrorKind.NOT_PERMITTED;
               case REFUSED, NO_QUORUM, FAILED -> ErrorKind.REFUSED;
             };
         future.completeExceptionally(new ApiException(kind, refusal.message()));

@@ -48,6 +48,7 @@ public final class AuditTrail implements AutoCloseable {
           "token-used",
           "token-revoked",
           "host-revoked",
+          "host-role-set",
           "voters-chosen",
           "ca-key-shared",
           "ca-replaced",

@@ -5,11 +5,13 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.LeaseRequest;
+import io.weft.node.api.view.MemberView;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TokenRequest;
 import io.weft.node.api.view.TokenStatusView;
 import io.weft.node.api.view.TokenView;
+import io.weft.node.api.view.WorkerLimits;
 import io.weft.node.config.SavedSettings;
 import io.weft.node.datadir.DirectoryLock;
 import io.weft.node.datadir.HostFiles;
@@ -22,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -77,10 +80,12 @@ public final class HostUp {
     StatusView status = awaitReady(enrolled, timeout);
     enrollment.rememberCa(files);
 
-    String name = network == null ? DEFAULT_NETWORK : network;
+    String name = network == null ? defaultNetwork(status) : network;
     boolean quorum = !status.stale();
     boolean firstHost =
-        enrollment.seeds().isEmpty() && (Files.exists(tokenFile) || !files.metOthers());
+        enrollment.seeds().isEmpty()
+            && !"worker".equals(status.role())
+            && (Files.exists(tokenFile) || !files.metOthers());
     boolean firstRun = firstHost && !Files.exists(tokenFile);
     boolean created =
         (firstRun || network != null || subnet != null) && ensureNetwork(name, subnet);
@@ -106,6 +111,21 @@ public final class HostUp {
             : Instant.parse(token.expires()).truncatedTo(ChronoUnit.SECONDS).toString(),
         token == null ? null : joinCommand(status.address(), token.token()),
         started ? supervisor.log() : null);
+  }
+
+  /** A worker's scope may exclude the usual one. */
+  private String defaultNetwork(StatusView status) {
+    if (!"worker".equals(status.role())) {
+      return DEFAULT_NETWORK;
+    }
+    return agent.members().members().stream()
+        .filter(member -> member.id().equals(status.node()))
+        .findFirst()
+        .map(MemberView::limits)
+        .map(WorkerLimits::networks)
+        .filter(allowed -> !allowed.isEmpty() && !allowed.contains(DEFAULT_NETWORK))
+        .map(List::getFirst)
+        .orElse(DEFAULT_NETWORK);
   }
 
   private void start(HostConfig with) throws IOException, InterruptedException {

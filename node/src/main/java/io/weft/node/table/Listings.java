@@ -40,7 +40,8 @@ public final class Listings {
   }
 
   public static String members(MembersView members) {
-    Table table = new Table("ID", "NAME", "ADDRESS", "STATE", "INCARNATION", "RTT", "LABELS");
+    Table table =
+        new Table("ID", "NAME", "ADDRESS", "STATE", "INCARNATION", "RTT", "ROLE", "LABELS");
     for (MemberView m : members.members()) {
       table.row(
           shortId(m.id()),
@@ -49,6 +50,7 @@ public final class Listings {
           m.degraded() != null && m.state().equals("alive") ? "degraded" : m.state(),
           m.incarnation(),
           rtt(m.rttMillis()),
+          m.role(),
           labels(m.labels()));
     }
     return table.format()

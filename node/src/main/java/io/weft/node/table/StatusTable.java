@@ -18,6 +18,7 @@ public final class StatusTable {
             .row("id", s.node())
             .row("cluster", s.cluster())
             .row("address", s.address())
+            .row("role", s.role() == null ? UNKNOWN : s.role())
             .row("state", s.state())
             .row("health", s.health())
             .row("members", s.alive() + " of " + s.members() + " alive")

@@ -13,6 +13,7 @@ import io.weft.overlay.agent.hosts.HostRecordPublisher;
 import io.weft.overlay.agent.hosts.JoinController;
 import io.weft.overlay.agent.hosts.LeaveController;
 import io.weft.overlay.agent.hosts.RejoinController;
+import io.weft.overlay.agent.hosts.RoleController;
 import io.weft.overlay.agent.hosts.RotationScheduler;
 import io.weft.overlay.agent.identity.AllocationGuard;
 import io.weft.overlay.agent.identity.InstanceController;
@@ -137,6 +138,7 @@ final class Controllers {
         departure,
         new RejoinController(cluster, endpoints, departure),
         admin,
+        new RoleController(cluster),
         new RotationScheduler(cluster, admin, expiry),
         paths,
         takeover,

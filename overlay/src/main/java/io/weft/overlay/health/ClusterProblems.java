@@ -115,7 +115,7 @@ public final class ClusterProblems {
 
   private static String secondCopyRemedy(RegistryView view) {
     if (view.wantsStandby() || view.wantedVoters().size() > 1) {
-      return "start or join another host, which then receives a copy";
+      return "start, join or promote another admin, which then receives a copy";
     }
     return view.voterPolicy().pinned().isEmpty()
         ? "upgrade all hosts to feature level 3, which keeps a standby copy, or use three voters"

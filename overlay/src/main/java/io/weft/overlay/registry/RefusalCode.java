@@ -18,6 +18,8 @@ public enum RefusalCode {
   TOKEN_USED_UP,
   TOKEN_REVOKED,
   HOST_REVOKED,
+  /** The host's role, scope or quota does not allow it. */
+  FORBIDDEN,
   /** It may have been applied already, and its cached result evicted. */
   TOO_LATE,
   /** One of {@link RegistryLimits} is reached. */

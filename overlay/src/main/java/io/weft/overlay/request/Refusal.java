@@ -8,6 +8,8 @@ public record Refusal(Kind kind, String message) {
     INVALID,
     /** Rejected by the registry's rules, for example as taken, exhausted or expired. */
     REFUSED,
+    /** Not allowed by the host's role, scope or quota. */
+    FORBIDDEN,
     /** No quorum confirmed it in time; it may still take effect. */
     NO_QUORUM,
     /** A kernel operation failed. */

@@ -14,6 +14,7 @@ import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.hosts.TokenCommands;
 import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.overlay.registry.state.RegistryCommand;
@@ -100,7 +101,11 @@ final class HostWorld {
 
   /** A host joins by a fresh token through another, and is known to all. */
   SimHost joined(int number, int via) {
-    JoinReply reply = ask(number, via, token(via, 1));
+    return joined(number, via, Grant.ADMIN);
+  }
+
+  SimHost joined(int number, int via, Grant grant) {
+    JoinReply reply = ask(number, via, token(via, 1, grant));
     assertThat(reply.getError()).isEmpty();
     return seen(number, admit(number, reply));
   }
@@ -168,11 +173,15 @@ final class HostWorld {
 
   /** A token that the registry knows. */
   JoinToken token(int onHost, int uses) {
+    return token(onHost, uses, Grant.ADMIN);
+  }
+
+  JoinToken token(int onHost, int uses, Grant grant) {
     JoinToken token = JoinToken.create(Keys.CA.fingerprint(), new SecureRandom());
     submit(
         onHost,
         new TokenCommands.CreateToken(
-            token.id(), Blob.of(token.secretHash()), clock.wallMillis() + 600_000, uses));
+            token.id(), Blob.of(token.secretHash()), clock.wallMillis() + 600_000, uses, grant));
     return token;
   }
 

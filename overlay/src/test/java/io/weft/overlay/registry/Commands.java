@@ -8,6 +8,7 @@ import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.cluster.ClusterCommands.CreateGenesis;
 import io.weft.overlay.registry.codec.ResultCodec;
 import io.weft.overlay.registry.hosts.HostCommands.RegisterHost;
+import io.weft.overlay.registry.hosts.TokenCommands;
 import io.weft.overlay.registry.leases.LeaseCommands.LeaseBlock;
 import io.weft.overlay.registry.machine.RegistryCodec;
 import io.weft.overlay.registry.machine.RegistryState;
@@ -98,5 +99,11 @@ final class Commands {
 
   static IpPrefix block(String text) {
     return IpPrefix.parseSubnet(text);
+  }
+
+  /** Joins a host with a token of its own. */
+  void join(int number, Grant grant) {
+    done(new TokenCommands.CreateToken("t" + number, HASH, Long.MAX_VALUE, 2, grant));
+    done(new TokenCommands.UseToken("t" + number, HASH, host(number), "host" + number));
   }
 }

@@ -48,7 +48,8 @@ class RevocationsTest {
     assertThat(log.state.host(host(2))).isEmpty();
     assertThat(log.refused(new HostCommands.RegisterHost(host(2), "again")).code())
         .isEqualTo(RefusalCode.HOST_REVOKED);
-    assertThat(RegistryState.restore(log.state.addTombstonesTo(backup)).revoked(host(2))).isTrue();
+    assertThat(RegistryState.restore(log.state.addRestrictionsTo(backup)).revoked(host(2)))
+        .isTrue();
   }
 
   @Test

@@ -6,9 +6,11 @@ import io.weft.node.api.ErrorKind;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.Scope;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.networks.TemporaryNetwork;
 import io.weft.overlay.registry.state.RegistryCommand;
@@ -269,8 +271,12 @@ final class NetworkController {
     Set<String> present =
         bindings.all().values().stream().map(Binding::networkId).collect(Collectors.toSet());
     boolean created = false;
+    NodeId self = control.self();
+    Scope scope =
+        control.registry(view -> view.grant(self).map(Grant::scope).orElse(Scope.UNLIMITED));
     for (Network network : control.registry(RegistryView::networks)) {
       if (network.kind() == NetworkKind.POOL
+          || !scope.allowsNetwork(network.name())
           || TemporaryNetwork.matches(network.name())
           || present.contains(network.id())) {
         continue;

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param state "alive", "suspect", "failed" or "left"
  * @param rttMillis the lower of the last two measurements; -1 if there are none
  * @param degraded why it is only partly reachable, such as by TCP alone; otherwise null
+ * @param role "admin" or "worker"; null if unknown
+ * @param limits null for an admin
  */
 public record MemberView(
     String id,
@@ -20,4 +22,34 @@ public record MemberView(
     long version,
     double rttMillis,
     SortedMap<String, String> labels,
-    @Nullable String degraded) {}
+    @Nullable String degraded,
+    @Nullable String role,
+    @Nullable WorkerLimits limits) {
+
+  /** Without a role. */
+  public MemberView(
+      String id,
+      String name,
+      String address,
+      String state,
+      long incarnation,
+      long generation,
+      long version,
+      double rttMillis,
+      SortedMap<String, String> labels,
+      @Nullable String degraded) {
+    this(
+        id,
+        name,
+        address,
+        state,
+        incarnation,
+        generation,
+        version,
+        rttMillis,
+        labels,
+        degraded,
+        null,
+        null);
+  }
+}

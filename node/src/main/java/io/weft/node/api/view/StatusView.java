@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param registryDiverged whether this replica's state hash differs from the leader's
  * @param health "ok", or the worst level of the warnings; "unknown" from an older agent
  * @param warnings current problems, failures first
+ * @param role "admin" or "worker"; null if unknown
  */
 public record StatusView(
     String node,
@@ -50,7 +51,8 @@ public record StatusView(
     String health,
     @Nullable QuorumView quorum,
     @Nullable TunnelCountsView tunnels,
-    List<WarningView> warnings)
+    List<WarningView> warnings,
+    @Nullable String role)
     implements RegistryRead {
   /** Level 1 agents omit the keys about feature levels and health. */
   public StatusView {
@@ -110,5 +112,65 @@ public record StatusView(
         null,
         null,
         List.of());
+  }
+
+  /** Without a role. */
+  public StatusView(
+      String node,
+      String name,
+      String cluster,
+      String address,
+      String state,
+      long generation,
+      long incarnation,
+      String raftRole,
+      @Nullable Long term,
+      long commitIndex,
+      int members,
+      int alive,
+      String driver,
+      String driverWhy,
+      int mtu,
+      String version,
+      boolean stale,
+      long ageSeconds,
+      int featureLevel,
+      int supportedFeatureLevel,
+      List<String> outdatedHosts,
+      List<String> unreachableHosts,
+      boolean registryDiverged,
+      String health,
+      @Nullable QuorumView quorum,
+      @Nullable TunnelCountsView tunnels,
+      List<WarningView> warnings) {
+    this(
+        node,
+        name,
+        cluster,
+        address,
+        state,
+        generation,
+        incarnation,
+        raftRole,
+        term,
+        commitIndex,
+        members,
+        alive,
+        driver,
+        driverWhy,
+        mtu,
+        version,
+        stale,
+        ageSeconds,
+        featureLevel,
+        supportedFeatureLevel,
+        outdatedHosts,
+        unreachableHosts,
+        registryDiverged,
+        health,
+        quorum,
+        tunnels,
+        warnings,
+        null);
   }
 }

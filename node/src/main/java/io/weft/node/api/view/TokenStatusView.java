@@ -1,6 +1,7 @@
 package io.weft.node.api.view;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A join token without its secret.
@@ -10,6 +11,20 @@ import java.util.List;
  * @param expires ISO 8601
  * @param uses how many nodes may join with it
  * @param usedBy the nodes that joined with it
+ * @param role "admin" or "worker"; null if unknown
+ * @param limits null for an admin
  */
 public record TokenStatusView(
-    String id, String state, String expires, int uses, List<String> usedBy) {}
+    String id,
+    String state,
+    String expires,
+    int uses,
+    List<String> usedBy,
+    @Nullable String role,
+    @Nullable WorkerLimits limits) {
+
+  /** Without a role. */
+  public TokenStatusView(String id, String state, String expires, int uses, List<String> usedBy) {
+    this(id, state, expires, uses, usedBy, null, null);
+  }
+}

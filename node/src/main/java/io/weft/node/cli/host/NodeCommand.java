@@ -1,9 +1,6 @@
 package io.weft.node.cli.host;
 
 import io.weft.node.api.ApiClient;
-import io.weft.node.api.ApiException;
-import io.weft.node.api.ErrorKind;
-import io.weft.node.api.view.MemberView;
 import io.weft.node.api.view.MembershipView;
 import io.weft.node.api.view.RemovedView;
 import io.weft.node.api.view.RevokedView;
@@ -15,11 +12,9 @@ import io.weft.node.cli.common.ExitCodes;
 import io.weft.node.cli.common.OutputOption;
 import io.weft.node.cli.common.RotationWait;
 import io.weft.node.cli.common.SocketOption;
-import io.weft.node.resource.keys.PendingRotationsView;
 import io.weft.node.table.Listings;
 import java.io.IOException;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -28,7 +23,13 @@ import picocli.CommandLine.Parameters;
     name = "node",
     aliases = {"nodes", "host", "hosts"},
     description = "Manage hosts.",
-    subcommands = {NodeCommand.Remove.class, NodeCommand.Revoke.class, NodeCommand.Adopt.class},
+    subcommands = {
+      RoleCommands.Promote.class,
+      RoleCommands.Demote.class,
+      NodeCommand.Remove.class,
+      NodeCommand.Revoke.class,
+      NodeCommand.Adopt.class
+    },
     footer = {"", "Examples:", "  weft node remove h3", "  weft node revoke 3f2a91c07be4"})
 public final class NodeCommand extends CommandGroup {
   @Command(
@@ -88,10 +89,7 @@ public final class NodeCommand extends CommandGroup {
     public Integer call() throws InterruptedException {
       ApiClient client = socket.client();
       RevokedView revoked = client.revokeNode(node);
-      String rotated =
-          wait.isOff()
-              ? "keys are being rotated; check progress with 'weft keys'"
-              : awaitRotations(client, revoked.node());
+      String rotated = new HostRotations(client, wait, output, "revoked").await(revoked.node());
       output.print(
           revoked,
           () ->
@@ -102,52 +100,6 @@ public final class NodeCommand extends CommandGroup {
                       revoked.fencedBlocks(),
                       rotated));
       return ExitCodes.DONE;
-    }
-
-    private String awaitRotations(ApiClient client, String id) throws InterruptedException {
-      try {
-        return pollRotations(client, id);
-      } catch (ApiException e) { // the revocation itself has succeeded
-        output.note(
-            e.kind() == ErrorKind.NOT_FOUND_OR_FALSE
-                ? "this agent is too old to rotate keys itself: run 'weft ca rotate', then 'weft keys rotate --gossip'"
-                : e.line());
-        return "keys have not been rotated yet";
-      }
-    }
-
-    private String pollRotations(ApiClient client, String id) throws InterruptedException {
-      PendingRotationsView pending = pending(client);
-      boolean ca = pending.ca();
-      if (!ca) { // a CA rotation invalidates all tokens
-        client.tokens().tokens().stream()
-            .filter(token -> token.state().equals("valid") && token.usedBy().contains(id))
-            .forEach(
-                token ->
-                    output.note(
-                        "the host's join token is still valid: run 'weft token revoke %s'"
-                            .formatted(token.id())));
-      }
-      while (pending.gossip() || (pending.ca() && pending.blocker() == null)) {
-        wait.pause("the host is revoked, but its keys are still in use");
-        pending = pending(client);
-      }
-      if (pending.ca()) {
-        output.note("the CA rotation is postponed: " + pending.blocker());
-      }
-      return ca && !pending.ca()
-          ? "rotated the CA and the gossip key; earlier tokens and backups are invalid, so run 'weft registry backup'"
-              + "\nhosts with a new certificate (revoke any that you do not know): "
-              + client.members().members().stream()
-                  .filter(m -> !m.id().equals(id) && !m.state().equals("left"))
-                  .map(MemberView::name)
-                  .sorted()
-                  .collect(Collectors.joining(", "))
-          : "rotated the gossip key";
-    }
-
-    private static PendingRotationsView pending(ApiClient client) {
-      return client.get("/v1/keys/pending", PendingRotationsView.class);
     }
   }
 

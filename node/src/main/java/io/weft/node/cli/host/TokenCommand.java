@@ -5,6 +5,7 @@ import io.weft.node.api.view.TokenRequest;
 import io.weft.node.api.view.TokenStatusView;
 import io.weft.node.api.view.TokenView;
 import io.weft.node.api.view.TokensView;
+import io.weft.node.api.view.WorkerLimits;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.cli.common.CommandGroup;
 import io.weft.node.cli.common.DurationConverter;
@@ -14,6 +15,7 @@ import io.weft.node.cli.common.ResourceType;
 import io.weft.node.table.Table;
 import java.time.Duration;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,7 +31,12 @@ public final class TokenCommand extends CommandGroup {
   @Command(
       name = "create",
       description = "Create a join token. It is shown only once.",
-      footer = {"", "Example:", "  weft token create --ttl 1h --uses 3"})
+      footer = {
+        "",
+        "Example:",
+        "  weft token create --ttl 1h --uses 3",
+        "  weft token create --role worker --network shop"
+      })
   static final class Create extends AgentCall<TokenView> {
     @Option(
         names = "--ttl",
@@ -46,9 +53,29 @@ public final class TokenCommand extends CommandGroup {
         description = "Number of nodes that can join with the token (default: ${DEFAULT-VALUE}).")
     private int uses = 1;
 
+    @Option(
+        names = "--role",
+        paramLabel = "ROLE",
+        description = "admin or worker (default: admin, or worker if any limit is set).")
+    private @Nullable String role;
+
+    @Option(
+        names = "--ephemeral",
+        paramLabel = "DURATION",
+        arity = "0..1",
+        fallbackValue = "10m",
+        converter = DurationConverter.class,
+        description = "Remove the worker after this absence (10m without a value).")
+    private @Nullable Duration ephemeral;
+
+    @Mixin private final LimitOptions options = new LimitOptions();
+
     @Override
     protected TokenView ask(ApiClient client) {
-      return client.createToken(new TokenRequest(ttl.toMillis(), uses));
+      WorkerLimits limits = options.limits(ephemeral);
+      return client.createToken(
+          new TokenRequest(
+              ttl.toMillis(), uses, role, limits.equals(WorkerLimits.UNSET) ? null : limits));
     }
 
     /** Only the token, for {@code T=$(weft token create)}. */
@@ -72,11 +99,17 @@ public final class TokenCommand extends CommandGroup {
 
     @Override
     protected String text(TokensView answer) {
-      Table table = new Table("ID", "STATE", "USED", "EXPIRES");
+      Table table = new Table("ID", "STATE", "USED", "EXPIRES", "ROLE");
       answer
           .tokens()
           .forEach(
-              t -> table.row(t.id(), t.state(), t.usedBy().size() + "/" + t.uses(), t.expires()));
+              t ->
+                  table.row(
+                      t.id(),
+                      t.state(),
+                      t.usedBy().size() + "/" + t.uses(),
+                      t.expires(),
+                      t.role()));
       return table.format();
     }
   }

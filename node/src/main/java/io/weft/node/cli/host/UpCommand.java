@@ -169,6 +169,9 @@ public final class UpCommand implements Callable<Integer> {
     }
     if (up.joinCommand() != null) {
       text.append(
+          "\nThe token below admits admins. For a host that should only run containers, use one from:\n");
+      text.append("  weft token create --role worker\n");
+      text.append(
           "\nTo add a host, run this on it before %s:\n  %s\n"
               .formatted(up.tokenExpires(), up.joinCommand()));
     }

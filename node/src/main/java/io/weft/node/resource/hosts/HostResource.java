@@ -6,18 +6,23 @@ import io.weft.node.api.view.LeaveRequest;
 import io.weft.node.api.view.LeftView;
 import io.weft.node.api.view.RemovedView;
 import io.weft.node.api.view.RevokedView;
+import io.weft.node.api.view.RoleView;
+import io.weft.node.api.view.WorkerLimits;
 import io.weft.node.control.CoreClient;
+import io.weft.node.control.Grants;
 import io.weft.node.control.HostLookup;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the ways a host exits the cluster: leave, removal and revocation. */
+/** Serves changes to a host's membership: its role, leave, removal and revocation. */
 public final class HostResource {
 
   private final CoreClient calls;
@@ -59,6 +64,38 @@ public final class HostResource {
                     "removed",
                     fenced(answer),
                     calls.look(core -> core.registry().quarantineMillis())));
+  }
+
+  @Route(
+      value = "POST /v1/nodes/{node}/promote",
+      summary = "Make a host an admin",
+      description = "Removes its quota and scope.")
+  public CompletableFuture<RoleView> promoteNode(
+      @Param(name = "node", description = "A host name, ID or ID prefix.") String node) {
+    return setGrant(node, _ -> Grant.ADMIN);
+  }
+
+  @Route(
+      value = "POST /v1/nodes/{node}/demote",
+      summary = "Make a host a worker, or change a worker's limits",
+      description = "Demoting an admin revokes all tokens and starts key rotations.")
+  public CompletableFuture<RoleView> demoteNode(
+      @Param(name = "node", description = "A host name, ID or ID prefix.") String node,
+      @Nullable WorkerLimits limits) {
+    return setGrant(
+        node, before -> Grants.limited(before.isWorker() ? before : Grant.WORKER, limits));
+  }
+
+  private CompletableFuture<RoleView> setGrant(String node, UnaryOperator<Grant> change) {
+    var _ = calls.confirm(); // stale limits would be written back
+    Host host = calls.look(core -> HostLookup.find(core.registry(), node));
+    Grant grant = change.apply(host.grant());
+    return calls
+        .<CommandResult.Answer>ask(answer -> new HostInput.SetGrant(host.id(), grant, answer))
+        .thenApply(
+            _ ->
+                new RoleView(
+                    host.id().hex(), host.name(), grant.role().label(), Grants.limits(grant)));
   }
 
   @Route(

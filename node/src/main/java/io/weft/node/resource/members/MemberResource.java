@@ -13,10 +13,12 @@ import io.weft.node.api.view.PeerView;
 import io.weft.node.api.view.PeersView;
 import io.weft.node.api.view.RttView;
 import io.weft.node.control.CoreClient;
+import io.weft.node.control.Grants;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.membership.GossipController;
 import io.weft.overlay.agent.relay.RelayedLinks;
+import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +44,7 @@ public final class MemberResource {
       description = "Includes this host. Ordered by ID.")
   public MembersView listMembers() {
     return new MembersView(
-        calls.look(HostCore::members).stream().map(MemberResource::view).toList());
+        calls.look(core -> core.members().stream().map(m -> view(m, core.registry())).toList()));
   }
 
   @Route(
@@ -76,7 +78,7 @@ public final class MemberResource {
         .thenApply(LabelsView::new);
   }
 
-  private static MemberView view(Member m) {
+  private static MemberView view(Member m, RegistryView registry) {
     return new MemberView(
         m.id().hex(),
         m.name(),
@@ -92,7 +94,9 @@ public final class MemberResource {
         m.version(),
         m.rttMillis(),
         m.labels(),
-        m.degraded() ? Member.DEGRADED_CAUSE : null);
+        m.degraded() ? Member.DEGRADED_CAUSE : null,
+        Grants.role(registry, m.id()),
+        registry.grant(m.id()).map(Grants::limits).orElse(null));
   }
 
   private static List<PeerView> peers(HostCore core) {

@@ -7,6 +7,7 @@ import io.weft.node.api.Route;
 import io.weft.node.api.view.FreshnessView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.control.CoreClient;
+import io.weft.node.control.Grants;
 import io.weft.node.health.Health;
 import io.weft.node.health.HealthMonitor;
 import io.weft.node.resource.voters.VoterResource;
@@ -91,6 +92,7 @@ public final class StatusResource {
         health.level(),
         health.quorumView(),
         health.tunnels(),
-        health.warnings());
+        health.warnings(),
+        Grants.role(core.registry(), self.id()));
   }
 }

@@ -10,6 +10,7 @@ import io.weft.node.api.view.TokenStatusView;
 import io.weft.node.api.view.TokenView;
 import io.weft.node.api.view.TokensView;
 import io.weft.node.control.CoreClient;
+import io.weft.node.control.Grants;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
@@ -47,7 +48,11 @@ public final class TokenResource {
     return calls
         .submit(
             new TokenCommands.CreateToken(
-                token.id(), Blob.of(token.secretHash()), expires.toEpochMilli(), request.uses()))
+                token.id(),
+                Blob.of(token.secretHash()),
+                expires.toEpochMilli(),
+                request.uses(),
+                Grants.parse(request.role(), request.limits())))
         .thenApply(answer -> new TokenView(token.format(), expires.toString(), request.uses()));
   }
 
@@ -93,6 +98,8 @@ public final class TokenResource {
         state,
         expires.toString(),
         token.usesAllowed(),
-        token.usedBy().stream().map(node -> node.hex()).toList());
+        token.usedBy().stream().map(node -> node.hex()).toList(),
+        token.grant().role().label(),
+        Grants.limits(token.grant()));
   }
 }

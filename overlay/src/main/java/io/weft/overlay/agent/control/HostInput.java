@@ -10,6 +10,7 @@ import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.request.Reply;
@@ -167,6 +168,10 @@ public interface HostInput {
 
   /** Shut a host out for good; asked of a voter. */
   record RevokeHost(NodeId host, Reply<CommandResult.Answer> reply) implements HostInput {}
+
+  /** Promotes or demotes a host. */
+  record SetGrant(NodeId host, Grant grant, Reply<CommandResult.Answer> reply)
+      implements HostInput {}
 
   /**
    * Put this CA in the place of the present one; asked of a voter, answered when that has begun.

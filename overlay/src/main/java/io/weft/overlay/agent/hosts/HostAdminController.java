@@ -23,6 +23,7 @@ import io.weft.overlay.registry.VoterPolicy;
 import io.weft.overlay.registry.hosts.HostCommands;
 import io.weft.overlay.registry.keys.CaCommands;
 import io.weft.overlay.registry.state.RegistryCommand;
+import io.weft.overlay.registry.state.Requester;
 import io.weft.overlay.registry.voters.VoterCommands;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
@@ -115,6 +116,13 @@ public final class HostAdminController implements Controller {
 
   void rotateCa(ClusterCa next, Reply<CommandResult.Answer> reply) {
     RegistryView view = replica.view();
+    if (view.isWorker(context.self)) {
+      reply.refused(
+          new Refusal(
+              Refusal.Kind.FORBIDDEN,
+              new Requester(view, context.self).needsAdmin("rotating the CA")));
+      return;
+    }
     ClusterCa present = localCa.ca();
     String error = checkIsVoter("can rotate the CA");
     error = error != null ? error : notAllHere();
@@ -157,7 +165,8 @@ public final class HostAdminController implements Controller {
 
   private void submit(
       @Nullable String error, RegistryCommand command, Reply<CommandResult.Answer> reply) {
-    if (error != null) {
+    // For a worker, the missing role is the cause to report.
+    if (error != null && !replica.view().isWorker(context.self)) {
       reply.refused(new Refusal(Refusal.Kind.REFUSED, error));
     } else {
       proposer.submit(command, reply);

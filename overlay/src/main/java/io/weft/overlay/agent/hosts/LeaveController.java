@@ -15,6 +15,7 @@ import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.hosts.HostCommands;
+import io.weft.overlay.registry.hosts.RoleRules;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
@@ -119,6 +120,11 @@ public final class LeaveController implements Controller {
     if (replica.view().caRotation().isUnderWay()) {
       stay(
           Refusal.Kind.REFUSED, "the CA is being replaced; leave when 'weft keys' shows that done");
+      return;
+    }
+    CommandResult.Refused needed = RoleRules.strandsWorkers(replica.view().hosts(), context.self);
+    if (needed != null) {
+      stay(Refusal.Kind.REFUSED, needed.message());
       return;
     }
     phase = Phase.EMPTYING;

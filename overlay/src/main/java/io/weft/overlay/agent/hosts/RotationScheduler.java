@@ -139,7 +139,7 @@ public final class RotationScheduler implements Controller {
       report.accept(
           Problem.warn(
               "rotation-pending",
-              "a departed host may know the %s, which has not been rotated yet"
+              "a departed or demoted host may know the %s, which has not been rotated yet"
                   .formatted(ca ? "CA key" : "gossip key"),
               Objects.requireNonNullElse(
                   ca ? caBlocker() : null, "check progress with 'weft keys'")));

@@ -7,6 +7,7 @@ import io.weft.overlay.registry.machine.RegistryCodec;
 import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.registry.state.Requester;
+import io.weft.overlay.request.Refusal;
 import io.weft.security.identity.NodeId;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +26,16 @@ final class Permission {
     } catch (MalformedRegistryException e) {
       return "a malformed command";
     }
-    return asked.permits(new Requester(view, from))
-        ? FeatureLevel.refusal(asked, view.featureLevel())
-        : "host %s is not authorized to request %s"
-            .formatted(from.shortForm(), asked.getClass().getSimpleName());
+    String refusal = new Requester(view, from).refusal(asked);
+    return refusal != null ? refusal : FeatureLevel.refusal(asked, view.featureLevel());
+  }
+
+  /** Why a worker's own command cannot succeed, or null. */
+  static @Nullable Refusal ofWorker(RegistryView view, NodeId self, RegistryCommand command) {
+    String refusal =
+        view.isWorker(self) && view.active(self)
+            ? new Requester(view, self).refusal(command)
+            : null;
+    return refusal == null ? null : new Refusal(Refusal.Kind.FORBIDDEN, refusal);
   }
 }

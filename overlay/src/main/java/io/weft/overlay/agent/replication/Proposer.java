@@ -16,6 +16,7 @@ import io.weft.overlay.agent.proto.SubmitReply;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.RefusalCode;
 import io.weft.overlay.registry.RegistryLimits;
@@ -62,6 +63,9 @@ public final class Proposer implements Controller {
 
   /** The most requests of others that this voter has before its engine at once. */
   static final int MAX_FORWARDED = 4096;
+
+  /** Keeps one worker from taking all of those. */
+  private static final int MAX_FORWARDED_PER_WORKER = 32;
 
   private static final class Request {
     final RegistryCommand command;
@@ -126,6 +130,12 @@ public final class Proposer implements Controller {
   }
 
   public void submit(RegistryCommand command, Reply<CommandResult.Answer> reply) {
+    // If a voter is in reach, it decides: it audits the attempt, and may know of a promotion.
+    Refusal forbidden = Permission.ofWorker(replica.view(), context.self, command);
+    if (forbidden != null && (voters.engineServes() || !voters.quorumInReach())) {
+      reply.refused(forbidden);
+      return;
+    }
     if (requests.size() >= MAX_REQUESTS) {
       reply.refused(
           new Refusal(
@@ -258,6 +268,10 @@ public final class Proposer implements Controller {
       refusal = "this host is not a voter";
     } else if (forwarded.size() >= MAX_FORWARDED) {
       refusal = MAX_FORWARDED + " requests are in flight";
+    } else if (replica.view().isWorker(from)
+        && forwarded.values().stream().filter(f -> f.from().equals(from)).count()
+            >= MAX_FORWARDED_PER_WORKER) {
+      refusal = MAX_FORWARDED_PER_WORKER + " of this worker's requests are in flight";
     } else {
       refusal = Permission.refusal(replica.view(), from, submit.getCommand().toByteArray());
     }
@@ -267,7 +281,14 @@ public final class Proposer implements Controller {
     }
     long id = nextRequestId++;
     forwarded.put(id, new Forwarded(from, submit.getRequestId()));
-    context.out().engineSubmit(id, submit.getCommand().toByteArray());
+    byte[] command = submit.getCommand().toByteArray();
+    context
+        .out()
+        .engineSubmit(
+            id,
+            replica.view().supports(Capability.ROLES)
+                ? RegistryCodec.withOrigin(command, from)
+                : command);
   }
 
   private void answer(NodeId to, long requestId, ByteString result, String error) {
@@ -303,9 +324,15 @@ public final class Proposer implements Controller {
 
   private void failed(@Nullable Attempt attempt, String cause) {
     Request request = attempt == null ? null : requests.get(attempt.key());
-    if (request != null) {
-      request.lastError = cause;
-      request.attemptNanos = context.inMillis(RETRY_MILLIS);
+    if (attempt == null || request == null) {
+      return;
+    }
+    request.lastError = cause;
+    request.attemptNanos = context.inMillis(RETRY_MILLIS);
+    Refusal forbidden = Permission.ofWorker(replica.view(), context.self, request.command);
+    if (forbidden != null) {
+      requests.remove(attempt.key());
+      request.reply.refused(forbidden);
     }
   }
 
@@ -349,6 +376,7 @@ public final class Proposer implements Controller {
       case UNKNOWN -> Refusal.Kind.NOT_FOUND;
       case TOO_LATE -> Refusal.Kind.NO_QUORUM;
       case INVALID -> Refusal.Kind.INVALID;
+      case FORBIDDEN -> Refusal.Kind.FORBIDDEN;
       case WRONG_PHASE,
           EXISTS,
           CONFLICT,

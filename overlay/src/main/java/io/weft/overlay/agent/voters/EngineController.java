@@ -320,7 +320,9 @@ public final class EngineController implements Controller {
     }
     if (voters.leads()) {
       for (NodeId voter : actual) {
-        if (!wanted.contains(voter) && !voter.equals(context.self) && !present(voter)) {
+        if (!wanted.contains(voter)
+            && !voter.equals(context.self)
+            && (!present(voter) || view.isWorker(voter))) {
           run(new EngineTask.RemoveVoter(voter));
           return;
         }
@@ -335,7 +337,8 @@ public final class EngineController implements Controller {
   private boolean departingVotersRemoved(RegistryView view, List<NodeId> actual) {
     return actual.stream()
         .filter(v -> !view.wantedVoters().contains(v) && !v.equals(context.self))
-        .allMatch(v -> active(view, v) && present(v));
+        .allMatch(
+            v -> active(view, v) && present(v) && (view.isAdmin(v) || view.isWorker(context.self)));
   }
 
   private static boolean active(RegistryView view, NodeId id) {

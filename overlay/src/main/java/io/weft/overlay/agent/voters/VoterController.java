@@ -16,7 +16,6 @@ import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.agent.voters.VoterChoice.Candidate;
 import io.weft.overlay.agent.voters.VoterChoice.Eligibility;
 import io.weft.overlay.registry.Host;
-import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.voters.VoterCommands;
 import io.weft.security.identity.NodeId;
@@ -94,7 +93,7 @@ public final class VoterController implements Controller {
       return Optional.empty();
     }
     return view.hosts().stream()
-        .filter(host -> view.active(host.id()) && !host.id().equals(context.self))
+        .filter(host -> view.isAdmin(host.id()) && !host.id().equals(context.self))
         .filter(
             host -> eligibility(host, directory.member(host.id()).orElse(null)) == Eligibility.FIT)
         .min(Comparator.comparingLong(Host::sinceMillis))
@@ -122,7 +121,7 @@ public final class VoterController implements Controller {
     directory.others().forEach(member -> members.put(member.id(), member));
     List<Candidate> candidates = new ArrayList<>();
     for (Host host : view.hosts()) {
-      if (host.state() != HostState.ACTIVE) {
+      if (!view.isAdmin(host.id())) {
         continue;
       }
       boolean self = host.id().equals(context.self);

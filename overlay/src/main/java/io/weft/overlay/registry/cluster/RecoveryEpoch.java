@@ -4,6 +4,7 @@ import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CaRotation;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.GossipEpochs;
+import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.MalformedRegistryException;
@@ -108,7 +109,8 @@ public record RecoveryEpoch(
     data.era = era;
     data.restoring.reset();
     data.tokens.clear();
-    HostRules.put(data, voter, voterName, HostState.ACTIVE);
+    // Other hosts follow only the CA key, so a worker gains no power over them by this.
+    data.put(HostRules.put(data, voter, voterName, HostState.ACTIVE).withGrant(Grant.ADMIN));
     data.voterPolicy = VoterPolicy.AUTOMATIC; // it may name voters that are lost
     data.wantedVoters.clear();
     data.wantedVoters.add(voter);

@@ -1,7 +1,10 @@
 package io.weft.overlay.registry.hosts;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.codec.GrantCodec;
 import io.weft.overlay.registry.codec.ProtoValues;
 import io.weft.overlay.registry.proto.Command;
 import io.weft.overlay.registry.state.CommandOutcome;
@@ -134,6 +137,44 @@ public final class HostCommands {
     }
   }
 
+  /** Promotes or demotes a host, or changes a worker's limits. */
+  public record SetGrant(NodeId host, Grant grant) implements RegistryCommand {
+    @Override
+    public Capability requirement() {
+      return Capability.ROLES;
+    }
+
+    @Override
+    public boolean permits(Requester from) {
+      return from.isAdmin();
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      return RoleRules.setGrant(data, this);
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope
+          .getSetGrantBuilder()
+          .setHost(ProtoValues.node(host))
+          .setGrant(GrantCodec.encode(grant));
+    }
+
+    @Override
+    public void announce(CommandOutcome outcome) {
+      if (outcome.changedHosts()) {
+        outcome.event("host-role-set", host.shortForm(), grant.role().label() + ", by request");
+      }
+    }
+
+    @Override
+    public String retryAdvice() {
+      return "check with 'weft node ls'; it is safe to retry";
+    }
+  }
+
   public static @Nullable RegistryCommand decode(Command envelope)
       throws MalformedRegistryException {
     return switch (envelope.getBodyCase()) {
@@ -144,6 +185,10 @@ public final class HostCommands {
       case RELEASE_HOST -> new ReleaseHost(ProtoValues.node(envelope.getReleaseHost().getHost()));
       case FENCE_HOST -> new FenceHost(ProtoValues.node(envelope.getFenceHost().getHost()));
       case REVOKE_HOST -> new RevokeHost(ProtoValues.node(envelope.getRevokeHost().getHost()));
+      case SET_GRANT -> {
+        var c = envelope.getSetGrant();
+        yield new SetGrant(ProtoValues.node(c.getHost()), GrantCodec.decode(c.getGrant()));
+      }
       default -> null;
     };
   }

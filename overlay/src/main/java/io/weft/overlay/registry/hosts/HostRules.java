@@ -45,7 +45,13 @@ public final class HostRules {
   /** A fenced host regains the blocks that no other host has leased since. */
   static Host activate(RegistryData data, NodeId id, String name) {
     LeaseRules.regain(data, id);
-    return put(data, id, name, HostState.ACTIVE);
+    Host known = data.hosts.get(id);
+    // Operators select hosts by name, so a worker must not take another one.
+    return put(
+        data,
+        id,
+        known != null && known.grant().isWorker() ? known.name() : name,
+        HostState.ACTIVE);
   }
 
   /** Whether the host may become (or stay) active under this name. */
@@ -80,6 +86,7 @@ public final class HostRules {
     Refused bad = Refusals.knownHost(data, c.host());
     // Without a new certificate it could not hand its vote over.
     bad = bad != null ? bad : CaRules.underWay(data);
+    bad = bad != null ? bad : RoleRules.strandsWorkers(data.hosts.values(), c.host());
     return bad != null ? bad : retire(data, c.host(), HostState.LEFT, LeaseState.QUARANTINED);
   }
 
@@ -95,7 +102,8 @@ public final class HostRules {
       return new Refused(
           RefusalCode.WRONG_PHASE, "host %s has already left".formatted(known.name()));
     }
-    Refused bad = VoterRules.onlyVoter(data, known);
+    Refused bad = RoleRules.strandsWorkers(data.hosts.values(), c.host());
+    bad = bad != null ? bad : VoterRules.onlyVoter(data, known);
     if (bad != null) {
       return bad;
     }
@@ -110,7 +118,8 @@ public final class HostRules {
       return new Refused(
           RefusalCode.UNKNOWN, "no host %s is registered".formatted(c.host().shortForm()));
     }
-    Refused bad = VoterRules.onlyVoter(data, known);
+    Refused bad = RoleRules.strandsWorkers(data.hosts.values(), c.host());
+    bad = bad != null ? bad : VoterRules.onlyVoter(data, known);
     if (bad != null) {
       return bad;
     }

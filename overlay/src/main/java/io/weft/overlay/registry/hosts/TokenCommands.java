@@ -34,7 +34,7 @@ public final class TokenCommands {
 
     @Override
     public boolean permits(Requester from) {
-      return from.isActive();
+      return from.isAdmin();
     }
 
     @Override
@@ -55,7 +55,8 @@ public final class TokenCommands {
 
     @Override
     public void announce(CommandOutcome outcome) {
-      outcome.event("token-created", id, "by request");
+      outcome.event(
+          "token-created", id, grant.isWorker() ? "for workers, by request" : "by request");
     }
 
     @Override
@@ -104,7 +105,7 @@ public final class TokenCommands {
 
     @Override
     public boolean permits(Requester from) {
-      return from.isActive();
+      return from.isAdmin();
     }
 
     @Override

@@ -27,6 +27,7 @@ final class TokenRules {
   static CommandResult create(RegistryData data, CreateToken c) {
     Refused bad = CaRules.underWay(data);
     bad = bad != null ? bad : Refusals.tokenId(c.id());
+    bad = bad != null ? bad : GrantSyntax.check(c.grant());
     bad = bad != null ? bad : Refusals.blob("the secret's hash", c.secretHash());
     if (bad != null) {
       return bad;
@@ -71,27 +72,34 @@ final class TokenRules {
         || !MessageDigest.isEqual(token.secretHash().toByteArray(), c.secretHash().toByteArray())) {
       return new Refused(
           RefusalCode.UNKNOWN,
-          "this cluster knows no such token; create one with 'weft token create' on a member");
+          "this cluster knows no such token; create one with 'weft token create' on an admin");
     }
     if (token.revoked()) {
       return new Refused(
           RefusalCode.TOKEN_REVOKED,
-          "the token was revoked; create another with 'weft token create' on a member");
+          "the token was revoked; create another with 'weft token create' on an admin");
     }
     if (token.expiresAtMillis() <= data.timeMillis) {
       return new Refused(
           RefusalCode.TOKEN_EXPIRED,
-          "the token has expired; create another with 'weft token create' on a member");
+          "the token has expired; create another with 'weft token create' on an admin");
     }
     Refused bad = HostRules.mayRegister(data, c.host(), c.hostName());
     if (bad != null) {
       return bad;
     }
+    Host known = data.hosts.get(c.host());
+    if (known != null && !known.grant().isWorker() && token.grant().isWorker()) {
+      return new Refused(
+          RefusalCode.FORBIDDEN,
+          "host %s is registered as an admin, so it needs a token with the admin role; or run 'weft node demote' for it first"
+              .formatted(known.name()));
+    }
     if (!token.usedBy().contains(c.host())) {
       if (token.usesLeft() == 0) {
         return new Refused(
             RefusalCode.TOKEN_USED_UP,
-            "this token is used up; create another with 'weft token create' on a member, one for"
+            "this token is used up; create another with 'weft token create' on an admin, one for"
                 + " several hosts with --uses N");
       }
       SortedSet<NodeId> usedBy = new TreeSet<>(token.usedBy());
@@ -107,9 +115,10 @@ final class TokenRules {
               false,
               token.grant()));
     }
-    boolean known = data.hosts.containsKey(c.host());
+
     Host host = HostRules.activate(data, c.host(), c.hostName());
-    if (!known) {
+    // A renewal changes no limits, and never promotes.
+    if (known == null) {
       host = host.withGrant(token.grant());
       data.put(host);
     }

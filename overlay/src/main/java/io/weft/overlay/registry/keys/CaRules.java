@@ -85,7 +85,7 @@ public final class CaRules {
   }
 
   static CommandResult storeCaKey(RegistryData data, StoreWrappedCaKey c) {
-    Refused bad = Refusals.knownHost(data, c.voter());
+    Refused bad = Refusals.knownAdmin(data, c.voter());
     bad = bad != null ? bad : Refusals.blob("the sealed CA key", c.wrapped());
     if (bad != null) {
       return bad;

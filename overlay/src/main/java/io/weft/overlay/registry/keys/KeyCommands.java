@@ -19,7 +19,7 @@ public final class KeyCommands {
 
     @Override
     public boolean permits(Requester from) {
-      return from.isActive();
+      return from.isAdmin();
     }
 
     @Override
@@ -100,7 +100,7 @@ public final class KeyCommands {
 
     @Override
     public boolean permits(Requester from) {
-      return from.isActive();
+      return from.isAdmin();
     }
 
     @Override

@@ -49,7 +49,11 @@ public final class LeaseRules {
       return Refusals.noNetwork(c.network());
     }
     List<Lease> granted = new ArrayList<>();
-    Refused none = grant(data, c, network, network.subnet(), network.hostBlockLength(), granted);
+    Refused none = WorkerQuota.checkNetwork(data, c.host(), network);
+    none =
+        none != null
+            ? none
+            : grant(data, c, network, network.subnet(), network.hostBlockLength(), granted);
     IpPrefix subnet6 = network.subnet6();
     if (none == null && subnet6 != null) {
       none = grant(data, c, network, subnet6, network.hostBlockLength6(), granted);
@@ -82,7 +86,8 @@ public final class LeaseRules {
           "%s is reserved, or the first or last address of %s; choose another"
               .formatted(c.address(), subnet));
     }
-    bad = checkLeasable(data, network, c.address());
+    bad = WorkerQuota.checkNetwork(data, c.host(), network);
+    bad = bad != null ? bad : checkLeasable(data, network, c.address());
     if (bad != null) {
       return bad;
     }
@@ -94,8 +99,12 @@ public final class LeaseRules {
       if (data.leases.size() >= RegistryLimits.MAX_LEASES) {
         return Refusals.leaseLimit();
       }
-      data.leases.put(
-          newLease(data, network, RangeRules.freeAround(data, network, c.address()), c.host()));
+      IpPrefix range = RangeRules.freeAround(data, network, c.address());
+      bad = WorkerQuota.check(data, c.host(), network, range);
+      if (bad != null) {
+        return bad;
+      }
+      data.leases.put(newLease(data, network, range, c.host()));
     } else if (known.state() != LeaseState.LEASED || !known.holder().equals(c.host())) {
       return unavailable(data, c, known);
     }
@@ -161,7 +170,7 @@ public final class LeaseRules {
       return Refusals.leaseLimit();
     }
     granted.add(newLease(data, network, block.get(), c.host()));
-    return null;
+    return WorkerQuota.check(data, c.host(), network, block.get());
   }
 
   /** The holders of a subnet's blocks, largest first. */
@@ -235,6 +244,9 @@ public final class LeaseRules {
               && network.subnet().contains(block);
       if (!network.mayLease(block) && !single) {
         return Refusals.invalid("%s is not a host block of %s".formatted(block, network.name()));
+      }
+      if (WorkerQuota.check(data, c.host(), network, block) != null) {
+        continue;
       }
       List<Lease> known = data.leases.overlapping(network.id(), block);
       if (known.stream()

@@ -52,6 +52,10 @@ public final class ReservedRules {
       return bad;
     }
     bad = LeaseRules.checkLeasable(data, network, c.address());
+    bad =
+        bad != null
+            ? bad
+            : WorkerQuota.check(data, c.host(), network, network.leasedWith(c.address()));
     if (bad != null) {
       return bad;
     }

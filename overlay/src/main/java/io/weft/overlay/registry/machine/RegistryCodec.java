@@ -17,6 +17,7 @@ import io.weft.overlay.registry.proto.Command;
 import io.weft.overlay.registry.services.ServiceCommands;
 import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.registry.voters.VoterCommands;
+import io.weft.security.identity.NodeId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +29,10 @@ public final class RegistryCodec {
    *
    * @param key {@link RegistryLimits#IDEMPOTENCY_KEY_BYTES} random bytes, reused on retries
    * @param sentAfter a log index from before the first attempt; 0 if unknown
+   * @param origin the host that asked a voter to propose it; null for a voter's own command
    */
-  public record Envelope(Blob key, long sentAfter, RegistryCommand command) {}
+  public record Envelope(
+      Blob key, long sentAfter, RegistryCommand command, @Nullable NodeId origin) {}
 
   /** Returns null for another resource's command. */
   private interface Decoder {
@@ -71,6 +74,15 @@ public final class RegistryCodec {
     return envelope.build().toByteArray();
   }
 
+  /**
+   * Sets a well-formed command's origin. Protobuf keeps the last value, so a claimed one is lost.
+   */
+  public static byte[] withOrigin(byte[] command, NodeId origin) {
+    return ProtoValues.bytes(command)
+        .concat(Command.newBuilder().setOrigin(ProtoValues.node(origin)).build().toByteString())
+        .toByteArray();
+  }
+
   /** Decodes a command; arbitrary input throws only the declared exception. */
   public static Envelope decode(byte[] bytes) throws MalformedRegistryException {
     if (bytes.length > RegistryLimits.MAX_COMMAND_BYTES) {
@@ -91,7 +103,11 @@ public final class RegistryCodec {
               .formatted(key.size(), RegistryLimits.IDEMPOTENCY_KEY_BYTES));
     }
     ProtoValues.requireKnownFields("command", envelope, bytes);
-    return new Envelope(key, envelope.getSentAfter(), body(envelope));
+    return new Envelope(
+        key,
+        envelope.getSentAfter(),
+        body(envelope),
+        envelope.getOrigin().isEmpty() ? null : ProtoValues.node(envelope.getOrigin()));
   }
 
   private static RegistryCommand body(Command envelope) throws MalformedRegistryException {

@@ -28,11 +28,13 @@ import io.weft.overlay.registry.cluster.ClusterCommands.RaiseFeatureLevel;
 import io.weft.overlay.registry.cluster.ClusterCommands.RestoreState;
 import io.weft.overlay.registry.cluster.RecoveryEpoch;
 import io.weft.overlay.registry.codec.ResultCodec;
+import io.weft.overlay.registry.hosts.RoleRules;
 import io.weft.overlay.registry.services.ServiceRules;
 import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.overlay.registry.state.Refusals;
 import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.registry.state.RegistryData;
+import io.weft.overlay.registry.state.Requester;
 import io.weft.overlay.registry.state.SnapshotCodec;
 import io.weft.overlay.registry.voters.VoterRules;
 import io.weft.security.identity.NodeId;
@@ -77,7 +79,7 @@ public final class RegistryState implements RegistryView {
     }
     // Both are idempotent. A refused raise must also leave no trace: level 1 builds skip it.
     if (envelope.command() instanceof Barrier || envelope.command() instanceof RaiseFeatureLevel) {
-      return ResultCodec.encode(apply(envelope.command()));
+      return ResultCodec.encode(applyIfPermitted(envelope));
     }
     Blob before = data.cachedResults.get(envelope.key());
     if (before != null) {
@@ -90,9 +92,24 @@ public final class RegistryState implements RegistryView {
               "the outcome is unknown: the request is too old for the"
                   + " registry to deduplicate; check whether it took effect before retrying"));
     }
-    byte[] result = ResultCodec.encode(apply(envelope.command()));
+    byte[] result = ResultCodec.encode(applyIfPermitted(envelope));
     data.remember(envelope.key(), Blob.of(result));
     return result;
+  }
+
+  /**
+   * The proposer's replica may have missed a demotion. An admin's command is not checked again, so
+   * that it survives a change of voters.
+   */
+  private CommandResult applyIfPermitted(RegistryCodec.Envelope envelope) {
+    NodeId origin = envelope.origin();
+    String refusal =
+        origin == null || isAdmin(origin)
+            ? null
+            : new Requester(this, origin).refusal(envelope.command());
+    return refusal == null
+        ? apply(envelope.command())
+        : new Refused(RefusalCode.FORBIDDEN, refusal);
   }
 
   private CommandResult apply(RegistryCommand command) {
@@ -323,10 +340,11 @@ public final class RegistryState implements RegistryView {
     return data.revocations.acceptsUnknownHosts();
   }
 
-  /** An older snapshot, plus the tombstones of the hosts that this state has pruned. */
-  public byte[] addTombstonesTo(byte[] snapshot) throws MalformedRegistryException {
+  /** An older snapshot, plus this state's workers and the tombstones of its pruned hosts. */
+  public byte[] addRestrictionsTo(byte[] snapshot) throws MalformedRegistryException {
     RegistryData older = SnapshotCodec.decode(snapshot);
     older.revocations.inherit(data.revocations);
+    RoleRules.inherit(older, data);
     return SnapshotCodec.encode(older);
   }
 }

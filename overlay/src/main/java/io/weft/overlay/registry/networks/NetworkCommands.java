@@ -128,7 +128,7 @@ public final class NetworkCommands {
 
     @Override
     public boolean permits(Requester from) {
-      return from.isActive();
+      return from.isAdmin();
     }
 
     @Override
@@ -157,7 +157,7 @@ public final class NetworkCommands {
 
     @Override
     public boolean permits(Requester from) {
-      return from.isActive();
+      return from.isAdmin();
     }
 
     @Override

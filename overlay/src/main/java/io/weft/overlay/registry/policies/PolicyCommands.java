@@ -46,7 +46,7 @@ public final class PolicyCommands {
 
     @Override
     public boolean permits(Requester from) {
-      return from.isActive();
+      return from.isAdmin();
     }
 
     @Override
@@ -98,7 +98,7 @@ public final class PolicyCommands {
 
     @Override
     public boolean permits(Requester from) {
-      return from.isActive();
+      return from.isAdmin();
     }
 
     @Override
@@ -129,7 +129,7 @@ public final class PolicyCommands {
 
     @Override
     public boolean permits(Requester from) {
-      return from.isActive();
+      return from.isAdmin();
     }
 
     @Override

@@ -52,7 +52,7 @@ public final class ServiceCommands {
 
     @Override
     public boolean permits(Requester from) {
-      return from.isActive();
+      return from.isAdmin();
     }
 
     @Override
@@ -88,7 +88,7 @@ public final class ServiceCommands {
 
     @Override
     public boolean permits(Requester from) {
-      return from.isActive();
+      return from.isAdmin();
     }
 
     @Override
@@ -126,7 +126,7 @@ public final class ServiceCommands {
 
     @Override
     public boolean permits(Requester from) {
-      return from.isActive();
+      return from.isAdmin();
     }
 
     @Override

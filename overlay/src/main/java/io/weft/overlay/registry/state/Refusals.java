@@ -63,6 +63,17 @@ public final class Refusals {
     return null;
   }
 
+  /** Requires a host that may vote and hold the CA key. */
+  public static @Nullable Refused knownAdmin(RegistryData data, NodeId id) {
+    Host host = data.hosts.get(id);
+    return host != null && host.grant().isWorker()
+        ? new Refused(
+            RefusalCode.FORBIDDEN,
+            "voting and holding the CA key require the admin role, but host %s is a worker; run 'weft node promote' for it first"
+                .formatted(host.name()))
+        : knownHost(data, id);
+  }
+
   /** A host that may lease. */
   public static @Nullable Refused activeHost(RegistryData data, NodeId id) {
     Refused bad = knownHost(data, id);

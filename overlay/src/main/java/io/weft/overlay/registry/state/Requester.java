@@ -1,7 +1,9 @@
 package io.weft.overlay.registry.state;
 
+import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
+import org.jspecify.annotations.Nullable;
 
 /** The host that asks a voter to propose a command. */
 public record Requester(RegistryView registry, NodeId id) {
@@ -18,12 +20,29 @@ public record Requester(RegistryView registry, NodeId id) {
   }
 
   public boolean isVoter() {
-    return isActive() && registry.wantedVoters().contains(id);
+    return isAdmin() && registry.wantedVoters().contains(id);
   }
 
   /** Includes a former voter that still has the CA key, because it may be the only holder. */
   public boolean canSign() {
     return isVoter()
-        || (isActive() && registry.wrappedCaKey(id).isPresent() && !registry.isStandby(id));
+        || (isAdmin() && registry.wrappedCaKey(id).isPresent() && !registry.isStandby(id));
+  }
+
+  /** Why this host may not request the command, or null if it may. */
+  public @Nullable String refusal(RegistryCommand command) {
+    if (command.permits(this)) {
+      return null;
+    }
+    String action = command.getClass().getSimpleName();
+    return registry.isWorker(id) && isActive()
+        ? needsAdmin(action)
+        : "host %s is not authorized to request %s".formatted(id.shortForm(), action);
+  }
+
+  /** The error for a worker. */
+  public String needsAdmin(String action) {
+    return "%s requires the admin role, but host %s is a worker; run it on an admin (see 'weft node ls')"
+        .formatted(action, registry.host(id).map(Host::name).orElse(id.shortForm()));
   }
 }

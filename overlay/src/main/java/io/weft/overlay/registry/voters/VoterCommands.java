@@ -26,7 +26,9 @@ public final class VoterCommands {
 
     @Override
     public boolean permits(Requester from) {
-      return from.isVoter();
+      // The standby takes over from a sole voter that is to be demoted.
+      return from.isVoter()
+          || (from.registry().isStandby(from.id()) && voters.equals(List.of(from.id())));
     }
 
     @Override

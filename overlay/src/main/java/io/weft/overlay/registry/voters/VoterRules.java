@@ -44,7 +44,7 @@ public final class VoterRules {
 
   private static @Nullable Refused allKnown(RegistryData data, List<NodeId> hosts) {
     for (NodeId host : hosts) {
-      Refused bad = Refusals.knownHost(data, host);
+      Refused bad = Refusals.knownAdmin(data, host);
       if (bad != null) {
         return bad;
       }

@@ -206,7 +206,7 @@ final class Workload {
                   monitor.refused(host.number, refusal);
                   switch (refusal.kind()) {
                     case NO_QUORUM, FAILED -> retry.run();
-                    case NOT_FOUND, INVALID, REFUSED -> {}
+                    case NOT_FOUND, INVALID, REFUSED, FORBIDDEN -> {}
                   }
                 })));
   }
@@ -319,7 +319,7 @@ final class Workload {
                   monitor.refused(host.number, refusal);
                   switch (refusal.kind()) {
                     case NOT_FOUND, NO_QUORUM, FAILED -> retry.run();
-                    case INVALID -> {}
+                    case INVALID, FORBIDDEN -> {}
                     case REFUSED -> {
                       if (ip != null) {
                         retry.run(); // it may be free soon
