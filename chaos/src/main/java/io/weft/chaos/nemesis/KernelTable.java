@@ -13,7 +13,7 @@ enum KernelTable {
   /** Bridges and VXLAN devices. */
   SABOTAGE(
       "Weft devices",
-      "ip -o link show | grep -oP '^[0-9]+: \\Kwf[bx][0-9]+(?=[:@])'",
+      "ip -o link show | grep -oP '^[0-9]+: \\Kwf[bx][0-9]+(t[0-9]+)?(?=[:@])'",
       "ip link delete $1"),
   FDB(
       "forwarding entries",

@@ -95,7 +95,7 @@ public final class HostFilter {
   }
 
   boolean inherited() {
-    return previous.leftTables();
+    return previous.leftTables() && !tables.adopted();
   }
 
   public ApplyReport apply(DesiredState state) {

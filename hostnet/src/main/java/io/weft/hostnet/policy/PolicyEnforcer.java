@@ -94,6 +94,11 @@ public final class PolicyEnforcer {
         : !state.settled().byDefault();
   }
 
+  /** Whether the host's tables are still those that a previous agent left. */
+  public boolean rulesInherited() {
+    return onHost != null && onHost.inherited();
+  }
+
   /** Probes rarely, since a kernel that lacks a module runs modprobe each time. */
   private void followModules(DesiredState state, Scope scope) {
     if (kernel.bridgeTables() && !kernel.hostSide()) {

@@ -59,6 +59,10 @@ final class PolicyTables {
     return Arrays.asList(new Copy(Table.inet(name)), new Copy(Table.bridge(name)));
   }
 
+  boolean adopted() {
+    return adopted;
+  }
+
   /** Returns whether it repaired the plain copy. */
   boolean apply(Layout desired, SetContents contents) {
     if (!desired.equals(layout)) {

@@ -71,13 +71,19 @@ final class SabotageTest {
   }
 
   /** What is told in the same words is never next to each other: it would be told once. */
-  private static List<Sabotage> all(int vni) {
+  private static List<Sabotage> all(int vni, Kernel kernel) {
     String vxlan = DeviceNames.vxlan(vni);
     String bridge = DeviceNames.bridge(vni);
     String port = DeviceNames.port(first.view().id());
     MacAddress mac = MacAddress.parse(second.view().mac());
     InetAddress ip = second.address();
     InetAddress peer = LabNetwork.address(2);
+    String unicast =
+        kernel.dump().bridgeFdb().stream()
+            .filter(e -> e.mac().equals(mac))
+            .findFirst()
+            .orElseThrow()
+            .port();
     return List.of(
         new Sabotage(vxlan + " was missing", new KernelChange.DeleteLink(vxlan)),
         new Sabotage(bridge + " was missing", new KernelChange.DeleteLink(bridge)),
@@ -101,7 +107,9 @@ final class SabotageTest {
             new KernelChange.PutNeighbour(new Neighbour(vxlan, ip, NOBODY))),
         new Sabotage(
             "the bridge had no FDB entry for " + mac,
-            new KernelChange.RemoveBridgeFdb(vxlan, mac)));
+            new KernelChange.RemoveBridgeFdb(unicast, mac)),
+        new Sabotage(unicast + " was missing", new KernelChange.DeleteLink(unicast)),
+        new Sabotage(unicast + " was down", new KernelChange.SetUp(unicast, false)));
   }
 
   /** Weft's part of the kernel's state, without the numbers that a device made anew gets. */
@@ -155,7 +163,7 @@ final class SabotageTest {
         NetworkNamespace endpoint = NetworkNamespace.open(first.netns());
         PingLoop _ = new PingLoop(endpoint, second.address())) {
       Set<String> before = state(kernel);
-      for (Sabotage sabotage : all(vni)) {
+      for (Sabotage sabotage : all(vni, kernel)) {
         long event = lastEvent();
         long began = System.nanoTime();
         kernel.change(sabotage.change());

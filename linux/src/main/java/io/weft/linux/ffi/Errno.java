@@ -22,6 +22,7 @@ public final class Errno {
   public static final int EROFS = 30;
   public static final int ERANGE = 34;
   public static final int ENOSYS = 38;
+  public static final int EBADFD = 77;
   public static final int EMSGSIZE = 90;
   public static final int EPROTONOSUPPORT = 93;
   public static final int EOPNOTSUPP = 95;
@@ -61,6 +62,7 @@ public final class Errno {
       case EROFS -> "EROFS";
       case ERANGE -> "ERANGE";
       case ENOSYS -> "ENOSYS";
+      case EBADFD -> "EBADFD";
       case EMSGSIZE -> "EMSGSIZE";
       case EPROTONOSUPPORT -> "EPROTONOSUPPORT";
       case EOPNOTSUPP -> "EOPNOTSUPP";

@@ -49,7 +49,7 @@ public final class HostManagers implements AutoCloseable {
         chain.with(
             id -> inputs.accept(new HostInput.Vanished(id)),
             policy,
-            new DriverManager(plane),
+            new DriverManager(plane, enforcer::rulesInherited),
             List.of(new ServiceManager(kernel, BrNetfilterModule.onDemand()), sampler));
   }
 

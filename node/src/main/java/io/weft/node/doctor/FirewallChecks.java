@@ -133,16 +133,17 @@ final class FirewallChecks {
     IpAddress from = subnet.base().plus(1);
     IpAddress to = subnet.base().plus(2);
     String bridge = DeviceNames.bridge(vni);
-    Packet frame =
-        Packet.opening(
-            DeviceNames.port(SAMPLE_ENDPOINT),
-            DeviceNames.vxlan(vni),
-            from,
-            to,
-            "tcp",
-            SAMPLE_PORT);
-    List<Drop> drops = new ArrayList<>(firewall.bridgeDrops(frame));
-    drops.addAll(firewall.bridgeDrops(frame.reply()));
+    List<Drop> drops = new ArrayList<>();
+    String tap = DeviceNames.tap(vni, 0);
+    for (String tunnel :
+        links.containsKey(tap)
+            ? List.of(DeviceNames.vxlan(vni), tap)
+            : List.of(DeviceNames.vxlan(vni))) {
+      Packet frame =
+          Packet.opening(DeviceNames.port(SAMPLE_ENDPOINT), tunnel, from, to, "tcp", SAMPLE_PORT);
+      drops.addAll(firewall.bridgeDrops(frame));
+      drops.addAll(firewall.bridgeDrops(frame.reply()));
+    }
     if (passesIpHooks(bridge, subnet.isIpv6())) {
       drops.addAll(bothWays(Packet.opening(bridge, bridge, from, to, "tcp", SAMPLE_PORT)));
     }

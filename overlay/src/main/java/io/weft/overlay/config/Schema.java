@@ -266,8 +266,8 @@ final class Schema {
               "esp.offloads",
               new Choice(List.of("all", "udp", "none")),
               "all",
-              "Segmentation and receive offloads for the `user` driver: everywhere, on its socket"
-                  + " only, or off. Reduce this to work around a faulty kernel or NIC."),
+              "Segmentation and receive offloads for the `user` driver: everywhere, without inner"
+                  + " UDP, or off. Reduce this to work around a faulty kernel or NIC."),
           number(
               "esp.queues",
               "0",

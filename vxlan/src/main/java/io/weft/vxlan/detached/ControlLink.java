@@ -17,6 +17,7 @@ import io.weft.vxlan.desired.TunnelPath;
 import io.weft.vxlan.user.DropCause;
 import io.weft.vxlan.user.Encryptor.PeerStats;
 import io.weft.vxlan.user.Encryptor.Report;
+import io.weft.vxlan.user.FdbUpdate;
 import io.weft.vxlan.user.Handover;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -52,6 +53,12 @@ final class ControlLink implements AutoCloseable {
     /** Followed by a state. The response is an optional error message. */
     APPLY,
     REPORT,
+    /** The response is the number of TAP ports per network. */
+    PORTS,
+    /** Followed by a VNI, a queue and an interface index. Responds like APPLY. */
+    OPEN_PORT,
+    /** Followed by forwarding entries. Responds like APPLY. */
+    UPDATE_FDB,
     /** Sent by a successor. The encryptor stops, responds and exits. */
     HAND_OVER
   }
@@ -288,6 +295,41 @@ final class ControlLink implements AutoCloseable {
 
   private SecurityAssociation readKeys() throws IOException {
     return new SecurityAssociation(in.readInt(), readOctets(), readOctets());
+  }
+
+  void writeInts(int... values) throws IOException {
+    for (int value : values) {
+      out.writeInt(value);
+    }
+  }
+
+  int readInt() throws IOException {
+    return in.readInt();
+  }
+
+  void writeUpdates(List<FdbUpdate> updates) throws IOException {
+    writeList(
+        updates,
+        update -> {
+          out.writeInt(update.peers().size());
+          for (var entry : update.peers().entrySet()) {
+            out.writeLong(entry.getKey().bits());
+            writeOptional(entry.getValue(), this::writeAddress);
+          }
+          writeInts(update.vni(), update.vxlanIndex());
+          out.writeBoolean(update.replace());
+        });
+  }
+
+  List<FdbUpdate> readUpdates() throws IOException {
+    return readList(
+        () -> {
+          Map<MacAddress, Optional<InetAddress>> peers = new HashMap<>();
+          for (int count = in.readInt(); count > 0; count--) {
+            peers.put(new MacAddress(in.readLong()), readOptional(this::readAddress));
+          }
+          return new FdbUpdate(in.readInt(), in.readInt(), in.readBoolean(), peers);
+        });
   }
 
   void writeReport(Report report) throws IOException {

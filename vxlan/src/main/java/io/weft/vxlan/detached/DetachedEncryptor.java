@@ -3,8 +3,10 @@ package io.weft.vxlan.detached;
 import io.weft.linux.ffi.LibcException;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.user.Encryptor;
 import io.weft.vxlan.user.EncryptorSettings;
+import io.weft.vxlan.user.FdbUpdate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -18,6 +20,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 /** The agent's client for an adopted or newly started encryptor process. */
 public final class DetachedEncryptor implements Encryptor {
@@ -28,6 +31,7 @@ public final class DetachedEncryptor implements Encryptor {
   private final ControlLink link;
   private final NetworkNamespace inside;
   private final String description;
+  private final int ports;
 
   /** All I/O runs on this thread, since interrupting a caller would close the channel. */
   private final ExecutorService io =
@@ -45,6 +49,7 @@ public final class DetachedEncryptor implements Encryptor {
       ControlLink.Greeting greeting = call(link::readGreeting);
       description = greeting.description();
       last = call(this::requestReport);
+      ports = call(this::requestPorts);
       inside = NetworkNamespace.open(process.folder().resolve("fd/" + greeting.inside()));
     } catch (IOException | LibcException e) {
       disconnect();
@@ -128,22 +133,63 @@ public final class DetachedEncryptor implements Encryptor {
 
   @Override
   public void apply(DesiredState desired) {
+    command(
+        ControlLink.Request.APPLY, () -> link.writeState(desired), IllegalArgumentException::new);
+  }
+
+  @Override
+  public int ports() {
+    return ports;
+  }
+
+  private int requestPorts() throws IOException {
+    link.writeRequest(ControlLink.Request.PORTS);
+    link.flush();
+    return link.readInt();
+  }
+
+  @Override
+  public void openPort(int vni, int queue, int vxlanIndex) {
+    command(
+        ControlLink.Request.OPEN_PORT,
+        () -> link.writeInts(vni, queue, vxlanIndex),
+        DetachedEncryptor::kernelError);
+  }
+
+  @Override
+  public void update(List<FdbUpdate> updates) {
+    command(
+        ControlLink.Request.UPDATE_FDB,
+        () -> link.writeUpdates(updates),
+        DetachedEncryptor::kernelError);
+  }
+
+  private static KernelException kernelError(String message) {
+    return new KernelException(KernelException.Kind.OTHER, message);
+  }
+
+  private interface Body {
+    void write() throws IOException;
+  }
+
+  private void command(
+      ControlLink.Request request, Body body, Function<String, RuntimeException> error) {
     Optional<String> refusal;
     try {
-      refusal = call(() -> requestApply(desired));
+      refusal =
+          call(
+              () -> {
+                link.writeRequest(request);
+                body.write();
+                link.flush();
+                return Optional.ofNullable(link.readText());
+              });
     } catch (IOException e) {
       throw new UncheckedIOException(e.getMessage(), e);
     }
     if (refusal.isPresent()) {
-      throw new IllegalArgumentException(refusal.get());
+      throw error.apply(refusal.get());
     }
-  }
-
-  private Optional<String> requestApply(DesiredState desired) throws IOException {
-    link.writeRequest(ControlLink.Request.APPLY);
-    link.writeState(desired);
-    link.flush();
-    return Optional.ofNullable(link.readText());
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.user.CryptoLadder;
 import io.weft.vxlan.user.EncryptorSettings;
+import io.weft.vxlan.user.FdbUpdate;
 import io.weft.vxlan.user.Offloads;
 import io.weft.vxlan.user.Tuning;
 import io.weft.vxlan.user.UserEncryptor;
@@ -125,6 +126,17 @@ public final class EncryptorMain {
           plannedNanos = System.nanoTime();
         }
         case REPORT -> agent.writeReport(encryptor.report());
+        case PORTS -> agent.writeInts(encryptor.ports());
+        case OPEN_PORT -> {
+          int vni = agent.readInt();
+          int queue = agent.readInt();
+          int vxlanIndex = agent.readInt();
+          agent.writeText(attempt(() -> encryptor.openPort(vni, queue, vxlanIndex)));
+        }
+        case UPDATE_FDB -> {
+          List<FdbUpdate> updates = agent.readUpdates();
+          agent.writeText(attempt(() -> encryptor.update(updates)));
+        }
         case HAND_OVER -> {
           handedOver = true;
           agent.writeHandover(
@@ -135,11 +147,17 @@ public final class EncryptorMain {
     }
   }
 
-  /** Returns an error message, or null on success. */
   private @Nullable String publish(DesiredState desired, FormerKeys former) {
+    return attempt(
+        () ->
+            encryptor.publish(
+                former.addedTo(desired, encryptor::hasReceived), former.forwarding(desired)));
+  }
+
+  /** Returns an error message, or null on success. */
+  private static @Nullable String attempt(Runnable change) {
     try {
-      encryptor.publish(
-          former.addedTo(desired, encryptor::hasReceived), former.forwarding(desired));
+      change.run();
       return null;
     } catch (IllegalArgumentException | KernelException | LibcException e) {
       return String.valueOf(e.getMessage());

@@ -63,6 +63,9 @@ public interface DataPlane extends AutoCloseable {
     return apply(desired);
   }
 
+  /** Postpones the first TAP ports, which an older release's policy rules do not match. */
+  default void deferTapPorts(boolean defer) {}
+
   /** Makes the next {@link #apply} dump the devices and compare everything. */
   default void resync() {}
 

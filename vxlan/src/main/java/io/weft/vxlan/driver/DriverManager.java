@@ -1,14 +1,22 @@
 package io.weft.vxlan.driver;
 
 import io.weft.vxlan.desired.DesiredState;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Manages tunnels, bridges, VXLAN devices and their entries through a driver. */
 public final class DriverManager implements Manager {
   private final DataPlane plane;
+  private final BooleanSupplier rulesInherited;
   private @Nullable DesiredState last;
 
   public DriverManager(DataPlane plane) {
+    this(plane, () -> false);
+  }
+
+  /** {@code rulesInherited} is true while a previous agent's policy rules are in force. */
+  public DriverManager(DataPlane plane, BooleanSupplier rulesInherited) {
+    this.rulesInherited = rulesInherited;
     this.plane = plane;
   }
 
@@ -22,6 +30,7 @@ public final class DriverManager implements Manager {
     if (scope == Scope.RESYNC) {
       plane.resync();
     }
+    plane.deferTapPorts(rulesInherited.getAsBoolean());
     boolean endpoints =
         scope == Scope.CHANGES && last != null && desired.differsOnlyInEndpoints(last);
     last = desired;

@@ -2,7 +2,6 @@ package io.weft.vxlan.driver;
 
 import io.weft.linux.nftables.LinuxNftables;
 import io.weft.vxlan.desired.DesiredState;
-import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.detached.EncryptorProcess;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
@@ -12,6 +11,7 @@ import io.weft.vxlan.kernel.VxlanFactory;
 import io.weft.vxlan.reconcile.IncrementalReconciler;
 import io.weft.vxlan.reconcile.ReconcileReport;
 import io.weft.vxlan.reconcile.Reconciler;
+import io.weft.vxlan.reconcile.TapLayout;
 import io.weft.vxlan.scope.ScopeTable;
 import io.weft.vxlan.xfrm.LinuxXfrm;
 import io.weft.vxlan.xfrm.Xfrm;
@@ -30,13 +30,22 @@ final class NetworkApplier implements AutoCloseable {
   static final boolean DONT_FRAGMENT = true;
 
   private final Kernel host;
-  private final IncrementalReconciler reconciler;
+  private final VxlanFactory factory;
+  private final int vxlanPort;
   private final BridgeFirewall firewall = new BridgeFirewall();
+  private IncrementalReconciler reconciler;
 
   NetworkApplier(Kernel host, VxlanFactory factory, int vxlanPort) {
     this.host = host;
-
+    this.factory = factory;
+    this.vxlanPort = vxlanPort;
     reconciler = new IncrementalReconciler(new Reconciler(vxlanPort, DONT_FRAGMENT), host, factory);
+  }
+
+  /** Starts over with a full pass, so that the missing ports do not count as drift. */
+  void use(TapLayout taps) {
+    reconciler =
+        new IncrementalReconciler(new Reconciler(vxlanPort, DONT_FRAGMENT, taps), host, factory);
   }
 
   void resync() {
@@ -62,15 +71,14 @@ final class NetworkApplier implements AutoCloseable {
     return ApplyReport.of(report);
   }
 
-  /** Deletes VXLAN devices of a former run, when they cannot be adopted. */
+  /** Deletes the VXLAN devices and TAP ports of a former run, when they cannot be adopted. */
   void deleteVxlanDevices() {
     deleteVxlanDevices(host);
   }
 
   private static void deleteVxlanDevices(Kernel host) {
     host.links().stream()
-        .filter(link -> link.vxlan() != null)
-        .filter(link -> DeviceNames.vniOfVxlan(link.name()).isPresent())
+        .filter(LinkState::isTunnelPort)
         .forEach(link -> host.change(new KernelChange.DeleteLink(link.name())));
   }
 

@@ -12,14 +12,14 @@ import io.weft.vxlan.detached.DetachedEncryptor;
 import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.Kernel;
-import io.weft.vxlan.kernel.KernelChange;
-import io.weft.vxlan.kernel.KernelException;
+import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
-import io.weft.vxlan.kernel.VxlanSpec;
+import io.weft.vxlan.reconcile.TapLayout;
 import io.weft.vxlan.relay.SidebandMessage;
 import io.weft.vxlan.user.Encryptor;
 import io.weft.vxlan.user.Encryptor.PeerStats;
 import io.weft.vxlan.user.Sideband;
+import io.weft.vxlan.user.Steering;
 import io.weft.vxlan.user.Tuning;
 import io.weft.vxlan.user.UserEncryptor;
 import java.io.IOException;
@@ -35,20 +35,24 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code user} driver. It fails closed by construction (INV-SEC-1): each VXLAN device is made
  * in the encryptor's private namespace and then moved to the host's. Its UDP socket stays behind,
  * where the only links are the encryptor's TAPs: frames have no other way out, and nothing on the
- * host's network can reach the socket.
+ * host's network can reach the socket. Known unicast takes a TAP port, which only the encryptor
+ * reads.
  */
 final class UserDataPlane implements DataPlane {
   private final DataPlaneConfig config;
   private final String why;
   private final Encryptor encryptor;
   private final NetworkNamespace hostNamespace;
+  private final Kernel host;
   private final Kernel inside;
+  private final FdbSync fdb;
   private final NetworkApplier networks;
   private final ProbeNetwork probes;
   private volatile @Nullable DesiredState last;
@@ -56,15 +60,21 @@ final class UserDataPlane implements DataPlane {
   private volatile Map<InetAddress, InetSocketAddress> sources = Map.of();
   private volatile Consumer<SidebandMessage> agent = _ -> {};
   private volatile @Nullable Sideband sideband;
+  private boolean tapsDeferred;
+  private boolean tapsInUse;
   private boolean closed;
 
   private UserDataPlane(DataPlaneConfig config, String why, Encryptor encryptor, Kernel host) {
     this.config = config;
     this.why = why + "; " + encryptor.description();
     this.encryptor = encryptor;
+    this.host = host;
+    fdb = new FdbSync(encryptor);
     hostNamespace = NetworkNamespace.current();
     inside = LinuxKernel.open(encryptor.inside());
-    networks = new NetworkApplier(host, this::createInside, config.vxlanPort());
+    networks =
+        new NetworkApplier(
+            host, new EncryptorDevices(encryptor, fdb, inside, hostNamespace), config.vxlanPort());
     probes = new ProbeNetwork(config, inside);
   }
 
@@ -130,16 +140,6 @@ final class UserDataPlane implements DataPlane {
     }
   }
 
-  private void createInside(Kernel host, VxlanSpec spec) {
-    inside.createVxlan(spec);
-    try {
-      inside.moveToNamespace(spec.name(), hostNamespace.fd());
-    } catch (KernelException e) {
-      inside.change(new KernelChange.DeleteLink(spec.name()));
-      throw e;
-    }
-  }
-
   @Override
   public DriverKind kind() {
     return DriverKind.USER;
@@ -170,7 +170,7 @@ final class UserDataPlane implements DataPlane {
     encryptor.apply(desired);
     last = desired;
     networks.underlay(config.local()).ifPresent(link -> mtu = innerMtu(link.mtu()));
-    return networks.apply(desired).and(probes.apply(desired.tunnels()));
+    return withTaps(desired, networks::apply).and(probes.apply(desired.tunnels()));
   }
 
   @Override
@@ -180,7 +180,27 @@ final class UserDataPlane implements DataPlane {
 
   @Override
   public ApplyReport applyEndpoints(DesiredState planned) {
-    return networks.reconcile(Setting.local(config, planned));
+    return withTaps(Setting.local(config, planned), networks::reconcile);
+  }
+
+  @Override
+  public void deferTapPorts(boolean defer) {
+    tapsDeferred = defer;
+  }
+
+  private ApplyReport withTaps(DesiredState desired, Function<DesiredState, ApplyReport> pass) {
+    // If ports exist, the rules are those of an agent that knew of them.
+    if (!tapsInUse
+        && encryptor.ports() > 0
+        && (!tapsDeferred || host.links().stream().anyMatch(LinkState::isTap))) {
+      networks.use(new TapLayout(encryptor.ports(), new Steering(encryptor.ports())::queueOf));
+      tapsInUse = true;
+    }
+    ApplyReport report = pass.apply(desired);
+    if (tapsInUse) {
+      fdb.apply(desired, host.snapshot());
+    }
+    return report;
   }
 
   @Override

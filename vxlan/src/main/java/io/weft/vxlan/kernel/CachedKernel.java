@@ -11,7 +11,6 @@ import io.weft.linux.netlink.NetlinkSubscription;
 import io.weft.linux.netlink.NetlinkWatch;
 import io.weft.linux.nftables.Nftables;
 import io.weft.vxlan.collect.PersistentMap;
-import io.weft.vxlan.desired.DeviceNames;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -330,7 +329,7 @@ public final class CachedKernel implements Kernel {
     links =
         links.with(
             link.name(), link.withPeer(peers.computeIfAbsent(link.index(), _ -> link.peer())));
-    if (withEntries && link.vxlan() != null && DeviceNames.vniOfVxlan(link.name()).isPresent()) {
+    if (withEntries && link.isTunnelPort()) {
       entries.replace(link.name(), kernel.entriesOf(link));
     }
   }

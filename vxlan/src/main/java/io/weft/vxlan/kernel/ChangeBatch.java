@@ -53,6 +53,8 @@ final class ChangeBatch {
     switch (change) {
       case KernelChange.CreateBridge c -> reshape(change, LinkCodec.createBridge(device, c.mtu()));
       case KernelChange.CreateVxlan c -> reshape(change, LinkCodec.createVxlan(c.spec()));
+      case KernelChange.CreateTap _ ->
+          throw new IllegalArgumentException("netlink cannot create the TAP " + device);
       case KernelChange.CreateVeth c -> {
         reshape(change, LinkCodec.createVeth(c.spec()));
         if (!c.spec().alias().isEmpty()) {

@@ -6,13 +6,15 @@ import io.weft.linux.netlink.NetlinkMessage;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DeviceNames;
 import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of Weft's VXLAN devices, as RTM_NEWNEIGH and RTM_DELNEIGH notifications change them.
+ * The entries of Weft's tunnel ports, as RTM_NEWNEIGH and RTM_DELNEIGH notifications change them.
  */
 final class EntryCache {
   private final Map<Integer, String> names;
@@ -64,12 +66,18 @@ final class EntryCache {
       return;
     }
     // A MAC that moves is announced for its new port only.
-    String vxlan = DeviceNames.vxlan(vni.getAsInt());
     Boolean fixed =
-        (added && device.equals(vxlan))
+        added
             ? EntryCodec.decodeBridgeFdb(message, names).map(BridgeFdbEntry::fixed).orElse(null)
             : null;
-    edit(vxlan, entries -> entries.withBridgeFdb(MacAddress.of(mac), fixed));
+    String taps = DeviceNames.tapPrefix(vni.getAsInt());
+    List<String> ports = new ArrayList<>(byDevice.range(taps, taps + Character.MAX_VALUE).keySet());
+    ports.add(DeviceNames.vxlan(vni.getAsInt()));
+    for (String port : ports) {
+      edit(
+          port,
+          entries -> entries.withBridgeFdb(MacAddress.of(mac), port.equals(device) ? fixed : null));
+    }
   }
 
   private void edit(String device, UnaryOperator<DeviceEntries> change) {

@@ -24,7 +24,7 @@ public interface Kernel extends AutoCloseable {
    */
   KernelState dump();
 
-  /** All devices, and at least the entries of Weft's VXLAN devices. */
+  /** All devices, and at least the entries of Weft's VXLAN devices and TAP ports. */
   default KernelSnapshot snapshot() {
     return KernelSnapshot.of(dump());
   }

@@ -2,6 +2,7 @@ package io.weft.vxlan.kernel;
 
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
+import io.weft.vxlan.desired.DeviceNames;
 import java.net.InetAddress;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,14 @@ public sealed interface KernelChange {
     @Override
     public String device() {
       return spec.name();
+    }
+  }
+
+  /** Creates a TAP port, down. On Linux only the encryptor can, since it holds the device. */
+  record CreateTap(int vni, int queue) implements KernelChange {
+    @Override
+    public String device() {
+      return DeviceNames.tap(vni, queue);
     }
   }
 

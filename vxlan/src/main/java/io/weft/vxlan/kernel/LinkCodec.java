@@ -27,6 +27,10 @@ final class LinkCodec {
   private static final int IFLA_LINK_NETNSID = 37;
   private static final int IFLA_BRPORT_MODE = 4;
   private static final int IFLA_BRPORT_NEIGH_SUPPRESS = 32;
+  private static final int IFLA_BRPORT_MCAST_FLOOD = 27;
+  private static final int IFLA_BRPORT_BCAST_FLOOD = 30;
+  private static final int IFLA_BRPORT_ISOLATED = 33;
+  private static final int IFLA_TUN_PERSIST = 6;
   private static final int IFLA_BR_NF_CALL_IPTABLES = 36;
   private static final int IFLA_BR_NF_CALL_IP6TABLES = 37;
   private static final int ACKED = Netlink.ACK;
@@ -93,6 +97,9 @@ final class LinkCodec {
     message.attributeU8(IFLA_BRPORT_UNICAST_FLOOD, settings.unicastFlood() ? 1 : 0);
     message.attributeU8(IFLA_BRPORT_MODE, settings.hairpin() ? 1 : 0);
     message.attributeU8(IFLA_BRPORT_NEIGH_SUPPRESS, settings.suppressArp() ? 1 : 0);
+    message.attributeU8(IFLA_BRPORT_MCAST_FLOOD, settings.multicastFlood() ? 1 : 0);
+    message.attributeU8(IFLA_BRPORT_BCAST_FLOOD, settings.broadcastFlood() ? 1 : 0);
+    message.attributeU8(IFLA_BRPORT_ISOLATED, settings.isolated() ? 1 : 0);
     return message.end(data).end(info);
   }
 
@@ -236,7 +243,7 @@ final class LinkCodec {
     return new LinkState(
         index(message),
         all.string(IFLA_IFNAME, ""),
-        kind,
+        kind.equals(LinkState.TUN) && data.u8(IFLA_TUN_PERSIST, 0) != 0 ? "persistent tun" : kind,
         all.u32(IFLA_MTU, 0),
         mac != null && mac.length == MacAddress.BYTES ? MacAddress.of(mac) : null,
         (message.payload().getInt(8) & IFF_UP) != 0,
@@ -251,7 +258,10 @@ final class LinkCodec {
                 port.u8(IFLA_BRPORT_LEARNING, 1) != 0,
                 port.u8(IFLA_BRPORT_UNICAST_FLOOD, 1) != 0,
                 port.u8(IFLA_BRPORT_MODE, 0) != 0,
-                port.u8(IFLA_BRPORT_NEIGH_SUPPRESS, 0) != 0)
+                port.u8(IFLA_BRPORT_NEIGH_SUPPRESS, 0) != 0,
+                port.u8(IFLA_BRPORT_MCAST_FLOOD, 1) != 0,
+                port.u8(IFLA_BRPORT_BCAST_FLOOD, 1) != 0,
+                port.u8(IFLA_BRPORT_ISOLATED, 0) != 0)
             : null,
         peer(all));
   }

@@ -1,6 +1,7 @@
 package io.weft.vxlan.kernel;
 
 import io.weft.linux.ip.MacAddress;
+import io.weft.vxlan.desired.DeviceNames;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,18 @@ public record LinkState(
 
   /** Kind of a veth device. */
   public static final String VETH = "veth";
+
+  /** Kind of a TUN or TAP device that lasts only while a process holds it, as Weft's do. */
+  public static final String TUN = "tun";
+
+  /** Whether it is one of Weft's VXLAN devices or TAP ports. */
+  public boolean isTunnelPort() {
+    return isTap() || (vxlan != null && DeviceNames.vniOfVxlan(name).isPresent());
+  }
+
+  public boolean isTap() {
+    return kind.equals(TUN) && DeviceNames.vniOfTap(name).isPresent();
+  }
 
   public LinkState withPeer(@Nullable Peer other) {
     return new LinkState(

@@ -117,7 +117,7 @@ public final class LinuxKernel implements Kernel {
   }
 
   /** Filters in the kernel: an unfiltered dump walks a bridge's FDB once for each port. */
-  DeviceEntries entriesOf(LinkState link) {
+  public DeviceEntries entriesOf(LinkState link) {
     Map<Integer, String> names = Map.of(link.index(), link.name());
     DeviceEntries entries = DeviceEntries.NONE;
     List<NetlinkMessage> forwarding =

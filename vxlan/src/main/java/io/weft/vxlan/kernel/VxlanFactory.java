@@ -18,4 +18,9 @@ public interface VxlanFactory {
    * @throws KernelException when it is refused
    */
   void create(Kernel host, VxlanSpec spec);
+
+  /** Creates a TAP port for a VXLAN device that exists. */
+  default void createTap(Kernel host, KernelChange.CreateTap tap) {
+    host.change(tap);
+  }
 }

@@ -28,5 +28,5 @@ public record VxlanSettings(
    */
   public static final int LAST_SOURCE_PORT = 1023;
 
-  static final int FIRST_SOURCE_PORT = 768;
+  public static final int FIRST_SOURCE_PORT = 768;
 }

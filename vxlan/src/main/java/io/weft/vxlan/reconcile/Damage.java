@@ -16,7 +16,8 @@ final class Damage {
     Set<String> gone = new HashSet<>();
     for (KernelChange change : changes) {
       if (change instanceof KernelChange.CreateBridge
-          || change instanceof KernelChange.CreateVxlan) {
+          || change instanceof KernelChange.CreateVxlan
+          || change instanceof KernelChange.CreateTap) {
         gone.add(change.device());
         found.add(change.device() + " was missing");
       } else if (!gone.contains(change.device())) {

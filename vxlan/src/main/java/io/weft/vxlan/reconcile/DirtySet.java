@@ -5,6 +5,7 @@ import io.weft.linux.ip.MacAddress;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.kernel.DeviceEntries;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelSnapshot;
@@ -33,7 +34,7 @@ final class DirtySet {
 
   /** Keys of both forwarding databases; the zero MAC stands for the flood list. */
   Set<MacAddress> macs(String device) {
-    return macs.computeIfAbsent(device, _ -> new TreeSet<>());
+    return macs.computeIfAbsent(DeviceNames.tunnelOf(device), _ -> new TreeSet<>());
   }
 
   Set<InetAddress> ips(String device) {

@@ -6,6 +6,7 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.Settled;
+import io.weft.vxlan.kernel.BridgeFdbEntry;
 import io.weft.vxlan.kernel.DeviceEntries;
 import io.weft.vxlan.kernel.FdbEntry;
 import io.weft.vxlan.kernel.KernelChange;
@@ -25,6 +26,7 @@ final class EntryPlan {
   private final String device;
   private final boolean learning;
   private final DeviceEntries actual;
+  private final TunnelPorts ports;
   private final Settled settled;
   private final List<DesiredTunnel> tunnels;
   private final DirtySet unresolved;
@@ -36,12 +38,14 @@ final class EntryPlan {
       DesiredNetwork network,
       boolean learning,
       DeviceEntries actual,
+      TunnelPorts ports,
       DesiredState desired,
       DirtySet unresolved) {
     this.network = network;
     this.learning = learning;
     this.device = network.vxlanName();
     this.actual = actual;
+    this.ports = ports;
     this.settled = desired.settled();
     this.tunnels = desired.tunnels();
     this.unresolved = unresolved;
@@ -53,7 +57,7 @@ final class EntryPlan {
     macs.add(MacAddress.ZERO);
     macs.addAll(network.fdb().keySet());
     macs.addAll(actual.fdb().keySet());
-    macs.addAll(actual.bridgeFdb().keySet());
+    ports.addMacsTo(macs);
     all.ips(device).addAll(network.neighbours().keySet());
     all.ips(device).addAll(actual.neighbours().keySet());
     return compare(all);
@@ -83,8 +87,12 @@ final class EntryPlan {
         changes.add(new KernelChange.PutFdb(new FdbEntry(device, mac, vtep)));
       }
     }
-    if (network.fdb().containsKey(mac) && !actual.bridgeFdb().getOrDefault(mac, false)) {
-      changes.add(new KernelChange.PutBridgeFdb(device, mac));
+    InetAddress peer = network.fdb().get(mac);
+    if (peer != null) {
+      BridgeFdbEntry entry = new BridgeFdbEntry(ports.portTo(peer), mac, true);
+      if (!entry.equals(ports.entryOf(mac))) {
+        changes.add(new KernelChange.PutBridgeFdb(entry.port(), mac));
+      }
     }
   }
 
@@ -104,9 +112,9 @@ final class EntryPlan {
     if (network.fdb().containsKey(mac)) {
       return; // a put replaces the former destination
     }
-    Boolean fixed = actual.bridgeFdb().get(mac);
-    if (fixed != null && (fixed || !learning) && !isInherited(mac)) {
-      changes.add(new KernelChange.RemoveBridgeFdb(device, mac));
+    BridgeFdbEntry entry = ports.entryOf(mac);
+    if (entry != null && (entry.fixed() || !learning) && !isInherited(mac)) {
+      changes.add(new KernelChange.RemoveBridgeFdb(entry.port(), mac));
     }
     for (InetAddress vtep : except(actual.destinations(mac), wanted(mac))) {
       if (isInherited(mac, vtep)) {

@@ -34,15 +34,16 @@ import java.util.TreeSet;
  * and stays as it is. Foreign ports of Weft's bridges stay too.
  *
  * <p>Order: first what is no longer desired goes (VXLAN device, then bridge); then for each network
- * bridge, VXLAN device, ports; then neighbours before forwarding entries for what is new, and
- * forwarding entries before neighbours for what is stale. Endpoints' devices are made and unmade by
- * attaching and detaching; here they only become ports, or are freed when they are no longer
- * desired, so that no endpoint sees a network that it is not in.
+ * bridge, VXLAN device, TAP ports, endpoints' ports; then neighbours before forwarding entries for
+ * what is new, and forwarding entries before neighbours for what is stale. Endpoints' devices are
+ * made and unmade by attaching and detaching; here they only become ports, or are freed when they
+ * are no longer desired, so that no endpoint sees a network that it is not in.
  */
 public final class Reconciler {
 
   private final int vxlanPort;
   private final boolean dontFragment;
+  private final TapLayout taps;
 
   /**
    * Makes one.
@@ -51,6 +52,12 @@ public final class Reconciler {
    * @param dontFragment whether outer IPv4 headers have DF set
    */
   public Reconciler(int vxlanPort, boolean dontFragment) {
+    this(vxlanPort, dontFragment, TapLayout.NONE);
+  }
+
+  /** One that sends known unicast through TAP ports. */
+  public Reconciler(int vxlanPort, boolean dontFragment, TapLayout taps) {
+    this.taps = taps;
     this.vxlanPort = vxlanPort;
     this.dontFragment = dontFragment;
   }
@@ -69,11 +76,17 @@ public final class Reconciler {
     List<ChangeFailure> failures = new ArrayList<>();
     List<KernelChange> run = new ArrayList<>();
     for (KernelChange change : plan.changes()) {
-      if (change instanceof KernelChange.CreateVxlan create) {
+      Runnable creation =
+          switch (change) {
+            case KernelChange.CreateVxlan vxlan -> () -> factory.create(kernel, vxlan.spec());
+            case KernelChange.CreateTap tap -> () -> factory.createTap(kernel, tap);
+            default -> null;
+          };
+      if (creation != null) {
         failures.addAll(kernel.apply(run));
         run.clear();
         try {
-          factory.create(kernel, create.spec());
+          creation.run();
         } catch (KernelException refused) {
           failures.add(new ChangeFailure(change, refused));
         }
@@ -82,6 +95,10 @@ public final class Reconciler {
       }
     }
     failures.addAll(kernel.apply(run));
+    List<KernelChange> detours = TunnelPorts.detours(failures);
+    if (!detours.isEmpty()) {
+      failures.addAll(kernel.apply(detours));
+    }
     return failures;
   }
 
@@ -95,7 +112,7 @@ public final class Reconciler {
     return plan(desired, actual, DirtySet.everything(desired, actual), new DirtySet());
   }
 
-  /** Compares each network's two devices, and whatever else is dirty. */
+  /** Compares each network's devices, and whatever else is dirty. */
   ReconcilePlan plan(
       DesiredState desired, KernelSnapshot actual, DirtySet dirty, DirtySet unresolved) {
     List<KernelChange> changes = new ArrayList<>();
@@ -103,11 +120,15 @@ public final class Reconciler {
     List<Conflict> conflicts = new ArrayList<>();
     removeUndesired(
         desired,
+        TunnelPorts.existing(actual, DeviceNames.VXLAN),
         dirty.links.stream().map(actual.links()::get).filter(Objects::nonNull).toList(),
         changes);
     for (DesiredNetwork network : desired.networks()) {
+      TunnelPorts tunnel = new TunnelPorts(network, taps);
       if (conflict(network.bridgeName(), LinkState.BRIDGE, actual, conflicts)
-          || conflict(network.vxlanName(), LinkState.VXLAN, actual, conflicts)) {
+          || conflict(network.vxlanName(), LinkState.VXLAN, actual, conflicts)
+          || tunnel.taps.stream()
+              .anyMatch(tap -> conflict(tap, LinkState.TUN, actual, conflicts))) {
         unresolved.networks.add(network.vni());
         continue;
       }
@@ -115,6 +136,7 @@ public final class Reconciler {
       bridge(network, actual, changes);
       boolean learning = learns(desired, network, actual);
       DeviceEntries kept = vxlan(desired, network, learning, actual, changes);
+      tunnel.plan(actual, kept, changes);
       boolean whole = changes.size() > before || dirty.networks.contains(network.vni());
       ports(
           desired,
@@ -123,7 +145,7 @@ public final class Reconciler {
           actual,
           changes,
           missing);
-      EntryPlan entries = new EntryPlan(network, learning, kept, desired, unresolved);
+      EntryPlan entries = new EntryPlan(network, learning, kept, tunnel, desired, unresolved);
       changes.addAll(whole ? entries.compareAll() : entries.compare(dirty));
     }
     return new ReconcilePlan(changes, missing, conflicts);
@@ -145,7 +167,10 @@ public final class Reconciler {
   }
 
   private static void removeUndesired(
-      DesiredState desired, List<LinkState> links, List<KernelChange> changes) {
+      DesiredState desired,
+      List<LinkState> taps,
+      List<LinkState> links,
+      List<KernelChange> changes) {
     Set<Integer> vnis = new HashSet<>();
     desired.networks().forEach(network -> vnis.add(network.vni()));
     Set<String> vxlans = new TreeSet<>();
@@ -157,6 +182,11 @@ public final class Reconciler {
       } else if (link.kind().equals(LinkState.BRIDGE)
           && stale(DeviceNames.vniOfBridge(name), vnis)) {
         bridges.add(name);
+      }
+    }
+    for (LinkState tap : taps) {
+      if (stale(DeviceNames.vniOfTap(tap.name()), vnis)) {
+        changes.add(new KernelChange.DeleteLink(tap.name()));
       }
     }
     vxlans.forEach(name -> changes.add(new KernelChange.DeleteLink(name)));
@@ -239,7 +269,8 @@ public final class Reconciler {
             dontFragment,
             learning);
     // Remote MACs are programmed (INV-NET-2), so normally nothing is learned or flooded.
-    PortSettings port = new PortSettings(learning, learning);
+    // Isolation keeps a frame from one peer from leaving for another by a TAP port.
+    PortSettings port = new PortSettings(learning, learning).withIsolation(taps.queues() > 0);
     LinkState link = actual.links().get(spec.name());
     if (link != null && !spec.settings().equals(link.vxlan())) {
       changes.add(new KernelChange.DeleteLink(spec.name()));

@@ -200,6 +200,7 @@ public final class ModelKernel implements Kernel {
       case KernelChange.CreateBridge c ->
           create(device, LinkState.BRIDGE, c.mtu(), null, BridgeSettings.WEFT, "", null);
       case KernelChange.CreateVxlan c -> createDevice(c.spec());
+      case KernelChange.CreateTap _ -> create(device, LinkState.TUN, 1500, null, null, "", null);
       case KernelChange.CreateVeth c -> createPair(c.spec());
       case KernelChange.DeleteLink _ -> delete(device);
       case KernelChange.SetUp c -> setUp(device, c.up());

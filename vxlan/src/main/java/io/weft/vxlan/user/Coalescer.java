@@ -20,7 +20,7 @@ final class Coalescer {
   /** Headroom for the outer headers. */
   private static final int HEADROOM = 128;
 
-  /** Limited by the outer IP length field; measured from the outer UDP header. */
+  /** Fits any IP length field; measured from the outer UDP header. */
   private static final int MAX_BYTES = 65_535 - Packets.IPV6_BYTES;
 
   private static final int MAX_PACKETS = 64;
@@ -28,7 +28,6 @@ final class Coalescer {
   private static final int BUFFER_BYTES = HEADROOM + 2 * 65_536 + MAX_HEADER_BYTES;
 
   private final TapWriter tap;
-  private final boolean superFrames;
   private final int vxlanPort;
   private final Drops drops;
   private final NativeBuffer savedTail;
@@ -36,13 +35,12 @@ final class Coalescer {
   private NativeBuffer buffer;
   private NativeBuffer spare;
   private TunnelTable.@Nullable Entrance from;
+  private @Nullable TapPort port;
   private int length;
   private int packets;
 
-  /** Without {@code superFrames}, packets are not merged. */
-  Coalescer(TapWriter tap, boolean superFrames, int vxlanPort, Drops drops) {
+  Coalescer(TapWriter tap, int vxlanPort, Drops drops) {
     this.tap = tap;
-    this.superFrames = superFrames;
     this.vxlanPort = vxlanPort;
     this.drops = drops;
     savedTail = new NativeBuffer(MAX_HEADER_BYTES);
@@ -90,31 +88,31 @@ final class Coalescer {
   }
 
   private void begin(TunnelTable.Entrance entrance, int bytes) {
+    port = tap.portFor(entrance, buffer, HEADROOM, bytes);
     // A header longer than the payload would be overwritten by the next one's.
-    if (superFrames
-        && flow.begin(buffer, HEADROOM, bytes)
+    if (port != null
+        && flow.begin(buffer, HEADROOM, bytes, port.udpGso())
         && flow.headerBytes() <= MAX_HEADER_BYTES
-        && bytes >= 2 * flow.headerBytes()
-        && !flow.isLast(bytes - flow.headerBytes())) {
+        && bytes >= 2 * flow.headerBytes()) {
       from = entrance;
       length = bytes;
       packets = 1;
     } else {
-      tap.plain(entrance, buffer, HEADROOM, bytes);
+      tap.plain(entrance, port, buffer, HEADROOM, bytes);
     }
   }
 
   void flush() {
     TunnelTable.Entrance entrance = from;
-    if (entrance == null) {
+    if (entrance == null || port == null) {
       return;
     }
     from = null;
     if (packets == 1) {
-      tap.plain(entrance, buffer, HEADROOM, length);
+      tap.plain(entrance, port, buffer, HEADROOM, length);
     } else {
-      flow.finish(buffer, tap.frameOf(HEADROOM), HEADROOM, length, tap.tunnelBit());
-      tap.write(entrance, buffer, HEADROOM, length);
+      flow.finish(buffer, HEADROOM, length);
+      tap.merged(port, buffer, HEADROOM, length);
     }
     length = 0;
   }

@@ -4,6 +4,7 @@ import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.DesiredState;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,19 @@ public interface Encryptor extends AutoCloseable {
    * @throws IllegalArgumentException if they would violate INV-SEC-2; nothing changes
    */
   void apply(DesiredState desired);
+
+  /** How many TAP ports a network should have. {@link Steering} assigns peers to them. */
+  int ports();
+
+  /**
+   * Creates a TAP port, down. It receives frames only from MACs that an {@link #update} has added.
+   *
+   * @throws io.weft.vxlan.kernel.KernelException if the kernel refuses
+   */
+  void openPort(int vni, int queue, int vxlanIndex);
+
+  /** Changes the TAP ports' forwarding entries. Not thread-safe. */
+  void update(List<FdbUpdate> updates);
 
   /** Thread-safe. */
   Report report();

@@ -1,77 +1,61 @@
 package io.weft.vxlan.user;
 
-import static io.weft.vxlan.user.Packets.ETHERNET_BYTES;
-import static io.weft.vxlan.user.Packets.ETHERTYPE_IPV4;
-import static io.weft.vxlan.user.Packets.ETHERTYPE_IPV6;
-import static io.weft.vxlan.user.Packets.IPV4_BYTES;
-import static io.weft.vxlan.user.Packets.IPV6_BYTES;
-import static io.weft.vxlan.user.Packets.UDP;
-import static io.weft.vxlan.user.Packets.UDP_BYTES;
-import static io.weft.vxlan.user.Packets.VXLAN_BYTES;
-
-import io.weft.linux.ffi.Descriptors;
+import io.weft.linux.ffi.Epoll;
 import io.weft.linux.ffi.Errno;
 import io.weft.linux.ffi.GsoSender;
 import io.weft.linux.ffi.NativeBuffer;
 import io.weft.linux.ffi.SocketAddresses;
 import io.weft.vxlan.esp.Esp;
-import io.weft.vxlan.esp.OutboundSa;
 import io.weft.vxlan.relay.Forwarder;
 import java.lang.foreign.MemorySegment;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The run-to-completion packet loop of one queue, between a TAP and a socket. It shares only the
- * published {@link TunnelTable} and its counters, and neither allocates nor locks except for {@link
+ * The run-to-completion packet loop of one queue, between its TAPs and a socket. It shares only the
+ * published {@link TunnelTable} and its counters, and does not allocate except for {@link
  * QueueInbox}.
  *
- * <p>Batching makes it fast. Outbound, the TAP delivers GSO frames of up to 64 KiB, {@link
+ * <p>Batching makes it fast. Outbound, a TAP port delivers GSO frames of up to 64 KiB, {@link
  * Segmenter} splits them without copying the payload, and {@link SendBatch} encrypts the segments
  * and sends them with UDP_SEGMENT. Inbound, {@link Receiver} reads with UDP_GRO, and {@link
  * Coalescer} decrypts the packets into one TAP frame. Each packet on the wire is still standard,
- * independent ESP. Before Linux 6.17, which added tunnel GSO, the TAP frames are just smaller.
+ * independent ESP.
  */
-final class EncryptorLoop {
+final class EncryptorLoop implements AutoCloseable {
   /** Frames handled in one direction before switching to the other. */
   private static final int BURST = 16;
 
   /** Small frames take less time, so a turn reads up to a full batch of them. */
   private static final int BURST_BYTES = BURST * 64 * 1024;
 
-  private static final int BUFFER_BYTES = 68 * 1024;
+  // Keys of epoll events. A port's key is its VNI.
+  private static final int SOCKET = -1;
+  private static final int WAKE = -2;
+  private static final int VXLAN = -3;
 
-  /** Offset of a frame's virtio header. Headers only shrink, so little headroom is needed. */
-  private static final int READ_AT = 64;
+  private final Epoll epoll = new Epoll();
 
-  private static final int FRAME_AT = READ_AT + VnetHeader.BYTES;
+  /** Held for each turn, so that a removed port's descriptors can be closed. */
+  private final Lock turn = new ReentrantLock(true);
 
-  /** {@code revents} of the second {@code struct pollfd}. */
-  private static final int SOCKET_EVENTS_AT = 8 + 6;
-
-  private static final int WAKE_EVENTS_AT = 16 + 6;
-
-  private final int tap;
-  private final int socket;
+  private final PortTable ports = new PortTable();
   private final QueueInbox inbox;
   private final List<QueueInbox> others;
   private final NativeBuffer straySource;
   private final NativeBuffer strayPacket;
-  private final boolean ipv6;
-  private final int vxlanPort;
-  private final NativeBuffer out;
-  private final MemorySegment outRead;
-  private final NativeBuffer polled;
   private final Drops drops = new Drops();
   private final SendBatch batch;
-  private final Segmenter segmenter;
+  private final VxlanReader vxlanReader;
+  private final PortReader portReader;
+  private final TapWriter writer;
   private final Receiver receiver;
   private final Coalescer coalescer;
   private final Moderation moderation = new Moderation(System.nanoTime());
   private final Forwarder forwarder;
-  private final HeldFrames held;
   private volatile TunnelTable table = TunnelTable.empty();
   private volatile boolean stopping;
   private long superFrameBytes;
@@ -82,7 +66,7 @@ final class EncryptorLoop {
   /**
    * Does not take ownership of the descriptors.
    *
-   * @param offloads those enabled on the TAP and socket
+   * @param offloads those enabled on the socket
    * @param inbox this queue's inbox
    * @param others the other queues' inboxes
    */
@@ -95,24 +79,44 @@ final class EncryptorLoop {
       UserForwarding forwarding,
       InetAddress local,
       int vxlanPort) {
-    this.tap = tap;
-    this.socket = socket;
     this.inbox = inbox;
     this.others = others;
     straySource = new NativeBuffer(SocketAddresses.INET6_BYTES);
-    strayPacket = new NativeBuffer(BUFFER_BYTES);
-    this.vxlanPort = vxlanPort;
-    ipv6 = local instanceof Inet6Address;
-    out = new NativeBuffer(BUFFER_BYTES);
-    outRead = out.segment().asSlice(READ_AT);
-    polled = new NativeBuffer(3 * 8);
+    strayPacket = new NativeBuffer(Packets.BUFFER_BYTES);
     batch = new SendBatch(socket, offloads != Offloads.NONE, drops, forwarding::toAgent);
     forwarder = forwarding.forwarder(socket);
-    held = forwarding.held();
-    segmenter = new Segmenter(batch);
+    vxlanReader = new VxlanReader(tap, local, vxlanPort, batch, forwarding.held(), drops);
+    portReader = new PortReader(vxlanPort, batch, drops);
     receiver = new Receiver(socket);
-    TapWriter writer = new TapWriter(tap, local, drops);
-    coalescer = new Coalescer(writer, offloads == Offloads.ALL, vxlanPort, drops);
+    writer = new TapWriter(tap, ports, local, drops);
+    coalescer = new Coalescer(writer, vxlanPort, drops);
+    epoll.add(socket, SOCKET);
+    epoll.add(inbox.wakeFd(), WAKE);
+    epoll.add(tap, VXLAN);
+  }
+
+  /** Thread-safe. */
+  void add(TapPort port) {
+    turn.lock();
+    try {
+      epoll.add(port.tap(), port.vni());
+      ports.add(port);
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  /** Sends a last burst from the port, and stops using it. Thread-safe. */
+  void remove(TapPort port) {
+    turn.lock();
+    try {
+      fromPort(port.vni());
+      batch.flush();
+      epoll.remove(port.tap());
+      ports.remove(port);
+    } finally {
+      turn.unlock();
+    }
   }
 
   void publish(TunnelTable next) {
@@ -135,11 +139,6 @@ final class EncryptorLoop {
    * @param realTime whether this thread has real-time priority, and so must pause regularly
    */
   void run(boolean realTime) {
-    int[] descriptors = {tap, socket, inbox.wakeFd()};
-    for (int i = 0; i < descriptors.length; i++) {
-      polled.putHost32(8 * i, descriptors[i]);
-      polled.putHost16(8 * i + 4, Descriptors.POLLIN);
-    }
     Pace pace = new Pace(System.nanoTime());
     while (!stopping) {
       awaitAndForward(pace, realTime);
@@ -152,144 +151,95 @@ final class EncryptorLoop {
     boolean streaming = realTime && pace.isStreaming(idleSinceNanos);
     long delayNanos = streaming || backlog ? 0 : moderation.delayNanos();
     LockSupport.parkNanos(Math.max(delayNanos, realTime ? pace.pauseDue(idleSinceNanos) : 0));
-    int ready = Descriptors.tryPoll(polled.segment(), polled.size() / 8, streaming ? 0 : -1);
+    int ready = epoll.await(streaming ? 0 : -1);
     if (ready == 0) {
       LockSupport.parkNanos(Pace.PAUSE_NANOS);
     } else if (ready < 0 && ready != -Errno.EINTR) {
-      throw new IllegalStateException("poll: " + Errno.name(-ready));
+      throw new IllegalStateException("epoll_wait: " + Errno.name(-ready));
     }
     long nowNanos = System.nanoTime();
     pace.idled(idleSinceNanos, nowNanos);
-    packets = 0;
-    backlog = false;
-    largestGroBytes = 0;
-    if (ready > 0 && polled.host16(WAKE_EVENTS_AT) != 0) {
-      fromOtherQueues();
-      sendHeld(table);
-    }
-    // Always read the TAP: a frame just written to it often has a response already.
-    boolean onlyTap = ready > 0 && polled.host16(SOCKET_EVENTS_AT) == 0;
-    boolean _ = onlyTap ? fromTap(table) : turn();
+    forward(ready);
     pace.sent(superFrameBytes, nowNanos);
     moderation.handled(packets, Math.max(largestGroBytes, superFrameBytes), nowNanos);
   }
 
-  /** Forwards one burst in each direction; returns whether there were packets. */
+  /** Takes one turn without waiting; returns whether anything was ready. */
   boolean turn() {
-    boolean moved = fromSocket();
-    moved |= fromTap(table);
-    return moved;
+    int ready = epoll.await(0);
+    forward(ready);
+    return ready > 0;
   }
 
-  private boolean fromTap(TunnelTable now) {
-    superFrameBytes = 0;
-    int taken = 0;
-    boolean drained = false;
-    for (; taken < GsoSender.MAX_SEGMENTS && superFrameBytes < BURST_BYTES; taken++) {
-      long read = Descriptors.tryRead(tap, outRead, BUFFER_BYTES - READ_AT - Esp.BEHIND_BYTES);
-      if (read < 0) {
-        if (TapDevice.isTemporary(read)) {
-          drained = true;
-          break;
+  /** Forwards one burst from each descriptor that is ready. */
+  private void forward(int ready) {
+    turn.lock();
+    try {
+      packets = 0;
+      backlog = false;
+      largestGroBytes = 0;
+      superFrameBytes = 0;
+      for (int event = 0; event < ready; event++) {
+        switch (epoll.key(event)) {
+          case SOCKET -> fromSocket();
+          case VXLAN -> fromVxlan();
+          case WAKE -> {
+            fromOtherQueues();
+            vxlanReader.releaseHeld(table);
+          }
+          default -> {}
         }
-        throw new IllegalStateException(
-            "the encryptor's device is gone: " + Errno.name((int) -read));
       }
-      if (VnetHeader.type(out, READ_AT) != VnetHeader.NO_SEGMENTS) {
-        superFrameBytes += read;
+      // A frame just written to a port often has a response already.
+      int written = writer.takeLastVni();
+      fromPort(written);
+      for (int event = 0; event < ready; event++) {
+        int key = epoll.key(event);
+        if (key > 0 && key != written) {
+          fromPort(key);
+        }
       }
-      outgoing(now, READ_AT + (int) read);
+      batch.flush();
+    } finally {
+      turn.unlock();
     }
-    batch.flush();
-    packets += taken;
-    backlog |= !drained;
-    return taken > 0;
   }
 
-  private void sendHeld(TunnelTable now) {
-    for (byte[] frame : held.release(now)) {
-      out.put(READ_AT, frame);
-      outgoing(now, READ_AT + frame.length);
+  private void fromVxlan() {
+    for (int taken = 0; taken < GsoSender.MAX_SEGMENTS; taken++) {
+      if (!vxlanReader.read(table)) {
+        return;
+      }
+      packets++;
     }
-    batch.flush();
+    backlog = true;
   }
 
-  /** One frame at FRAME_AT, its VnetHeader before it: find the UDP header, then the tunnel. */
-  private void outgoing(TunnelTable now, int end) {
-    int ip = FRAME_AT + ETHERNET_BYTES;
-    if (end < ip + IPV4_BYTES + UDP_BYTES) {
-      drops.add(DropCause.NOT_OVERLAY);
+  private void fromPort(int vni) {
+    TapPort port = ports.get(vni);
+    if (port == null) {
       return;
     }
-    int type = out.u16(FRAME_AT + 12);
-    if (type == ETHERTYPE_IPV4 && !ipv6) {
-      int header = (out.u8(ip) & 0xf) * 4;
-      if (out.u8(ip) >> 4 != 4 || out.u8(ip + 9) != UDP || header < IPV4_BYTES) {
-        drops.add(DropCause.NOT_OVERLAY);
-      } else if ((out.u16(ip + 6) & Packets.IPV4_FRAGMENT_BITS) != 0) {
-        drops.add(DropCause.FRAGMENT);
+    long limitBytes = superFrameBytes + BURST_BYTES;
+    for (int taken = 0; taken < GsoSender.MAX_SEGMENTS && superFrameBytes < limitBytes; taken++) {
+      int result = portReader.read(port, table);
+      if (result == -Errno.EBADFD) { // the device was deleted
+        epoll.remove(port.tap());
+        ports.remove(port);
+        return;
+      } else if (TapDevice.isTemporary(result)) {
+        return;
+      } else if (result < 0) { // a frame that the virtio header cannot describe
+        drops.add(DropCause.TRUNCATED);
       } else {
-        long low = AddressTable.IPV4_LOW | Integer.toUnsignedLong(out.u32(ip + 16));
-        seal(now, AddressTable.IPV4_HIGH, low, ip + header, end);
+        superFrameBytes += result;
       }
-    } else if (type == ETHERTYPE_IPV6 && ipv6) {
-      int next = out.u8(ip + 6);
-      if (end < ip + IPV6_BYTES + UDP_BYTES || next != UDP) {
-        // 44 is the fragment header (RFC 8200, section 4.5).
-        drops.add(next == 44 ? DropCause.FRAGMENT : DropCause.NOT_OVERLAY);
-      } else {
-        seal(now, out.u64(ip + 24), out.u64(ip + 32), ip + IPV6_BYTES, end);
-      }
-    } else {
-      drops.add(DropCause.NOT_OVERLAY);
+      packets++;
     }
+    backlog = true;
   }
 
-  private void seal(TunnelTable now, long high, long low, int udp, int end) {
-    if (udp + UDP_BYTES + VXLAN_BYTES > end) {
-      drops.add(DropCause.TRUNCATED);
-      return;
-    }
-    if (out.u16(udp + 2) != vxlanPort) {
-      drops.add(DropCause.NOT_OVERLAY);
-      return;
-    }
-    TunnelTable.Path path = now.outbound().get(high, low);
-    if ((path == null || path.sa() == null) && held.hold(high, low, out, READ_AT, udp, end)) {
-      return;
-    }
-    if (path == null) {
-      drops.add(DropCause.NO_TUNNEL);
-      return;
-    }
-    OutboundSa sa = path.sa();
-    if (sa == null) {
-      drops.add(DropCause.NO_KEY, 1, path.counters(), "no outbound key has been negotiated yet");
-      return;
-    }
-    boolean whole =
-        VnetHeader.type(out, READ_AT) == VnetHeader.NO_SEGMENTS
-            ? single(path, sa, udp, end)
-            : segmenter.split(out, READ_AT, udp, end, path, sa);
-    if (!whole) {
-      drops.add(DropCause.TRUNCATED);
-    }
-  }
-
-  private boolean single(TunnelTable.Path path, OutboundSa sa, int udp, int end) {
-    int length = out.u16(udp + 4);
-    if (udp + length > end || length < UDP_BYTES + VXLAN_BYTES) {
-      return false;
-    }
-    if (VnetHeader.needsChecksum(out, READ_AT)
-        && !Segmenter.completeChecksum(out, READ_AT, udp + length)) {
-      return false;
-    }
-    batch.add(path, sa, out, udp, length);
-    return true;
-  }
-
-  private boolean fromSocket() {
+  private void fromSocket() {
     int taken = 0;
     while (taken < BURST) {
       int messages = receiver.receive();
@@ -311,7 +261,6 @@ final class EncryptorLoop {
     }
     backlog |= taken >= BURST;
     coalescer.flush();
-    return taken > 0;
   }
 
   private void fromOtherQueues() {
@@ -364,5 +313,11 @@ final class EncryptorLoop {
     } else if (!owner.offer(source, in, at, length)) {
       drops.add(DropCause.QUEUE_FULL);
     }
+  }
+
+  /** Call after the loop has stopped. */
+  @Override
+  public void close() {
+    epoll.close();
   }
 }

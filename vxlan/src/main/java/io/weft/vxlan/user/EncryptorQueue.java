@@ -13,7 +13,6 @@ final class EncryptorQueue implements AutoCloseable {
   private final int number;
   private final TapDevice tap;
   private final EspSocket socket;
-  private final Offloads offloads;
   private final EncryptorLoop loop;
   private final CompletableFuture<Boolean> realTimeDenied = new CompletableFuture<>();
   private @Nullable Thread thread;
@@ -28,16 +27,14 @@ final class EncryptorQueue implements AutoCloseable {
       UserForwarding forwarding,
       EncryptorSettings settings) {
     this.number = number;
-    Offloads wanted = settings.tuning().offloads();
     this.tap = tap;
     this.socket = socket;
-    offloads = wanted == Offloads.ALL && !tap.takesSuperFrames() ? Offloads.UDP : wanted;
     List<QueueInbox> others = new ArrayList<>(inboxes);
     QueueInbox own = others.remove(number);
     loop =
         new EncryptorLoop(
             tap.fd(),
-            offloads,
+            settings.tuning().offloads(),
             socket.fd(),
             own,
             others,
@@ -81,11 +78,6 @@ final class EncryptorQueue implements AutoCloseable {
     return loop;
   }
 
-  /** The requested offloads that the kernel supports. */
-  Offloads offloads() {
-    return offloads;
-  }
-
   Optional<String> failure() {
     return Optional.ofNullable(failure);
   }
@@ -107,6 +99,7 @@ final class EncryptorQueue implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     failure = "the encryptor has been closed";
+    loop.close();
     socket.close();
     tap.close();
   }

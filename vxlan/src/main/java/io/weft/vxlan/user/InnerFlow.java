@@ -51,7 +51,7 @@ final class InnerFlow {
   private boolean pushed;
 
   /** Starts a flow with this packet, if it can be merged. */
-  boolean begin(NativeBuffer buffer, int at, int length) {
+  boolean begin(NativeBuffer buffer, int at, int length, boolean mergeUdp) {
     int type = length < IP + IPV4_BYTES ? 0 : buffer.u16(at + ETHERNET + 12);
     if (type == ETHERTYPE_IPV4) {
       ipv6 = false;
@@ -67,20 +67,21 @@ final class InnerFlow {
     }
     int protocol = buffer.u8(at + IP + (ipv6 ? 6 : 9));
     tcp = protocol == TCP;
-    if (!tcp && protocol != UDP) {
+    if (!tcp && !(mergeUdp && protocol == UDP)) {
       return false;
     }
     int header = at + transport;
     headerBytes = transport + (tcp ? (buffer.u8(header + 12) >> 4) * 4 : UDP_BYTES);
     segmentBytes = length - headerBytes;
-    if (segmentBytes <= 0
+    pushed = tcp && (buffer.u8(header + 13) & PSH) != 0;
+    if (pushed
+        || segmentBytes <= 0
         || headerBytes < transport + (tcp ? MIN_TCP_BYTES : UDP_BYTES)
         || !plainTransport(buffer, header, length - transport)
         || !hasValidChecksum(buffer, at, length)) {
       return false;
     }
     nextSequence = tcp ? buffer.u32(header + 4) + segmentBytes : 0;
-    pushed = tcp && (buffer.u8(header + 13) & PSH) != 0;
     nextId = ipv6 ? 0 : buffer.u16(at + IP + 4) + 1;
     fixedId = !ipv6 && (buffer.u16(at + IP + 6) & IPV4_DONT_FRAGMENT) != 0;
     return true;
@@ -180,10 +181,9 @@ final class InnerFlow {
   /**
    * Rewrites the headers for the merged frame, and writes its {@link VnetHeader}.
    *
-   * @param frame offset of the outer Ethernet header
    * @param length total length from the outer UDP header
    */
-  void finish(NativeBuffer buffer, int frame, int at, int length, int tunnelBit) {
+  void finish(NativeBuffer buffer, int at, int length) {
     int ip = at + IP;
     if (ipv6) {
       buffer.put16(ip + 4, length - IP - IPV6_BYTES);
@@ -204,16 +204,13 @@ final class InnerFlow {
     int pseudo = Checksum.pseudo(buffer, ip, ipv6, tcp ? TCP : UDP, bytes);
     buffer.put16(header + checksumAt, pseudo);
     int type = tcp ? ipv6 ? VnetHeader.TCP6 : VnetHeader.TCP4 : VnetHeader.UDP;
-    int before = at - frame;
     VnetHeader.segmented(
         buffer,
-        frame - VnetHeader.BYTES,
-        type | tunnelBit,
-        before + headerBytes,
+        at + ETHERNET - VnetHeader.BYTES,
+        type,
+        headerBytes - ETHERNET,
         segmentBytes,
-        before + transport,
-        checksumAt,
-        before,
-        before + IP);
+        transport - ETHERNET,
+        checksumAt);
   }
 }

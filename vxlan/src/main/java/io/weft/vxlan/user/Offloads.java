@@ -2,9 +2,10 @@ package io.weft.vxlan.user;
 
 /** Which segmentation offloads to use, where the kernel supports them. */
 public enum Offloads {
-  /** On the socket (UDP_SEGMENT, UDP_GRO), and as super-frames on the TAP. */
+  /** On the socket (UDP_SEGMENT, UDP_GRO), and for TCP and UDP on the TAP ports. */
   ALL,
-  /** On the socket only, as on kernels before 6.17. */
+  /** The same, but the TAP ports offload only TCP, as on kernels before 6.2. */
   UDP,
+  /** Also no TAP ports: every frame passes a VXLAN device. */
   NONE
 }

@@ -1,13 +1,14 @@
 package io.weft.vxlan.user;
 
+import static io.weft.vxlan.user.Packets.ETHERNET_BYTES;
 import static io.weft.vxlan.user.Packets.IPV4_BYTES;
 import static io.weft.vxlan.user.Packets.IPV6_BYTES;
 import static io.weft.vxlan.user.Packets.TCP;
 import static io.weft.vxlan.user.Packets.TCP_CHECKSUM_AT;
+import static io.weft.vxlan.user.Packets.TUNNEL_BYTES;
 import static io.weft.vxlan.user.Packets.UDP;
 import static io.weft.vxlan.user.Packets.UDP_BYTES;
 import static io.weft.vxlan.user.Packets.UDP_CHECKSUM_AT;
-import static io.weft.vxlan.user.Packets.VXLAN_BYTES;
 
 import io.weft.linux.ffi.NativeBuffer;
 import io.weft.vxlan.esp.OutboundSa;
@@ -21,6 +22,7 @@ final class Segmenter {
   private static final int MAX_HEADER_BYTES = 256;
 
   private static final int MIN_TCP_BYTES = 20;
+  private static final int VLAN_BYTES = 4;
   private static final int FIN_PSH = 0x09;
   private static final int CWR = 0x80;
 
@@ -36,12 +38,12 @@ final class Segmenter {
   /**
    * Completes a non-GSO packet's checksum.
    *
-   * @param vnet offset of the {@link VnetHeader} that precedes the frame
+   * @param vnet offset of the {@link VnetHeader} that precedes the outer UDP header
    * @param end the packet's end offset
    * @return false if the header is invalid
    */
   static boolean completeChecksum(NativeBuffer buffer, int vnet, int end) {
-    int start = vnet + VnetHeader.BYTES + VnetHeader.checksumStart(buffer, vnet);
+    int start = vnet + VnetHeader.BYTES + TUNNEL_BYTES + VnetHeader.checksumStart(buffer, vnet);
     int field = start + VnetHeader.checksumOffset(buffer, vnet);
     if (field + 2 > end) {
       return false;
@@ -55,23 +57,26 @@ final class Segmenter {
   /**
    * Segments and encrypts a frame. The last packets may stay in the batch.
    *
-   * @param udp offset of the outer UDP header
+   * @param vnet offset of the {@link VnetHeader} that precedes the outer UDP header
    * @param end the frame's end offset
    * @return false if its headers are invalid
    */
-  boolean split(
-      NativeBuffer buffer, int vnet, int udp, int end, TunnelTable.Path path, OutboundSa sa) {
+  boolean split(NativeBuffer buffer, int vnet, int end, TunnelTable.Path path, OutboundSa sa) {
     int type = VnetHeader.type(buffer, vnet);
     boolean tcp = type == VnetHeader.TCP4 || type == VnetHeader.TCP6;
-    if (!VnetHeader.isTunnelled(buffer, vnet) || !(tcp || type == VnetHeader.UDP)) {
+    if (!tcp && type != VnetHeader.UDP) {
       return false;
     }
-    int frame = vnet + VnetHeader.BYTES;
-    int ip = frame + VnetHeader.innerNetwork(buffer, vnet);
+    int udp = vnet + VnetHeader.BYTES;
+    int frame = udp + TUNNEL_BYTES;
+    int ip = frame + ETHERNET_BYTES;
+    while (ip < end && isVlanTag(buffer.u16(ip - 2))) {
+      ip += VLAN_BYTES;
+    }
     int transport = frame + VnetHeader.checksumStart(buffer, vnet);
     int size = VnetHeader.segmentSize(buffer, vnet);
     int least = tcp ? MIN_TCP_BYTES : UDP_BYTES;
-    if (ip < udp + UDP_BYTES + VXLAN_BYTES || size == 0 || Math.max(ip, transport) + least > end) {
+    if (size == 0 || Math.max(ip, transport) + least > end) {
       return false;
     }
     boolean ipv6 = buffer.u8(ip) >> 4 == 6;
@@ -93,6 +98,10 @@ final class Segmenter {
     layout.headerBytes = headerBytes;
     segment(buffer, udp, end - payload, size, path, sa);
     return true;
+  }
+
+  private static boolean isVlanTag(int etherType) {
+    return etherType == 0x8100 || etherType == 0x88a8;
   }
 
   /** The current frame's layout, relative to the outer UDP header. */

@@ -22,7 +22,7 @@ import java.util.Map;
  *
  * @param queues at least 1
  */
-record Steering(int queues) {
+public record Steering(int queues) {
   /** Modulo 255 weights all bytes equally, so hosts spread evenly whichever byte numbers them. */
   private static final int BYTE_MODULUS = 255;
 
@@ -43,7 +43,7 @@ record Steering(int queues) {
 
   private record Instruction(int code, int k) {}
 
-  int queueOf(InetAddress peer) {
+  public int queueOf(InetAddress peer) {
     ByteBuffer words = ByteBuffer.wrap(peer.getAddress());
     int mixed = 0;
     while (words.hasRemaining()) {

@@ -41,10 +41,13 @@ final class TapDevice implements AutoCloseable {
   private static final int IFF_NO_PI = 0x1000;
   private static final int IFF_VNET_HDR = 0x4000;
   private static final long TUNSETOFFLOAD = 0x400454d0L;
-  private static final long TUNSETVNETHDRSZ = 0x400454d8L;
+  private static final int IFF_TUN_EXCL = 0x8000;
 
-  /** TUN_F_CSUM, TSO4, TSO6, USO4, USO6, UDP_TUNNEL_GSO, UDP_TUNNEL_GSO_CSUM (Linux 6.17). */
-  private static final long SUPER_FRAMES = 1 | 2 | 4 | 0x20 | 0x40 | 0x80 | 0x100;
+  /** TUN_F_CSUM, TSO4, TSO6 and TSO_ECN. */
+  private static final long TCP_OFFLOADS = 1 | 2 | 4 | 8;
+
+  /** TUN_F_USO4 and USO6 (Linux 6.2). */
+  private static final long UDP_OFFLOADS = 0x20 | 0x40;
 
   private static final long SIOCGIFFLAGS = 0x8913;
   private static final long SIOCSIFFLAGS = 0x8914;
@@ -53,20 +56,13 @@ final class TapDevice implements AutoCloseable {
   private static final int IFREQ_UNION = 16;
 
   private final int fd;
-  private final boolean superFrames;
 
-  private TapDevice(int fd, boolean superFrames) {
+  private TapDevice(int fd) {
     this.fd = fd;
-    this.superFrames = superFrames;
   }
 
   static String name(int queue) {
     return "weft-tap" + queue;
-  }
-
-  /** Whether tunnel GSO is enabled, in both directions. */
-  boolean takesSuperFrames() {
-    return superFrames;
   }
 
   int fd() {
@@ -77,14 +73,12 @@ final class TapDevice implements AutoCloseable {
    * Creates and configures the device in a namespace.
    *
    * @param local the VTEP address
-   * @param offload whether to request tunnel GSO, if the kernel supports it
    * @throws MissingCapabilityException without /dev/net/tun or CAP_NET_ADMIN
    */
-  static TapDevice open(NetworkNamespace in, int queue, InetAddress local, boolean offload) {
+  static TapDevice open(NetworkNamespace in, int queue, InetAddress local) {
     return in.call(
         () -> {
-          int fd = create(name(queue));
-          TapDevice made = new TapDevice(fd, offload && superFrames(fd));
+          TapDevice made = new TapDevice(create(name(queue), false));
           try {
             made.configure(queue, local);
             return made;
@@ -95,7 +89,8 @@ final class TapDevice implements AutoCloseable {
         });
   }
 
-  private static int create(String name) {
+  /** Returns the descriptor of a new TAP in the calling thread's namespace. */
+  static int create(String name, boolean vnetHeader) {
     int fd;
     try {
       fd =
@@ -112,11 +107,9 @@ final class TapDevice implements AutoCloseable {
     }
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment request = request(arena, name);
-      request.set(
-          ValueLayout.JAVA_SHORT, IFREQ_UNION, (short) (IFF_TAP | IFF_NO_PI | IFF_VNET_HDR));
+      int flags = IFF_TAP | IFF_NO_PI | IFF_TUN_EXCL | (vnetHeader ? IFF_VNET_HDR : 0);
+      request.set(ValueLayout.JAVA_SHORT, IFREQ_UNION, (short) flags);
       Descriptors.ioctl(fd, TUNSETIFF, request);
-      Descriptors.ioctl(
-          fd, TUNSETVNETHDRSZ, arena.allocateFrom(ValueLayout.JAVA_INT, VnetHeader.BYTES));
       return fd;
     } catch (LibcException e) {
       Descriptors.close(fd);
@@ -131,10 +124,14 @@ final class TapDevice implements AutoCloseable {
     }
   }
 
-  /** The kernel rejects the whole set if it lacks any flag. */
-  private static boolean superFrames(int fd) {
+  /** Enables TCP's offloads, and returns whether UDP's were wanted and are supported too. */
+  static boolean enableOffloads(int fd, boolean udp) {
     // The argument is a value, not a pointer.
-    return Descriptors.tryIoctl(fd, TUNSETOFFLOAD, MemorySegment.ofAddress(SUPER_FRAMES)) >= 0;
+    Descriptors.ioctl(fd, TUNSETOFFLOAD, MemorySegment.ofAddress(TCP_OFFLOADS));
+    return udp
+        && Descriptors.tryIoctl(
+                fd, TUNSETOFFLOAD, MemorySegment.ofAddress(TCP_OFFLOADS | UDP_OFFLOADS))
+            >= 0;
   }
 
   private static MemorySegment request(Arena arena, String name) {

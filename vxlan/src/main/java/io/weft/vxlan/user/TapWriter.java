@@ -5,50 +5,92 @@ import static io.weft.vxlan.user.Packets.ETHERTYPE_IPV4;
 import static io.weft.vxlan.user.Packets.ETHERTYPE_IPV6;
 import static io.weft.vxlan.user.Packets.IPV4_BYTES;
 import static io.weft.vxlan.user.Packets.IPV6_BYTES;
+import static io.weft.vxlan.user.Packets.TUNNEL_BYTES;
 import static io.weft.vxlan.user.Packets.UDP;
+import static io.weft.vxlan.user.Packets.UDP_BYTES;
 
 import io.weft.linux.ffi.Descriptors;
 import io.weft.linux.ffi.NativeBuffer;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import org.jspecify.annotations.Nullable;
 
-/** Prepends IP and Ethernet headers to a decrypted payload, and writes it to the TAP. */
+/** Delivers decrypted frames: to a TAP port, or with outer headers to the VXLAN devices. */
 final class TapWriter {
 
   private static final int DEFAULT_HOPS = 64;
+  private static final int VNET_AT = TUNNEL_BYTES - VnetHeader.BYTES;
 
   private final int tap;
   private final boolean ipv6;
   private final long localHigh;
   private final long localLow;
   private final Drops drops;
+  private final PortTable ports;
+  private int lastVni;
 
-  TapWriter(int tap, InetAddress local, Drops drops) {
+  TapWriter(int tap, PortTable ports, InetAddress local, Drops drops) {
     this.tap = tap;
+    this.ports = ports;
     this.drops = drops;
     ipv6 = local instanceof Inet6Address;
     localHigh = AddressTable.high(local);
     localLow = AddressTable.low(local);
   }
 
-  /** The frame's offset, given that of its outer UDP header. */
-  int frameOf(int udp) {
-    return udp - (ipv6 ? IPV6_BYTES : IPV4_BYTES) - ETHERNET_BYTES;
+  /**
+   * The port for unicast from a MAC that is known to be behind this peer. Otherwise null, which
+   * leaves validation and learning to the VXLAN device.
+   */
+  @Nullable TapPort portFor(TunnelTable.Entrance from, NativeBuffer buffer, int udp, int length) {
+    int frame = udp + TUNNEL_BYTES;
+    long header = buffer.u64(udp + UDP_BYTES);
+    TapPort port = ports.get((int) header >>> 8);
+    if (port == null
+        || header != Packets.vxlanHeader(port.vni())
+        || length < TUNNEL_BYTES + ETHERNET_BYTES
+        || !Packets.isUnicast(buffer, frame)) {
+      return null;
+    }
+    MacTable.Entry source = port.macs().get(Packets.sourceMac(buffer, frame));
+    return source != null && source.low() == from.low() && source.high() == from.high()
+        ? port
+        : null;
   }
 
-  /** The GSO tunnel type for this address family. */
-  int tunnelBit() {
-    return ipv6 ? VnetHeader.TUNNEL6 : VnetHeader.TUNNEL4;
+  /** Writes one packet; {@code length} starts at the UDP header. */
+  void plain(
+      TunnelTable.Entrance from, @Nullable TapPort port, NativeBuffer buffer, int udp, int length) {
+    if (port != null) {
+      VnetHeader.plain(buffer, udp + VNET_AT);
+      if (toPort(port, buffer, udp, length)) {
+        return;
+      }
+      buffer.put64(udp + UDP_BYTES, Packets.vxlanHeader(port.vni()));
+    }
+    toVxlan(from, buffer, udp, length);
   }
 
-  /** Writes one packet. */
-  void plain(TunnelTable.Entrance from, NativeBuffer buffer, int udp, int length) {
-    VnetHeader.plain(buffer, frameOf(udp) - VnetHeader.BYTES);
-    write(from, buffer, udp, length);
+  /** Writes a frame whose {@link VnetHeader} is set. */
+  void merged(TapPort port, NativeBuffer buffer, int udp, int length) {
+    if (!toPort(port, buffer, udp, length)) {
+      drops.add(DropCause.TAP_FAILED);
+    }
   }
 
-  /** Writes a frame whose {@link VnetHeader} is set; {@code length} starts at the UDP header. */
-  void write(TunnelTable.Entrance from, NativeBuffer buffer, int udp, int length) {
+  /** The VNI of the last port written to since the previous call, or 0. */
+  int takeLastVni() {
+    int vni = lastVni;
+    lastVni = 0;
+    return vni;
+  }
+
+  private boolean toPort(TapPort port, NativeBuffer buffer, int udp, int length) {
+    lastVni = port.vni();
+    return Descriptors.tryWrite(port.tap(), buffer.segment(), udp + VNET_AT, length - VNET_AT) >= 0;
+  }
+
+  private void toVxlan(TunnelTable.Entrance from, NativeBuffer buffer, int udp, int length) {
     buffer.put16(udp + 4, length);
     // Clear the checksum: the ICV covers the data, and a NAT may have changed the addresses.
     buffer.put16(udp + 6, 0);
@@ -57,13 +99,11 @@ final class TapWriter {
     } else {
       ipv4(from, buffer, udp - IPV4_BYTES, length);
     }
-    int frame = frameOf(udp);
+    int frame = udp - (ipv6 ? IPV6_BYTES : IPV4_BYTES) - ETHERNET_BYTES;
     mac(buffer, frame, TapDevice.OWN_MAC);
     mac(buffer, frame + 6, TapDevice.FAR_MAC);
     buffer.put16(frame + 12, ipv6 ? ETHERTYPE_IPV6 : ETHERTYPE_IPV4);
-    int start = frame - VnetHeader.BYTES;
-    int bytes = udp + length - start;
-    if (Descriptors.tryWrite(tap, buffer.segment(), start, bytes) < 0) {
+    if (Descriptors.tryWrite(tap, buffer.segment(), frame, udp + length - frame) < 0) {
       drops.add(DropCause.TAP_FAILED);
     }
   }

@@ -1,5 +1,7 @@
 package io.weft.vxlan.user;
 
+import static io.weft.vxlan.user.Packets.UDP;
+
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.DesiredForwarding;
 import io.weft.vxlan.desired.DesiredState;
@@ -20,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * on one port in the host's namespace, and a thread per pair. VXLAN devices in the private
  * namespace have no other exit, so it fails closed (INV-SEC-1).
  *
- * <p>Each peer belongs to one queue ({@link Steering}), selected by routes outbound and a socket
- * filter inbound. Threads thus share no counters or replay windows, and a peer's packets leave in
- * sequence (INV-SEC-2). Only {@link QueueInbox} passes packets between them.
+ * <p>Each peer belongs to one queue ({@link Steering}), selected by TAP port or route outbound and
+ * a socket filter inbound. Threads thus share no counters or replay windows, and a peer's packets
+ * leave in sequence (INV-SEC-2). Only {@link QueueInbox} passes packets between them.
  *
  * <p>{@code publish} is not thread-safe; the read methods are.
  */
@@ -31,6 +33,7 @@ public final class UserEncryptor implements Encryptor {
   private final List<EncryptorQueue> queues;
   private final List<QueueInbox> inboxes;
   private final PeerRoutes routes;
+  private final BridgePorts ports;
   private final SaStore store;
   private final AeadProvider crypto;
   private final EncryptorSettings settings;
@@ -57,6 +60,7 @@ public final class UserEncryptor implements Encryptor {
     this.steering = steering;
     this.forwarding = forwarding;
     routes = new PeerRoutes(inside, steering, settings.local());
+    ports = new BridgePorts(this.queues, settings.tuning().offloads());
     store = new SaStore(crypto, steering);
   }
 
@@ -103,7 +107,7 @@ public final class UserEncryptor implements Encryptor {
         EspSocket socket = EspSocket.open(local, settings.espPort(), steering, offloads);
         @Nullable TapDevice tap = null;
         try {
-          tap = TapDevice.open(inside, number, local, offloads == Offloads.ALL);
+          tap = TapDevice.open(inside, number, local);
           queues.add(new EncryptorQueue(number, tap, socket, inboxes, forwarding, settings));
         } catch (RuntimeException | Error e) {
           socket.close();
@@ -131,7 +135,7 @@ public final class UserEncryptor implements Encryptor {
    */
   public static void requireDevices(InetAddress local) {
     try (NetworkNamespace trial = NetworkNamespace.createPrivate()) {
-      TapDevice.open(trial, 0, local, false).close();
+      TapDevice.open(trial, 0, local).close();
     }
   }
 
@@ -181,6 +185,21 @@ public final class UserEncryptor implements Encryptor {
     }
   }
 
+  @Override
+  public int ports() {
+    return settings.tuning().offloads() == Offloads.NONE ? 0 : queues.size();
+  }
+
+  @Override
+  public void openPort(int vni, int queue, int vxlanIndex) {
+    ports.open(vni, queue, vxlanIndex);
+  }
+
+  @Override
+  public void update(List<FdbUpdate> updates) {
+    updates.forEach(ports::update);
+  }
+
   /** See {@link WarmUp}; any thread may call this. */
   public void warmUp() {
     WarmUp.run(crypto);
@@ -188,12 +207,11 @@ public final class UserEncryptor implements Encryptor {
 
   private String offload() {
     String how =
-        queues.getFirst().offloads() == Offloads.ALL
-            ? "full segmentation offload"
-            : "no tunnel segmentation offload"
-                + (settings.tuning().offloads() == Offloads.ALL
-                    ? " (needs Linux 6.17)"
-                    : ", as configured");
+        switch (settings.tuning().offloads()) {
+          case ALL -> "TAP ports with segmentation offload";
+          case UDP -> "TAP ports with segmentation offload for TCP only, as configured";
+          case NONE -> "no TAP ports or segmentation offload, as configured";
+        };
     return queues.size() == 1 ? how : how + "; " + queues.size() + " queues";
   }
 
@@ -209,6 +227,7 @@ public final class UserEncryptor implements Encryptor {
 
   /** Closes this encryptor, and returns the state for its successor. */
   public List<Handover> handOver() {
+    ports.divert();
     close();
     return published.stream().map(store::handOver).toList();
   }
@@ -243,6 +262,7 @@ public final class UserEncryptor implements Encryptor {
       return;
     }
     closed = true;
+    ports.close();
     forwarding.close();
     queues.forEach(EncryptorQueue::close);
     inboxes.forEach(QueueInbox::close);

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weft.vxlan.desired.DesiredState;
-import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.detached.EncryptorProcess;
+import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.Namespaces;
 import io.weft.vxlan.user.Offloads;
 import io.weft.vxlan.user.Tuning;
@@ -97,7 +97,7 @@ class DetachedEncryptorTest {
         new DataPlaneConfig(USER, hosts.one.vtep(), 4500, 7943).detachedAt(folder);
     hosts.one.plane = hosts.one.namespace.call(() -> DataPlane.open(other));
     assertThat(hosts.one.encryptors()).hasSize(1);
-    assertThat(hosts.one.kernel.link(DeviceNames.vxlan(TwoHosts.VNI))).isEmpty();
+    assertThat(hosts.one.kernel.links()).noneMatch(LinkState::isTunnelPort);
   }
 
   @Test
@@ -113,7 +113,7 @@ class DetachedEncryptorTest {
     leftAlone();
     hosts.one.open(DriverChoice.CLEAR);
     assertThat(hosts.one.encryptors()).isEmpty();
-    assertThat(hosts.one.kernel.link(DeviceNames.vxlan(TwoHosts.VNI))).isEmpty();
+    assertThat(hosts.one.kernel.links()).noneMatch(LinkState::isTunnelPort);
   }
 
   @Test
@@ -122,7 +122,8 @@ class DetachedEncryptorTest {
     leftAlone();
     Files.delete(folder.resolve("s"));
     UserDriverTest.await(() -> hosts.one.encryptors().isEmpty());
-    UserDriverTest.await(() -> hosts.one.kernel.link(DeviceNames.vxlan(TwoHosts.VNI)).isEmpty());
+    UserDriverTest.await(
+        () -> hosts.one.kernel.links().stream().noneMatch(LinkState::isTunnelPort));
   }
 
   @Test

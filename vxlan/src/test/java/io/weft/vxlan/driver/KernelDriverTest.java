@@ -59,6 +59,12 @@ class KernelDriverTest {
     EspKernel.run(thisKernelHasEsp(), MINUTES, EspKernel.Clock.REAL, KernelScopeCases.class);
   }
 
+  @Test
+  @Tag("slow")
+  void theUserDriversTapPortsWorkOnAStockKernel() throws Exception {
+    EspKernel.run(thisKernelHasEsp(), MINUTES, EspKernel.Clock.REAL, TapPortTest.class);
+  }
+
   private static boolean thisKernelHasEsp() {
     try (NetworkNamespace here = Namespaces.create()) {
       DataPlaneConfig config =

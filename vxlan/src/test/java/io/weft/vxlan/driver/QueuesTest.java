@@ -6,6 +6,7 @@ import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
+import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.RemoteEndpoint;
 import io.weft.vxlan.driver.TwoHosts.Host;
@@ -59,6 +60,11 @@ class QueuesTest {
       transferAtOnce(hub, peers);
       assertThat(hub.plane().tunnels()).hasSize(3).allMatch(tunnel -> tunnel.lastError() == null);
 
+      for (int queue = 0; queue < 3; queue++) {
+        assertThat(TapPortTest.bytes(hub, DeviceNames.tap(TwoHosts.VNI, queue)))
+            .isGreaterThan(4 << 19);
+      }
+      assertThat(TapPortTest.bytes(hub, DeviceNames.vxlan(TwoHosts.VNI))).isLessThan(1 << 16);
       List<Long> numbers = new ArrayList<>();
       Map<Integer, byte[]> lastBySpi = new HashMap<>();
       for (byte[] frame : UserDriverTest.esp(wire.drain())) {

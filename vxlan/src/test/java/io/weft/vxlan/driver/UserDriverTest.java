@@ -9,6 +9,7 @@ import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.kernel.KernelChange;
+import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.VxlanSpec;
 import io.weft.vxlan.user.Offloads;
 import io.weft.vxlan.user.Tuning;
@@ -100,12 +101,11 @@ class UserDriverTest {
   @ParameterizedTest(name = "IPv6 underlay: {0}")
   @ValueSource(booleans = {false, true})
   @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // a stall never ends
-  void aHostWhoseKernelHasNoSuperFramesSpeaksWithOneThatHasThem(boolean ipv6Underlay)
-      throws Exception {
+  void aHostWithoutTapPortsSpeaksWithOneThatHasThem(boolean ipv6Underlay) throws Exception {
     try (TwoHosts hosts = new TwoHosts(ipv6Underlay)) {
-      hosts.one.tuning = new Tuning(Tuning.FASTEST, Offloads.UDP, 1);
+      hosts.one.tuning = new Tuning(Tuning.FASTEST, Offloads.NONE, 1);
       int mtu = hosts.up(DriverChoice.USER);
-      assertThat(hosts.one.plane().why()).contains("no tunnel segmentation offload");
+      assertThat(hosts.one.plane().why()).contains("no TAP ports");
       for (boolean six : new boolean[] {false, true}) {
         assertThat(hosts.echo(six, content(mtu - (six ? 48 : 28)), ATTEMPTS)).isTrue();
         byte[] much = new byte[2 << 20];
@@ -284,7 +284,7 @@ class UserDriverTest {
       hosts.up(DriverChoice.USER);
       assertThat(hosts.one.kernel.link(DeviceNames.vxlan(TwoHosts.VNI))).isPresent();
       assertThat(hosts.one.plane().apply(DesiredState.empty(hosts.one.vtep())).complete()).isTrue();
-      assertThat(hosts.one.kernel.link(DeviceNames.vxlan(TwoHosts.VNI))).isEmpty();
+      assertThat(hosts.one.kernel.links()).noneMatch(LinkState::isTunnelPort);
       assertThat(hosts.one.kernel.link(DeviceNames.bridge(TwoHosts.VNI))).isEmpty();
     }
   }
@@ -354,7 +354,7 @@ class UserDriverTest {
       hosts.up(DriverChoice.USER);
       assertThat(hosts.echo(false, content(64), ATTEMPTS)).isTrue();
       hosts.one.plane().close();
-      assertThat(hosts.one.kernel.link(DeviceNames.vxlan(TwoHosts.VNI))).isEmpty();
+      assertThat(hosts.one.kernel.links()).noneMatch(LinkState::isTunnelPort);
       wire.drain();
       assertThat(hosts.echo(false, content(64), 2)).isFalse();
       assertThat(wire.drain()).noneMatch(f -> contains(f, "INNER"));
@@ -382,7 +382,7 @@ class UserDriverTest {
       // nothing.
       assertThat(wire.drain())
           .noneMatch(f -> contains(f, "INNER") || (udp(f) > 0 && isFrom(f, hosts.one.vtep())));
-      await(() -> hosts.one.kernel.link(DeviceNames.vxlan(TwoHosts.VNI)).isEmpty());
+      await(() -> hosts.one.kernel.links().stream().noneMatch(LinkState::isTunnelPort));
     }
   }
 

@@ -115,6 +115,42 @@ class ReconcilerPropertyTest {
     compareWithFullPasses(kernel, kernel, new Random(inputs.get("history", Gen.seeds())), 40);
   }
 
+  @PropertyTest(tries = 40)
+  void remoteMacsEndUpOnTheTapPortOfTheirPeer(Inputs inputs) {
+    Random random = new Random(inputs.get("history", Gen.seeds()));
+    ModelKernel kernel = new ModelKernel();
+    endpoints(kernel);
+    for (int queues : List.of(0, 3, 2, 0)) {
+      TapLayout taps = new TapLayout(queues, peer -> peer.getAddress()[3] % queues);
+      Reconciler full = new Reconciler(7943, true, taps);
+      var incremental = new IncrementalReconciler(full, kernel, VxlanFactory.IN_PLACE);
+      DesiredState desired = desired(random);
+      for (int pass = 0; pass < 5; pass++) {
+        switch (random.nextInt(4)) {
+          case 0 -> damage(kernel, random);
+          case 1 -> damageOneEntry(kernel, random);
+          case 2 -> desired = desired(random);
+          default -> desired = withOtherEndpoints(desired, random);
+        }
+        assertThat(incremental.reconcile(desired).failures()).isEmpty();
+        assertThat(full.plan(desired, kernel.dump()).changes()).isEmpty();
+        List<BridgeFdbEntry> expected = new ArrayList<>();
+        for (DesiredNetwork network : desired.networks()) {
+          for (RemoteEndpoint remote : network.remotes()) {
+            String suffix = queues == 0 ? "" : "t" + taps.queueOf().applyAsInt(remote.vtep());
+            expected.add(new BridgeFdbEntry(network.vxlanName() + suffix, remote.mac(), true));
+          }
+        }
+        assertThat(kernel.dump().bridgeFdb())
+            .filteredOn(e -> e.port().startsWith("wfx"))
+            .containsExactlyInAnyOrderElementsOf(expected);
+        assertThat(kernel.links())
+            .filteredOn(LinkState::isTap)
+            .hasSize(queues * desired.networks().size());
+      }
+    }
+  }
+
   @Test
   void notificationsOfTheRealKernelRevealAllThatADumpDoes() {
     try (NetworkNamespace namespace = Namespaces.create();

@@ -14,7 +14,6 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,7 +34,8 @@ final class HostilePackets implements AutoCloseable {
   private static final byte CONTAINER = 0;
   private static final byte STRANGER = 1;
   private static final byte PEER = 2;
-  private static final int KINDS = 3;
+  private static final byte VXLAN = 3;
+  private static final int KINDS = 4;
   private static final int MOST_PACKETS = 40;
   private static final int BUFFER_BYTES = 70_000;
   private static final InetAddress LOCAL = InetAddress.ofLiteral("127.0.0.1");
@@ -49,6 +49,8 @@ final class HostilePackets implements AutoCloseable {
   private final NativeBuffer buffer = new NativeBuffer(BUFFER_BYTES);
   private final NativeBuffer sealed = new NativeBuffer(BUFFER_BYTES);
   private final int containers = udp();
+  private final int port = udp();
+  private final int vxlan = udp();
   private final int tap = udp();
   private final int peer = udp();
   private final int socket = udp();
@@ -59,8 +61,10 @@ final class HostilePackets implements AutoCloseable {
   /** A TAP and a socket of which the test has the other ends. */
   HostilePackets(boolean six, Offloads offloads) {
     InetAddress vtep = six ? LOCAL6 : LOCAL;
-    Sockets.connect(containers, addressOf(tap));
-    Sockets.connect(tap, addressOf(containers));
+    Sockets.connect(containers, addressOf(port));
+    Sockets.connect(port, addressOf(containers));
+    Sockets.connect(vxlan, addressOf(tap));
+    Sockets.connect(tap, addressOf(vxlan));
     Sockets.connect(peer, addressOf(socket));
     loop =
         new EncryptorLoop(
@@ -72,6 +76,7 @@ final class HostilePackets implements AutoCloseable {
             new UserForwarding(List.of(strays), offloads),
             vtep,
             Inner.VXLAN_PORT);
+    loop.add(Inner.port(port, vtep, offloads == Offloads.ALL));
     PeerCounters counters = new PeerCounters();
     PeerLocation where =
         new PeerLocation(SocketAddresses.decode(addressOf(peer)), System.nanoTime());
@@ -119,6 +124,7 @@ final class HostilePackets implements AutoCloseable {
       rest.position(rest.position() + length);
       switch (kind) {
         case CONTAINER -> Descriptors.tryWrite(containers, buffer.segment(), length);
+        case VXLAN -> Descriptors.tryWrite(vxlan, buffer.segment(), length);
         case STRANGER -> Descriptors.tryWrite(peer, buffer.segment(), length);
         default -> {
           int bytes = theirs.seal(buffer, 0, length, sealed, 0);
@@ -128,6 +134,7 @@ final class HostilePackets implements AutoCloseable {
     }
     while (loop.turn()) {
       drain(containers);
+      drain(vxlan);
       drain(peer);
     }
   }
@@ -144,9 +151,10 @@ final class HostilePackets implements AutoCloseable {
 
   @Override
   public void close() {
-    for (int fd : new int[] {containers, tap, peer, socket}) {
+    for (int fd : new int[] {containers, port, vxlan, tap, peer, socket}) {
       Descriptors.close(fd);
     }
+    loop.close();
     strays.close();
     arena.close();
   }
@@ -174,7 +182,7 @@ final class HostilePackets implements AutoCloseable {
     // Mutations would hardly grow a frame to the size at which batches and buffers are full.
     Inner full = new Inner(false, true, 1, 7, 7, Inner.ACK, new byte[65_000]);
     Files.write(
-        Path.of(arguments[0], "full-frame"), from(CONTAINER, framed(full.superFrame(1356), false)));
+        Path.of(arguments[0], "full-frame"), from(CONTAINER, Inner.onPort(full.superFrame(1356))));
     Files.write(
         Path.of(arguments[0], "full-train"),
         from(PEER, full.cut(1700).stream().map(Inner::bytes).toArray(byte[][]::new)));
@@ -198,11 +206,12 @@ final class HostilePackets implements AutoCloseable {
     for (boolean six : new boolean[] {false, true}) {
       for (boolean tcp : new boolean[] {false, true}) {
         Inner whole = new Inner(six, tcp, 1, 7, 7, Inner.ACK, new byte[600]);
-        corpus.add(from(CONTAINER, framed(whole.superFrame(200), outerSix)));
-        byte[] single = framed(whole.superFrame(200), outerSix);
+        corpus.add(from(CONTAINER, Inner.onPort(whole.superFrame(200))));
+        byte[] single = Inner.onPort(whole.superFrame(200));
         single[1] = VnetHeader.NO_SEGMENTS;
         corpus.add(from(CONTAINER, single));
         corpus.add(from(PEER, whole.cut(200).stream().map(Inner::bytes).toArray(byte[][]::new)));
+        corpus.add(from(VXLAN, framed(whole.bytes(), outerSix)));
         corpus.add(from(STRANGER, whole.bytes()));
       }
     }
@@ -210,31 +219,18 @@ final class HostilePackets implements AutoCloseable {
   }
 
   /** With the outer Ethernet and IP headers that the kernel gives a frame for the peer. */
-  private static byte[] framed(byte[] frame, boolean six) {
-    int ip = VnetHeader.BYTES + Packets.ETHERNET_BYTES;
-    return six ? inIpv6(frame, ip) : inIpv4(frame, ip);
-  }
-
-  /** The frame has room for IPv4's header only: all behind it moves. */
-  private static byte[] inIpv6(byte[] frame, int ip) {
-    int more = Packets.IPV6_BYTES - Packets.IPV4_BYTES;
-    ByteBuffer b = ByteBuffer.allocate(frame.length + more);
-    b.put(frame, 0, ip).put(ip + more, frame, ip, frame.length - ip);
-    b.putShort(ip - 2, (short) Packets.ETHERTYPE_IPV6);
-    b.put(ip, (byte) 0x60).put(ip + 6, (byte) Packets.UDP).put(ip + 24, LOCAL6.getAddress());
-    b.order(ByteOrder.nativeOrder());
-    b.put(1, (byte) (b.get(1) ^ VnetHeader.TUNNEL4 ^ VnetHeader.TUNNEL6));
-    for (int offset : new int[] {6, 20, 22}) { // csum_start, outer_th_offset, inner_nh_offset
-      b.putShort(offset, (short) (b.getShort(offset) + more));
+  private static byte[] framed(byte[] datagram, boolean six) {
+    int ip = Packets.ETHERNET_BYTES;
+    int udp = ip + (six ? Packets.IPV6_BYTES : Packets.IPV4_BYTES);
+    ByteBuffer b = ByteBuffer.allocate(udp + datagram.length).put(udp, datagram);
+    if (six) {
+      b.putShort(ip - 2, (short) Packets.ETHERTYPE_IPV6);
+      b.put(ip, (byte) 0x60).put(ip + 6, (byte) Packets.UDP).put(ip + 24, LOCAL6.getAddress());
+    } else {
+      b.putShort(ip - 2, (short) Packets.ETHERTYPE_IPV4);
+      b.put(ip, (byte) 0x45).putShort(ip + 2, (short) (b.capacity() - ip));
+      b.put(ip + 9, (byte) Packets.UDP).put(ip + 16, LOCAL.getAddress());
     }
     return b.array();
-  }
-
-  private static byte[] inIpv4(byte[] frame, int ip) {
-    ByteBuffer b = ByteBuffer.wrap(frame);
-    b.putShort(ip - 2, (short) Packets.ETHERTYPE_IPV4);
-    b.put(ip, (byte) 0x45).putShort(ip + 2, (short) (frame.length - ip));
-    b.put(ip + 9, (byte) Packets.UDP).put(ip + 16, LOCAL.getAddress());
-    return frame;
   }
 }

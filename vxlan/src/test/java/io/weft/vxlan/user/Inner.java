@@ -1,9 +1,13 @@
 package io.weft.vxlan.user;
 
+import io.weft.linux.ip.MacAddress;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * Packets as the VXLAN device makes them, from the outer UDP header on, written out by the RFCs and
@@ -13,6 +17,7 @@ final class Inner {
   static final int VXLAN_PORT = 7943;
   static final int ACK = 0x10;
   static final int PSH = 0x08;
+  static final int FRAME_AT = 16;
   static final int IP_AT = 30;
 
   private final boolean ipv6;
@@ -51,7 +56,7 @@ final class Inner {
   byte[] bytes() {
     byte[] all = new byte[headerBytes() + payload.length];
     ByteBuffer b = ByteBuffer.wrap(all);
-    b.putShort((short) (0xc000 | port)).putShort((short) VXLAN_PORT);
+    b.putShort((short) 768).putShort((short) VXLAN_PORT);
     b.putShort((short) b.capacity()).putShort((short) 0);
     b.putInt(0x0800_0000).putInt(77 << 8);
     b.put(new byte[] {2, 0, 0, 0, 0, 1, 2, 0, 0, 0, 0, 2});
@@ -124,18 +129,39 @@ final class Inner {
     return pieces;
   }
 
-  /** The kernel's header before a frame of this packet in an outer IPv4 packet, and that frame. */
+  /** A TAP port's virtio header, followed by {@link #bytes}. */
   byte[] superFrame(int size) {
     byte[] inner = bytes();
-    int before = 14 + 20;
-    ByteBuffer b = ByteBuffer.allocate(VnetHeader.BYTES + before + inner.length);
+    ByteBuffer b = ByteBuffer.allocate(VnetHeader.BYTES + inner.length);
     b.order(java.nio.ByteOrder.nativeOrder());
     int type = tcp ? ipv6 ? VnetHeader.TCP6 : VnetHeader.TCP4 : VnetHeader.UDP;
-    b.put(0, (byte) VnetHeader.NEEDS_CHECKSUM).put(1, (byte) (type | VnetHeader.TUNNEL4));
-    b.putShort(4, (short) size).putShort(6, (short) (before + transportAt()));
+    b.put(0, (byte) VnetHeader.NEEDS_CHECKSUM).put(1, (byte) type);
+    b.putShort(4, (short) size).putShort(6, (short) (transportAt() - FRAME_AT));
     b.putShort(8, (short) (tcp ? 16 : 6));
-    b.putShort(20, (short) before).putShort(22, (short) (before + IP_AT));
-    b.put(VnetHeader.BYTES + before, inner);
+    b.put(VnetHeader.BYTES, inner);
     return b.array();
+  }
+
+  /** A super-frame as a TAP port delivers it, without the outer UDP and VXLAN headers. */
+  static byte[] onPort(byte[] superFrame) {
+    byte[] frame = Arrays.copyOfRange(superFrame, FRAME_AT, superFrame.length);
+    System.arraycopy(superFrame, 0, frame, 0, VnetHeader.BYTES);
+    return frame;
+  }
+
+  /** A port that has both MACs of these packets behind the peer. */
+  static TapPort port(int fd, InetAddress peer, boolean udpGso) {
+    MacTable macs = new MacTable();
+    macs.apply(
+        new FdbUpdate(
+            77,
+            1,
+            true,
+            Map.of(
+                new MacAddress(0x0200_0000_0001L),
+                Optional.of(peer),
+                new MacAddress(0x0200_0000_0002L),
+                Optional.of(peer))));
+    return new TapPort(77, fd, fd, udpGso, macs);
   }
 }

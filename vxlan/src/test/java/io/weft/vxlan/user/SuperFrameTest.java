@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Cutting and joining, against packets that were written out by the RFCs. */
 class SuperFrameTest {
-  private static final int UDP_AT = 24 + 14 + 20;
+  private static final int UDP_AT = VnetHeader.BYTES;
 
   private static byte[] random(int length, long seed) {
     byte[] bytes = new byte[length];
@@ -49,11 +49,9 @@ class SuperFrameTest {
   }
 
   private static boolean split(Wire wire, byte[] frame) {
-    NativeBuffer buffer = new NativeBuffer(frame.length + 8);
-    buffer.put(0, frame);
     SendBatch batch = new SendBatch(wire.sender, true, wire.drops, _ -> {});
-    boolean whole =
-        new Segmenter(batch).split(buffer, 0, UDP_AT, frame.length, wire.path, wire.out);
+    NativeBuffer buffer = NativeBuffer.of(Arrays.copyOf(frame, frame.length + 8));
+    boolean whole = new Segmenter(batch).split(buffer, 0, frame.length, wire.path, wire.out);
     batch.flush();
     return whole;
   }
@@ -112,9 +110,7 @@ class SuperFrameTest {
   private static byte[] taggedSuperFrame(Inner whole, int tags) {
     byte[] frame = tagged(whole.superFrame(1000), UDP_AT, tags);
     ByteBuffer vnet = ByteBuffer.wrap(frame).order(ByteOrder.nativeOrder());
-    for (int at : new int[] {6, 22}) { // where the transport's header is, and the inner IP's
-      vnet.putShort(at, (short) (vnet.getShort(at) + 4 * tags));
-    }
+    vnet.putShort(6, (short) (vnet.getShort(6) + 4 * tags)); // the transport header's offset
     return frame;
   }
 
@@ -184,10 +180,13 @@ class SuperFrameTest {
     List<byte[]> all = new ArrayList<>();
     for (byte[] frame : frames) {
       ByteBuffer vnet = ByteBuffer.wrap(frame).order(ByteOrder.nativeOrder());
-      byte[] packet = Arrays.copyOfRange(frame, UDP_AT, frame.length);
-      int outer = Short.toUnsignedInt(ByteBuffer.wrap(frame).getShort(24 + 14 + 2));
-      assertThat(outer).as("outer IP length").isEqualTo(frame.length - 24 - 14);
-      assertThat(ChecksumTest.byDefinition(Arrays.copyOfRange(frame, 38, 58))).isEqualTo(0xffff);
+      byte[] packet = new byte[Inner.FRAME_AT + frame.length - VnetHeader.BYTES];
+      ByteBuffer.wrap(packet)
+          .putInt(768 << 16 | Inner.VXLAN_PORT)
+          .putInt(packet.length << 16)
+          .putInt(0x0800_0000)
+          .putInt(77 << 8)
+          .put(frame, VnetHeader.BYTES, frame.length - VnetHeader.BYTES);
       if (vnet.get(1) == 0) {
         all.add(packet);
         continue;
@@ -197,15 +196,13 @@ class SuperFrameTest {
       Inner shape = new Inner(ipv6, tcp, 0, 0, 0, 0, new byte[0]);
       ByteBuffer b = ByteBuffer.wrap(packet);
       int header = shape.headerBytes();
-      assertThat((int) vnet.getShort(2)).isEqualTo(UDP_AT - 24 + header);
-      assertThat((int) vnet.getShort(6)).isEqualTo(UDP_AT - 24 + shape.transportAt());
-      assertThat((int) vnet.getShort(20)).isEqualTo(UDP_AT - 24);
-      assertThat((int) vnet.getShort(22)).isEqualTo(UDP_AT - 24 + Inner.IP_AT);
+      assertThat((int) vnet.getShort(2)).isEqualTo(header - Inner.FRAME_AT);
+      assertThat((int) vnet.getShort(6)).isEqualTo(shape.transportAt() - Inner.FRAME_AT);
       Inner whole =
           new Inner(
               ipv6,
               tcp,
-              b.getShort(0) & 0x3fff,
+              b.getShort(shape.transportAt()) - 4000,
               tcp ? b.getInt(shape.transportAt() + 4) : 0,
               ipv6 ? 0 : Short.toUnsignedInt(b.getShort(Inner.IP_AT + 4)),
               tcp ? b.get(shape.transportAt() + 13) : 0,
@@ -223,6 +220,14 @@ class SuperFrameTest {
     return all;
   }
 
+  private static byte[] outerPayload(byte[] frame) {
+    assertThat((int) ByteBuffer.wrap(frame).getChar(14 + 2))
+        .as("outer IP length")
+        .isEqualTo(frame.length - 14);
+    assertThat(ChecksumTest.byDefinition(Arrays.copyOfRange(frame, 14, 34))).isEqualTo(0xffff);
+    return Arrays.copyOfRange(frame, 34, frame.length);
+  }
+
   private static byte[] sealed(Wire wire, byte[] payload) {
     NativeBuffer from = new NativeBuffer(payload.length + 8);
     from.put(0, payload);
@@ -232,8 +237,12 @@ class SuperFrameTest {
   }
 
   private static List<byte[]> take(Wire wire, boolean superFrames, List<byte[]> packets) {
-    TapWriter tap = new TapWriter(wire.sender, Wire.LOCAL, wire.drops);
-    Coalescer coalescer = new Coalescer(tap, superFrames, Inner.VXLAN_PORT, wire.drops);
+    PortTable ports = new PortTable();
+    if (superFrames) {
+      ports.add(Inner.port(wire.sender, Wire.LOCAL, true));
+    }
+    TapWriter tap = new TapWriter(wire.sender, ports, Wire.LOCAL, wire.drops);
+    Coalescer coalescer = new Coalescer(tap, Inner.VXLAN_PORT, wire.drops);
     List<byte[]> frames = new ArrayList<>();
     for (byte[] packet : packets) {
       NativeBuffer in = NativeBuffer.of(packet);
@@ -283,7 +292,11 @@ class SuperFrameTest {
       try (Wire wire = new Wire()) {
         List<byte[]> packets = sent.stream().map(p -> sealed(wire, p)).toList();
         List<byte[]> frames = take(wire, superFrames, packets);
-        assertThat(delivered(frames)).containsExactlyElementsOf(sent);
+        assertThat(
+                superFrames
+                    ? delivered(frames)
+                    : frames.stream().map(SuperFrameTest::outerPayload).toList())
+            .containsExactlyElementsOf(sent);
         assertThat(wire.counters.rxPackets.get()).isEqualTo(sent.size());
         if (!superFrames) {
           assertThat(frames).hasSameSizeAs(sent);

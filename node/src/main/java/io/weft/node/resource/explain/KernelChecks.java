@@ -4,6 +4,7 @@ import io.weft.linux.ip.IpAddress;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.kernel.FdbEntry;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelState;
@@ -76,12 +77,31 @@ final class KernelChecks {
           state.fdb().stream()
               .filter(e -> e.device().equals(device) && e.mac().equals(remote.mac()))
               .findFirst()
-              .map(e -> fdb.met(fdb.expected() + " to " + IpAddress.of(e.vtep())))
+              .map(e -> bridged(fdb, e, state))
               .orElseGet(() -> fdb.failed("no entry", REPAIR_HINT)),
           state.neighbours().contains(new Neighbour(device, address.toInetAddress(), remote.mac()))
               ? neighbour.met(neighbour.expected())
               : neighbour.failed("no entry", REPAIR_HINT));
     }
+  }
+
+  /** The bridge must also send the MAC to the VXLAN device or to one of its TAP ports. */
+  private static StepView bridged(Expectation fdb, FdbEntry entry, KernelState state) {
+    return state.bridgeFdb().stream()
+        .filter(
+            e ->
+                e.mac().equals(entry.mac())
+                    && DeviceNames.tunnelOf(e.port()).equals(entry.device()))
+        .findFirst()
+        .flatMap(e -> state.link(e.port()))
+        .map(
+            port ->
+                port.up()
+                    ? fdb.met(
+                        "%s forwards %s to %s"
+                            .formatted(port.name(), entry.mac(), IpAddress.of(entry.vtep())))
+                    : fdb.failed(port.name() + " is down", REPAIR_HINT))
+        .orElseGet(() -> fdb.failed("no entry in the bridge", REPAIR_HINT));
   }
 
   /** Only traffic that leaves its network is routed by the host; the overlay is bridged. */
