@@ -92,7 +92,7 @@ final class Controllers {
     var expiry = new ExpiryController(cluster, certificates);
     var admin = new HostAdminController(cluster);
     var replication = new ReplicationController(cluster);
-    var confirmations = new OwnerConfirmations(cluster, tunnels::isIdle);
+    var confirmations = new OwnerConfirmations(cluster, tunnels, takeover);
     var plans = new PlanController(cluster, tunnels, takeover, endpoints, paths, confirmations);
     var health = new HealthController(cluster, endpoints);
     return List.of(

@@ -152,15 +152,18 @@ class StalePeerTest {
   }
 
   @Test
-  void aPeersRestartVoidsThePreviousAgentsConfirmations() { // INV-POL-1
+  void aPeersRestartVoidsThePreviousConfirmationsOfReservedAddressesOnly() { // INV-POL-1, -2
+    String moving =
+        world.await(world.attaching(1, world.order("blue", RESERVED))).granted().record().id();
+    world.run(5_000);
     world.get(3).crash();
     world.get(1).restart();
     world.run(10_000);
-    assertThat(restored()).hasSize(1);
+    assertThat(restored()).hasSize(2);
 
     world.get(2).restart();
     world.run(10_000);
-    assertThat(restored()).isEmpty();
+    assertThat(restored()).hasSize(1).doesNotContain(moving);
   }
 
   private Set<String> restored() {

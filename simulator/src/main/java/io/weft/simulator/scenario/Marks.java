@@ -44,6 +44,7 @@ public final class Marks {
           "nat-rebound",
           "path-changed",
           "policy-inherited",
+          "stale-frame-held",
           "raft-log-failed",
           "refutation-withheld",
           "region-outlived",

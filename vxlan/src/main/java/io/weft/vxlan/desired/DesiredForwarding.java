@@ -11,6 +11,9 @@ import java.util.List;
 public record DesiredForwarding(boolean pathProbes, boolean onDemand, List<RelayEntry> relays) {
   public static final DesiredForwarding NONE = new DesiredForwarding(false, false, List.of());
 
+  /** How long a held frame waits for its key. */
+  public static final long HOLD_MILLIS = 10_000;
+
   public DesiredForwarding {
     relays = List.copyOf(relays);
   }

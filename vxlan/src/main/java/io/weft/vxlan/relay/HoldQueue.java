@@ -1,5 +1,6 @@
 package io.weft.vxlan.relay;
 
+import io.weft.vxlan.desired.DesiredForwarding;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import java.util.function.Supplier;
  * @param <T> a frame, or a reference to one
  */
 public final class HoldQueue<T> {
-  static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(10);
+  static final long HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(DesiredForwarding.HOLD_MILLIS);
   static final int MAX_PEER_BYTES = 256 << 10;
   private static final int MAX_BYTES = 4 << 20;
 

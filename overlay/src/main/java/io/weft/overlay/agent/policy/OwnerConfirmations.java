@@ -1,6 +1,7 @@
 package io.weft.overlay.agent.policy;
 
 import io.weft.gossip.Member;
+import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -8,12 +9,13 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.rpc.RpcController;
+import io.weft.overlay.agent.tunnels.OnDemandTunnels;
+import io.weft.overlay.agent.tunnels.TakeoverController;
+import io.weft.overlay.agent.tunnels.TunnelController;
 import io.weft.overlay.planner.NetworkEndpoints;
-import io.weft.overlay.planner.PlacedEndpoint;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.HostState;
-import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.request.Reply;
@@ -28,14 +30,15 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which local endpoints every peer has applied. Until then a peer's rules may mistake an
  * endpoint for a former owner of its address, so this host also enforces the peer's side of its
- * flows (INV-POL-1). A confirmation only ends that duplicate check; no allowed flow waits for one.
+ * flows (INV-POL-1). A confirmation ends that duplicate check. Only {@link TunnelOpenings} wait for
+ * one.
  */
 public final class OwnerConfirmations implements Controller {
   private static final String TOPIC = "confirm-owners";
@@ -49,9 +52,13 @@ public final class OwnerConfirmations implements Controller {
 
   private static final byte[] CONFIRMED = {1};
 
+  /** Confirmed, but frames that passed the peer's earlier rules may still wait for its key. */
+  private static final byte[] HOLDING = {2};
+
   private static final class Peer {
     final NodeId id;
     final long generation;
+    long appliedSequence;
     long confirmedSequence;
     long retryMillis = MIN_RETRY_MILLIS;
     long dueNanos = Long.MIN_VALUE;
@@ -64,7 +71,9 @@ public final class OwnerConfirmations implements Controller {
 
   private final Cluster cluster;
   private final HostContext context;
-  private final Predicate<NodeId> isIdle;
+  private final TunnelController tunnels;
+  private final TakeoverController takeover;
+  private final TunnelOpenings openings;
 
   /** The local endpoints of networks with policies, in the order of their last change. */
   private final NavigableMap<Long, EndpointRecord> bySequence = new TreeMap<>();
@@ -79,6 +88,7 @@ public final class OwnerConfirmations implements Controller {
   private final Set<String> restored = new TreeSet<>();
   private long restoredUntilNanos;
   private boolean planned;
+  private boolean skipsClosed;
   private long sequence;
   private long confirmedByAll;
   private long appliedVersion;
@@ -86,28 +96,49 @@ public final class OwnerConfirmations implements Controller {
   private int inFlight;
   private long dueNanos = Long.MAX_VALUE;
 
-  /** {@code isIdle} says whether a sparse mesh has no tunnel to a peer. */
-  public OwnerConfirmations(Cluster cluster, Predicate<NodeId> isIdle) {
+  public OwnerConfirmations(
+      Cluster cluster, TunnelController tunnels, TakeoverController takeover) {
     this.cluster = cluster;
-    this.isIdle = isIdle;
+    this.tunnels = tunnels;
+    this.takeover = takeover;
     context = cluster.context();
+    openings = new TunnelOpenings(context, tunnels);
   }
 
   @Override
   public void subscribe(Bus bus) {
     bus.on(PolicyController.Enforcement.class, state -> rulesStale = state.stale());
-    bus.on(
-        HostInput.PlanApplied.class,
-        p -> appliedVersion = p.failures().isEmpty() ? p.version() : -1);
+    bus.on(HostInput.PlanApplied.class, this::applied);
+    bus.on(OnDemandTunnels.Opening.class, opening -> opening(opening.peer()));
     bus.on(
         Signal.RegistryUpdated.class,
         signal -> {
           if (!withPolicies.isEmpty()
-              && signal.update().changes().stream()
-                  .anyMatch(RegistryChange.HostIs.class::isInstance)) {
+              && (skipsClosed != allCanConfirm()
+                  || signal.update().changes().stream()
+                      .anyMatch(RegistryChange.HostIs.class::isInstance))) {
             context.planIsStale();
           }
         });
+  }
+
+  private void applied(HostInput.PlanApplied plan) {
+    appliedVersion = plan.failures().isEmpty() ? plan.version() : -1;
+    if (!rulesStale) {
+      openings.rulesApplied(plan.version());
+    }
+  }
+
+  private void opening(NodeId peer) {
+    if (withPolicies.isEmpty()) {
+      return;
+    }
+    context.planIsStale();
+    restored.clear(); // the previous agent did not poll a peer without a tunnel
+    if (!bySequence.isEmpty() && allCanConfirm()) {
+      openings.begin(peer, sequence);
+      dueNanos = Math.min(dueNanos, context.inMillis(1));
+    }
   }
 
   @Override
@@ -134,7 +165,7 @@ public final class OwnerConfirmations implements Controller {
     trackEndpoints();
     if (clusterChanged || sequence != before) {
       updateUnconfirmed();
-      if (!unconfirmed.isEmpty()) {
+      if (!unconfirmed.isEmpty() || !openings.isEmpty()) {
         dueNanos = Math.min(dueNanos, context.inMillis(1));
       }
     }
@@ -161,18 +192,44 @@ public final class OwnerConfirmations implements Controller {
     cluster.directory().others().stream()
         .filter(Member::present)
         .forEach(member -> ids.add(member.id()));
-    ids.removeIf(id -> id.equals(context.self) || (isPresent(id) && isIdle.test(id)));
+    skipsClosed = allCanConfirm();
+    ids.removeIf(id -> id.equals(context.self) || (skipsClosed && isClosed(id)));
     Map<NodeId, Peer> current = new TreeMap<>();
     for (NodeId id : ids) {
       long generation = cluster.directory().member(id).map(Member::generation).orElse(-1L);
       Peer known = peers.get(id);
-      if (known == null || (known.generation >= 0 && known.generation != generation)) {
+      if (known == null) {
         restored.clear();
+      } else if (known.generation >= 0 && known.generation != generation) {
+        restored.removeIf(this::formerOwnerMayReturn);
       }
       current.put(
           id, known != null && known.generation == generation ? known : new Peer(id, generation));
     }
     return current;
+  }
+
+  private boolean allCanConfirm() {
+    return cluster.replica().view().supports(Capability.OWNER_CONFIRMATIONS);
+  }
+
+  private boolean isClosed(NodeId id) {
+    return tunnels.isIdle(id) && tunnels.keys(id).isEmpty() && !takeover.mayHaveFormerKeys(id);
+  }
+
+  /**
+   * Whether a restarted peer could receive the record of a confirmed endpoint's predecessor. In a
+   * full mesh, every host has dropped this host's earlier records, but perhaps not another's.
+   */
+  private boolean formerOwnerMayReturn(String id) {
+    EndpointRecord endpoint = unconfirmed.get(id);
+    return endpoint == null
+        || cluster.topology().isSparse()
+        || networks.stream()
+            .filter(network -> network.id().equals(endpoint.networkId()))
+            .flatMap(network -> network.known().stream())
+            .anyMatch(
+                known -> endpoint.ips().stream().map(IpAddress::of).anyMatch(known::reserves));
   }
 
   private boolean isPresent(NodeId id) {
@@ -199,7 +256,7 @@ public final class OwnerConfirmations implements Controller {
     restored.remove(id);
     Long old = sequences.remove(id);
     if (old != null) {
-      bySequence.remove(old);
+      openings.endpointChanged(old, Objects.requireNonNull(bySequence.remove(old)));
     }
     if (endpoint != null) {
       sequences.put(id, ++sequence);
@@ -227,16 +284,17 @@ public final class OwnerConfirmations implements Controller {
       restored.clear();
       context.endpointsChanged();
     }
-    if (dueNanos > context.now()) {
+    if (nextDeadlineNanos() > context.now()) {
       return;
     }
+    openings.release(peer -> withPolicies.isEmpty() || tunnels.isIdle(peer));
     dueNanos = Long.MAX_VALUE;
     if (updateUnconfirmed()) {
       context.endpointsChanged();
     }
     for (Peer peer : peers.values()) {
       if (inFlight < MAX_IN_FLIGHT
-          && bySequence.higherKey(peer.confirmedSequence) != null
+          && (bySequence.higherKey(peer.confirmedSequence) != null || openings.contains(peer.id))
           && canConfirm(peer.id)) {
         if (peer.dueNanos <= context.now()) {
           request(peer);
@@ -248,18 +306,25 @@ public final class OwnerConfirmations implements Controller {
 
   private boolean canConfirm(NodeId id) {
     return isPresent(id)
+        && !tunnels.isIdle(id)
         && cluster.links().featureLevel(id).stream()
             .allMatch(Capability.OWNER_CONFIRMATIONS::availableAt);
   }
 
   private void request(Peer peer) {
+    long awaited = Math.clamp(openings.awaitedSequence(peer.id), peer.appliedSequence, sequence);
     var batch =
-        bySequence.tailMap(peer.confirmedSequence, false).entrySet().stream()
+        bySequence.subMap(peer.appliedSequence, false, awaited, true).entrySet().stream()
             .limit(MAX_BATCH)
             .toList();
-    long last = batch.getLast().getKey();
+    long last = batch.size() < MAX_BATCH ? awaited : batch.getLast().getKey();
+    boolean opens = openings.contains(peer.id) && last == awaited;
     String lines =
-        batch.stream().map(entry -> line(entry.getValue())).collect(Collectors.joining("\n"));
+        Stream.concat(
+                batch.stream().map(entry -> OwnerClaims.of(entry.getValue())),
+                openings.changedSenders(peer.id).stream()
+                    .flatMap(sender -> OwnerClaims.ofAddresses(sender, context.self, networks)))
+            .collect(Collectors.joining("\n"));
     peer.dueNanos = Long.MAX_VALUE;
     inFlight++;
     context.bus.deliver(
@@ -268,52 +333,47 @@ public final class OwnerConfirmations implements Controller {
             TOPIC,
             lines.getBytes(StandardCharsets.UTF_8),
             Reply.of(
-                response -> completed(peer, last, Arrays.equals(response, CONFIRMED)),
-                _ -> completed(peer, last, false))));
+                response -> completed(peer, last, opens, response),
+                _ -> completed(peer, last, opens, new byte[0]))));
   }
 
-  private void completed(Peer peer, long last, boolean confirmed) {
+  private void completed(Peer peer, long last, boolean opens, byte[] response) {
     inFlight--;
+    boolean confirmed = Arrays.equals(response, CONFIRMED);
+    if (confirmed || Arrays.equals(response, HOLDING)) {
+      if (confirmed || last > peer.appliedSequence) {
+        peer.retryMillis = MIN_RETRY_MILLIS;
+      }
+      peer.appliedSequence = last;
+      if (opens && peer.equals(peers.get(peer.id))) {
+        openings.release(peer.id::equals);
+      }
+    }
     if (confirmed) {
       peer.confirmedSequence = last;
-      peer.retryMillis = MIN_RETRY_MILLIS;
     }
     peer.dueNanos = context.inMillis(peer.retryMillis);
     peer.retryMillis = Math.min(2 * peer.retryMillis, MAX_RETRY_MILLIS);
     dueNanos = Math.min(dueNanos, context.inMillis(1));
   }
 
-  /** An endpoint's ID, and a digest of its labels, which can change under that ID. */
-  private static String line(EndpointRecord endpoint) {
-    return endpoint.id() + " " + new LabelSelector(endpoint.labels()).id();
-  }
-
   private void respond(RpcController.Request request) {
-    boolean confirmed =
+    NodeId peer = request.peer();
+    var records = cluster.directory().endpoints().known().of(peer);
+    boolean applied =
         !rulesStale
             && appliedVersion == context.planVersion()
             && new String(request.payload(), StandardCharsets.UTF_8)
                 .lines()
-                .allMatch(line -> isPlanned(request.peer(), line));
-    context.bus.deliver(new RpcController.Respond(request, confirmed ? CONFIRMED : new byte[0]));
-  }
-
-  private boolean isPlanned(NodeId host, String line) {
-    EndpointRecord endpoint =
-        cluster.directory().endpoints().known().of(host).get(line.split(" ", 2)[0]);
-    if (endpoint == null || !line.equals(line(endpoint))) {
-      return false;
-    }
-    PlacedEndpoint owner = new PlacedEndpoint(host, endpoint);
-    return networks.stream()
-        .filter(network -> network.id().equals(endpoint.networkId()))
-        .allMatch(
-            network ->
-                endpoint.ips().stream().allMatch(ip -> owner.equals(network.holders().get(ip))));
+                .allMatch(line -> OwnerClaims.holds(line, peer, records, networks));
+    boolean holding = cluster.topology().isSparse() && !tunnels.isOpen(peer);
+    context.bus.deliver(
+        new RpcController.Respond(request, !applied ? new byte[0] : holding ? HOLDING : CONFIRMED));
   }
 
   @Override
   public long nextDeadlineNanos() {
-    return restored.isEmpty() ? dueNanos : Math.min(dueNanos, restoredUntilNanos);
+    long next = Math.min(dueNanos, openings.nextDeadlineNanos());
+    return restored.isEmpty() ? next : Math.min(next, restoredUntilNanos);
   }
 }

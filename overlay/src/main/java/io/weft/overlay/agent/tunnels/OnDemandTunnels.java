@@ -32,6 +32,9 @@ public final class OnDemandTunnels implements Controller {
   /** Opens the tunnel to a peer as a frame would, for a diagnostic that needs it. */
   public record Open(NodeId peer) implements HostInput {}
 
+  /** A tunnel has become wanted. Frames may already be waiting for it. */
+  public record Opening(NodeId peer) implements Signal {}
+
   private static final int SWEEPS_PER_TIMEOUT = 4;
 
   private final HostContext context;
@@ -112,6 +115,7 @@ public final class OnDemandTunnels implements Controller {
       sweepNanos = Math.min(sweepNanos, context.inMillis(idleMillis() / SWEEPS_PER_TIMEOUT));
       announce(peer);
       publish();
+      context.bus.publish(new Opening(peer));
       tunnels.refresh(peer);
     }
   }

@@ -103,6 +103,13 @@ public final class TakeoverController implements Controller {
     return handle != null && (retained || !settled.contains(handle));
   }
 
+  /** Whether the data plane may still have the previous agent's keys for a peer. */
+  public boolean mayHaveFormerKeys(NodeId id) {
+    InetAddress handle = directory.tunnelHandle(id);
+    return context.options.ranBefore()
+        && !(handle == null ? settled.equals(Settled.ALL) : settled.contains(handle));
+  }
+
   /** Somebody may have been shut out, and is to get nothing more. */
   void registryChanged() {
     if (lookNanos != Long.MAX_VALUE) {

@@ -61,6 +61,9 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     /** The next outbound association, while it waits for a path. */
     @Nullable SecurityAssociation staged;
 
+    /** Whether {@link #staged} has a path. */
+    boolean pathReady;
+
     /** The associations in use that others took from the kernel, as last heard. */
     Set<Integer> lost = Set.of();
 
@@ -85,6 +88,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
   /** Addresses of the peers whose associations the data plane has yet to put to work. */
   private Set<InetAddress> keysPending = Set.of();
 
+  private final Set<NodeId> withheld = new TreeSet<>();
   private Set<NodeId> wanted = Set.of();
   private Predicate<NodeId> holdsOutbound = _ -> false;
 
@@ -187,7 +191,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
   }
 
   /** Whether frames can go to the peer: there are keys, or it is known that none are needed. */
-  boolean isOpen(NodeId peer) {
+  public boolean isOpen(NodeId peer) {
     HostRecord host = directory.host(peer);
     boolean onDemand = isIdle(peer) && topology.canReach(peer);
     return host != null && (isClear(host) || onDemand || keys(peer).outbound() != null);
@@ -371,6 +375,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     Tunnel tunnel = tunnels.get(peer);
     if (tunnel != null) {
       tunnel.staged = association(keys);
+      tunnel.pathReady = false;
       if (!holdsOutbound.test(peer)) {
         releaseOutbound(peer);
       }
@@ -380,6 +385,18 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
   /** Lets {@code gate} hold each new outbound association back until {@link #releaseOutbound}. */
   public void holdOutboundIf(Predicate<NodeId> gate) {
     holdsOutbound = gate;
+  }
+
+  /** Keeps a tunnel without an outbound key from sending until {@link #allowFirstKey}. */
+  public void withholdFirstKey(NodeId peer) {
+    withheld.add(peer);
+  }
+
+  public void allowFirstKey(NodeId peer) {
+    Tunnel tunnel = tunnels.get(peer);
+    if (withheld.remove(peer) && tunnel != null && tunnel.pathReady) {
+      releaseOutbound(peer);
+    }
   }
 
   /** The SPIs that this host sends with, or is about to. */
@@ -400,6 +417,10 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     Tunnel tunnel = tunnels.get(peer);
     if (tunnel != null && tunnel.staged != null) {
       boolean first = tunnel.outbound == null;
+      tunnel.pathReady = true;
+      if (first && withheld.contains(peer)) {
+        return;
+      }
       tunnel.outbound = tunnel.staged;
       tunnel.staged = null;
       held.outboundInstalled(peer);

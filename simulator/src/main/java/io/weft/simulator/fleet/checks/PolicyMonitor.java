@@ -45,6 +45,7 @@ final class PolicyMonitor {
   private final Containers containers;
   private final LossExemptions exemptions;
   private final PolicyOracle oracle;
+  private final WaitingFrames<Pair> waiting = new WaitingFrames<>();
   private final Set<String> networks = new TreeSet<>();
   private final Map<FilterModel, Watched> watched = new LinkedHashMap<>();
 
@@ -104,6 +105,7 @@ final class PolicyMonitor {
 
   /** The safety checks, after each change of a host's tables. */
   void applied(FleetHost host) {
+    waiting.release(this::tunnelOpened);
     Watched tables = watched(host);
     if (oracle.latest() == 0 || tables.version == filter(host).version()) {
       return;
@@ -152,7 +154,27 @@ final class PolicyMonitor {
     }
   }
 
+  /** Held frames have passed their sender's rules, and now meet only the receiver's. */
+  private void tunnelOpened(Pair pair, long held) {
+    if (held != 0) {
+      fleet.findings().mark("stale-frame-held");
+    }
+    eachPair(
+        pair.local().host,
+        List.of(pair.local(), pair.peer()),
+        (each, passing) -> {
+          if (each.equals(pair)) {
+            boolean fromPeer = pair.direction() == PolicyDirection.INGRESS;
+            checkDenied(pair, fromPeer ? passing : passing | held, fromPeer ? held : 0);
+          }
+        });
+  }
+
   private void checkDenied(Pair pair, long passing) {
+    checkDenied(pair, passing, 0);
+  }
+
+  private void checkDenied(Pair pair, long passing, long passedPeer) {
     FleetHost host = pair.local().host;
     Container peer = pair.peer();
     long inForce = filter(host).highestRevision();
@@ -175,15 +197,15 @@ final class PolicyMonitor {
     if (unexplained != 0) {
       fleet.findings().violated("INV-POL-1", host, "passes denied " + describe(pair, unexplained));
     } else {
-      checkStoppedByPeer(pair, denied);
+      checkStoppedByPeer(pair, denied, passedPeer);
     }
   }
 
   /** What stale rules pass for an address's former owner, the new owner's host must drop. */
-  private void checkStoppedByPeer(Pair pair, long stale) {
+  private void checkStoppedByPeer(Pair pair, long stale, long passedPeer) {
     Container local = pair.local();
     Container peer = pair.peer();
-    long leaked = stale & passingAtPeer(pair);
+    long leaked = stale & (passedPeer | passingAtPeer(pair));
     if (leaked == 0 || !delivers(pair)) {
       return;
     }
@@ -196,7 +218,7 @@ final class PolicyMonitor {
     if (peerCannotTell
         && exemptions.mayMissUpdate(local.host, peer.host, peer.owners.getLast().attachedNanos)) {
       fleet.findings().exempt(Exemption.ADDRESS_JUST_REUSED);
-    } else {
+    } else if (!isHeld(pair, leaked == 0 ? stale : leaked)) {
       fleet
           .findings()
           .violated(
@@ -204,6 +226,12 @@ final class PolicyMonitor {
               peer.host,
               "an address's new owner inherits " + describe(pair, leaked == 0 ? stale : leaked));
     }
+  }
+
+  private boolean isHeld(Pair pair, long ports) {
+    return pair.direction() == PolicyDirection.INGRESS
+        ? waiting.hold(pair, pair.peer().host, pair.local(), ports)
+        : waiting.hold(pair, pair.local().host, pair.peer(), ports);
   }
 
   private static boolean isKnown(Container container, FleetHost to) {

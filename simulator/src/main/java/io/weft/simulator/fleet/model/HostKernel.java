@@ -82,6 +82,7 @@ public final class HostKernel {
   private boolean resyncing;
   private boolean audited = true;
   private boolean filtered;
+  private boolean holdsFrames;
   private FeatureTables features = new FeatureTables(kernel);
   private Map<InetAddress, Set<Integer>> lostKeys = Map.of();
   private @Nullable KernelState dumped;
@@ -164,6 +165,7 @@ public final class HostKernel {
 
   /** Says what failed. */
   List<PlanFailure> apply(DesiredState desired) {
+    holdsFrames = desired.forwarding().onDemand();
     features.route(desired);
     ApplyReport report = pass(desired, Scope.CHANGES);
     if (audited && report.complete() && ++plans % PLANS_PER_RESYNC == 0) {
@@ -333,6 +335,17 @@ public final class HostKernel {
 
   public InetAddress local() {
     return local;
+  }
+
+  /** Whether a frame without a key waits for one, instead of being dropped. */
+  public boolean holdsFrames() {
+    return holdsFrames;
+  }
+
+  /** Whether it has an outbound key that the other kernel accepts. */
+  public boolean hasKeyTo(HostKernel other) {
+    return xfrm.specs().stream()
+        .anyMatch(sa -> sa.source().equals(local) && other.xfrm.has(other.local, sa.keys()));
   }
 
   public PathTable paths() {

@@ -24,6 +24,11 @@ final class FeatureMutantsTest {
   static Stream<Arguments> mutants() {
     return Stream.of(
         bug(
+            "regressions/frame-held-for-a-stale-peer.yaml",
+            "INV-POL-1",
+            "a tunnel releases its held frames to a stale peer",
+            new Mutant.DoesNothing(OVERLAY + "agent.tunnels.TunnelController", "withholdFirstKey")),
+        bug(
             "regressions/address-reused-while-a-peer-is-down.yaml",
             "INV-POL-1",
             "a new owner's host leaves ingress to a peer whose agent is down",

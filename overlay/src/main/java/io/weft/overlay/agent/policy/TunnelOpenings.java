@@ -1,0 +1,102 @@
+package io.weft.overlay.agent.policy;
+
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.tunnels.TunnelController;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.security.identity.NodeId;
+import io.weft.vxlan.desired.DesiredForwarding;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Withholds an on-demand tunnel's first outbound key. The frames that wait for it were filtered
+ * without remote checks, so the peer must confirm their senders, or they must expire (INV-POL-1).
+ */
+final class TunnelOpenings {
+  /** The kernel driver expires frames only periodically. */
+  private static final long EXPIRY_MILLIS = DesiredForwarding.HOLD_MILLIS + 500;
+
+  private static final class Opening {
+    final long sequence;
+    final long planVersion;
+    final List<EndpointRecord> changed = new ArrayList<>();
+    long expiryNanos = Long.MAX_VALUE;
+
+    Opening(long sequence, long planVersion) {
+      this.sequence = sequence;
+      this.planVersion = planVersion;
+    }
+  }
+
+  private final HostContext context;
+  private final TunnelController tunnels;
+  private final Map<NodeId, Opening> openings = new TreeMap<>();
+
+  TunnelOpenings(HostContext context, TunnelController tunnels) {
+    this.context = context;
+    this.tunnels = tunnels;
+  }
+
+  /** The endpoints up to {@code sequence} may have sent unchecked frames. */
+  void begin(NodeId peer, long sequence) {
+    openings.put(peer, new Opening(sequence, context.planVersion()));
+    tunnels.withholdFirstKey(peer);
+  }
+
+  boolean isEmpty() {
+    return openings.isEmpty();
+  }
+
+  boolean contains(NodeId peer) {
+    return openings.containsKey(peer);
+  }
+
+  /** The last endpoint that the key waits for; unlimited if it is not withheld. */
+  long awaitedSequence(NodeId peer) {
+    Opening opening = openings.get(peer);
+    return opening == null ? Long.MAX_VALUE : opening.sequence;
+  }
+
+  /** Held frames outlive their sender's record. */
+  void endpointChanged(long sequence, EndpointRecord before) {
+    openings.values().stream()
+        .filter(opening -> sequence <= opening.sequence)
+        .forEach(opening -> opening.changed.add(before));
+  }
+
+  /** The possible senders that have since been detached or modified. */
+  List<EndpointRecord> changedSenders(NodeId peer) {
+    Opening opening = openings.get(peer);
+    return opening == null ? List.of() : opening.changed;
+  }
+
+  /** Frames are checked from the first plan after the opening. */
+  void rulesApplied(long planVersion) {
+    for (Opening opening : openings.values()) {
+      if (planVersion > opening.planVersion) {
+        opening.expiryNanos = Math.min(opening.expiryNanos, context.inMillis(EXPIRY_MILLIS));
+      }
+    }
+  }
+
+  /** Releases the keys of these peers, and of those whose unchecked frames have expired. */
+  void release(Predicate<NodeId> peers) {
+    for (var entry : new TreeMap<>(openings).entrySet()) {
+      if (peers.test(entry.getKey()) || entry.getValue().expiryNanos <= context.now()) {
+        openings.remove(entry.getKey());
+        tunnels.allowFirstKey(entry.getKey());
+      }
+    }
+  }
+
+  long nextDeadlineNanos() {
+    long next = Long.MAX_VALUE;
+    for (Opening opening : openings.values()) {
+      next = Math.min(next, opening.expiryNanos);
+    }
+    return next;
+  }
+}
