@@ -1,20 +1,13 @@
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
-import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.security.KeyStore;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * Puts over gRPC, as etcd's clients do, with no more of HTTP/2 (RFC 9113) than that takes: it costs
@@ -50,13 +43,12 @@ final class EtcdConnection implements Load.Connection {
   private int filled;
   private int stream = -1;
 
-  EtcdConnection(String leader, String certificates, Load load) throws Exception {
+  EtcdConnection(String leader, Load load) throws Exception {
     this.load = load;
     int colon = leader.lastIndexOf(':');
     String host = leader.substring(0, colon);
     int port = Integer.parseInt(leader.substring(colon + 1));
-    Socket socket =
-        certificates.equals("-") ? new Socket(host, port) : secure(host, port, certificates);
+    Socket socket = new Socket(host, port);
     socket.setTcpNoDelay(true);
     in = socket.getInputStream();
     out = socket.getOutputStream();
@@ -66,26 +58,6 @@ final class EtcdConnection implements Load.Connection {
     Thread reader = new Thread(this::read, "reader");
     reader.setDaemon(true);
     reader.start();
-  }
-
-  private static Socket secure(String host, int port, String file) throws Exception {
-    char[] password = "bench-only".toCharArray();
-    KeyStore keys = KeyStore.getInstance("PKCS12");
-    try (InputStream stored = new FileInputStream(file)) {
-      keys.load(stored, password);
-    }
-    KeyManagerFactory own = KeyManagerFactory.getInstance("PKIX");
-    own.init(keys, password);
-    TrustManagerFactory others = TrustManagerFactory.getInstance("PKIX");
-    others.init(keys);
-    SSLContext context = SSLContext.getInstance("TLSv1.3");
-    context.init(own.getKeyManagers(), others.getTrustManagers(), null);
-    SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(host, port);
-    SSLParameters parameters = socket.getSSLParameters();
-    parameters.setApplicationProtocols(new String[] {"h2"});
-    socket.setSSLParameters(parameters);
-    socket.startHandshake();
-    return socket;
   }
 
   @Override

@@ -3,12 +3,11 @@ import java.util.Scanner;
 import java.util.logging.LogManager;
 
 /**
- * Clients for bench/registry, each with one write under way, all over one connection: they write
+ * Clients for bench/registry, each with one write under way: they write
  * for some seconds unmeasured and then for some that count. Each line that is read is one
  * measurement: clients, seconds before, seconds measured. Prints "measuring" as those begin, and
  * then one line: writes, seconds, microseconds that half and 99 of 100 writes took. Arguments: weft
- * or etcd, the leader's address, and the directory of the client's identity (weft) or of its
- * certificates (etcd; "-" for none).
+ * and the leader's socket, or etcd and its address.
  */
 final class Load {
   /** One connection to a system that takes writes. Calls {@link Load#done} on one thread. */
@@ -32,8 +31,8 @@ final class Load {
     Load load = new Load();
     Connection connection =
         args[0].equals("weft")
-            ? new WeftConnection(args[1], args[2], load)
-            : new EtcdConnection(args[1], args[2], load);
+            ? new WeftConnection(args[1], load)
+            : new EtcdConnection(args[1], load);
     Scanner asked = new Scanner(System.in);
     while (asked.hasNext()) {
       load.start(connection, asked.nextInt(), asked.nextLong(), asked.nextLong());

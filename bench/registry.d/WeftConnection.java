@@ -1,114 +1,81 @@
-import io.weft.overlay.registry.hosts.HostCommands;
-import com.google.protobuf.ByteString;
-import io.weft.gossip.PeerAddress;
-import io.weft.gossip.transport.Channel;
-import io.weft.gossip.transport.TransportListener;
-import io.weft.gossip.transport.netty.NettyTransport;
-import io.weft.node.datadir.HostFiles;
-import io.weft.overlay.agent.proto.Hello;
-import io.weft.overlay.agent.proto.RegistryMessage;
-import io.weft.overlay.agent.proto.Submit;
-import io.weft.overlay.agent.proto.SubmitReply;
-import io.weft.overlay.registry.CommandResult;
-import io.weft.overlay.registry.state.FeatureLevel;
-import io.weft.overlay.registry.machine.RegistryCodec;
-import io.weft.overlay.registry.state.RegistryCommand;
-import io.weft.overlay.registry.codec.ResultCodec;
-import io.weft.security.identity.NodeId;
-import io.weft.security.identity.NodeIdentity;
-import java.net.InetAddress;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicLong;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.util.HashMap;
+import java.util.Map;
 
-/** Writes as a host does that is no voter: over a link to the leader, each command with its key. */
-final class WeftConnection implements Load.Connection, TransportListener {
-  private static final long LINK = 2;
+/** Writes through the HTTP API. Each client has a connection and changes its own policy. */
+final class WeftConnection implements Load.Connection {
+  private static final String LENGTH = "content-length: ";
 
+  private record Client(int number, SocketChannel channel, ByteBuffer response) {}
+
+  private final String socket;
   private final Load load;
-  private final NettyTransport transport;
-  private final NodeIdentity identity;
-  private final CountDownLatch open = new CountDownLatch(1);
-  private final AtomicLong keys = new AtomicLong(System.nanoTime());
+  private final Selector selector = Selector.open();
+  private final Map<Integer, Client> clients = new HashMap<>();
+  private int writes;
 
-  WeftConnection(String leader, String directory, Load load) throws Exception {
+  WeftConnection(String socket, Load load) throws IOException {
+    this.socket = socket;
     this.load = load;
-    identity = new HostFiles(Path.of(directory)).loadIdentity();
-    transport =
-        new NettyTransport(
-            new PeerAddress(InetAddress.getLoopbackAddress(), 0), identity, peer -> false);
-    transport.start(this);
-    transport.dial(LINK, PeerAddress.parse(leader), null);
-    open.await();
-    // A peer that sends no hello counts as level 1, and is refused.
-    Hello.Builder hello = Hello.newBuilder().setSupportedLevel(FeatureLevel.SUPPORTED);
-    transport.send(
-        LINK, Channel.REGISTRY, RegistryMessage.newBuilder().setHello(hello).build().toByteArray());
-  }
-
-  /** What each write submits: the host has another name now, which all hosts keep and audit. */
-  static byte[] command(NodeIdentity identity, long key) {
-    return RegistryCodec.encode(
-        ByteBuffer.allocate(16).putLong(key).array(),
-        new HostCommands.RegisterHost(identity.id(), "host-%06d".formatted(key % 1_000_000)));
+    Thread.ofPlatform().daemon().start(this::read);
   }
 
   @Override
-  public void write(int client) {
-    Submit submit =
-        Submit.newBuilder()
-            .setRequestId(client)
-            .setCommand(ByteString.copyFrom(command(identity, keys.incrementAndGet())))
-            .build();
-    transport.send(
-        LINK,
-        Channel.REGISTRY,
-        RegistryMessage.newBuilder().setSubmit(submit).build().toByteArray());
-  }
-
-  @Override
-  public void message(long linkId, Channel channel, byte[] payload) {
-    if (channel != Channel.REGISTRY) {
-      return;
+  public synchronized void write(int number) throws IOException {
+    if (!clients.containsKey(number)) {
+      var channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
+      clients.put(number, new Client(number, channel, ByteBuffer.allocate(4096)));
+      channel.configureBlocking(false).register(selector, SelectionKey.OP_READ, clients.get(number));
+      selector.wakeup();
     }
+    String body =
+        ("{\"name\":\"client" + number + "\",\"network\":\"bench\",\"select\":{\"app\":\"db\"},")
+            + ("\"allow\":[{\"from\":{\"app\":\"web" + writes++ + "\"},\"ports\":[\"tcp/80\"]}]}");
+    String head = "POST /v1/policies HTTP/1.1\r\nHost: weft\r\n" + LENGTH + body.length();
+    ByteBuffer request = ByteBuffer.wrap((head + "\r\n\r\n" + body).getBytes(US_ASCII));
+    while (request.hasRemaining()) {
+      clients.get(number).channel().write(request);
+    }
+  }
+
+  private void read() {
     try {
-      RegistryMessage message = RegistryMessage.parseFrom(payload);
-      if (message.getBodyCase() != RegistryMessage.BodyCase.SUBMIT_REPLY) {
-        return;
+      while (true) {
+        selector.select();
+        for (SelectionKey key : selector.selectedKeys()) {
+          read((Client) key.attachment());
+        }
+        selector.selectedKeys().clear();
       }
-      SubmitReply reply = message.getSubmitReply();
-      if (!reply.getError().isEmpty()
-          || !(ResultCodec.decode(reply.getResult().toByteArray()) instanceof CommandResult.Done)) {
-        Load.failed(reply.toString());
-      }
-      load.done((int) reply.getRequestId(), this);
     } catch (Exception e) {
       Load.failed(e.toString());
     }
   }
 
-  @Override
-  public void dialed(long linkId, NodeId peer) {
-    open.countDown();
+  private synchronized void read(Client client) throws Exception {
+    if (client.channel().read(client.response()) < 0) {
+      // The agent closes idle connections.
+      clients.remove(client.number()).channel().close();
+      return;
+    }
+    String text = new String(client.response().array(), 0, client.response().position(), US_ASCII);
+    int head = text.indexOf("\r\n\r\n");
+    int at = text.indexOf(LENGTH) + LENGTH.length();
+    if (head < 0
+        || text.length() < head + 4 + Integer.parseInt(text, at, text.indexOf('\r', at), 10)) {
+      return;
+    }
+    if (!text.startsWith("HTTP/1.1 200")) {
+      Load.failed(text.substring(head).strip());
+    }
+    client.response().clear();
+    load.done(client.number(), this);
   }
-
-  @Override
-  public void dialFailed(long linkId, String cause) {
-    Load.failed(cause);
-  }
-
-  @Override
-  public void closed(long linkId, String cause) {
-    Load.failed("the link was closed: " + cause);
-  }
-
-  @Override
-  public void datagram(PeerAddress from, byte[] payload) {}
-
-  @Override
-  public void accepted(long linkId, NodeId peer, PeerAddress from) {}
-
-  @Override
-  public void acceptedAnonymous(long linkId, PeerAddress from) {}
 }

@@ -3,15 +3,28 @@ package io.weft.node.api;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
-import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Converts a request to the arguments of its operation, refusing what their types exclude. */
 final class RequestBinder {
+  private record Field(String name, Method accessor, boolean nullable) {}
+
+  /** Reflection builds new accessors on each call. */
+  private static final ClassValue<List<Field>> FIELDS =
+      new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+          return Stream.of(type.getRecordComponents())
+              .map(c -> new Field(c.getName(), c.getAccessor(), nullable(c.getAnnotatedType())))
+              .toList();
+        }
+      };
+
   private RequestBinder() {}
 
   static List<@Nullable Object> arguments(
@@ -94,12 +107,12 @@ final class RequestBinder {
                 }
               });
       case Record record -> {
-        for (RecordComponent component : record.getClass().getRecordComponents()) {
-          Object field = invoke(component.getAccessor(), record, List.of());
+        for (Field component : FIELDS.get(record.getClass())) {
+          Object field = invoke(component.accessor(), record, List.of());
           if (field != null) {
-            refuseNulls(component.getName(), field);
-          } else if (!nullable(component.getAnnotatedType())) {
-            throw invalid("the request is missing the key '" + component.getName() + "'");
+            refuseNulls(component.name(), field);
+          } else if (!component.nullable()) {
+            throw invalid("the request is missing the key '" + component.name() + "'");
           }
         }
       }

@@ -7,19 +7,24 @@ import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.RegistryView;
+import java.io.ByteArrayOutputStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves the replica as a snapshot or, once it has many policies, as the entries since the last one.
- * Each policy change is saved at once, and must not cost a write of all the others.
+ * Saves the replica as a snapshot, or as the entries since the last one. Each policy change is saved
+ * at once, and must not cost a whole snapshot unless that is small.
  */
 final class ReplicaSaver {
   private static final int MAX_TAIL_BYTES = 64 << 10;
+  private static final int SMALL_SNAPSHOT_BYTES = 16 << 10;
 
   private final RegistryReplica replica;
   private final Storage storage;
   private @Nullable SavedRegistry base;
+  private final ByteArrayOutputStream tail = new ByteArrayOutputStream();
+  private long savedIndex;
+  private long savedPolicyRevision;
   private int baseLevel;
   private int snapshotBytes;
 
@@ -30,19 +35,25 @@ final class ReplicaSaver {
 
   void save() {
     RegistryView view = replica.view();
+    long previousIndex = savedIndex;
+    boolean policyChanged = savedPolicyRevision != view.policyRevision();
+    savedIndex = replica.index();
+    savedPolicyRevision = view.policyRevision();
     // The snapshot's feature level is what blocks a downgrade.
     if (base != null && baseLevel == view.featureLevel()) {
-      List<RegistryReplica.Entry> entries = replica.after(base.index()).orElse(List.of());
+      List<RegistryReplica.Entry> entries = replica.after(previousIndex).orElse(List.of());
       if (!entries.isEmpty()
-          && entries.stream().mapToInt(e -> e.command().length).sum() <= MAX_TAIL_BYTES) {
-        storage.saveRegistry(
-            new RegistryTail(base, Blob.of(EntryBatches.encode(entries).toByteArray())));
+          && entries.stream().mapToInt(e -> e.command().length).sum() <= MAX_TAIL_BYTES - tail.size()) {
+        // Concatenated protobuf messages parse as one with all their entries.
+        tail.writeBytes(EntryBatches.encode(entries).toByteArray());
+        storage.saveRegistry(new RegistryTail(base, Blob.of(tail.toByteArray())));
         return;
       }
     }
     byte[] state = replica.snapshot();
     boolean large =
-        view.supports(Capability.MANY_POLICIES) && view.policyIndex().bytes() > MAX_TAIL_BYTES;
+        view.supports(Capability.MANY_POLICIES) && (view.policyIndex().bytes() > MAX_TAIL_BYTES || (policyChanged && state.length > SMALL_SNAPSHOT_BYTES));
+    tail.reset();
     base = large ? new SavedRegistry(replica.index(), Blob.of(state)) : null;
     baseLevel = view.featureLevel();
     snapshotBytes = state.length;
