@@ -4,6 +4,11 @@ import com.google.protobuf.ByteString;
 
 /** A policy in its compact form. A host holds every policy, but needs the rules of few. */
 public interface StoredPolicy {
+  /** See {@link Policy#id}. */
+  String id();
+
+  String network();
+
   /** Decodes it on each call. */
   Policy policy();
 

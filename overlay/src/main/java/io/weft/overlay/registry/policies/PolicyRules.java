@@ -11,6 +11,7 @@ import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RefusalCode;
 import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.registry.StoredPolicy;
 import io.weft.overlay.registry.codec.EncodedPolicy;
 import io.weft.overlay.registry.codec.PolicyCodec;
 import io.weft.overlay.registry.state.Refusals;
@@ -87,9 +88,9 @@ public final class PolicyRules {
           "policy '%s' is enforced, and audit mode would lift it; choose another name, or remove it first"
               .formatted(policy.name()));
     }
-    return index
-        .get(policy.id())
+    return Optional.ofNullable(index.byId().get(policy.id()))
         .filter(former -> !former.network().equals(policy.network()))
+        .map(StoredPolicy::policy)
         .map(
             former ->
                 new Refused(
@@ -101,9 +102,11 @@ public final class PolicyRules {
 
   /** The same name in the same network is the same policy, whatever its format. */
   private static PolicyIndex put(PolicyIndex index, Policy policy) {
+    if (index.byId().containsKey(policy.id())) {
+      return index.with(EncodedPolicy.of(policy));
+    }
     return index
         .named(policy.network(), policy.name())
-        .filter(former -> !former.id().equals(policy.id()))
         .map(former -> index.without(former.id()))
         .orElse(index)
         .with(EncodedPolicy.of(policy));
@@ -190,8 +193,10 @@ public final class PolicyRules {
   /** A later network of the same name begins without policies. */
   public static void removeAllOf(RegistryData data, Network network) {
     PolicyIndex next = data.policies;
-    for (String id : data.policies.in(network.name()).ids().toList()) {
-      next = next.without(id);
+    for (StoredPolicy policy : data.policies.byId().values()) {
+      if (policy.network().equals(network.name())) {
+        next = next.without(policy.id());
+      }
     }
     commit(data, next);
   }
