@@ -32,7 +32,9 @@ final class WeftConnection implements Load.Connection {
     if (!clients.containsKey(number)) {
       var channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
       clients.put(number, new Client(number, channel, ByteBuffer.allocate(4096)));
-      channel.configureBlocking(false).register(selector, SelectionKey.OP_READ, clients.get(number));
+      channel
+          .configureBlocking(false)
+          .register(selector, SelectionKey.OP_READ, clients.get(number));
       selector.wakeup();
     }
     String body =

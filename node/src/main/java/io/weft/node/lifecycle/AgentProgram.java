@@ -23,6 +23,13 @@ public record AgentProgram(List<String> agentPrefix, List<String> shortPrefix) {
           "-XX:-ShrinkHeapInSteps",
           "-XX:TrimNativeHeapInterval=10000",
           "-XX:NmethodSweepActivity=100",
+          "-XX:FreqInlineSize=50",
+          "-XX:InlineSmallCode=500",
+          "-XX:MaxInlineLevel=6",
+          "-XX:LoopOptsCount=5",
+          "-XX:PerMethodTrapLimit=0",
+          "-XX:PerBytecodeTrapLimit=0",
+          "-XX:TypeProfileLevel=0",
           "-Dfile.encoding=UTF-8");
 
   public AgentProgram {

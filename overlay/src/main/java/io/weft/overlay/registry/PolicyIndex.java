@@ -67,7 +67,8 @@ public final class PolicyIndex {
     StoredPolicy former = byId.get(id);
     return Objects.equals(stored, former)
         ? this
-        : new PolicyIndex(byId.with(id, stored), bytes + sizeOf(stored) - sizeOf(former), selectors);
+        : new PolicyIndex(
+            byId.with(id, stored), bytes + sizeOf(stored) - sizeOf(former), selectors);
   }
 
   private static int sizeOf(@Nullable StoredPolicy stored) {

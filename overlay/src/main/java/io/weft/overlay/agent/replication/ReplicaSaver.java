@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves the replica as a snapshot, or as the entries since the last one. Each policy change is saved
- * at once, and must not cost a whole snapshot unless that is small.
+ * Saves the replica as a snapshot, or as the entries since the last one. Each policy change is
+ * saved at once, and must not cost a whole snapshot unless that is small.
  */
 final class ReplicaSaver {
   private static final int MAX_TAIL_BYTES = 64 << 10;
@@ -43,7 +43,8 @@ final class ReplicaSaver {
     if (base != null && baseLevel == view.featureLevel()) {
       List<RegistryReplica.Entry> entries = replica.after(previousIndex).orElse(List.of());
       if (!entries.isEmpty()
-          && entries.stream().mapToInt(e -> e.command().length).sum() <= MAX_TAIL_BYTES - tail.size()) {
+          && entries.stream().mapToInt(e -> e.command().length).sum()
+              <= MAX_TAIL_BYTES - tail.size()) {
         // Concatenated protobuf messages parse as one with all their entries.
         tail.writeBytes(EntryBatches.encode(entries).toByteArray());
         storage.saveRegistry(new RegistryTail(base, Blob.of(tail.toByteArray())));
@@ -52,7 +53,9 @@ final class ReplicaSaver {
     }
     byte[] state = replica.snapshot();
     boolean large =
-        view.supports(Capability.MANY_POLICIES) && (view.policyIndex().bytes() > MAX_TAIL_BYTES || (policyChanged && state.length > SMALL_SNAPSHOT_BYTES));
+        view.supports(Capability.MANY_POLICIES)
+            && (view.policyIndex().bytes() > MAX_TAIL_BYTES
+                || (policyChanged && state.length > SMALL_SNAPSHOT_BYTES));
     tail.reset();
     base = large ? new SavedRegistry(replica.index(), Blob.of(state)) : null;
     baseLevel = view.featureLevel();

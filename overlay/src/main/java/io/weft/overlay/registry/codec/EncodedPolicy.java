@@ -10,7 +10,8 @@ import io.weft.overlay.registry.proto.NetworkPolicy;
 /** A policy as its protobuf message, which snapshots include unchanged. */
 public record EncodedPolicy(String id, String network, ByteString bytes) implements StoredPolicy {
   public static EncodedPolicy of(Policy policy) {
-    return new EncodedPolicy(policy.id(), policy.network().intern(), PolicyCodec.encode(policy).toByteString());
+    return new EncodedPolicy(
+        policy.id(), policy.network().intern(), PolicyCodec.encode(policy).toByteString());
   }
 
   /** Validates the bytes. */
