@@ -32,9 +32,11 @@ public final class FlowLog implements AutoCloseable {
   private static final int FLUSH_CENTISECONDS = 5;
   private static final int HEADER_BYTES = 4;
   private static final int INPUT_DEVICE = 4;
+  private static final int OUTPUT_DEVICE = 5;
   private static final int INPUT_PORT = 6;
   private static final int PAYLOAD = 9;
   private static final int PREFIX = 10;
+  private static final int SOCKET_OWNER = 11;
   private static final int RTM_GETLINK = 18;
   private static final int IFINFO_BYTES = 16;
   private static final int IFLA_IFNAME = 3;
@@ -62,15 +64,19 @@ public final class FlowLog implements AutoCloseable {
     }
   }
 
-  /** The samples since the last call. Does not wait. */
-  public List<FlowSample> take() {
+  /**
+   * The samples since the last call. Does not wait. Calls {@code lost} if the socket overflowed.
+   */
+  public List<FlowSample> take(Runnable lost) {
     List<FlowSample> samples = new ArrayList<>();
     Map<Integer, String> devices = new HashMap<>();
-    for (NetlinkMessage message : packets.take()) {
+    for (NetlinkMessage message : packets.take(lost)) {
       Attributes packet =
           message.type() == PACKET ? message.attributes(HEADER_BYTES) : Attributes.none();
       byte[] payload = packet.octets(PAYLOAD);
-      byte[] index = packet.octets(packet.find(INPUT_PORT) != null ? INPUT_PORT : INPUT_DEVICE);
+      int input = packet.find(INPUT_PORT) != null ? INPUT_PORT : INPUT_DEVICE;
+      boolean fromHost = packet.find(input) == null;
+      byte[] index = packet.octets(fromHost ? OUTPUT_DEVICE : input);
       if (payload != null && index != null) {
         String prefix = packet.string(PREFIX, "");
         PolicyDirection denied =
@@ -81,7 +87,8 @@ public final class FlowLog implements AutoCloseable {
         FlowSample.decode(
                 devices.computeIfAbsent(ByteBuffer.wrap(index).getInt(), this::name),
                 payload,
-                denied)
+                denied,
+                fromHost && packet.find(SOCKET_OWNER) != null)
             .ifPresent(samples::add);
       }
     }

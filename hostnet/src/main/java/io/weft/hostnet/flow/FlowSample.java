@@ -11,11 +11,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The first packet of a connection, or a denied packet.
  *
- * @param device the bridge port or gateway link that it came in on
+ * @param device the bridge port or gateway link that it came in on; the bridge, if it came from the
+ *     host
  * @param protocol the IP protocol number
  * @param port the destination port; 0 if the protocol has none
  * @param midstream a TCP segment with ACK, which opens no connection
  * @param denied the direction that denied it; null if it passed
+ * @param hostSocket whether a program on this host sent it through a gateway
  */
 public record FlowSample(
     String device,
@@ -24,7 +26,8 @@ public record FlowSample(
     int protocol,
     int port,
     boolean midstream,
-    @Nullable PolicyDirection denied) {
+    @Nullable PolicyDirection denied,
+    boolean hostSocket) {
   private static final int IPV4_BYTES = 20;
   private static final int IPV6_BYTES = 40;
   private static final int TCP = 6;
@@ -35,7 +38,7 @@ public record FlowSample(
 
   /** Decodes the start of an IP packet, which an endpoint may have crafted. */
   static Optional<FlowSample> decode(
-      String device, byte[] packet, @Nullable PolicyDirection denied) {
+      String device, byte[] packet, @Nullable PolicyDirection denied, boolean hostSocket) {
     boolean ipv6 = at(packet, 0) >> 4 == 6;
     if (packet.length < (ipv6 ? IPV6_BYTES : IPV4_BYTES)) {
       return Optional.empty();
@@ -56,7 +59,8 @@ public record FlowSample(
                 ? at(packet, offset + 2) << 8 | at(packet, offset + 3)
                 : 0,
             protocol == TCP && (at(packet, offset + TCP_FLAGS) & ACK) != 0,
-            denied));
+            denied,
+            hostSocket));
   }
 
   private static int at(byte[] packet, int offset) {

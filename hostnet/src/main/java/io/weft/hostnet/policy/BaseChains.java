@@ -57,6 +57,9 @@ final class BaseChains {
       if (layout.stateful()) {
         chains.inet();
       }
+      if (layout.uplinks()) {
+        chains.logFlows(DeviceNames.GATEWAY);
+      }
     }
     return chains.rules;
   }
@@ -99,6 +102,7 @@ final class BaseChains {
       egress.enforceIn(input);
     }
     logFlows(DeviceNames.PORT, DeviceNames.VXLAN);
+    logRoutedFlows();
   }
 
   /** Policy applies to routed frames where they leave the bridge for the host, and enter it. */
@@ -219,7 +223,6 @@ final class BaseChains {
     Protocols.icmpv6(rules.rule(input), Protocols.NEIGHBOUR_SOLICITATION).accept();
     Protocols.icmpv6(rules.rule(input), Protocols.NEIGHBOUR_ADVERTISEMENT).accept();
     rules.rule(input).inByName(DeviceNames.GATEWAY).drop();
-    logFlows(DeviceNames.GATEWAY);
   }
 
   private void markReplies(String bridge) {
@@ -243,6 +246,29 @@ final class BaseChains {
       for (String prefix : devices) {
         rules.rule(hook("forwarded", FORWARD, LATE)).inByName(prefix).jump(flows);
       }
+    }
+  }
+
+  /** Frames between an endpoint and its host skip the forward hook. */
+  private void logRoutedFlows() {
+    if (owned || !layout.kernel().flowLog()) {
+      return;
+    }
+    String flows = FlowRules.logAllowed(rules);
+    if (layout.networks().stream().anyMatch(Layout.Network::routed)) {
+      rules.rule(hook("received", INPUT, LATE)).inByName(DeviceNames.PORT).jump(flows);
+      rules.rule(hook("sent", TableChange.OUTPUT, LATE)).outByName(DeviceNames.PORT).jump(flows);
+    }
+    if (layout.uplinks()) {
+      String inbound = FlowRules.expectReplies(rules);
+      rules
+          .rule(hook("received", INPUT, LATE))
+          .in(NamedSet.of(DockerGateways.SAMPLED, IIFNAME))
+          .jump(flows);
+      rules
+          .rule(hook("sent", TableChange.OUTPUT, LATE))
+          .in(NamedSet.of(DockerGateways.SAMPLED, OIFNAME))
+          .jump(inbound);
     }
   }
 

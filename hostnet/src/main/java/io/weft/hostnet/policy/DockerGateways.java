@@ -31,6 +31,9 @@ final class DockerGateways {
   /** No rule reads it. It keeps {@link #gatewayOf} for the next agent, as a peer may have moved. */
   static final NamedSet OWNERS = NamedSet.of("docker-owners", Field.IIFNAME, Field.OIFNAME);
 
+  /** The gateway ports of Weft's containers, whose flows are sampled even without a policy. */
+  static final String SAMPLED = "docker-sampled";
+
   private final Kernel host;
   private final DockerSources sources;
 
@@ -40,6 +43,7 @@ final class DockerGateways {
   private Map<String, LinkState> links = Map.of();
   private volatile Map<String, String> ports = Map.of();
   private volatile List<String> unpinned = List.of();
+  private boolean stateful;
   private DesiredPolicy planned = DesiredPolicy.NONE;
   private List<SetElement> elements = List.of();
 
@@ -55,13 +59,16 @@ final class DockerGateways {
   }
 
   List<SetElement> elements(DesiredPolicy desired, Layout layout) {
-    Map<String, LinkState> before = links;
-    links = layout.stateful() ? host.snapshot().links() : Map.of();
+    Map<String, LinkState> before = layout.stateful() == stateful ? links : Map.of();
+    stateful = layout.stateful();
+    links = layout.stateful() || layout.uplinks() ? host.snapshot().links() : Map.of();
     if (!links.containsKey(BRIDGE)) {
       unpinned = List.of();
       return List.of();
     }
-    if (!links.equals(before)
+    if (!stateful) {
+      elements = links.equals(before) ? elements : sampleOnly();
+    } else if (!links.equals(before)
         || !sources.arePinned(ports.keySet())
         || !localPart(desired).equals(localPart(planned))) {
       elements = classify(desired);
@@ -119,12 +126,28 @@ final class DockerGateways {
     return peers;
   }
 
+  private List<SetElement> sampleOnly() {
+    var _ = discover();
+    Map<String, String> owners = new HashMap<>();
+    gatewayOf.forEach((port, gateway) -> owners.put(gateway, port));
+    ports = owners;
+    unpinned = List.of();
+    return sampled();
+  }
+
+  private List<SetElement> sampled() {
+    return gatewayOf.values().stream()
+        .distinct()
+        .map(gateway -> SetElement.of(SAMPLED, SetElement.device(gateway)))
+        .toList();
+  }
+
   private List<SetElement> classify(DesiredPolicy desired) {
     Map<String, Integer> peers = discover();
     Map<String, String> owners = new HashMap<>();
     Map<String, String> unplanned = new HashMap<>(gatewayOf);
     List<String> failures = new ArrayList<>();
-    List<SetElement> found = new ArrayList<>();
+    List<SetElement> found = new ArrayList<>(sampled());
     for (FilterNetwork network : desired.networks()) {
       for (FilterNetwork.Port port : network.ports().values()) {
         String gateway = unplanned.remove(port.port().deviceName());

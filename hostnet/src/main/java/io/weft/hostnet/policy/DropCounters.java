@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 /** Packets dropped since the tables were created. */
 public final class DropCounters {
   static final String SPOOFED = "spoofed";
+  static final String UNSAMPLED = "unsampled";
 
   private final Map<String, Long> packets = new HashMap<>();
 
@@ -31,6 +32,11 @@ public final class DropCounters {
   /** Packets denied to or from the endpoints that a policy isolates. */
   public long denied(String policy) {
     return packets.getOrDefault(SetNames.denials(policy), 0L);
+  }
+
+  /** Packets that opened a new flow, but exceeded the sampling rate. */
+  public long unsampled() {
+    return packets.getOrDefault(UNSAMPLED, 0L);
   }
 
   /** Frames that failed a source check. */

@@ -10,6 +10,8 @@ import io.weft.linux.nftables.NamedSet;
 import io.weft.linux.nftables.RuleWriter;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.vxlan.desired.PolicyDirection;
+import java.util.List;
+import java.util.function.Supplier;
 
 /** Samples connections for {@link FlowLog}. It needs no conntrack, so it works without a policy. */
 final class FlowRules {
@@ -17,6 +19,7 @@ final class FlowRules {
   private static final int BURST = 200;
   private static final int IDLE_MILLIS = 30_000;
   private static final int REPEAT_MILLIS = 1_000;
+  private static final int KNOWN_MILLIS = 60_000;
   private static final int SYN = 0x02;
   private static final int ACK = 0x10;
   private static final int ECHO = 8;
@@ -27,6 +30,9 @@ final class FlowRules {
   /** Writes a chain that logs the first packet of each connection, and returns its name. */
   static String logAllowed(Ruleset rules) {
     String chain = "flows";
+    if (!rules.chain(chain)) {
+      return chain;
+    }
     String sample = sampler(rules, FlowLog.ALLOWED);
     String datagrams = "flows-datagrams";
     rules.rule(chain).protocol(Protocols.TCP).has(Field.TCP_FLAGS, SYN | ACK, SYN).jump(sample);
@@ -35,18 +41,68 @@ final class FlowRules {
     rules.rule(chain).protocol(Protocols.SCTP).jump(datagrams);
     rules.rule(chain).family(false).protocol(Protocols.ICMP).icmpType(ECHO).jump(sample);
     Protocols.icmpv6(rules.rule(chain), ECHO_V6).jump(sample);
+    List.of(Protocols.ICMP, Protocols.ICMPV6, Protocols.IGMP)
+        .forEach(protocol -> rules.rule(chain).protocol(protocol).accept());
     for (boolean ipv6 : Protocols.FAMILIES) {
-      String set = SetNames.family("flows", ipv6);
       Field from = Field.source(ipv6);
       Field to = Field.destination(ipv6);
-      NamedSet original =
-          NamedSet.dynamic(set, IDLE_MILLIS, from, to, SOURCE_PORT, DESTINATION_PORT);
-      NamedSet reply = NamedSet.dynamic(set, IDLE_MILLIS, to, from, DESTINATION_PORT, SOURCE_PORT);
+      NamedSet original = datagramFlows(ipv6);
+      NamedSet reply = datagramReplies(ipv6);
+      // A steady stream is sampled again, so that it stays recent.
+      NamedSet known =
+          NamedSet.dynamic(known(ipv6), KNOWN_MILLIS, from, to, PROTOCOL, DESTINATION_PORT);
+      rules.rule(datagrams).family(ipv6).notIn(known).in(original).jump(sample);
       rules.rule(datagrams).family(ipv6).in(original).update(original).accept();
       rules.rule(datagrams).family(ipv6).in(reply).update(reply).accept();
       rules.rule(datagrams).family(ipv6).update(original).jump(sample);
+      rules
+          .rule(datagrams)
+          .family(ipv6)
+          .notIn(original)
+          .count(rules.counter(DropCounters.UNSAMPLED))
+          .end();
+      // Protocols without ports, such as VRRP.
+      NamedSet others =
+          NamedSet.dynamic(SetNames.family("flows-other", ipv6), IDLE_MILLIS, from, to, PROTOCOL);
+      rules.rule(chain).family(ipv6).notIn(others).update(others).jump(sample);
+    }
+    rules.rule(datagrams).accept();
+    return chain;
+  }
+
+  /** Writes a chain that logs nothing, but keeps replies from counting as flows. */
+  static String expectReplies(Ruleset rules) {
+    String chain = "flows-inbound";
+    for (boolean ipv6 : Protocols.FAMILIES) {
+      rules
+          .rule(chain)
+          .family(ipv6)
+          .protocol(Protocols.UDP)
+          .notIn(datagramReplies(ipv6))
+          .update(datagramFlows(ipv6))
+          .end();
     }
     return chain;
+  }
+
+  private static NamedSet datagramFlows(boolean ipv6) {
+    return NamedSet.dynamic(
+        SetNames.family("flows", ipv6),
+        IDLE_MILLIS,
+        Field.source(ipv6),
+        Field.destination(ipv6),
+        SOURCE_PORT,
+        DESTINATION_PORT);
+  }
+
+  private static NamedSet datagramReplies(boolean ipv6) {
+    return NamedSet.dynamic(
+        SetNames.family("flows", ipv6),
+        IDLE_MILLIS,
+        Field.destination(ipv6),
+        Field.source(ipv6),
+        DESTINATION_PORT,
+        SOURCE_PORT);
   }
 
   static void logDenied(Ruleset rules, String chain, PolicyDirection direction) {
@@ -63,19 +119,41 @@ final class FlowRules {
       int icmp = ipv6 ? Protocols.ICMPV6 : Protocols.ICMP;
       // ICMP has its type and code in place of the source port.
       log(
-          rules.rule(chain).family(ipv6).protocol(icmp),
+          rules,
+          ipv6,
+          () -> rules.rule(chain).family(ipv6).protocol(icmp),
           NamedSet.dynamic(set, REPEAT_MILLIS, from, to, PROTOCOL, SOURCE_PORT),
           prefix);
       rules.rule(chain).protocol(icmp).leave();
       log(
-          rules.rule(chain).family(ipv6),
+          rules,
+          ipv6,
+          () -> rules.rule(chain).family(ipv6),
           NamedSet.dynamic(set, REPEAT_MILLIS, from, to, PROTOCOL, DESTINATION_PORT),
           prefix);
     }
     return chain;
   }
 
-  private static void log(RuleWriter rule, NamedSet recent, String prefix) {
-    rule.notIn(recent).limit(PER_SECOND, BURST).update(recent).log(FlowLog.GROUP, prefix).end();
+  private static void log(
+      Ruleset rules, boolean ipv6, Supplier<RuleWriter> rule, NamedSet recent, String prefix) {
+    rule.get().in(recent).leave();
+    if (prefix.equals(FlowLog.ALLOWED)) {
+      // New flows have a rate of their own, and only their loss leaves a gap in the history.
+      NamedSet known = new NamedSet(known(ipv6), recent.key(), KNOWN_MILLIS, null);
+      rule.get()
+          .notIn(known)
+          .limit(2 * PER_SECOND, 2 * BURST)
+          .update(known)
+          .update(recent)
+          .log(FlowLog.GROUP, prefix)
+          .leave();
+      rule.get().notIn(known).count(rules.counter(DropCounters.UNSAMPLED)).leave();
+    }
+    rule.get().limit(PER_SECOND, BURST).update(recent).log(FlowLog.GROUP, prefix).end();
+  }
+
+  private static String known(boolean ipv6) {
+    return SetNames.family("flows-known", ipv6);
   }
 }

@@ -129,7 +129,8 @@ public final class HostFilter {
             kernel,
             desired.networks().stream().map(network -> layoutOf(network, state)).toList(),
             contents.names(SetNames.PREFIXES),
-            desired.anyEgress());
+            desired.anyEgress(),
+            kernel.flowLog() && !desired.networks().isEmpty() && hasUplinks());
     if (migration != null && kernel.hostSide()) {
       migration.find(desired, previous, layout);
       elements.replace("migration", migration.exemptions(desired, settled));
@@ -148,6 +149,12 @@ public final class HostFilter {
       migration.finish(desired, settled);
     }
     return repaired;
+  }
+
+  private boolean hasUplinks() {
+    var links = host.snapshot().links();
+    return links.containsKey(DockerGateways.BRIDGE)
+        || !links.range(DeviceNames.GATEWAY, DeviceNames.GATEWAY + Character.MAX_VALUE).isEmpty();
   }
 
   private Layout.Network layoutOf(FilterNetwork network, DesiredState state) {

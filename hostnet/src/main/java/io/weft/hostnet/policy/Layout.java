@@ -15,9 +15,14 @@ import java.util.stream.Stream;
  * All that the rules depend on. Endpoints are not part of it: they change only set elements.
  *
  * @param prefixSets the sets of allowed addresses that have elements
+ * @param uplinks whether endpoints have second interfaces whose flows are sampled
  */
 record Layout(
-    KernelSupport kernel, List<Network> networks, List<String> prefixSets, boolean anyEgress) {
+    KernelSupport kernel,
+    List<Network> networks,
+    List<String> prefixSets,
+    boolean anyEgress,
+    boolean uplinks) {
 
   /**
    * A network on this host.
@@ -66,7 +71,11 @@ record Layout(
 
   Layout mapPolicies(UnaryOperator<FilterPolicy> change) {
     return new Layout(
-        kernel, networks.stream().map(n -> n.mapPolicies(change)).toList(), prefixSets, anyEgress);
+        kernel,
+        networks.stream().map(n -> n.mapPolicies(change)).toList(),
+        prefixSets,
+        anyEgress,
+        uplinks);
   }
 
   boolean restricted() {

@@ -76,7 +76,7 @@ final class Zones {
           .ifPresent(
               vni -> found.add(new Layout.Network(vni, true, false, List.of(), addressesOf(link))));
     }
-    applied = new Layout(kernel, found, List.of(), false);
+    applied = new Layout(kernel, found, List.of(), false, false);
   }
 
   private List<IpPrefix> addressesOf(LinkState bridge) {

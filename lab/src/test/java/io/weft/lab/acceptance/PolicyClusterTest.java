@@ -11,7 +11,7 @@ import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EventView;
 import io.weft.node.api.view.PolicyRuleView;
 import io.weft.node.api.view.PolicyView;
-import io.weft.node.resource.policies.FlowsView;
+import io.weft.node.resource.flows.FlowsView;
 import io.weft.node.resource.policies.PolicyVerdictView;
 import io.weft.node.testing.Netns;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import io.weft.node.admin.AdminContent;
 import io.weft.node.control.CoreClient;
 import io.weft.node.dashboard.Dashboard;
 import io.weft.node.dashboard.DashboardState;
+import io.weft.node.dashboard.FlowPanel;
 import io.weft.node.metrics.AgentMetrics;
 import io.weft.node.resource.policies.PolicyResource;
 import io.weft.node.resource.policies.PolicyStatusView;
@@ -30,7 +31,8 @@ record AgentAdmin(CoreClient calls, AgentMetrics meters, PolicyResource policies
             api.events(),
             api.resource(StatusResource.class),
             api.resource(TunnelResource.class),
-            api.resource(PolicyResource.class)));
+            api.resource(PolicyResource.class),
+            new FlowPanel(api.flows())));
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.weft.node.resource.diagnostics.DiagnosticsResource;
 import io.weft.node.resource.endpoints.EndpointResource;
 import io.weft.node.resource.events.EventResource;
 import io.weft.node.resource.explain.ExplainResource;
+import io.weft.node.resource.flows.FlowResource;
 import io.weft.node.resource.hosts.HostResource;
 import io.weft.node.resource.ipam.IpamResource;
 import io.weft.node.resource.keys.KeyResource;
@@ -51,6 +52,7 @@ public record AgentApi(
     List<RuntimeAdapter> runtimes,
     DnsService dns,
     PolicyResource policies,
+    FlowResource flows,
     RecoveryResource recovery,
     Runnable purge) {
   private record Resource<T>(Class<T> type, Function<AgentApi, T> factory) {}
@@ -80,6 +82,7 @@ public record AgentApi(
               EndpointResource.class, a -> new EndpointResource(a.calls, a.options, a.dns)),
           new Resource<>(RouteResource.class, a -> new RouteResource(a.calls)),
           new Resource<>(PolicyResource.class, AgentApi::policies),
+          new Resource<>(FlowResource.class, AgentApi::flows),
           new Resource<>(ServiceResource.class, a -> new ServiceResource(a.calls)),
           new Resource<>(
               RegistryResource.class, a -> new RegistryResource(a.calls, a.options, a.watch)),

@@ -45,8 +45,9 @@ import io.weft.node.metrics.TunnelMetrics;
 import io.weft.node.metrics.WorkMetrics;
 import io.weft.node.resource.diagnostics.DiagnosticsResource;
 import io.weft.node.resource.diagnostics.RecentLog;
+import io.weft.node.resource.flows.FlowMonitor;
+import io.weft.node.resource.flows.FlowResource;
 import io.weft.node.resource.networks.NetworkResource;
-import io.weft.node.resource.policies.FlowMonitor;
 import io.weft.node.resource.policies.PolicyResource;
 import io.weft.node.resource.registry.RecoveryResource;
 import io.weft.node.resource.registry.RegistryWatch;
@@ -277,7 +278,7 @@ final class AgentProcess implements AutoCloseable {
     runtimes.forEach(runtime -> health.add(runtime::problems));
     AgentMetrics meters = new AgentMetrics(metrics, loop, health, dns.stats());
     FlowMonitor flows = opened(new FlowMonitor(calls, enforcer));
-    PolicyResource policies = new PolicyResource(calls, enforcer, flows);
+    PolicyResource policies = new PolicyResource(calls, enforcer);
     AgentApi api =
         new AgentApi(
             options,
@@ -292,6 +293,7 @@ final class AgentProcess implements AutoCloseable {
             runtimes,
             dns,
             policies,
+            new FlowResource(calls, flows),
             new RecoveryResource(calls, recovery, () -> finish(End.RECOVERING)),
             () -> purge.set(true));
 
@@ -333,6 +335,7 @@ final class AgentProcess implements AutoCloseable {
     opened(health).start();
     admin.serve(AgentAdmin.of(api, meters));
     flows.start(emit);
+    api.flows().listen();
     health.add(opened(AutomaticBackups.start(calls, files.backups()))::problems);
     transport.start(carrier);
     health.add(monitor::problems);

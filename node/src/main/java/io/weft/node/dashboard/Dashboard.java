@@ -36,7 +36,8 @@ public record Dashboard(
     EventLog events,
     StatusResource status,
     TunnelResource tunnels,
-    PolicyResource policies) {
+    PolicyResource policies,
+    FlowPanel flows) {
   private static final int MAX_EVENTS = 100;
   private static final int MAX_SERVICES = 100;
 
@@ -75,7 +76,8 @@ public record Dashboard(
         List.copyOf(hosts.values()),
         health.addresses(),
         endpoints.find(search),
-        PolicyPanel.of(calls.look(HostCore::policies), policies),
+        PolicyPanel.of(calls.look(HostCore::policies), policies, flows.resource()),
+        flows.get(),
         services(),
         recentEvents());
   }

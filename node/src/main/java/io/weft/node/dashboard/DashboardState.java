@@ -3,7 +3,7 @@ package io.weft.node.dashboard;
 import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TunnelView;
-import io.weft.node.resource.policies.FlowView;
+import io.weft.node.resource.flows.FlowView;
 import io.weft.overlay.health.AddressUse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +16,7 @@ public record DashboardState(
     List<AddressUse> subnets,
     Endpoints endpoints,
     Policies policy,
+    @Nullable Flows flows,
     Services services,
     List<EventRow> events) {
   /** A member, and this host's tunnel to it. */
@@ -42,6 +43,13 @@ public record DashboardState(
   /** A policy in words, and the packets it has denied here if they are counted. */
   public record PolicyRow(
       String name, String network, String selector, List<String> rules, @Nullable Long denied) {}
+
+  /** The first flows between workloads, and why some may be missing. */
+  public record Flows(int total, List<FlowRow> rows, List<String> gaps) {}
+
+  /** A flow, with names in place of the workloads' labels. */
+  public record FlowRow(
+      String network, String from, String to, String port, String verdict, List<String> policies) {}
 
   /** The first load-balanced services, those in trouble before the others. */
   public record Services(int total, List<ServiceView> rows) {}

@@ -2,7 +2,8 @@ package io.weft.node.dashboard;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.dashboard.DashboardState.PolicyRow;
-import io.weft.node.resource.policies.FlowView;
+import io.weft.node.resource.flows.FlowResource;
+import io.weft.node.resource.flows.FlowView;
 import io.weft.node.resource.policies.PolicyResource;
 import io.weft.node.resource.policies.PolicyStatusView;
 import io.weft.overlay.registry.Policy;
@@ -23,7 +24,8 @@ final class PolicyPanel {
 
   private PolicyPanel() {}
 
-  static DashboardState.Policies of(PolicyIndex policies, PolicyResource resource) {
+  static DashboardState.Policies of(
+      PolicyIndex policies, PolicyResource resource, FlowResource flows) {
     PolicyStatusView status = resource.getPolicyStatus();
     List<PolicyRow> rows =
         policies
@@ -42,7 +44,7 @@ final class PolicyPanel {
       String more = "and " + (policies.size() - MAX_POLICIES) + " more";
       rows.add(new PolicyRow(more, "", "see 'weft policy ls'", List.of(), null));
     }
-    return new DashboardState.Policies(status.mode(), status.spoofed(), rows, denials(resource));
+    return new DashboardState.Policies(status.mode(), status.spoofed(), rows, denials(flows));
   }
 
   private static List<String> rules(Policy policy) {
@@ -69,7 +71,7 @@ final class PolicyPanel {
   }
 
   /** The latest denial of each source, destination and port; null if the kernel reports none. */
-  private static @Nullable List<FlowView> denials(PolicyResource resource) {
+  private static @Nullable List<FlowView> denials(FlowResource resource) {
     Map<List<String>, FlowView> latest = new LinkedHashMap<>();
     try {
       for (FlowView flow : resource.listFlows(0, true).flows().reversed()) {

@@ -1,30 +1,49 @@
 package io.weft.node.services;
 
+import io.weft.linux.ip.IpAddress;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Reads the sockets of the calling thread's network namespace from /proc. */
-final class SocketTable {
+public final class SocketTable {
+  private static final int ESTABLISHED = 1;
   private static final int TIME_WAIT = 6;
   private static final int UNCONNECTED = 7;
   private static final int LISTEN = 10;
   private static final long TIME_WAIT_MILLIS = 60_000;
   private static final long MILLIS_PER_TICK = 10;
+  private static final int MAX_PEERS = 16_384;
 
-  private record Row(int port, boolean fromItself, int state, long timerMillis) {
+  /** The other end of established connections. {@code port} is the server's. */
+  public record TcpPeer(InetAddress local, InetAddress remote, int port, boolean inbound) {}
+
+  private record Row(
+      String address, int port, String peer, int peerPort, int state, long timerMillis) {
     static Row parse(String line) {
       // slot: address:port address:port state tx:rx timer:ticks
       String[] fields = line.strip().split("[ :]+", 11);
       return new Row(
+          fields[1],
           Integer.parseInt(fields[2], 16),
-          fields[1].equals(fields[3]),
+          fields[3],
+          Integer.parseInt(fields[4], 16),
           Integer.parseInt(fields[5], 16),
           Long.parseUnsignedLong(fields[9], 16) * MILLIS_PER_TICK);
+    }
+
+    boolean fromItself() {
+      return address.equals(peer);
     }
 
     boolean wasOpenWithin(long millis) {
@@ -48,6 +67,42 @@ final class SocketTable {
     return any(
         "tcp",
         row -> ports.contains(row.port()) && !row.fromItself() && row.wasOpenWithin(recentMillis));
+  }
+
+  /** Omits connections within the namespace. Throws if there are too many peers to hold. */
+  public static Set<TcpPeer> tcpPeers() throws IOException {
+    Set<Integer> listening = new HashSet<>();
+    Set<TcpPeer> peers = new HashSet<>();
+    // Each table lists its listeners first.
+    boolean overflow =
+        any(
+            "tcp",
+            row -> {
+              if (row.state() == LISTEN) {
+                listening.add(row.port());
+              } else if (row.state() == ESTABLISHED && !row.fromItself()) {
+                boolean inbound = listening.contains(row.port());
+                peers.add(
+                    new TcpPeer(
+                        address(row.address()),
+                        address(row.peer()),
+                        inbound ? row.port() : row.peerPort(),
+                        inbound));
+              }
+              return peers.size() > MAX_PEERS;
+            });
+    if (overflow) {
+      throw new IOException("more than " + MAX_PEERS + " TCP peers");
+    }
+    peers.removeIf(peer -> peer.remote().isLoopbackAddress());
+    return peers;
+  }
+
+  /** The kernel prints 32-bit words in host order. A mapped address becomes IPv4. */
+  private static InetAddress address(String hex) {
+    ByteBuffer bytes = ByteBuffer.allocate(hex.length() / 2).order(ByteOrder.nativeOrder());
+    bytes.asIntBuffer().put(ByteBuffer.wrap(HexFormat.of().parseHex(hex)).asIntBuffer());
+    return IpAddress.ofBytes(bytes.array()).toInetAddress();
   }
 
   private static boolean any(String protocol, Predicate<Row> wanted) throws IOException {

@@ -2,7 +2,7 @@
 
 /** @typedef {Node | string} Child */
 
-const SVG_TAGS = new Set(['svg', 'path', 'rect']);
+const SVG_TAGS = new Set(['svg', 'path', 'rect', 'g', 'text', 'title']);
 
 /**
  * @param {string} selector a tag and its classes, such as `span.badge.good`
@@ -80,6 +80,7 @@ const TONES = {
   warn: 'warn', suspect: 'warn', degraded: 'warn',
   fail: 'bad', failed: 'bad', down: 'bad',
   healthy: 'good', ejected: 'warn', draining: 'warn', unhealthy: 'bad', unreachable: 'bad',
+  allowed: 'good', 'would-deny': 'warn', denied: 'bad',
 };
 
 /** @param {string} state of a member, a tunnel or the agent's health */

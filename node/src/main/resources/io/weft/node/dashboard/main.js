@@ -1,5 +1,6 @@
 /** @import { State } from './state.js' */
 import { badge, byId, render } from './dom.js';
+import { renderFlows } from './flows.js';
 import { renderLinks, renderMap } from './map.js';
 import { renderEndpoints, renderEvents, renderHealth, renderNetworks, renderPolicies, renderServices, renderSummary } from './panels.js';
 import { Throughput } from './throughput.js';
@@ -10,6 +11,7 @@ const TYPING_MILLIS = 150;
 
 const hostSearch = /** @type {HTMLInputElement} */ (byId('host-search'));
 const endpointSearch = /** @type {HTMLInputElement} */ (byId('endpoint-search'));
+const flowSearch = /** @type {HTMLInputElement} */ (byId('flow-search'));
 const throughput = new Throughput();
 /** @type {{state: State, time: Date} | undefined} */
 let latest;
@@ -28,6 +30,7 @@ function show(state) {
   renderSummary(state, throughput.history);
   renderNetworks(state.subnets);
   renderPolicies(state.policy);
+  renderFlows(state.flows, flowSearch.value);
   renderServices(state.services);
   renderEndpoints(state.endpoints);
   renderEvents(state);
@@ -81,6 +84,7 @@ byId('map').addEventListener('click', ({ target }) => {
   byId('hosts').scrollIntoView({ block: 'nearest' });
 });
 hostSearch.addEventListener('input', showMap);
+flowSearch.addEventListener('input', () => renderFlows(latest?.state.flows ?? null, flowSearch.value));
 endpointSearch.addEventListener('input', () => poll(TYPING_MILLIS));
 // Browsers throttle the timers of background tabs.
 document.addEventListener('visibilitychange', () => poll(0));

@@ -8,6 +8,7 @@ export interface State {
   subnets: Subnet[];
   endpoints: { total: number; matched: number; rows: Endpoint[] };
   policy: { mode: 'host' | 'endpoint'; spoofed: number; policies: Policy[]; denials: Denial[] | null };
+  flows: { total: number; rows: Flow[]; gaps: string[] } | null;
   services: { total: number; rows: Service[] };
   events: { time: string; type: string; subject: string; cause: string; failure: boolean }[];
 }
@@ -81,6 +82,15 @@ export interface Policy {
   selector: string;
   rules: string[];
   denied: number | null;
+}
+
+export interface Flow {
+  network: string;
+  from: string;
+  to: string;
+  port: string;
+  verdict: string;
+  policies: string[];
 }
 
 export interface Denial {

@@ -34,9 +34,13 @@ class DashboardPageTest {
         assertThat(browser.count("#markup")).isZero();
         assertThat(
                 browser.texts(
-                    "#identity, #warnings, #hosts, #networks, #policies, #denials, #services, #endpoints, #events"))
-            .hasSize(9)
+                    "#identity, #warnings, #hosts, #networks, #policies, #denials, #flows, #flow-gaps, #services, #endpoints, #events"))
+            .hasSize(11)
             .allMatch(text -> text.contains(MARKUP));
+
+        assertThat(browser.count("#flow-map .flow")).isEqualTo(4);
+        browser.fill("#flow-search", "would-deny");
+        assertThat(browser.count("#flow-map .workload")).isEqualTo(2);
 
         String light = browser.evaluate(BACKGROUND);
         browser.scheme("dark");

@@ -17,7 +17,7 @@ import io.weft.node.dashboard.DashboardState.EventRow;
 import io.weft.node.dashboard.DashboardState.HostRow;
 import io.weft.node.dashboard.DashboardState.Policies;
 import io.weft.node.dashboard.DashboardState.PolicyRow;
-import io.weft.node.resource.policies.FlowView;
+import io.weft.node.resource.flows.FlowView;
 import io.weft.overlay.health.AddressUse;
 import java.time.Instant;
 import java.util.List;
@@ -95,7 +95,20 @@ record LargeCluster(int hosts, String userText) implements AdminContent {
                     "tcp/22",
                     "denied",
                     "ingress",
-                    List.of(userText)))),
+                    List.of(userText),
+                    List.of()))),
+        new DashboardState.Flows(
+            4,
+            List.of(
+                new DashboardState.FlowRow(
+                    "shop", "shop/web", "shop/api", "tcp/80", "allowed", List.of("api")),
+                new DashboardState.FlowRow(
+                    "shop", "shop/api", "shop/db", "tcp/5432", "allowed", List.of()),
+                new DashboardState.FlowRow(
+                    "shop", "shop/web", "shop/db", "tcp/5432", "would-deny", List.of("db")),
+                new DashboardState.FlowRow(
+                    "shop", userText, "shop/api", "tcp/22", "denied", List.of(userText))),
+            List.of(userText)),
         services(),
         List.of(new EventRow(Instant.EPOCH.toString(), "user-event", userText, userText, false)));
   }

@@ -15,6 +15,11 @@ public record Party(IpAddress address, @Nullable EndpointRecord endpoint) {
     return new Party(IpAddress.of(endpoint.ips().getFirst()), endpoint);
   }
 
+  /** The endpoint, unless it is a gateway, which no selector matches. */
+  public @Nullable EndpointRecord selectable() {
+    return endpoint != null && endpoint.gateway() == null ? endpoint : null;
+  }
+
   /** The endpoint's name, or else the address. */
   public String name() {
     return endpoint != null ? endpoint.name() : address.toString();

@@ -61,7 +61,7 @@ public final class PolicyEvaluator {
       Party subject,
       Party peer,
       Predicate<Policy.Rule> onPort) {
-    EndpointRecord endpoint = subject.endpoint();
+    EndpointRecord endpoint = subject.selectable();
     List<String> isolating = new ArrayList<>();
     for (Policy policy :
         endpoint == null
@@ -103,7 +103,7 @@ public final class PolicyEvaluator {
   }
 
   private static boolean matches(Policy.Rule rule, String network, Party peer) {
-    EndpointRecord endpoint = peer.endpoint();
+    EndpointRecord endpoint = peer.selectable();
     return rule.peers().isEmpty()
         || rule.blocks().anyMatch(block -> block.contains(peer.address()))
         || (endpoint != null

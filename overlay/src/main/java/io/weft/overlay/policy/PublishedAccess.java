@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Policy for published ports. A backend's host may see only the gateway that masquerades the
@@ -31,6 +32,10 @@ public final class PublishedAccess {
 
   /** A published port, and the backends that it leads to. */
   public record Target(LabelSelector backends, ServicePort port, boolean preserveClient) {
+    public boolean leadsTo(EndpointRecord backend, @Nullable PortRange number) {
+      return target(port).equals(number) && backends.matches(backend.labels());
+    }
+
     /** Only backends define this name, so a rule for it opens no other endpoint. */
     NamedPort name() {
       return new NamedPort(
@@ -56,6 +61,20 @@ public final class PublishedAccess {
             .flatMap(rule -> rule.peers().isEmpty() ? IpBlock.ANY.stream() : rule.blocks())
             .distinct()
             .toList();
+  }
+
+  /** The policies that open a backend's port to an address block, and so to the gateways. */
+  public static Stream<Policy> admitting(
+      NetworkPolicies policies, EndpointRecord backend, @Nullable PortRange port) {
+    Map<String, PortRange> named = PolicyLabels.namedPorts(backend.labels());
+    return policies.selecting(backend.labels()).stream()
+        .filter(
+            policy ->
+                policy.rules(PolicyDirection.INGRESS).stream()
+                    .anyMatch(
+                        rule ->
+                            rule.blocks().findAny().isPresent()
+                                && PolicyEvaluator.covers(rule, named, port)));
   }
 
   /** The backend ports that a network's published ports lead to. */

@@ -35,7 +35,8 @@ import picocli.CommandLine.Parameters;
       PolicyApplyCommand.class,
       PolicyCommand.Ls.class,
       PolicyCommand.Remove.class,
-      PolicyCommand.Explain.class
+      PolicyCommand.Explain.class,
+      PolicySuggestCommand.class
     },
     footer = {"", "Example:", "  weft policy apply db.yaml"})
 public final class PolicyCommand extends CommandGroup {
@@ -68,7 +69,7 @@ public final class PolicyCommand extends CommandGroup {
     return table.format();
   }
 
-  private static String encoded(String text) {
+  static String encoded(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8);
   }
 

@@ -29,11 +29,9 @@ public final class PolicyResource {
 
   private final CoreClient calls;
   private final PolicyEnforcer enforcer;
-  private final FlowMonitor flows;
 
-  public PolicyResource(CoreClient calls, PolicyEnforcer enforcer, FlowMonitor flows) {
+  public PolicyResource(CoreClient calls, PolicyEnforcer enforcer) {
     this.enforcer = enforcer;
-    this.flows = flows;
     this.calls = calls;
   }
 
@@ -102,16 +100,6 @@ public final class PolicyResource {
     } catch (IllegalArgumentException e) {
       throw new ApiException(ErrorKind.USAGE, String.valueOf(e.getMessage()), e);
     }
-  }
-
-  @Route(
-      value = "GET /v1/flows",
-      summary = "List this host's recent connections and denials",
-      description = "Sampled at a limited rate.")
-  public FlowsView listFlows(
-      @Param(name = "after", description = "Only flows after this index.") long after,
-      @Param(name = "denied", description = "Only denied flows.") boolean denied) {
-    return flows.after(after, denied);
   }
 
   @Route(

@@ -1,4 +1,4 @@
-package io.weft.node.resource.policies;
+package io.weft.node.resource.flows;
 
 import java.util.List;
 

@@ -1,6 +1,7 @@
-package io.weft.node.resource.policies;
+package io.weft.node.resource.flows;
 
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param verdict allowed or denied
  * @param direction the direction that denied it: ingress or egress
  * @param policies the policy that allowed it, or those that isolate the endpoint
+ * @param wouldDeny the policies in audit mode that would have denied it
  */
 public record FlowView(
     long index,
@@ -23,4 +25,10 @@ public record FlowView(
     String port,
     String verdict,
     @Nullable String direction,
-    List<String> policies) {}
+    List<String> policies,
+    List<String> wouldDeny) {
+  /** An older agent omits {@code wouldDeny}. */
+  public FlowView {
+    wouldDeny = Objects.requireNonNullElse(wouldDeny, List.of());
+  }
+}

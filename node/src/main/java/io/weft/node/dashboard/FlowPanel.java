@@ -1,0 +1,70 @@
+package io.weft.node.dashboard;
+
+import io.weft.node.api.ApiException;
+import io.weft.node.resource.flows.FlowResource;
+import io.weft.node.resource.flows.WorkloadFlowView;
+import io.weft.node.resource.flows.WorkloadFlowsView;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The cluster's flows. Only a page's request refreshes them, and it never waits for a peer. */
+public final class FlowPanel {
+  private static final int MAX_HOSTS = 32;
+  private static final int MAX_ROWS = 500;
+  private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final FlowResource resource;
+  private volatile DashboardState.@Nullable Flows latest;
+  private @Nullable Thread refresh;
+  private long refreshedNanos;
+
+  public FlowPanel(FlowResource resource) {
+    this.resource = resource;
+  }
+
+  FlowResource resource() {
+    return resource;
+  }
+
+  /** Null until the first collection ends. */
+  synchronized DashboardState.@Nullable Flows get() {
+    if (refresh == null
+        || (!refresh.isAlive() && System.nanoTime() - refreshedNanos > REFRESH_NANOS)) {
+      refreshedNanos = System.nanoTime();
+      refresh = Thread.startVirtualThread(() -> latest = collect());
+    }
+    return latest;
+  }
+
+  private DashboardState.Flows collect() {
+    try {
+      WorkloadFlowsView all = resource.overview(MAX_HOSTS);
+      // One port of every pair comes first, so that a scan cannot fill the map.
+      Set<List<Object>> pairs = new HashSet<>();
+      List<DashboardState.FlowRow> first = new ArrayList<>();
+      List<DashboardState.FlowRow> further = new ArrayList<>();
+      for (WorkloadFlowView f : all.flows()) {
+        (pairs.add(List.of(f.network(), f.from(), f.to(), f.verdict())) ? first : further)
+            .add(
+                new DashboardState.FlowRow(
+                    f.network(),
+                    f.from().name(),
+                    f.to().name(),
+                    f.port(),
+                    f.verdict(),
+                    f.policies()));
+      }
+      return new DashboardState.Flows(
+          all.flows().size(),
+          Stream.concat(first.stream(), further.stream()).limit(MAX_ROWS).toList(),
+          all.gaps());
+    } catch (ApiException e) {
+      return new DashboardState.Flows(0, List.of(), List.of(e.line()));
+    }
+  }
+}

@@ -1,0 +1,194 @@
+package io.weft.node.resource.flows;
+
+import io.weft.hostnet.flow.FlowSample;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.plan.PlanController;
+import io.weft.overlay.planner.NetworkEndpoints;
+import io.weft.overlay.planner.PlacedEndpoint;
+import io.weft.overlay.policy.Party;
+import io.weft.overlay.policy.PublishedAccess;
+import io.weft.overlay.policy.Verdict;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.PolicyIndex;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.PolicyDirection;
+import io.weft.vxlan.desired.PortRange;
+import java.net.InetAddress;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A snapshot that gives flow samples their network, endpoint names and policies. */
+final class FlowNames {
+  private static final int ICMPV6 = 58;
+
+  private final List<NetworkEndpoints> networks;
+  private final PolicyIndex policies;
+  private final List<Network> registered;
+  private final Map<String, List<PublishedAccess.Target>> published = new HashMap<>();
+  private final Map<String, Optional<Origin>> origins = new HashMap<>();
+
+  /** {@code sender} is null for a packet from a gateway or another host. */
+  private record Origin(NetworkEndpoints network, @Nullable EndpointRecord sender) {}
+
+  /** A sample as it is listed, and as it enters the history. */
+  record Described(FlowView view, List<Connection> connections) {}
+
+  FlowNames(HostCore core) {
+    networks = core.controller(PlanController.class).networks();
+    policies = core.policies();
+    registered = core.registry().networks();
+    for (NetworkEndpoints network : networks) {
+      network
+          .known()
+          .ifPresent(
+              known ->
+                  published.put(known.name(), PublishedAccess.targets(core.registry(), known)));
+    }
+  }
+
+  PolicyIndex policies() {
+    return policies;
+  }
+
+  List<Network> registered() {
+    return registered;
+  }
+
+  /** The name of the network whose subnet has the address. */
+  Optional<String> networkOf(InetAddress ip) {
+    return registered.stream()
+        .filter(network -> network.overlaps(IpPrefix.host(ip)))
+        .map(Network::name)
+        .findFirst();
+  }
+
+  /** Empty if the bridge port that the packet came from is gone. */
+  Optional<Described> describe(long index, String port, FlowSample sample) {
+    return origins
+        .computeIfAbsent(port, this::origin)
+        .map(origin -> describe(index, origin, sample));
+  }
+
+  private Described describe(long index, Origin origin, FlowSample sample) {
+    Party from =
+        origin.sender() != null
+            ? new Party(IpAddress.of(sample.source()), origin.sender())
+            : party(origin.network(), sample.source());
+    Party to = party(origin.network(), sample.destination());
+    Connection flow = connection(origin, from, to, sample);
+    // Policy does not apply to a host's own packets, such as health probes, or to hairpin traffic.
+    boolean exempt =
+        (sample.hostSocket() && from.selectable() == null && !flow.published())
+            || (from.endpoint() != null && from.endpoint().equals(to.endpoint()));
+    // Its own host knows a sender that is new, or uses a floating address.
+    boolean anonymous = from.endpoint() == null && networkOf(sample.source()).isPresent();
+    return new Described(
+        view(index, origin, sample, flow, exempt),
+        exempt || anonymous || sample.midstream()
+            ? List.of()
+            : receivers(origin, to).stream()
+                .map(each -> connection(origin, from, each, sample))
+                .toList());
+  }
+
+  /** Any endpoint with the grant may hold a floating address next. */
+  private List<Party> receivers(Origin origin, Party to) {
+    if (to.endpoint() != null || networkOf(to.address().toInetAddress()).isEmpty()) {
+      return List.of(to);
+    }
+    List<Party> granted =
+        origin.network().holders().values().stream()
+            .map(PlacedEndpoint::endpoint)
+            .filter(endpoint -> isGranted(endpoint, to.address()))
+            .map(endpoint -> new Party(to.address(), endpoint))
+            .toList();
+    return granted.isEmpty() ? List.of(to) : granted;
+  }
+
+  static boolean isGranted(EndpointRecord endpoint, IpAddress ip) {
+    return endpoint.allowedAddresses().stream().anyMatch(prefix -> prefix.contains(ip));
+  }
+
+  private Connection connection(Origin origin, Party from, Party to, FlowSample sample) {
+    String network = origin.network().known().map(Network::name).orElse(origin.network().id());
+    PortRange port = port(sample);
+    EndpointRecord backend = to.selectable();
+    boolean outside =
+        from.selectable() == null
+            && backend != null
+            && published.getOrDefault(network, List.of()).stream()
+                .anyMatch(target -> target.leadsTo(backend, port));
+    return new Connection(network, from, to, sample.protocol(), port, outside);
+  }
+
+  private FlowView view(
+      long index, Origin origin, FlowSample sample, Connection flow, boolean exempt) {
+    Party from = flow.from();
+    Party to = flow.to();
+    Verdict verdict = flow.enforced(policies);
+    PolicyDirection denied = sample.denied();
+    // The destination's host enforces ingress, so a packet that passed here may be dropped there.
+    if (denied == null
+        && !verdict.ingress().allowed()
+        && to.endpoint() != null
+        && !origin.network().local().containsKey(to.endpoint().id())) {
+      denied = PolicyDirection.INGRESS;
+    }
+    Verdict.Decision decision =
+        denied == null
+            ? verdict.deciding()
+            : denied == PolicyDirection.EGRESS ? verdict.egress() : verdict.ingress();
+    return new FlowView(
+        index,
+        Instant.now().truncatedTo(ChronoUnit.MILLIS).toString(),
+        flow.network(),
+        from.name(),
+        from.address().toString(),
+        to.name(),
+        to.address().toString(),
+        flow.portText(),
+        denied == null ? "allowed" : "denied",
+        denied == null ? null : denied.toString(),
+        decision.allowed() == (denied == null) ? decision.policies() : List.of(),
+        denied == null && !exempt ? flow.wouldDeny(policies) : List.of());
+  }
+
+  private Optional<Origin> origin(String port) {
+    for (NetworkEndpoints network : networks) {
+      if (DeviceNames.tunnelOf(port).equals(DeviceNames.vxlan(network.vni()))
+          || port.equals(DeviceNames.bridge(network.vni()))) {
+        return Optional.of(new Origin(network, null));
+      }
+      for (EndpointRecord endpoint : network.local().values()) {
+        if (port.regionMatches(
+            DeviceNames.PORT.length(), endpoint.id(), 0, DeviceNames.ENDPOINT_DIGITS)) {
+          return Optional.of(new Origin(network, endpoint));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Party party(NetworkEndpoints network, InetAddress ip) {
+    PlacedEndpoint holder = network.holders().get(ip);
+    return new Party(IpAddress.of(ip), holder == null ? null : holder.endpoint());
+  }
+
+  private static @Nullable PortRange port(FlowSample sample) {
+    int number = sample.protocol() == ICMPV6 ? PortRange.Protocol.ICMP.number() : sample.protocol();
+    return Stream.of(PortRange.Protocol.values())
+        .filter(p -> p.number() == number && (p == PortRange.Protocol.ICMP || sample.port() > 0))
+        .map(p -> new PortRange(p, sample.port(), sample.port()))
+        .findFirst()
+        .orElse(null);
+  }
+}

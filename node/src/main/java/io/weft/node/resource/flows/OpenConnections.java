@@ -1,0 +1,78 @@
+package io.weft.node.resource.flows;
+
+import io.weft.hostnet.flow.FlowSample;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.netns.NetworkNamespace;
+import io.weft.node.services.SocketTable;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.PortRange;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Finds long-lived TCP connections, such as a database pool's, whose first packet is long past. */
+final class OpenConnections {
+  /** Well within the timeout of a peer's request. */
+  private static final Duration BUDGET = Duration.ofSeconds(10);
+
+  private OpenConnections() {}
+
+  /** Passes each to {@code found}, and returns how many endpoints could not be read. */
+  static int list(List<LocalEndpoint> endpoints, FlowNames names, Consumer<FlowSample> found) {
+    long start = System.nanoTime();
+    int unread = 0;
+    for (LocalEndpoint endpoint : endpoints) {
+      if (System.nanoTime() - start > BUDGET.toNanos()) {
+        unread++;
+        continue;
+      }
+      try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(endpoint.netns()))) {
+        namespace.call(SocketTable::tcpPeers).stream()
+            .filter(peer -> concerns(endpoint, peer, names))
+            .forEach(peer -> found.accept(sample(endpoint.record(), peer)));
+      } catch (RuntimeException _) {
+        unread++;
+      }
+    }
+    return unread;
+  }
+
+  /** A connection within a network is listed at its server, where no service address hides it. */
+  private static boolean concerns(
+      LocalEndpoint endpoint, SocketTable.TcpPeer peer, FlowNames names) {
+    EndpointRecord record = endpoint.record();
+    if (peer.inbound()) {
+      return record.ips().contains(peer.local())
+          || FlowNames.isGranted(record, IpAddress.of(peer.local()));
+    }
+    return endpoint.owner().runtime() != Owner.Kind.HOST
+        && names.networkOf(peer.remote()).isEmpty();
+  }
+
+  private static FlowSample sample(EndpointRecord endpoint, SocketTable.TcpPeer peer) {
+    int tcp = PortRange.Protocol.TCP.number();
+    return peer.inbound()
+        ? new FlowSample(
+            DeviceNames.vxlan(endpoint.vni()),
+            peer.remote(),
+            peer.local(),
+            tcp,
+            peer.port(),
+            false,
+            null,
+            false)
+        : new FlowSample(
+            DeviceNames.port(endpoint.id()),
+            peer.local(),
+            peer.remote(),
+            tcp,
+            peer.port(),
+            false,
+            null,
+            false);
+  }
+}

@@ -1,0 +1,242 @@
+package io.weft.node.resource.flows;
+
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.node.resource.policies.PolicyViews;
+import io.weft.overlay.input.InputText;
+import io.weft.overlay.registry.LabelSelector;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyPeer;
+import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.registry.policies.PolicyCommands;
+import io.weft.vxlan.desired.IpBlock;
+import io.weft.vxlan.desired.PolicyDirection;
+import io.weft.vxlan.desired.PortRange;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/** Turns one network's flows into a policy for each workload, and a default deny. Use it once. */
+final class PolicySuggester {
+  private static final String PREFIX = "allow-";
+  private static final int MAX_STEM = 50;
+
+  private final Network network;
+  private final List<IpPrefix> subnets;
+  private final List<PolicyDirection> directions;
+  private final Set<SortedMap<String, String>> labelSets = new HashSet<>();
+  private final Map<Map<String, String>, LabelSelector> selectors = new HashMap<>();
+  private final Map<LabelSelector, Subject> subjects = new LinkedHashMap<>();
+  private final Set<String> names = new HashSet<>();
+  private final Set<String> notes = new TreeSet<>();
+
+  private record Peers(PolicyDirection direction, List<PolicyPeer> list) {}
+
+  private record Subject(String stem, LabelSelector selector, Map<Peers, Set<PortRange>> ports) {}
+
+  PolicySuggester(Network network, boolean egress) {
+    this.network = network;
+    subnets =
+        Stream.concat(Stream.of(network.subnet()), Stream.ofNullable(network.subnet6())).toList();
+    directions = egress ? List.of(PolicyDirection.values()) : List.of(PolicyDirection.INGRESS);
+  }
+
+  /** {@code existing} has the IDs of the network's policies. */
+  SuggestionView suggest(
+      WorkloadFlowsView observed, List<WorkloadView> running, List<String> existing) {
+    List<WorkloadFlowView> flows =
+        observed.flows().stream()
+            .filter(flow -> flow.passed() && !flow.verdict().equals(WorkloadFlowView.DENIED))
+            .toList();
+    if (flows.isEmpty()) {
+      List<String> gaps = new ArrayList<>(observed.gaps());
+      gaps.add(
+          "no flows were observed in network "
+              + network.name()
+              + "; exercise the application first");
+      return new SuggestionView(List.of(), gaps, List.of());
+    }
+    Set<WorkloadView> active =
+        flows.stream()
+            .flatMap(flow -> Stream.of(flow.from(), flow.to()))
+            .collect(Collectors.toSet());
+    Stream.concat(active.stream(), running.stream())
+        .forEach(workload -> labelSets.add(workload.labels()));
+    running.stream()
+        .filter(workload -> workload.endpoint() && !active.contains(workload))
+        .forEach(idle -> notes.add(idle.name() + " had no flows, so no rule is written for it"));
+    flows.forEach(this::allow);
+    List<Policy> policies = new ArrayList<>();
+    subjects.values().stream()
+        .sorted(Comparator.comparing(Subject::stem).thenComparing(s -> s.selector().toString()))
+        .forEach(subject -> write(subject, policies));
+    // Last, since a long list is applied in several batches.
+    policies.add(
+        closed(
+            directions.size() == 1 ? "default-deny-ingress" : "default-deny", LabelSelector.ALL));
+    Set<String> others = new TreeSet<>(existing);
+    policies.forEach(policy -> others.remove(policy.id()));
+    if (!others.isEmpty()) {
+      notes.add("other policies may allow more: " + InputText.excerpt(String.join(", ", others)));
+    }
+    return new SuggestionView(
+        policies.stream().map(PolicyViews::view).toList(), observed.gaps(), List.copyOf(notes));
+  }
+
+  private void allow(WorkloadFlowView flow) {
+    String what = "%s -> %s %s".formatted(flow.from().name(), flow.to().name(), flow.port());
+    boolean egress = directions.contains(PolicyDirection.EGRESS) && flow.from().endpoint();
+    if (isGroupAddress(flow.to())) {
+      notes.add(what + " has unknown receivers; add their ingress rules yourself");
+    }
+    if (!egress && !flow.to().endpoint()) {
+      return;
+    }
+    if (flow.port().equals("icmp") || flow.port().startsWith("ip/")) {
+      notes.add(what + " gets no rule, because NetworkPolicy can name only TCP, UDP and SCTP");
+      return;
+    }
+    if (flow.from().equals(WorkloadView.OUTSIDE)) {
+      notes.add(
+          "%s %s is published, so its rule admits every outside address"
+              .formatted(flow.to().name(), flow.port()));
+    }
+    PortRange port = PortRange.parse(flow.port());
+    if (flow.to().endpoint()) {
+      ports(flow.to(), PolicyDirection.INGRESS, flow.from()).add(port);
+    }
+    if (egress) {
+      ports(flow.from(), PolicyDirection.EGRESS, flow.to()).add(port);
+    }
+  }
+
+  private boolean isGroupAddress(WorkloadView workload) {
+    if (workload.address() == null) {
+      return false;
+    }
+    IpAddress ip = IpAddress.parse(workload.address());
+    return ip.toInetAddress().isMulticastAddress()
+        || ip.equals(network.subnet().last())
+        || workload.address().equals("255.255.255.255");
+  }
+
+  private Set<PortRange> ports(
+      WorkloadView workload, PolicyDirection direction, WorkloadView peer) {
+    if (workload.labels().isEmpty()) {
+      notes.add(
+          workload.name()
+              + " has no identifying label, so all such endpoints share its rules; label it app=NAME");
+    }
+    return subjects
+        .computeIfAbsent(
+            selector(workload),
+            selector -> new Subject(stem(workload), selector, new LinkedHashMap<>()))
+        .ports()
+        .computeIfAbsent(
+            new Peers(direction, peers(peer)),
+            _ ->
+                new TreeSet<>(
+                    Comparator.comparing(PortRange::protocol).thenComparingInt(PortRange::first)));
+  }
+
+  private List<PolicyPeer> peers(WorkloadView peer) {
+    if (!peer.labels().isEmpty()) {
+      return List.of(new PolicyPeer.Endpoints(selector(peer), null));
+    }
+    if (peer.address() == null) {
+      return subnets.stream()
+          .map(subnet -> block(IpPrefix.around(subnet.base(), 0), List.of(subnet)))
+          .toList();
+    }
+    IpAddress ip = IpAddress.parse(peer.address());
+    if (subnets.stream().anyMatch(subnet -> subnet.contains(ip))) {
+      notes.add(
+          peer.name()
+              + " has no identifying label, so it is allowed by its address, which may change");
+    }
+    return List.of(block(IpPrefix.host(ip.toInetAddress()), List.of()));
+  }
+
+  private static PolicyPeer block(IpPrefix cidr, List<IpPrefix> except) {
+    return new PolicyPeer.Addresses(new IpBlock(cidr, except));
+  }
+
+  /** Excludes the workloads that have these labels and more, as app=shop,tier=db has app=shop. */
+  private LabelSelector selector(WorkloadView workload) {
+    return selectors.computeIfAbsent(
+        workload.labels(),
+        labels ->
+            new LabelSelector(
+                workload.labels(),
+                labelSets.stream()
+                    .filter(other -> other.entrySet().containsAll(labels.entrySet()))
+                    .flatMap(other -> other.keySet().stream())
+                    .filter(key -> !labels.containsKey(key))
+                    .distinct()
+                    .sorted()
+                    .map(
+                        key ->
+                            new LabelSelector.Expression(
+                                key, LabelSelector.Operator.DOES_NOT_EXIST, List.of()))
+                    .toList()));
+  }
+
+  private static String stem(WorkloadView workload) {
+    String stem =
+        (PREFIX + (workload.labels().isEmpty() ? "unlabelled" : workload.name()))
+            .toLowerCase(Locale.ROOT)
+            .replaceAll("[^a-z0-9]+", "-");
+    return stem.substring(0, Math.min(stem.length(), MAX_STEM)).replaceAll("-$", "");
+  }
+
+  /** Starts another policy whenever one would exceed the registry's limits. */
+  private void write(Subject subject, List<Policy> policies) {
+    policies.add(closed(subject.stem(), subject.selector()));
+    subject
+        .ports()
+        .forEach(
+            (peers, ports) -> {
+              for (List<PortRange> some :
+                  ports.stream()
+                      .gather(Gatherers.windowFixed(RegistryLimits.MAX_RULE_PORTS))
+                      .toList()) {
+                Policy.Rule rule = new Policy.Rule(peers.list(), some, List.of());
+                if (PolicyCommands.defect(
+                        with(policies.getLast(), peers.direction(), rule).withAudit(true))
+                    .isPresent()) {
+                  policies.add(closed(subject.stem(), subject.selector()));
+                }
+                policies.add(with(policies.removeLast(), peers.direction(), rule));
+              }
+            });
+  }
+
+  private static Policy with(Policy policy, PolicyDirection direction, Policy.Rule rule) {
+    Map<PolicyDirection, List<Policy.Rule>> rules = new TreeMap<>(policy.directions());
+    rules.put(direction, Stream.concat(policy.rules(direction).stream(), Stream.of(rule)).toList());
+    return new Policy(policy.name(), policy.network(), policy.select(), rules, true);
+  }
+
+  private Policy closed(String stem, LabelSelector selector) {
+    String name = stem;
+    for (int n = 2; !names.add(name); n++) {
+      name = stem + "-" + n;
+    }
+    Map<PolicyDirection, List<Policy.Rule>> none = new TreeMap<>();
+    directions.forEach(direction -> none.put(direction, List.of()));
+    return new Policy(name, network.name(), selector, none, true);
+  }
+}

@@ -1,0 +1,52 @@
+package io.weft.node.resource.flows;
+
+import io.weft.vxlan.desired.PortRange;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * The connections from one workload to one port of another.
+ *
+ * @param verdict under the current policies: allowed, denied, or would-deny for audit mode
+ * @param policies those that decide the verdict
+ * @param passed whether policy allowed one at the time
+ */
+public record WorkloadFlowView(
+    String network,
+    WorkloadView from,
+    WorkloadView to,
+    String port,
+    String verdict,
+    List<String> policies,
+    boolean passed,
+    long lastSeenMillis) {
+  public static final String ALLOWED = "allowed";
+  public static final String DENIED = "denied";
+  public static final String WOULD_DENY = "would-deny";
+
+  /** Validates a peer's report. */
+  public WorkloadFlowView {
+    Stream.of(network, from, to, verdict).forEach(Objects::requireNonNull);
+    port = port.startsWith("ip/") ? port : PortRange.parse(port).toString();
+    policies = List.copyOf(policies);
+  }
+
+  /** Merges the reports of several replicas or hosts into this map. */
+  void addTo(Map<List<Object>, WorkloadFlowView> flows) {
+    flows.merge(
+        List.of(network, from, to, port, verdict),
+        this,
+        (old, _) ->
+            new WorkloadFlowView(
+                network,
+                from,
+                to,
+                port,
+                verdict,
+                policies,
+                passed || old.passed,
+                Math.max(lastSeenMillis, old.lastSeenMillis)));
+  }
+}

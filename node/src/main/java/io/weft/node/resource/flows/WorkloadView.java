@@ -1,0 +1,65 @@
+package io.weft.node.resource.flows;
+
+import io.weft.linux.ip.IpAddress;
+import io.weft.overlay.policy.Party;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.PolicyLabels;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One end of a flow: the endpoints that share identifying labels, or else an address.
+ *
+ * @param address null if labels identify it, and for the clients of a published port
+ * @param endpoint whether a policy can select it
+ */
+public record WorkloadView(
+    String name, SortedMap<String, String> labels, @Nullable String address, boolean endpoint) {
+  static final WorkloadView OUTSIDE =
+      new WorkloadView("(outside)", Collections.emptySortedMap(), null, false);
+
+  /** Labels that stay the same across replicas and releases, most general first. */
+  private static final List<String> KEYS =
+      List.of(
+          PolicyLabels.NAMESPACE + "kubernetes.io/metadata.name",
+          "com.docker.compose.project",
+          "com.docker.compose.service",
+          "app.kubernetes.io/instance",
+          "app.kubernetes.io/name",
+          "app.kubernetes.io/component",
+          "k8s-app",
+          "app",
+          "component",
+          "tier",
+          "role");
+
+  /** Validates a peer's report. */
+  public WorkloadView {
+    Objects.requireNonNull(name);
+    labels.values().forEach(Objects::requireNonNull);
+    address = address == null ? null : IpAddress.parse(address).toString();
+  }
+
+  static WorkloadView of(Party party, List<String> moreKeys) {
+    EndpointRecord endpoint = party.selectable();
+    Map<String, String> all = endpoint == null ? Map.of() : endpoint.labels();
+    List<String> keys =
+        Stream.concat(KEYS.stream(), moreKeys.stream()).filter(all::containsKey).toList();
+    SortedMap<String, String> labels = new TreeMap<>(all);
+    labels.keySet().retainAll(keys);
+    return keys.isEmpty()
+        ? new WorkloadView(party.name(), labels, party.address().toString(), endpoint != null)
+        : new WorkloadView(
+            keys.stream().map(all::get).distinct().collect(Collectors.joining("/")),
+            labels,
+            null,
+            true);
+  }
+}

@@ -1,0 +1,160 @@
+package io.weft.node.resource.flows;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
+import io.weft.node.api.view.PolicyView;
+import io.weft.node.resource.policies.PolicyViews;
+import io.weft.overlay.policy.Party;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.LabelSelector;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyIndex;
+import io.weft.overlay.registry.codec.EncodedPolicy;
+import io.weft.overlay.registry.policies.PolicyCommands;
+import io.weft.vxlan.desired.PortRange;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** From observed connections to policies, checked with the evaluator. */
+class SuggestionTest {
+  private static final Network BLUE =
+      new Network(
+          "blue",
+          "id",
+          1,
+          IpPrefix.parseSubnet("10.1.0.0/16"),
+          null,
+          1400,
+          24,
+          0,
+          null,
+          NetworkKind.OVERLAY,
+          "");
+  private static final long NOW = 100_000;
+
+  private final FlowHistory history = new FlowHistory();
+  private final List<Party> running = new ArrayList<>();
+
+  private Party endpoint(Map<String, String> labels) {
+    int n = running.size() + 1;
+    running.add(
+        Party.of(
+            new EndpointRecord(
+                "%032x".formatted(n),
+                "e" + n,
+                "id",
+                1,
+                List.of(BLUE.subnet().base().plus(n).toInetAddress()),
+                MacAddress.parse("02:00:00:00:00:01"),
+                new TreeMap<>(labels),
+                0)));
+    return running.getLast();
+  }
+
+  private static Connection tcp(Party from, Party to, int port) {
+    return new Connection("blue", from, to, 6, PortRange.parse("tcp/" + port), false);
+  }
+
+  private WorkloadFlowsView report(long sinceMillis, PolicyIndex policies) {
+    return history.report(new FlowQuery("blue", sinceMillis, List.of(), false), policies, NOW);
+  }
+
+  private PolicyIndex suggested(boolean egress, boolean audit, PolicyIndex current) {
+    List<WorkloadView> workloads =
+        running.stream().map(p -> WorkloadView.of(p, List.of())).toList();
+    PolicyIndex index = PolicyIndex.EMPTY;
+    for (PolicyView view :
+        new PolicySuggester(BLUE, egress)
+            .suggest(report(0, current), workloads, List.of())
+            .policies()) {
+      Policy policy = PolicyViews.policy(view).withAudit(audit);
+      assertThat(PolicyCommands.defect(policy)).isEmpty();
+      index = index.with(EncodedPolicy.of(policy));
+    }
+    return index;
+  }
+
+  @Test
+  void exactlyTheObservedFlowsAreAllowedAndAuditModePredictsIt() {
+    List.of(
+            Map.of("app", "shop"),
+            Map.of("app", "shop", "tier", "db"),
+            Map.of("app", "a_b"),
+            Map.of("app", "A.B"),
+            Map.<String, String>of())
+        .forEach(this::endpoint);
+    Map<Connection, Boolean> expected = new LinkedHashMap<>();
+    for (Party from : running) {
+      for (Party to : running) {
+        for (int port = 1; port <= 3 && !from.equals(to); port++) {
+          expected.put(tcp(from, to, port), expected.size() % 7 < 2);
+        }
+      }
+    }
+    expected.forEach((flow, passed) -> history.add(flow, passed, false, NOW));
+    for (boolean egress : List.of(false, true)) {
+      PolicyIndex enforced = suggested(egress, false, PolicyIndex.EMPTY);
+      PolicyIndex audited = suggested(egress, true, PolicyIndex.EMPTY);
+      expected.forEach(
+          (flow, passed) -> {
+            assertThat(flow.enforced(enforced).allowed()).as("%s", flow).isEqualTo(passed);
+            assertThat(flow.enforced(audited).allowed()).isTrue();
+            assertThat(flow.wouldDeny(audited).isEmpty()).isEqualTo(passed);
+          });
+    }
+  }
+
+  @Test
+  void aWorkloadWithManyPeersAndPortsIsSplitToFitTheRegistry() {
+    Party db = endpoint(Map.of("app", "db"));
+    Party web = endpoint(Map.of("app", "web"));
+    List<Connection> flows =
+        IntStream.rangeClosed(1, 40)
+            .boxed()
+            .flatMap(n -> Stream.of(tcp(web, db, n), tcp(endpoint(Map.of("app", "c" + n)), db, 80)))
+            .toList();
+    flows.forEach(flow -> history.add(flow, true, false, NOW));
+    PolicyIndex policies = suggested(false, false, PolicyIndex.EMPTY);
+    assertThat(policies.all().map(Policy::name))
+        .containsExactly("allow-db", "allow-db-2", "default-deny-ingress");
+    assertThat(flows).allMatch(flow -> flow.enforced(policies).allowed());
+  }
+
+  @Test
+  void aFlowThatWasClosedSinceIsNotReopened() {
+    history.add(
+        tcp(endpoint(Map.of("app", "web")), endpoint(Map.of("app", "db")), 22), true, false, NOW);
+    PolicyIndex closed =
+        PolicyIndex.EMPTY.with(
+            EncodedPolicy.of(new Policy("closed", "blue", LabelSelector.ALL, List.of())));
+    assertThat(suggested(false, false, closed).all()).isEmpty();
+  }
+
+  @Test
+  void theHistoryIsBoundedAndReportsWhatItDropped() {
+    Party db = endpoint(Map.of("app", "db"));
+    history.add(tcp(endpoint(Map.of("app", "web")), db, 5432), true, false, NOW - 9_000);
+    Party scanner = endpoint(Map.of("app", "scanner"));
+    IntStream.rangeClosed(1, 2 * FlowHistory.MAX_DENIED)
+        .forEach(port -> history.add(tcp(db, scanner, port), false, false, NOW));
+    assertThat(report(0, PolicyIndex.EMPTY).gaps()).isEmpty();
+
+    IntStream.rangeClosed(1, FlowHistory.MAX_PASSED)
+        .forEach(port -> history.add(tcp(scanner, db, port), true, false, NOW));
+    WorkloadFlowsView full = report(0, PolicyIndex.EMPTY);
+    assertThat(full.flows()).hasSize(FlowHistory.MAX_PASSED + FlowHistory.MAX_DENIED);
+    assertThat(full.gaps())
+        .containsExactly("the history is full and dropped flows last seen 9s ago");
+    assertThat(report(8_000, PolicyIndex.EMPTY).gaps()).isEmpty();
+  }
+}
