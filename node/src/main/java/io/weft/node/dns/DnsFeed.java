@@ -37,6 +37,7 @@ public final class DnsFeed {
   private PersistentMap<String, DnsState.Client> clients = PersistentMap.empty();
   private List<Service> services = List.of();
   private Map<String, Service> servicesByName = Map.of();
+  private PersistentMap<String, DnsState.Exposed> exposed = PersistentMap.empty();
   private int resolvers;
   private long revision = -1;
 
@@ -84,9 +85,10 @@ public final class DnsFeed {
           count(clients.get(id), -1);
           count(client, 1);
           clients = clients.with(id, client);
+          exposed = exposed.with(id, endpoint == null ? null : exposed(endpoint));
         });
     local = now;
-    if (resolvers == 0) {
+    if (resolvers == 0 && exposed.isEmpty()) {
       return DnsState.UNUSED;
     }
     List<Network> networks =
@@ -96,7 +98,11 @@ public final class DnsFeed {
     ClusterEndpoints endpoints = core.controller(NameController.class).resolvable();
     var tasks = tasks(core.controller(ServiceController.class), networks, endpoints);
     return new DnsState(
-        clients, networks, endpoints, new Preferences(servicesByName, tasks, ownRegion(core)));
+        clients,
+        networks,
+        endpoints,
+        new Preferences(servicesByName, tasks, ownRegion(core)),
+        List.copyOf(exposed.values()));
   }
 
   private static Map<String, List<EndpointRecord>> tasks(
@@ -137,12 +143,20 @@ public final class DnsFeed {
     }
   }
 
+  private static DnsState.@Nullable Exposed exposed(LocalEndpoint endpoint) {
+    EndpointRecord record = endpoint.record();
+    return endpoint.owner().runtime() == Owner.Kind.HOST && endpoint.options().dns()
+        ? new DnsState.Exposed(
+            endpoint.networkName(), record.networkId(), endpoint.ifName(), record.ips().getFirst())
+        : null;
+  }
+
   static DnsState.Client client(LocalEndpoint endpoint) {
     return new DnsState.Client(
         endpoint.netns(),
         endpoint.record().networkId(),
         endpoint.record().mac(),
-        endpoint.options().dns(),
+        endpoint.options().dns() && exposed(endpoint) == null,
         endpoint.owner().runtime() == Owner.Kind.DOCKER);
   }
 }

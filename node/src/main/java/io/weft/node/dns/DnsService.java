@@ -1,6 +1,7 @@
 package io.weft.node.dns;
 
 import io.weft.linux.netns.NetworkNamespace;
+import io.weft.node.api.view.HostZonesView;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.dns.Attachment;
 import io.weft.overlay.dns.SharedName;
@@ -41,6 +42,7 @@ public final class DnsService implements AutoCloseable {
   private final AtomicBoolean prepared = new AtomicBoolean();
   private final DnsStats stats = new DnsStats();
   private final Scopes scopes;
+  private final HostZones hostZones = new HostZones(this::listenOnHost);
   private final PathWatch paths = new PathWatch(gone -> check(set -> set.recheck(gone)));
   private volatile List<String> failures = List.of();
   private volatile DnsState state = DnsState.UNUSED;
@@ -128,6 +130,27 @@ public final class DnsService implements AutoCloseable {
     }
   }
 
+  /** Starts or stops the zones of exposed networks before returning. Not for the control thread. */
+  public void serveHostNow() {
+    awaitUpdates.run();
+    reconcile();
+    hostZones.reconcileNow();
+  }
+
+  public HostZonesView hostZones() {
+    return new HostZonesView(hostZones.status());
+  }
+
+  private Resolver listenOnHost(DnsState.Exposed zone) {
+    return new Resolver(
+        loop(),
+        stats,
+        host.call(NetworkNamespace::current),
+        zone.address(),
+        false,
+        scopes.authoritative(zone.networkId()));
+  }
+
   public DnsStats stats() {
     return stats;
   }
@@ -141,6 +164,13 @@ public final class DnsService implements AutoCloseable {
               "dns-unavailable",
               "namespaces without DNS: " + causes.size() + "; the log names them",
               causes.getFirst()));
+    }
+    for (var zone : hostZones.status()) {
+      if (zone.error() != null) {
+        report.accept(
+            Problem.warn(
+                "dns-unavailable", "this host cannot resolve " + zone.zone(), zone.error()));
+      }
     }
     List<SharedName> shared = scopes.sharedNames();
     if (!shared.isEmpty()) {
@@ -190,6 +220,7 @@ public final class DnsService implements AutoCloseable {
           new ResolverSet(loop(), stats, scopes, paths::add, resolver -> submit(resolver::close));
     }
     resolvers.reconcile(current);
+    hostZones.update(current.exposed());
     afterChange(resolvers);
   }
 
@@ -241,6 +272,7 @@ public final class DnsService implements AutoCloseable {
         resolvers.reconcile(DnsState.UNUSED);
       }
     }
+    hostZones.close();
     paths.close();
     worker.close();
     synchronized (this) {

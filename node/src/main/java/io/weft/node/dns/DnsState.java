@@ -5,6 +5,7 @@ import io.weft.overlay.dns.Preferences;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.registry.Network;
 import io.weft.vxlan.collect.PersistentMap;
+import java.net.InetAddress;
 import java.util.List;
 
 /**
@@ -13,12 +14,14 @@ import java.util.List;
  * @param clients the local endpoints that have a namespace, by ID
  * @param networks their networks
  * @param endpoints the endpoints whose names resolve
+ * @param exposed the networks whose names the host itself resolves
  */
 public record DnsState(
     PersistentMap<String, Client> clients,
     List<Network> networks,
     ClusterEndpoints endpoints,
-    Preferences preferences) {
+    Preferences preferences,
+    List<Exposed> exposed) {
   /** The state of a host on which no endpoint uses DNS. */
   public static final DnsState UNUSED =
       new DnsState(PersistentMap.empty(), List.of(), ClusterEndpoints.NONE);
@@ -26,8 +29,11 @@ public record DnsState(
   /** Without services or a region. */
   public DnsState(
       PersistentMap<String, Client> clients, List<Network> networks, ClusterEndpoints endpoints) {
-    this(clients, networks, endpoints, Preferences.NONE);
+    this(clients, networks, endpoints, Preferences.NONE, List.of());
   }
+
+  /** The host's own endpoint on a network. */
+  public record Exposed(String network, String networkId, String link, InetAddress address) {}
 
   /**
    * A local endpoint.

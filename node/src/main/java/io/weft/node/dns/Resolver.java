@@ -43,6 +43,7 @@ final class Resolver implements AutoCloseable {
       DnsLoop loop,
       DnsStats stats,
       NetworkNamespace namespace,
+      InetAddress address,
       boolean docker,
       Supplier<Responder.Scope> scope) {
     this.loop = loop;
@@ -55,7 +56,7 @@ final class Resolver implements AutoCloseable {
             stats,
             scope);
     try {
-      redirect = namespace.visit(() -> listen(docker)).orElse(null);
+      redirect = namespace.visit(() -> listen(address, docker)).orElse(null);
     } catch (RuntimeException e) {
       close();
       throw e;
@@ -63,10 +64,10 @@ final class Resolver implements AutoCloseable {
   }
 
   /** Does not wait for the event loop: the kernel queues queries once the sockets are bound. */
-  private Optional<LinuxNftables> listen(boolean docker) {
+  private Optional<LinuxNftables> listen(InetAddress address, boolean docker) {
     // Like Docker, leave port 53 free for a DNS server in the container.
     InetSocketAddress local =
-        docker || loop.isStandby() ? new InetSocketAddress(ADDRESS.getAddress(), 0) : ADDRESS;
+        new InetSocketAddress(address, docker || loop.isStandby() ? 0 : ADDRESS.getPort());
     NioDatagramChannel udp =
         new NioDatagramChannel(
             bind(() -> DatagramChannel.open(StandardProtocolFamily.INET), local));
@@ -108,9 +109,13 @@ final class Resolver implements AutoCloseable {
       }
     } catch (Exception e) {
       throw new IllegalStateException(
-          "cannot listen on 127.0.0.11 ("
+          "cannot listen on "
+              + local.getHostString()
+              + " ("
               + e.getMessage()
-              + "); check that lo is up and port 53 is free in the namespace",
+              + (local.getAddress().isLoopbackAddress()
+                  ? "); check that lo is up and port 53 is free in the namespace"
+                  : "); make other DNS servers listen only on their own addresses"),
           e);
     }
   }

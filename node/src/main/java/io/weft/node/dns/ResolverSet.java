@@ -202,7 +202,14 @@ final class ResolverSet {
       resolver.update(scope);
     } else {
       stop(inode);
-      resolver = new Resolver(loop, stats, open(clients.getFirst(), inode), docker, scope);
+      resolver =
+          new Resolver(
+              loop,
+              stats,
+              open(clients.getFirst(), inode),
+              Resolver.ADDRESS.getAddress(),
+              docker,
+              scope);
       LOG.debug("event=dns-started netns=\"{}\"", clients.getFirst().netns());
     }
     running.put(inode, new Running(resolver, docker, clients));

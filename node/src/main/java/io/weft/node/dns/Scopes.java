@@ -86,6 +86,11 @@ final class Scopes {
     };
   }
 
+  /** One network's names. Forwarding could loop, and would open an internal network. */
+  Supplier<Scope> authoritative(String networkId) {
+    return () -> new Scope(zone.restrictTo(Set.of(networkId)), null, EngineNames.KNOWN);
+  }
+
   private Scope derive(List<Client> clients) {
     Zone visible = zone.restrictTo(networksOf(clients));
     List<Client> docker = clients.stream().filter(Client::docker).toList();

@@ -53,7 +53,8 @@ public final class StandbyState {
         registry.networks(),
         endpoints,
         new Preferences(
-            PersistentMap.index(services, Service::name), tasks(agent, endpoints), region(agent)));
+            PersistentMap.index(services, Service::name), tasks(agent, endpoints), region(agent)),
+        List.of());
   }
 
   private static EndpointRecord recordOf(EndpointView view, Network network) {

@@ -21,7 +21,7 @@ public final class Zone {
   /** The zone without networks. */
   public static final Zone EMPTY = new Zone(List.of(), ClusterEndpoints.NONE);
 
-  static final String DOMAIN = "weft";
+  public static final String DOMAIN = "weft";
 
   private final List<NetworkZone> networks;
 

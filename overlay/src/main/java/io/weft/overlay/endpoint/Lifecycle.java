@@ -46,6 +46,11 @@ final class Lifecycle {
   void create(Create request) {
     LocalEndpoint existing = table.of(request.owner());
     if (existing != null && existing.stage() != Stage.ALLOCATED) {
+      if (request.owner().runtime() == Owner.Kind.HOST
+          && !existing.options().equals(request.options())) {
+        existing = existing.with(request.options());
+        update(existing);
+      }
       request.reply().done(existing);
       return;
     }

@@ -35,6 +35,10 @@ public record LocalEndpoint(
     return new LocalEndpoint(other, networkName, netns, ifName, stage, owner, options);
   }
 
+  LocalEndpoint with(EndpointOptions other) {
+    return new LocalEndpoint(record, networkName, netns, ifName, stage, owner, other);
+  }
+
   LocalEndpoint at(Stage other) {
     return new LocalEndpoint(record, networkName, netns, ifName, other, owner, options);
   }

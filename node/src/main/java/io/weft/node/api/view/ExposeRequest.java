@@ -1,5 +1,6 @@
 package io.weft.node.api.view;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -10,10 +11,22 @@ import org.jspecify.annotations.Nullable;
  * @param ip a specific address, or null for the next free one
  * @param name null for {@code HOST-NETWORK}
  * @param aliases further DNS names
+ * @param dns whether to resolve the network's names on this host
  */
 public record ExposeRequest(
     String network,
     @Nullable String ip,
     @Nullable String name,
     @Nullable SortedMap<String, String> labels,
-    @Nullable List<String> aliases) {}
+    @Nullable List<String> aliases,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean dns) {
+  /** Leaves DNS as it is. */
+  public ExposeRequest(
+      String network,
+      @Nullable String ip,
+      @Nullable String name,
+      @Nullable SortedMap<String, String> labels,
+      @Nullable List<String> aliases) {
+    this(network, ip, name, labels, aliases, null);
+  }
+}

@@ -1,8 +1,11 @@
 package io.weft.node.cli.networks;
 
 import io.weft.node.api.ApiClient;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.ExposeRequest;
+import io.weft.node.api.view.HostZonesView;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.table.Listings;
 import java.util.List;
@@ -17,9 +20,9 @@ import picocli.CommandLine.Parameters;
     name = "expose",
     description = {
       "Let programs on this host reach a network's endpoints.",
-      "The host gets an endpoint that survives reboots. Run it again to change its name, labels or aliases."
+      "The host gets an endpoint that survives reboots. Run it again to change its options."
     },
-    footer = {"", "Example:", "  weft expose blue --label app=proxy"})
+    footer = {"", "Example:", "  weft expose blue --label app=proxy --dns"})
 public final class ExposeCommand extends AgentCall<EndpointView> {
   @Parameters(paramLabel = "NETWORK", description = "Network name.")
   private String network = "";
@@ -45,11 +48,37 @@ public final class ExposeCommand extends AgentCall<EndpointView> {
       description = "Additional DNS name; may be repeated.")
   private @Nullable List<String> aliases;
 
+  @Option(
+      names = "--dns",
+      negatable = true,
+      description = "Resolve NAME.NETWORK.weft on this host, through systemd-resolved if it runs.")
+  private @Nullable Boolean dns;
+
   @Override
   protected EndpointView ask(ApiClient client) {
-    return client.expose(
-        new ExposeRequest(
-            network, ip, name, labels == null ? null : new TreeMap<>(labels), aliases));
+    EndpointView endpoint =
+        client.expose(
+            new ExposeRequest(
+                network, ip, name, labels == null ? null : new TreeMap<>(labels), aliases, dns));
+    if (dns != null && dns) {
+      client.get("/v1/host-zones", HostZonesView.class).zones().stream()
+          .filter(zone -> zone.network().equals(endpoint.network()))
+          .forEach(this::check);
+    }
+    return endpoint;
+  }
+
+  private void check(HostZonesView.HostZoneView zone) {
+    if (zone.error() != null) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "the network is exposed, but its names do not resolve yet: " + zone.error());
+    }
+    if (!zone.resolved()) {
+      note(
+          "no systemd-resolved found; make your resolver forward %s to %s"
+              .formatted(zone.zone(), zone.server()));
+    }
   }
 
   @Override

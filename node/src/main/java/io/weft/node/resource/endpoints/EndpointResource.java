@@ -11,6 +11,7 @@ import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.EndpointsView;
 import io.weft.node.api.view.ExposeRequest;
 import io.weft.node.api.view.FreshnessView;
+import io.weft.node.api.view.HostZonesView;
 import io.weft.node.control.CoreClient;
 import io.weft.node.control.EndpointIds;
 import io.weft.node.dataplane.VethWirer;
@@ -129,18 +130,36 @@ public final class EndpointResource {
     Network network = calls.network(name);
     Metadata current =
         exposed(name).map(e -> Metadata.of(e.record())).orElseGet(() -> defaults(name));
+    boolean hadDns = exposed(name).filter(e -> e.options().dns()).isPresent();
+    boolean wantsDns = requireNonNullElse(request.dns(), hadDns);
     return submit(
-        new AttachOrder(
-            EndpointIds.next(),
-            name,
-            VethWirer.HOST_NETNS,
-            DeviceNames.exposed(network.vni()),
-            request.ip(),
-            requireNonNullElse(request.name(), current.name()),
-            requireNonNullElse(request.labels(), current.labels()),
-            requireNonNullElse(request.aliases(), current.aliases()),
-            hostOwner(name),
-            EndpointOptions.NONE));
+            new AttachOrder(
+                EndpointIds.next(),
+                name,
+                VethWirer.HOST_NETNS,
+                DeviceNames.exposed(network.vni()),
+                request.ip(),
+                requireNonNullElse(request.name(), current.name()),
+                requireNonNullElse(request.labels(), current.labels()),
+                requireNonNullElse(request.aliases(), current.aliases()),
+                hostOwner(name),
+                new EndpointOptions(wantsDns, false)))
+        .thenApplyAsync(
+            view -> {
+              if (hadDns || wantsDns) {
+                dns.serveHostNow();
+              }
+              return view;
+            },
+            Thread::startVirtualThread);
+  }
+
+  @Route(
+      value = "GET /v1/host-zones",
+      summary = "List the DNS zones served to this host",
+      description = "One for each network that is exposed with DNS.")
+  public HostZonesView listHostZones() {
+    return dns.hostZones();
   }
 
   @Route(

@@ -1,0 +1,98 @@
+package io.weft.lab.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.lab.acceptance.DockerHosts.Host;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Runs a page of the manual. A code block that starts with {@code # PATH} is a file. A {@code
+ * console} block has commands after {@code HOST#}, each followed by its standard output, in which
+ * {@code ...} matches anything and {@code TOKEN} captures a word for later commands.
+ */
+final class ManualPage {
+  private static final Pattern FILE = Pattern.compile("(?s)```\\w+\n# (\\S+)\n(.*?)```");
+  private static final Pattern CONSOLE = Pattern.compile("(?s)```console\n(.*?)```");
+  private static final Pattern COMMAND =
+      Pattern.compile("(?ms)^(\\w+)# (.*?)\n(.*?)(?=^\\w+# |\\z)");
+  private static final String IN_DIRECTORY = "mkdir -p /run/page; cd /run/page; ";
+  private static final String TOKEN = "TOKEN";
+
+  private final String text;
+  private final Map<String, String> values = new HashMap<>();
+
+  ManualPage(String path) throws IOException {
+    text = Files.readString(Path.of("../docs", path));
+  }
+
+  void define(String placeholder, String value) {
+    values.put(placeholder, value);
+  }
+
+  void saveFiles(Host host) {
+    FILE.matcher(fill(text))
+        .results()
+        .forEach(
+            file ->
+                host.sh(
+                    IN_DIRECTORY
+                        + "install -D -m 600 /dev/stdin %s <<'END'\n%sEND"
+                            .formatted(file.group(1), file.group(2))));
+  }
+
+  /** Repeats each command until it prints what the page shows. */
+  void run(Map<String, Host> hosts) throws Exception {
+    var commands =
+        CONSOLE
+            .matcher(text)
+            .results()
+            .flatMap(block -> COMMAND.matcher(block.group(1)).results())
+            .toList();
+    assertThat(commands).isNotEmpty();
+    for (var command : commands) {
+      Set<String> outputs = new LinkedHashSet<>();
+      try {
+        AcceptanceLab.until(
+            command.group(),
+            () -> {
+              var result = hosts.get(command.group(1)).run(IN_DIRECTORY + fill(command.group(2)));
+              outputs.add(result.out() + result.err());
+              return result.code() == (command.group(3).contains("FAIL") ? 1 : 0)
+                  && matches(command.group(3), result.out());
+            });
+      } finally {
+        System.out.println(command.group(2) + "\n" + String.join("(again)\n", outputs));
+      }
+    }
+  }
+
+  private boolean matches(String expected, String actual) {
+    String pattern =
+        Pattern.quote(squeeze(expected)).replace("...", "\\E.*\\Q").replace(TOKEN, "\\E(\\S+)\\Q");
+    Matcher match = Pattern.compile(pattern, Pattern.DOTALL).matcher(squeeze(actual));
+    if (match.matches() && match.groupCount() > 0) {
+      define(TOKEN, match.group(1));
+    }
+    return match.matches();
+  }
+
+  private static String squeeze(String output) {
+    return output.strip().replaceAll(" +", " ");
+  }
+
+  private String fill(String template) {
+    String filled = template;
+    for (var value : values.entrySet()) {
+      filled = filled.replace(value.getKey(), value.getValue());
+    }
+    return filled;
+  }
+}
