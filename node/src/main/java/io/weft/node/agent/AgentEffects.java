@@ -153,6 +153,11 @@ final class AgentEffects implements HostEffects {
   }
 
   @Override
+  public void engineSuspect(NodeId voter) {
+    engine.peerSuspected(voter);
+  }
+
+  @Override
   public void enginePeer(NodeId peer, boolean up) {
     if (up) {
       engine.peerUp(peer);

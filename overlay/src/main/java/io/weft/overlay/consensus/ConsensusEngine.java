@@ -69,6 +69,9 @@ public interface ConsensusEngine extends AutoCloseable {
   /** The link to that node is down, so pending requests to it fail. */
   void peerDown(NodeId peer);
 
+  /** The failure detector suspects that node. If it votes, heartbeats return to the full rate. */
+  void peerSuspected(NodeId peer);
+
   /** A snapshot of the engine's status. */
   EngineStatus status();
 

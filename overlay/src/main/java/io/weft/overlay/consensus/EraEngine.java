@@ -161,6 +161,11 @@ public final class EraEngine implements ConsensusEngine {
   }
 
   @Override
+  public void peerSuspected(NodeId peer) {
+    active.engine().peerSuspected(peer);
+  }
+
+  @Override
   public void peerDown(NodeId peer) {
     active.engine().peerDown(peer);
   }

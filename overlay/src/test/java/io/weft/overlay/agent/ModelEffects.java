@@ -109,6 +109,11 @@ final class ModelEffects implements HostEffects {
   }
 
   @Override
+  public void engineSuspect(NodeId voter) {
+    host.engine().peerSuspected(voter);
+  }
+
+  @Override
   public void enginePeer(NodeId peer, boolean up) {
     if (up) {
       host.engine().peerUp(peer);

@@ -54,6 +54,9 @@ public interface HostEffects {
   /** Tells the engine whether a peer is linked. */
   void enginePeer(NodeId peer, boolean up);
 
+  /** Notifies the engine that a voter is suspected. */
+  void engineSuspect(NodeId voter);
+
   /** Submits a command; {@link HostInput.Submitted} or {@code SubmitFailed} follows. */
   void engineSubmit(long requestId, byte[] command);
 

@@ -1,5 +1,7 @@
 package io.weft.overlay.agent.voters;
 
+import io.weft.gossip.Member;
+import io.weft.gossip.MemberState;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
@@ -40,6 +42,11 @@ public final class EngineController implements Controller {
   static final long CHECK_MILLIS = 500;
 
   static final long RETRY_MILLIS = 2_000;
+
+  /**
+   * The interval between checks once the voters are complete and nothing has changed for as long.
+   */
+  private static final long IDLE_MILLIS = 5_000;
 
   /** The pause before an engine that its disk stopped is restarted. */
   private static final long REOPEN_MILLIS = 5_000;
@@ -84,6 +91,9 @@ public final class EngineController implements Controller {
   /** A host that neither votes nor is to vote needs no timer for its checks. */
   private boolean bystander;
 
+  private boolean idle;
+  private long idleAfterNanos;
+
   public EngineController(Cluster cluster, VoterController controller) {
     this.context = cluster.context();
     this.directory = cluster.directory();
@@ -100,11 +110,47 @@ public final class EngineController implements Controller {
   public void subscribe(Bus bus) {
     bus.on(Signal.LinkUp.class, l -> context.out().enginePeer(l.peer(), true));
     bus.on(Signal.LinkDown.class, l -> context.out().enginePeer(l.peer(), false));
-    bus.on(HostInput.EngineChanged.class, e -> voters.engineChanged(e.status()));
+    bus.on(
+        HostInput.EngineChanged.class,
+        e -> {
+          voters.engineChanged(e.status());
+          wake();
+        });
     bus.on(HostInput.EngineTaskEnded.class, e -> taskEnded(e.task(), e.error()));
     bus.on(HostInput.EngineDiskFailed.class, e -> diskFailed(e.cause()));
-    bus.on(Signal.RegistryUpdated.class, _ -> bystander = false);
+    bus.on(
+        Signal.RegistryUpdated.class,
+        _ -> {
+          bystander = false;
+          wake();
+        });
+    bus.on(Signal.MembersChanged.class, _ -> wake());
+    bus.on(Signal.PeerChanged.class, p -> peerChanged(p.member()));
     bus.onChannel(Channel.RAFT, this::raftMessage);
+  }
+
+  private void peerChanged(Member member) {
+    if (member.state() == MemberState.SUSPECT && voters.status().voterIds().contains(member.id())) {
+      context.out().engineSuspect(member.id());
+    }
+  }
+
+  private void wake() {
+    idleAfterNanos = context.inMillis(IDLE_MILLIS);
+    if (idle) {
+      idle = false;
+      checkNanos = context.now();
+      leaderSeenNanos = context.now();
+    }
+  }
+
+  private boolean votersComplete() {
+    List<NodeId> wanted = replica.view().wantedVoters();
+    return voters.engineFollows()
+        && !voters.isLeaving()
+        && wanted.size() == voters.status().voters().size()
+        && wanted.stream()
+            .allMatch(id -> voters.votes(id) && (id.equals(context.self) || present(id)));
   }
 
   /** To Raft this is a crash, and the later restart an ordinary one (INV-RAFT-1). */
@@ -217,10 +263,11 @@ public final class EngineController implements Controller {
 
   @Override
   public void runDue() {
-    if (checkNanos > context.now()) {
+    if (!isDirty()) {
       return;
     }
-    checkNanos = context.inMillis(CHECK_MILLIS);
+    idle = idleAfterNanos <= context.now() && running == null && votersComplete();
+    checkNanos = context.inMillis(idle ? IDLE_MILLIS : CHECK_MILLIS);
     bystander =
         voters.status().role() == EngineStatus.Role.STOPPED
             && replica.view().created()
@@ -257,7 +304,7 @@ public final class EngineController implements Controller {
 
   @Override
   public boolean isDirty() {
-    return checkNanos <= context.now();
+    return checkNanos <= context.now() || (idle && voters.isLeaving());
   }
 
   private void proposeGenesis() {
@@ -346,7 +393,7 @@ public final class EngineController implements Controller {
   }
 
   private boolean present(NodeId id) {
-    return directory.others().stream().anyMatch(m -> m.id().equals(id) && m.present());
+    return directory.member(id).filter(Member::present).isPresent();
   }
 
   /**

@@ -54,6 +54,7 @@ final class AdaptiveTimeout {
   private @Nullable MemberId leader;
   private long heartbeatNanos;
   private boolean heartbeatLate;
+  private boolean heartbeatIdle;
   private long promptSinceNanos;
 
   /**
@@ -130,7 +131,12 @@ final class AdaptiveTimeout {
    * Records a heartbeat. A follower sends no requests, but the leader waits for each response
    * before the next heartbeat, so their spacing reveals the latency.
    */
-  void onHeartbeat(MemberId by, long nowNanos) {
+  void onHeartbeat(MemberId by, boolean idle, long nowNanos) {
+    if (heartbeatIdle) {
+      // An idle interval is three ordinary ones longer, which is no sign of latency.
+      heartbeatNanos = Math.min(heartbeatNanos + 3 * minMillis * 1_000_000 / 2, nowNanos);
+    }
+    heartbeatIdle = idle;
     // Exclude the heartbeat interval, which is half the minimum timeout.
     long dueNanos = Math.min(heartbeatNanos + minMillis * 1_000_000 / 2, nowNanos);
     boolean same = leader != null && Frames.sameMember(leader, by);

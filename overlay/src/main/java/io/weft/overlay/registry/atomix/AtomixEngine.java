@@ -248,6 +248,16 @@ public final class AtomixEngine implements ConsensusEngine {
   }
 
   @Override
+  public void peerSuspected(NodeId peer) {
+    runtime.execute(
+        () -> {
+          if (voter != null) {
+            voter.wakeFor(peer);
+          }
+        });
+  }
+
+  @Override
   public void peerDown(NodeId peer) {
     runtime.execute(
         () -> {

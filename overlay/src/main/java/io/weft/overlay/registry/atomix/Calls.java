@@ -64,8 +64,8 @@ final class Calls {
     return timeouts.maxMillis();
   }
 
-  void onHeartbeat(MemberId leader) {
-    timeouts.onHeartbeat(leader, runtime.monotonicNanos());
+  void onHeartbeat(MemberId leader, boolean idle) {
+    timeouts.onHeartbeat(leader, idle, runtime.monotonicNanos());
   }
 
   /** Sends a request; the future fails without a timely, valid response of the expected type. */

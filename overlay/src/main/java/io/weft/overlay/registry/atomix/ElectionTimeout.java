@@ -43,6 +43,14 @@ final class ElectionTimeout {
     }
   }
 
+  /** Restarts a follower's timer once, with a multiple of the current timeout. */
+  void restart(double factor) {
+    Duration timeout = raft.getElectionTimeout();
+    raft.setElectionTimeout(Duration.ofMillis((long) (factor * timeout.toMillis())));
+    WeftHooks.awaitLeaderAnew(raft);
+    raft.setElectionTimeout(timeout);
+  }
+
   private void giveUp(long term, long afterMillis) {
     if (raft.getRole() == RaftServer.Role.CANDIDATE
         && raft.getTerm() == term

@@ -30,6 +30,7 @@ import java.util.function.LongConsumer;
 final class Peers extends ServerOnlyProtocol {
   private final Calls calls;
   private final RaftRuntime runtime;
+  private final Quiescence quiescence;
   private final LongConsumer term;
 
   /**
@@ -39,7 +40,8 @@ final class Peers extends ServerOnlyProtocol {
    * @param term receives the term of a peer that rejects a configuration. Atomix's response omits
    *     it, so a stale leader would otherwise retry forever
    */
-  Peers(Calls calls, RaftRuntime runtime, LongConsumer term) {
+  Peers(Calls calls, RaftRuntime runtime, Quiescence quiescence, LongConsumer term) {
+    this.quiescence = quiescence;
     this.calls = calls;
     this.runtime = runtime;
     this.term = term;
@@ -74,12 +76,26 @@ final class Peers extends ServerOnlyProtocol {
 
   @Override
   public CompletableFuture<AppendResponse> append(MemberId to, AppendRequest request) {
-    return calls.call(
-        to,
-        Frame.newBuilder().setAppend(Frames.write(request, runtime.leaderMillis())),
-        Frame.BodyCase.APPEND_REPLY,
-        calls.timeoutMillis(to),
-        frame -> Frames.read(frame.getAppendReply()));
+    if (!request.entries().isEmpty()) {
+      quiescence.wake(runtime.monotonicNanos());
+    }
+    boolean idle = quiescence.announcesIdle();
+    var append = Frames.write(request, runtime.leaderMillis());
+    return calls
+        .call(
+            to,
+            Frame.newBuilder().setAppend(idle ? append.toBuilder().setIdle(true).build() : append),
+            Frame.BodyCase.APPEND_REPLY,
+            calls.timeoutMillis(to),
+            Frame::getAppendReply)
+        .whenComplete(
+            (reply, error) ->
+                quiescence.onResponse(
+                    runtime.monotonicNanos(),
+                    to.id(),
+                    idle,
+                    error == null ? reply.getToleratedMillis() : 0))
+        .thenApply(Frames::read);
   }
 
   @Override
@@ -120,10 +136,15 @@ final class Peers extends ServerOnlyProtocol {
         frame -> Frames.readMembership(JoinResponse.builder(), frame.getMembershipReply()));
   }
 
+  CompletableFuture<MembershipReply> leave(MemberId to, MembershipCall request) {
+    return leave(calls, to, request);
+  }
+
   /**
    * Uses the longest timeout: the caller retries on a timer, and gets no heartbeats to adapt to.
    */
-  CompletableFuture<MembershipReply> leave(MemberId to, MembershipCall request) {
+  static CompletableFuture<MembershipReply> leave(
+      Calls calls, MemberId to, MembershipCall request) {
     return calls.call(
         to,
         Frame.newBuilder().setMembership(request),

@@ -35,6 +35,7 @@ final class Receiver {
   private final Configurations configurations;
   private final ServerOnlyProtocol server;
   private final Calls calls;
+  private final Quiescence quiescence;
   private final Proposer proposer;
   private final Departures departures;
   private final GuardedRuntime runtime;
@@ -51,6 +52,7 @@ final class Receiver {
       Configurations configurations,
       ServerOnlyProtocol server,
       Calls calls,
+      Quiescence quiescence,
       Proposer proposer,
       Departures departures,
       GuardedRuntime runtime,
@@ -59,6 +61,7 @@ final class Receiver {
     this.configurations = configurations;
     this.server = server;
     this.calls = calls;
+    this.quiescence = quiescence;
     this.proposer = proposer;
     this.departures = departures;
     this.runtime = runtime;
@@ -132,6 +135,9 @@ final class Receiver {
       case VOTE -> {
         var request = Frames.read(frame.getVote());
         check(from, request.candidate(), request.term());
+        if (request.term() > raft.getTerm()) {
+          quiescence.onLeaderChanged(runtime.monotonicNanos());
+        }
         respond(
             from,
             frame,
@@ -142,7 +148,8 @@ final class Receiver {
       case APPEND -> {
         var request = WeftHooks.beyondCommitted(raft, Frames.read(frame.getAppend()));
         check(from, request.leader(), request.term());
-        calls.onHeartbeat(from);
+        boolean idle = frame.getAppend().getIdle();
+        calls.onHeartbeat(from, idle);
         yieldedTerm = -1;
         long leaderMillis = Bounds.count(frame.getAppend().getTimeMillis(), "time");
         // Older releases send 0.
@@ -159,7 +166,9 @@ final class Receiver {
                 raft.getLogWriter().flush(); // acknowledged entries must be durable
               }
               configurations.appended(request, r);
-              out.setAppendReply(Frames.write(r));
+              long toleratedMillis =
+                  r.succeeded() ? quiescence.onAppend(runtime.monotonicNanos(), idle) : 0;
+              out.setAppendReply(Frames.write(r).toBuilder().setToleratedMillis(toleratedMillis));
             });
       }
       case CONFIGURE -> {

@@ -20,7 +20,6 @@ final class SelfRemoval {
   private final GuardedRuntime runtime;
   private final List<NodeId> others;
   private final Calls calls;
-  private final Peers peers;
   private final CompletableFuture<Forgotten> removed = new CompletableFuture<>();
   private final RemovalRequest request;
   private final long deadlineNanos;
@@ -44,7 +43,6 @@ final class SelfRemoval {
             runtime,
             new AdaptiveTimeout(config.requestTimeoutMillis(), _ -> {}),
             (to, frame) -> listener.send(Members.node(to), frame.toByteArray()));
-    peers = new Peers(calls, runtime, term -> {});
     request = new RemovalRequest(config.self(), runtime.wallMillis(), 0, removed);
     deadlineNanos = runtime.monotonicNanos() + config.membershipTimeoutMillis() * 1_000_000;
   }
@@ -72,7 +70,7 @@ final class SelfRemoval {
     var _ = runtime.schedule(Duration.ofMillis(config.electionTimeoutMillis() * 2), next);
     MemberId voter = Members.id(others.get(attempt % others.size()));
     request.send(
-        call -> peers.leave(voter, call),
+        call -> Peers.leave(calls, voter, call),
         () -> {
           var _ = runtime.schedule(Duration.ofMillis(config.heartbeatMillis()), next);
         });

@@ -3,6 +3,7 @@ package io.weft.overlay.registry.atomix;
 import io.atomix.cluster.MemberId;
 import io.atomix.protocols.raft.RaftServer;
 import io.atomix.protocols.raft.cluster.RaftMember;
+import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
 import io.atomix.protocols.raft.impl.RaftContext;
 import io.atomix.protocols.raft.impl.WaitingSnapshot;
 import io.atomix.protocols.raft.roles.WeftHooks;
@@ -20,6 +21,7 @@ import io.weft.raft.store.RaftStore;
 import io.weft.security.identity.NodeId;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +41,7 @@ final class Voter {
   private final ConsensusListener listener;
   private final MemberId self;
   private final Calls calls;
+  private final Quiescence quiescence;
   private final Peers peers;
   private final RaftContext raft;
   private final ElectionTimeout electionTimeout;
@@ -71,7 +74,8 @@ final class Voter {
             runtime,
             new AdaptiveTimeout(config.requestTimeoutMillis(), this::onTimeoutChanged),
             this::send);
-    peers = new Peers(calls, runtime, this::observeTerm);
+    quiescence = new Quiescence(config, runtime.monotonicNanos(), new Timers());
+    peers = new Peers(calls, runtime, quiescence, this::observeTerm);
     RegistryService service = new RegistryService(machine, listener, runtime::check);
     service.reset();
     RegistryType type = new RegistryType(service);
@@ -99,7 +103,16 @@ final class Voter {
             this::sendToLeader);
     Departures departures = new Departures(raft, proposer, peers);
     receiver =
-        new Receiver(raft, configurations, peers, calls, proposer, departures, runtime, this::send);
+        new Receiver(
+            raft,
+            configurations,
+            peers,
+            calls,
+            quiescence,
+            proposer,
+            departures,
+            runtime,
+            this::send);
     removals = new Removals(config, runtime, departures, peers, report::unreachable);
     raft.addRoleChangeListener(role -> changed());
     raft.addLeaderElectionListener(member -> changed());
@@ -220,6 +233,7 @@ final class Voter {
   }
 
   CompletableFuture<byte[]> submit(byte[] command) {
+    quiescence.wake(runtime.monotonicNanos());
     return submissions.submit(command);
   }
 
@@ -229,10 +243,24 @@ final class Voter {
 
   void peerUp(NodeId peer) {
     receiver.resetBackoff(Members.id(peer));
+    wakeFor(peer);
   }
 
   void peerDown(NodeId peer) {
-    calls.fail(Members.id(peer));
+    MemberId member = Members.id(peer);
+    calls.fail(member);
+    MemberId leader = report.leader();
+    if (leader != null && Frames.sameMember(leader, member)) {
+      quiescence.onLeaderDisconnected(runtime.monotonicNanos());
+    }
+    wakeFor(peer);
+  }
+
+  /** Ends an idle period if the peer is a voter. */
+  void wakeFor(NodeId peer) {
+    if (raft.getCluster().getMemberState(Members.id(peer)) != null) {
+      quiescence.wake(runtime.monotonicNanos());
+    }
   }
 
   /** Stops sending and fails pending commands, because the log is unwritable. */
@@ -297,13 +325,14 @@ final class Voter {
     if (raft.getRole() != RaftServer.Role.LEADER) {
       proposer.forgetSession();
     }
+    quiescence.onLeaderChanged(runtime.monotonicNanos());
     publish.accept(report.now());
     submissions.leaderChanged();
   }
 
   /** Polls indexes and membership, for which Atomix has no events. */
   private void tick() {
-    ticker = runtime.schedule(Duration.ofMillis(config.heartbeatMillis()), this::tick);
+    quiescence.tick(runtime.monotonicNanos(), followersInSync());
     boolean removedLeader =
         raft.getRole() == RaftServer.Role.LEADER
             && !configurations.includesSelf()
@@ -315,5 +344,46 @@ final class Voter {
     }
     WaitingSnapshot.apply(raft);
     publish.accept(report.now());
+  }
+
+  private OptionalInt followersInSync() {
+    long last = raft.getLogWriter().getLastIndex();
+    if (raft.getRole() != RaftServer.Role.LEADER || raft.getCommitIndex() < last) {
+      return OptionalInt.empty();
+    }
+    List<RaftMemberContext> followers = raft.getCluster().getRemoteMemberStates();
+    for (RaftMemberContext follower : followers) {
+      if (follower.getMatchIndex() < last
+          || follower.getFailureCount() > 0
+          || calls.timeoutMillis(follower.getMember().memberId()) > config.requestTimeoutMillis()) {
+        return OptionalInt.empty();
+      }
+    }
+    return OptionalInt.of(followers.size());
+  }
+
+  private final class Timers implements Quiescence.Timers {
+    @Override
+    public void tickIn(long millis) {
+      ticker.cancel();
+      if (!stopped) {
+        ticker = runtime.schedule(Duration.ofMillis(millis), Voter.this::tick);
+      }
+    }
+
+    @Override
+    public void periodicHeartbeats(boolean on) {
+      WeftHooks.periodicHeartbeats(raft, on);
+    }
+
+    @Override
+    public void sendHeartbeat() {
+      WeftHooks.singleHeartbeat(raft);
+    }
+
+    @Override
+    public void awaitLeader(double factor) {
+      electionTimeout.restart(factor);
+    }
   }
 }

@@ -16,12 +16,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Engines wired by a bus in virtual time, with links that can be cut one way. */
 final class VirtualCluster {
   /** A wish that a member be taken out, as it was sent. */
   record Wish(int from, NodeId to, Frame frame) {}
+
+  /** Sees each frame with its sender, and may replace it. */
+  BiFunction<Integer, Frame, Frame> tap = (_, frame) -> frame;
 
   final VirtualWorld world;
   final TreeMap<Integer, Node> nodes = new TreeMap<>();
@@ -81,8 +85,9 @@ final class VirtualCluster {
     }
   }
 
-  private void carry(int from, NodeId to, byte[] message) {
-    Frame frame = parse(message);
+  private void carry(int from, NodeId to, byte[] sent) {
+    Frame frame = tap.apply(from, parse(sent));
+    byte[] message = frame.toByteArray();
     if (frame.getMembership().getChange() == MembershipCall.Change.LEAVE) {
       wishesToLeave.add(new Wish(from, to, frame));
     }

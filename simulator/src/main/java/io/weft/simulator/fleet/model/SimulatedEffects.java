@@ -211,6 +211,11 @@ final class SimulatedEffects implements HostEffects {
   }
 
   @Override
+  public void engineSuspect(NodeId voter) {
+    then(() -> engine.peerSuspected(voter));
+  }
+
+  @Override
   public void enginePeer(NodeId peer, boolean up) {
     then(
         () -> {

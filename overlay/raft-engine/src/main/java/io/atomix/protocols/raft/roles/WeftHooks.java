@@ -44,13 +44,34 @@ public final class WeftHooks {
   /** Restarts a follower's election timer with the current timeout. */
   public static void awaitLeaderAnew(RaftContext raft) {
     if (raft.getRaftRole() instanceof FollowerRole follower) {
-      try {
-        Method reset = FollowerRole.class.getDeclaredMethod("resetHeartbeatTimeout");
-        reset.setAccessible(true);
-        reset.invoke(follower);
-      } catch (ReflectiveOperationException e) {
-        throw new LinkageError("this is not the Atomix that Weft is built for", e);
+      invoke(follower, "resetHeartbeatTimeout");
+    }
+  }
+
+  /** Starts or stops a leader's heartbeat timer. */
+  public static void periodicHeartbeats(RaftContext raft, boolean on) {
+    if (raft.getRaftRole() instanceof LeaderRole leader) {
+      invoke(leader, "cancelAppendTimer");
+      if (on) {
+        invoke(leader, "startAppendTimer");
       }
+    }
+  }
+
+  /** Sends each follower one heartbeat; {@link #heartbeat} takes two round trips or more. */
+  public static void singleHeartbeat(RaftContext raft) {
+    if (raft.getRaftRole() instanceof LeaderRole leader) {
+      raft.getCluster().getRemoteMemberStates().forEach(appenderOf(leader)::appendEntries);
+    }
+  }
+
+  private static void invoke(RaftRole role, String name) {
+    try {
+      Method method = role.getClass().getDeclaredMethod(name);
+      method.setAccessible(true);
+      method.invoke(role);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this is not the Atomix that Weft is built for", e);
     }
   }
 
