@@ -9,7 +9,8 @@ package io.weft.gossip;
  *     (Lifeguard, section IV-B)
  * @param buddy pings and acks to a suspect notify it of the suspicion (Lifeguard, section IV-C)
  * @param witnesses several members probe a suspect, and their agreement shortens the timeout; a
- *     single peer's failure report counts only as a suspicion
+ *     single peer's failure report counts only as a suspicion. A lost link prompts a probe, and a
+ *     refused connection then shortens the timeout further
  * @param measuredTimeouts probe timeouts follow each member's measured round-trip time
  * @param restraint flap damping: an unhealthy node that is repeatedly declared failed stops
  *     refuting until it recovers

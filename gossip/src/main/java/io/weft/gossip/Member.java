@@ -34,6 +34,9 @@ public record Member(
   /** The human-readable cause reported for a degraded member. */
   public static final String DEGRADED_CAUSE = "answers over its link only: its UDP seems blocked";
 
+  /** The cause of a failure in which the member's host still responds. */
+  public static final String EXITED_CAUSE = "its process has exited: its port is closed";
+
   public Member {
     labels =
         labels.isEmpty()

@@ -169,7 +169,8 @@ public final class GossipCore {
       case GossipInput.LinkMessage m ->
           receiver.receive(step, new Route.Link(m.peer()), m.payload(), m.peer(), leaving);
       case GossipInput.LinkUp l -> linkUp(step, l.peer());
-      case GossipInput.LinkDown l -> outbox.linkDown(l.peer());
+      case GossipInput.LinkDown l -> linkDown(step, l.peer());
+      case GossipInput.LinkRefused r -> prober.onRefused(step, r.peer());
       case GossipInput.Join j -> reconnector.join(step, j.seeds());
       case GossipInput.Leave l -> leave(step);
       case GossipInput.ForceLeave f -> members.forceLeave(step, f.peer());
@@ -359,6 +360,13 @@ public final class GossipCore {
       reconnector.ping(step, entry);
     } else if (members.self().id().compareTo(peer) < 0) {
       syncThrottle.onReconnect(step, entry);
+    }
+  }
+
+  private void linkDown(Step step, NodeId peer) {
+    outbox.linkDown(peer);
+    if (!leaving) {
+      prober.onLinkLost(step, peer);
     }
   }
 

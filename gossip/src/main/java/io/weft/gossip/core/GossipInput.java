@@ -49,6 +49,9 @@ public sealed interface GossipInput {
   /** The link to the peer closed. */
   record LinkDown(NodeId peer, String cause) implements GossipInput {}
 
+  /** The peer's host refused a connection. Just after {@link LinkDown}, this suggests an exit. */
+  record LinkRefused(NodeId peer) implements GossipInput {}
+
   /** A message on a link's gossip channel. */
   record LinkMessage(NodeId peer, byte[] payload) implements GossipInput {}
 

@@ -147,6 +147,17 @@ final class MemberIndex {
     return true;
   }
 
+  /** Shortens the suspicion of a member whose process appears to have exited. */
+  void exited(MemberEntry entry, long deadlineNanos) {
+    Suspicion suspicion = entry.suspicion();
+    if (suspicion != null) {
+      suspected.remove(entry); // the deadline is the sort key
+      suspicion.exited(deadlineNanos);
+      suspected.add(entry);
+      updateDeadline();
+    }
+  }
+
   /** Returns suspects without an accuser that are due for a probe, earliest timeout first. */
   List<MemberEntry> dueForRecheck(long nowNanos, int atMost) {
     List<MemberEntry> found = new ArrayList<>();

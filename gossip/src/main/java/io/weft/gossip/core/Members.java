@@ -317,6 +317,12 @@ final class Members {
     return accusation;
   }
 
+  /** Suspects a member whose process appears to have exited, with little time to refute. */
+  void suspectExit(Step step, MemberEntry entry) {
+    var _ = suspect(step, entry, "no response to a probe, and its port is closed");
+    index.exited(entry, step.nowNanos() + times.exitNanos(entry.rttMillis()));
+  }
+
   void forceLeave(Step step, NodeId id) {
     MemberEntry entry = table.get(id);
     if (entry != null && entry.item.state() == MemberState.FAILED) {
@@ -333,9 +339,11 @@ final class Members {
       Suspicion suspicion = e.suspicion();
       int accusers = suspicion == null ? 1 : Math.max(1, suspicion.accusers());
       String cause =
-          "not refuted in time; suspected by "
-              + accusers
-              + (accusers == 1 ? " member" : " members");
+          suspicion != null && suspicion.isExit()
+              ? Member.EXITED_CAUSE
+              : "not refuted in time; suspected by "
+                  + accusers
+                  + (accusers == 1 ? " member" : " members");
       replace(step, e, e.item.with(MemberState.FAILED, self().id()), cause);
     }
   }

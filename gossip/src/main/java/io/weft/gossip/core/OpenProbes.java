@@ -1,5 +1,6 @@
 package io.weft.gossip.core;
 
+import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,16 @@ final class OpenProbes {
   @Nullable Probe find(long sequence) {
     Probe probe = first;
     while (probe != null && probe.sequence != sequence) {
+      probe = probe.next;
+    }
+    return probe;
+  }
+
+  /** Returns the unacknowledged probe that the loss of this member's link prompted. */
+  @Nullable Probe afterLinkLoss(NodeId target) {
+    Probe probe = first;
+    while (probe != null
+        && !(probe.reason == Probe.Reason.LINK_LOST && probe.target.equals(target))) {
       probe = probe.next;
     }
     return probe;

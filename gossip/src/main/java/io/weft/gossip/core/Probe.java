@@ -14,7 +14,11 @@ final class Probe {
     /** Another member suspects the target. */
     SUSPECTED,
     /** Another member went silent, and the target may have failed with it. */
-    CORRELATED
+    CORRELATED,
+    /**
+     * The target's link closed. Links close for many reasons, so silence alone is no accusation.
+     */
+    LINK_LOST
   }
 
   /** Echoed in the ack. */
@@ -38,6 +42,9 @@ final class Probe {
   final Reason reason;
 
   boolean indirectSent;
+
+  /** Whether the target's host has refused a connection since the ping. */
+  boolean refused;
 
   /** A late ack still gives an RTT sample. */
   boolean timedOut;
@@ -94,7 +101,15 @@ final class Probe {
 
   /** Whether this probe is active and targets the suspect's current incarnation. */
   boolean isProbing(MemberEntry suspect) {
-    return !timedOut && target.equals(suspect.id()) && matches(suspect.item);
+    return !timedOut
+        && reason != Reason.LINK_LOST
+        && target.equals(suspect.id())
+        && matches(suspect.item);
+  }
+
+  /** Whether the target's process is gone. A nack shows that this node is not the isolated one. */
+  boolean showsExit() {
+    return timedOut && refused && (helperCount == 0 || anyNacked());
   }
 
   /** False if the target has restarted or refuted since the ping. */

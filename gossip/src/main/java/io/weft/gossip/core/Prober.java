@@ -137,6 +137,38 @@ final class Prober {
     return true;
   }
 
+  void onLinkLost(Step step, NodeId peer) {
+    Probe earlier = probes.afterLinkLoss(peer);
+    if (earlier != null) {
+      probes.remove(earlier);
+    }
+    MemberEntry entry = members.get(peer);
+    if (entry != null && entry.present() && config.detector().witnesses()) {
+      probe(step, entry, Probe.Reason.LINK_LOST);
+    }
+  }
+
+  void onRefused(Step step, NodeId peer) {
+    Probe probe = probes.afterLinkLoss(peer);
+    if (probe != null) {
+      probe.refused = true;
+      checkExit(step, probe);
+    }
+  }
+
+  /** A slow or frozen process keeps its port open, so it never takes this shortcut. */
+  private void checkExit(Step step, Probe probe) {
+    MemberEntry entry = members.get(probe.target);
+    if (probe.showsExit()
+        && entry != null
+        && entry.present()
+        && probe.matches(entry.item)
+        && entry.heardNanos < probe.directNanos) {
+      members.suspectExit(step, entry);
+      outbox.datagram(step, entry, Body.Ping.to(entry.id(), nextSequence()), accusation(entry));
+    }
+  }
+
   private int intervalsPerProbe() {
     int stretch = health.factor();
     return stretch == 1
@@ -233,6 +265,10 @@ final class Prober {
     List<MemberItem> found = new ArrayList<>();
     for (Probe p : probes.expire(step.nowNanos())) {
       forgetIntroduction(p.target);
+      if (p.reason == Probe.Reason.LINK_LOST) {
+        checkExit(step, p);
+        continue;
+      }
       if (p.reason == Probe.Reason.SCHEDULED) {
         damper.onMissedAck(step.nowNanos());
         if (!p.allNacked()) {
@@ -360,6 +396,7 @@ final class Prober {
     }
     MemberEntry target = members.get(probe.target);
     if (probe.reason != Probe.Reason.SUSPECTED
+        && probe.reason != Probe.Reason.LINK_LOST
         && config.detector().witnesses()
         && target != null
         && target.rttMillis() < indirect.nackDelayMillis()) {

@@ -23,6 +23,7 @@ final class Suspicion implements FailureState {
   private long deadlineNanos;
 
   private long nextRecheckNanos;
+  private boolean exit;
 
   /**
    * @param accuser null if no live member backs the suspicion
@@ -80,6 +81,15 @@ final class Suspicion implements FailureState {
 
   void scheduleRecheck(long againNanos) {
     nextRecheckNanos = againNanos;
+  }
+
+  void exited(long latestNanos) {
+    exit = true;
+    deadlineNanos = Math.min(deadlineNanos, latestNanos);
+  }
+
+  boolean isExit() {
+    return exit;
   }
 
   int accusers() {

@@ -21,6 +21,9 @@ final class SuspicionTimes {
   /** Like the suspicion multiplier, for the time to refute the last witness. */
   private static final double REFUTATION_MULTIPLIER = 0.5;
 
+  /** Time to refute for a member whose port is closed, on top of a round trip. */
+  private static final double EXIT_INTERVALS = 0.4;
+
   private final GossipConfig config;
 
   SuspicionTimes(GossipConfig config) {
@@ -52,6 +55,10 @@ final class SuspicionTimes {
         intervals(FLOOR_INTERVALS),
         Math.max(intervals(1), scaled(REFUTATION_MULTIPLIER, clusterSize)),
         recheckNanos());
+  }
+
+  long exitNanos(float rttMillis) {
+    return intervals(EXIT_INTERVALS) + (long) (Math.max(0.0, rttMillis) * Step.NANOS_PER_MILLI);
   }
 
   long recheckNanos() {

@@ -107,6 +107,11 @@ final class MemberCore {
         }
 
         @Override
+        public void refused(NodeId peer) {
+          enqueueGossip(new GossipInput.LinkRefused(peer));
+        }
+
+        @Override
         public void linkDown(NodeId peer, String cause) {
           if (linkOf.remove(peer) != null) {
             enqueueGossip(new GossipInput.LinkDown(peer, cause));

@@ -2,6 +2,7 @@ package io.weft.gossip.link;
 
 import io.weft.gossip.GossipConfig;
 import io.weft.gossip.PeerAddress;
+import io.weft.gossip.transport.TransportListener;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -63,7 +64,7 @@ public final class LinkCore {
       case LinkInput.Unwant u -> unwant(u.peer(), out);
       case LinkInput.Seed s -> seed(nowNanos, s.address());
       case LinkInput.Dialed d -> dialed(nowNanos, d, out);
-      case LinkInput.DialFailed f -> dialFailed(nowNanos, f);
+      case LinkInput.DialFailed f -> dialFailed(nowNanos, f, out);
       case LinkInput.Accepted a -> accepted(nowNanos, a, out);
       case LinkInput.Closed c -> closed(nowNanos, c, out);
       case LinkInput.Evidence e -> evidence(nowNanos, e.peer());
@@ -213,10 +214,16 @@ public final class LinkCore {
         new Duplicate(linkId, now + DUPLICATE_LINGER_MILLIS * DialPlan.NANOS_PER_MILLI));
   }
 
-  private void dialFailed(long now, LinkInput.DialFailed f) {
+  private void dialFailed(long now, LinkInput.DialFailed f, LinkEffects out) {
     Target target = plan.completeDial(f.linkId());
     if (target != null) {
       failed(now, target, f.cause());
+      NodeId peer = target.expected;
+      if (peer != null
+          && !open.containsKey(peer)
+          && f.cause().contains(TransportListener.REFUSED)) {
+        out.refused(peer);
+      }
     }
   }
 

@@ -17,4 +17,7 @@ public interface LinkEffects {
 
   /** The peer no longer has a link. */
   void linkDown(NodeId peer, String cause);
+
+  /** The peer has no link, and its host refused a new connection. */
+  default void refused(NodeId peer) {}
 }

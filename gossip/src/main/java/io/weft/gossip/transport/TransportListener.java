@@ -9,6 +9,9 @@ import io.weft.security.identity.NodeId;
  */
 public interface TransportListener {
 
+  /** Part of a failed dial's cause if the host responded that nothing listens on the port. */
+  String REFUSED = "connection refused";
+
   /** An unauthenticated datagram arrived. */
   void datagram(PeerAddress from, byte[] payload);
 

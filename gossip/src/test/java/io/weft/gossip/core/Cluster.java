@@ -275,6 +275,11 @@ final class Cluster {
     }
 
     @Override
+    public void refused(NodeId peer) {
+      network.after(0, () -> input(new GossipInput.LinkRefused(peer)));
+    }
+
+    @Override
     public void linkDown(NodeId peer, String cause) {
       network.after(0, () -> input(new GossipInput.LinkDown(peer, cause)));
     }

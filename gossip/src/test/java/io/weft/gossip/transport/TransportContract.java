@@ -154,6 +154,7 @@ public abstract class TransportContract {
     b.close();
     a.dial(4, b.localAddress(), null);
     assertThat(await(() -> one.has("dialFailed 4 "))).isTrue();
+    assertThat(one.rest("dialFailed 4 ")).contains(TransportListener.REFUSED);
   }
 
   @Test

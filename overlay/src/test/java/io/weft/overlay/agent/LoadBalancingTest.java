@@ -6,6 +6,7 @@ import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.endpoints.RangeExchange;
+import io.weft.overlay.agent.names.NameController;
 import io.weft.overlay.agent.services.ServiceController;
 import io.weft.overlay.agent.services.ServiceInput;
 import io.weft.overlay.endpoint.AttachOrder;
@@ -86,6 +87,26 @@ final class LoadBalancingTest {
     world.clock.at(due, () -> host.core().step(due, gone, new ModelEffects(host, host.core())));
     world.run(4_000);
     assertThat(slots(1, "web")).containsExactly(1, 3);
+  }
+
+  @Test
+  void aKilledAgentFailsAtOnceButKeepsItsBackendsNamesAndTunnelWhileItCouldRestart() {
+    world.run(12_000);
+    world.network.refusesDials = true;
+    SimHost killed = world.get(3);
+    HostCore observer = world.get(1).core();
+    killed.crash();
+    world.run(1_500);
+    for (int i = 0; i < 45; i++) {
+      assertThat(observer.members()).anyMatch(m -> m.id().equals(killed.id) && !m.present());
+      assertThat(slots(1, "web")).containsExactly(1, 2, 3);
+      assertThat(observer.watchedPeers()).hasSize(2).allMatch(peer -> peer.present());
+      assertThat(observer.controller(NameController.class).resolvable().of(killed.id).values())
+          .isNotEmpty();
+      world.run(100);
+    }
+    world.run(1_000);
+    assertThat(slots(1, "web")).containsExactly(1, 2);
   }
 
   @Test

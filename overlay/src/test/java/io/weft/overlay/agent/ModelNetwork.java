@@ -3,6 +3,7 @@ package io.weft.overlay.agent;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
+import io.weft.gossip.transport.TransportListener;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.proto.JoinReply;
 import io.weft.security.identity.NodeId;
@@ -74,6 +75,9 @@ final class ModelNetwork {
   private long nextAcceptedId = 1;
   int datagramLossPercent;
   Filter filter = (from, to, channel, bytes) -> true;
+
+  /** Whether the machine of a crashed agent still responds. */
+  boolean refusesDials;
 
   ModelNetwork(VirtualClock clock, SortedMap<Integer, SimHost> hosts) {
     this.clock = clock;
@@ -153,7 +157,9 @@ final class ModelNetwork {
           if (from.life() != life) {
             return;
           }
-          if (target == null || isCut(from.number, target.number)) {
+          if (target == null && refusesDials) {
+            from.put(new HostInput.DialFailed(linkId, TransportListener.REFUSED));
+          } else if (target == null || isCut(from.number, target.number)) {
             clock.afterMillis(
                 500, () -> from.putIn(life, new HostInput.DialFailed(linkId, "timed out")));
           } else if (!from.identity.believes(target.identity.caFingerprint())

@@ -366,6 +366,11 @@ final class GossipHost implements Endpoint {
         }
 
         @Override
+        public void refused(NodeId peer) {
+          gossip(new GossipInput.LinkRefused(peer));
+        }
+
+        @Override
         public void linkDown(NodeId peer, String cause) {
           if (linkOf.remove(peer) != null) {
             gossip(new GossipInput.LinkDown(peer, cause));

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -29,6 +30,7 @@ import io.weft.security.tls.PeerCheck;
 import io.weft.security.tls.SecureStream;
 import io.weft.security.tls.TlsContexts;
 import io.weft.security.tls.TlsStream;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -260,10 +262,16 @@ public final class NettyTransport implements Transport {
             (ChannelFuture f) -> {
               TransportListener current = listener;
               if (!f.isSuccess() && current != null) {
-                current.dialFailed(
-                    linkId, "cannot connect to " + to + ": " + LinkHandler.rootMessage(f.cause()));
+                current.dialFailed(linkId, "cannot connect to " + to + ": " + dialError(f.cause()));
               }
             });
+  }
+
+  /** Goes by the type, because the system's message depends on the locale. */
+  private static String dialError(Throwable error) {
+    return error instanceof ConnectException && !(error instanceof ConnectTimeoutException)
+        ? TransportListener.REFUSED
+        : LinkHandler.rootMessage(error);
   }
 
   @Override

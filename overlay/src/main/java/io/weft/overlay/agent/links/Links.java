@@ -2,6 +2,7 @@ package io.weft.overlay.agent.links;
 
 import com.google.protobuf.ByteString;
 import io.weft.gossip.PeerAddress;
+import io.weft.gossip.core.GossipInput;
 import io.weft.gossip.link.LinkCore;
 import io.weft.gossip.link.LinkEffects;
 import io.weft.gossip.link.LinkInput;
@@ -80,6 +81,11 @@ public final class Links {
         @Override
         public void linkUp(NodeId peer, long linkId) {
           use(peer, linkId);
+        }
+
+        @Override
+        public void refused(NodeId peer) {
+          news.addLast(() -> context.gossip(new GossipInput.LinkRefused(peer)));
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.weft.overlay.agent.membership;
 
 import io.weft.gossip.Member;
+import io.weft.gossip.MemberState;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.core.GossipCore;
 import io.weft.gossip.core.GossipCounts;
@@ -35,6 +36,9 @@ import java.util.function.Supplier;
  * core is never re-entered.
  */
 public final class GossipController implements Controller {
+  /** In probe intervals; about what a silent host's suspicion lasts. */
+  private static final int RESTART_GRACE_INTERVALS = 5;
+
   private final HostContext context;
   private final GossipKeyring keyring;
   private final GossipCore core;
@@ -78,6 +82,11 @@ public final class GossipController implements Controller {
 
         @Override
         public void emit(GossipEvent event) {
+          if (event instanceof GossipEvent.MemberFailed
+              && event.cause().equals(Member.EXITED_CAUSE)) {
+            long millis = RESTART_GRACE_INTERVALS * context.options.gossip().probeIntervalMillis();
+            directory.grace().start(event.member().id(), context.inMillis(millis));
+          }
           events.addLast(event);
         }
       };
@@ -147,14 +156,24 @@ public final class GossipController implements Controller {
 
   @Override
   public void runDue() {
-    if (core.nextDeadlineNanos() <= context.now()) {
+    if (directory.grace().nextDeadlineNanos() <= context.now()) {
+      for (NodeId host : directory.grace().expire(context.now())) {
+        // Makes the controllers reread the member, without an operator event.
+        core.member(host)
+            .filter(member -> member.state() == MemberState.FAILED)
+            .ifPresent(
+                member ->
+                    events.addLast(new GossipEvent.MemberRenewed(member, "it has not restarted")));
+      }
+    }
+    if (!events.isEmpty() || core.nextDeadlineNanos() <= context.now()) {
       step(new GossipInput.Timer());
     }
   }
 
   @Override
   public long nextDeadlineNanos() {
-    return core.nextDeadlineNanos();
+    return Math.min(core.nextDeadlineNanos(), directory.grace().nextDeadlineNanos());
   }
 
   /** Whether gossip to the member takes its link instead of UDP. */

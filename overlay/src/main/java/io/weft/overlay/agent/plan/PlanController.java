@@ -145,7 +145,7 @@ public final class PlanController implements Controller {
       peers.add(
           new PlannedPeer(
               member.id(),
-              member.state(),
+              directory.grace().stateOf(member),
               member.generation(),
               directory.host(member.id()),
               tunnels.keys(member.id()),

@@ -31,7 +31,7 @@ public record Cluster(
             : new RegistryReplica(
                 RegistryState.restore(saved.state().toByteArray()), saved.index());
     Directory directory = new Directory(context.self, gossip);
-    Routing routing = new Routing(context, gossip, replica);
+    Routing routing = new Routing(context, gossip, replica, directory.grace());
     Links links = new Links(context, replica, routing);
     Topology topology = new Topology(context, directory, replica, links);
     Voters voters = new Voters(context.self, directory, links, topology, replica);

@@ -13,6 +13,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.routing.HostGraph.Edge;
 import io.weft.overlay.agent.routing.HostGraph.Vertex;
 import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.agent.state.RestartGrace;
 import io.weft.overlay.registry.Capability;
 import io.weft.security.identity.NodeId;
 import java.util.Collections;
@@ -54,6 +55,7 @@ public final class Routing {
   private final HostContext context;
   private final GossipCore gossip;
   private final RegistryReplica replica;
+  private final RestartGrace grace;
   private final HostGraph graph = new HostGraph();
   private final TreeSet<NodeId> neighbours = new TreeSet<>();
   private final TreeMap<NodeId, List<RelayRoute>> cache = new TreeMap<>();
@@ -64,7 +66,9 @@ public final class Routing {
   private int reportedLevel;
   private long labelsDueNanos = Long.MAX_VALUE;
 
-  public Routing(HostContext context, GossipCore gossip, RegistryReplica replica) {
+  public Routing(
+      HostContext context, GossipCore gossip, RegistryReplica replica, RestartGrace grace) {
+    this.grace = grace;
     this.context = context;
     this.gossip = gossip;
     this.replica = replica;
@@ -263,7 +267,10 @@ public final class Routing {
     Reachability reach = record == null ? Reachability.DEFAULT : Reachability.decode(record);
     String region = member.labels().getOrDefault(REGION_LABEL, "");
     boolean gateway = !region.isEmpty() && Boolean.parseBoolean(member.labels().get(GATEWAY_LABEL));
-    put(id, new Vertex(id, member.state(), region, gateway, id.equals(context.self) ? own : reach));
+    put(
+        id,
+        new Vertex(
+            id, grace.stateOf(member), region, gateway, id.equals(context.self) ? own : reach));
   }
 
   private void put(NodeId id, @Nullable Vertex vertex) {

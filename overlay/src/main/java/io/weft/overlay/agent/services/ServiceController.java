@@ -257,7 +257,7 @@ public final class ServiceController implements Controller {
       Optional<Member> host = gossip.member(placed.host());
       BackendState state = reportedState(service, checkId, placed);
       boolean reachable =
-          host.filter(Member::present).isPresent()
+          host.filter(cluster.directory().grace()::isUsable).isPresent()
               && !tunnelsDown.contains(placed.host())
               && !plans.isUnreachable(placed.host());
       if (!reachable && (state == BackendState.HEALTHY || state == BackendState.EJECTED)) {

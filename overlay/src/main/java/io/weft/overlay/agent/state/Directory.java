@@ -35,6 +35,7 @@ public final class Directory {
   private final RemoteEndpoints endpoints = new RemoteEndpoints();
 
   private final TreeMap<NodeId, InetAddress> aliases = new TreeMap<>();
+  private final RestartGrace grace = new RestartGrace();
   private long malformed;
 
   public Directory(NodeId self, GossipCore gossip) {
@@ -151,6 +152,10 @@ public final class Directory {
     }
     aliases.put(id, alias);
     return true;
+  }
+
+  public RestartGrace grace() {
+    return grace;
   }
 
   public RemoteEndpoints endpoints() {

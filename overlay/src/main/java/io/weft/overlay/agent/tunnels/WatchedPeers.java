@@ -48,7 +48,7 @@ public final class WatchedPeers {
                 member.id(),
                 member.name(),
                 tunnel.peer(),
-                member.state(),
+                directory.grace().stateOf(member),
                 clear || keyed,
                 mtus.getOrDefault(tunnel.peer(), carried),
                 clear ? null : tunnel.encapsulation(),

@@ -8,6 +8,7 @@ import io.weft.overlay.registry.atomix.proto.Frame;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -16,7 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Real engines in virtual time, without gossip. Voter 1 leads. */
 class QuiescenceTest {
   private static final int NO_VOTER = 0;
-  private static final int SEEDS = 20;
 
   private int appends;
 
@@ -109,20 +109,31 @@ class QuiescenceTest {
 
   @ParameterizedTest
   @EnumSource
-  void anIdleLeaderIsReplacedAsSoonAsAnActiveOne(Fault fault) {
-    LongSummaryStatistics idle = failoverMillis(fault, NO_VOTER);
-    LongSummaryStatistics active = failoverMillis(fault, 3);
-    System.out.println("DBG " + fault + idle + active);
-
-    assertThat(idle.getAverage()).isLessThan(1.15 * active.getAverage());
-    assertThat(idle.getMax()).isLessThan(fault == Fault.CANNOT_RECEIVE ? 5_000 : 2_100);
+  void anIdleLeaderIsReplacedWithinTheUsualBound(Fault fault) {
+    assertThat(failoverMillis(fault, NO_VOTER, 1).getMax()).isLessThan(boundMillis(fault));
   }
 
-  private LongSummaryStatistics failoverMillis(Fault fault, int released) {
+  /** A leader that cannot receive must step down before its followers time out. */
+  private static long boundMillis(Fault fault) {
+    return fault == Fault.CANNOT_RECEIVE ? 5_000 : 2_100;
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource
+  void anIdleLeaderIsReplacedAsSoonAsAnActiveOne(Fault fault) {
+    LongSummaryStatistics idle = failoverMillis(fault, NO_VOTER, 20);
+    LongSummaryStatistics active = failoverMillis(fault, 3, 20);
+
+    assertThat(idle.getAverage()).isLessThan(1.15 * active.getAverage());
+    assertThat(idle.getMax()).isLessThan(boundMillis(fault));
+  }
+
+  private LongSummaryStatistics failoverMillis(Fault fault, int released, int seeds) {
     LongSummaryStatistics millis = new LongSummaryStatistics();
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (int seed = 0; seed < seeds; seed++) {
       VirtualCluster cluster = rested(seed, 3, released);
-      cluster.world.run(seed * 1_000L / SEEDS);
+      cluster.world.run(seed * 1_000L / seeds);
       List<Node> others = List.of(cluster.get(2), cluster.get(3));
       long start = cluster.world.nowMillis();
       switch (fault) {
