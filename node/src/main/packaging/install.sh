@@ -67,7 +67,7 @@ stage() ( # DIR [PLUGIN]: lays out this checkout's build as a prefix, for instal
     install -Dm 644 "$packaging/install.sh" lib/weft/install.sh &&
     install -Dm 644 "$packaging/systemd/weft.service" lib/systemd/system/weft.service &&
     install -Dm 644 "$packaging/systemd/weft.sysusers.conf" lib/sysusers.d/weft.conf &&
-    mkdir -p share/weft && cp -R "$packaging/monitoring" share/weft &&
+    mkdir -p share/weft && cp -R "$packaging/monitoring" "$packaging/weft.schema.json" share/weft &&
     cp -R "$packaging/lib/." lib && cp -R "$dist/lib" lib/weft || exit
   [ -z "${2:-}" ] || { install -D "$2" lib/cni/weft && install -D "$2" lib/netavark/weft; } || exit
   [ ! -f "$dist/agent-jars" ] || cp "$dist/agent-jars" lib/weft || exit

@@ -31,8 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Turns a namespaced NetworkPolicy into policies of the pod network, which all namespaces share.
  */
 record PolicyTranslation(String network) {
-  /** Kubernetes names contain no underscore. */
-  private static final String PREFIX = "k8s_";
+  private static final String PREFIX = Policy.KUBERNETES_PREFIX;
 
   /** Leaves room for a part's digest. */
   private static final int MAX_NAME = 230;

@@ -1,6 +1,8 @@
 package io.weft.node.admin;
 
 import io.weft.node.dashboard.DashboardState;
+import io.weft.overlay.records.LabelGroup;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -15,4 +17,7 @@ public interface AdminContent {
 
   /** The dashboard's data, with the endpoints that match a search. */
   DashboardState dashboard(String search);
+
+  /** What Prometheus or Traefik polls; empty if the token is wrong. */
+  Optional<Object> discover(LabelGroup tool, String token, List<String> networks);
 }

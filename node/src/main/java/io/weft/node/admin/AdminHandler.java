@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.Json;
 import io.weft.node.dashboard.DashboardAsset;
+import io.weft.overlay.records.LabelGroup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -107,6 +109,8 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
               HttpResponseStatus.OK,
               "text/plain; version=0.0.4",
               content.get().metrics().getBytes(StandardCharsets.UTF_8));
+      case "/discovery/prometheus" -> discovery(request, uri, LabelGroup.PROMETHEUS);
+      case "/discovery/traefik" -> discovery(request, uri, LabelGroup.TRAEFIK);
       case "/" -> dashboard(request, uri, "index.html");
       default ->
           path.startsWith(DASHBOARD)
@@ -147,8 +151,36 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         HttpResponseStatus.OK, "application/json", Json.bytes(content.get().dashboard(search)));
   }
 
+  private FullHttpResponse discovery(HttpRequest request, QueryStringDecoder uri, LabelGroup tool) {
+    if (!uri.rawQuery().matches("(network=[a-z0-9_.,-]+)?")) {
+      return text(HttpResponseStatus.BAD_REQUEST, "the only parameter is network=NAME[,NAME...]");
+    }
+    List<String> networks =
+        uri.parameters().getOrDefault("network", List.of()).stream()
+            .flatMap(list -> Stream.of(list.split(",", -1)))
+            .toList();
+    String token =
+        request.headers().get(HttpHeaderNames.AUTHORIZATION, "").replaceFirst("(?i)^Bearer +", "");
+    return content
+        .get()
+        .discover(tool, token, networks)
+        .map(document -> response(HttpResponseStatus.OK, "application/json", Json.bytes(document)))
+        .orElseGet(AdminHandler::unauthorized);
+  }
+
+  private static FullHttpResponse unauthorized() {
+    FullHttpResponse refusal =
+        text(
+            HttpResponseStatus.UNAUTHORIZED,
+            "send the bearer token that 'weft discovery enable' prints on this host");
+    refusal.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
+    return refusal;
+  }
+
   private static FullHttpResponse notFound() {
-    return text(HttpResponseStatus.NOT_FOUND, "available paths: /, /healthz, /readyz and /metrics");
+    return text(
+        HttpResponseStatus.NOT_FOUND,
+        "available paths: /, /healthz, /readyz, /metrics, /discovery/prometheus and /discovery/traefik");
   }
 
   private static FullHttpResponse text(HttpResponseStatus status, String line) {

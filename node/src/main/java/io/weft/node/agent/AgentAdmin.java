@@ -6,17 +6,25 @@ import io.weft.node.dashboard.Dashboard;
 import io.weft.node.dashboard.DashboardState;
 import io.weft.node.dashboard.FlowPanel;
 import io.weft.node.metrics.AgentMetrics;
+import io.weft.node.resource.discovery.DiscoveryResource;
 import io.weft.node.resource.policies.PolicyResource;
 import io.weft.node.resource.policies.PolicyStatusView;
 import io.weft.node.resource.status.StatusResource;
 import io.weft.node.resource.tunnels.TunnelResource;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.records.LabelGroup;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects the admin port to a running agent. */
-record AgentAdmin(CoreClient calls, AgentMetrics meters, PolicyResource policies, Dashboard page)
+record AgentAdmin(
+    CoreClient calls,
+    AgentMetrics meters,
+    PolicyResource policies,
+    DiscoveryResource discovery,
+    Dashboard page)
     implements AdminContent {
   private static final Logger LOG = LoggerFactory.getLogger(AgentAdmin.class);
 
@@ -25,6 +33,7 @@ record AgentAdmin(CoreClient calls, AgentMetrics meters, PolicyResource policies
         api.calls(),
         meters,
         api.policies(),
+        api.resource(DiscoveryResource.class),
         new Dashboard(
             api.calls(),
             api.health(),
@@ -65,5 +74,10 @@ record AgentAdmin(CoreClient calls, AgentMetrics meters, PolicyResource policies
   @Override
   public DashboardState dashboard(String search) {
     return page.state(search);
+  }
+
+  @Override
+  public Optional<Object> discover(LabelGroup tool, String token, List<String> networks) {
+    return discovery.discover(tool, token, networks);
   }
 }

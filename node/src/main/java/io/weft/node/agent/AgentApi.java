@@ -8,6 +8,7 @@ import io.weft.node.dns.DnsService;
 import io.weft.node.events.EventLog;
 import io.weft.node.health.HealthMonitor;
 import io.weft.node.resource.diagnostics.DiagnosticsResource;
+import io.weft.node.resource.discovery.DiscoveryResource;
 import io.weft.node.resource.endpoints.EndpointResource;
 import io.weft.node.resource.events.EventResource;
 import io.weft.node.resource.explain.ExplainResource;
@@ -15,6 +16,7 @@ import io.weft.node.resource.flows.FlowResource;
 import io.weft.node.resource.hosts.HostResource;
 import io.weft.node.resource.ipam.IpamResource;
 import io.weft.node.resource.keys.KeyResource;
+import io.weft.node.resource.manifests.ManifestResource;
 import io.weft.node.resource.members.MemberResource;
 import io.weft.node.resource.members.TopologyResource;
 import io.weft.node.resource.networks.NetworkResource;
@@ -86,6 +88,12 @@ public record AgentApi(
           new Resource<>(ServiceResource.class, a -> new ServiceResource(a.calls)),
           new Resource<>(
               RegistryResource.class, a -> new RegistryResource(a.calls, a.options, a.watch)),
+          new Resource<>(
+              ManifestResource.class,
+              a -> new ManifestResource(a.calls, a.resource(NetworkResource.class))),
+          new Resource<>(
+              DiscoveryResource.class,
+              a -> new DiscoveryResource(a.calls, a.diagnostics.config().config().dataDir())),
           new Resource<>(RecoveryResource.class, AgentApi::recovery),
           new Resource<>(EventResource.class, a -> new EventResource(a.calls, a.events)));
 

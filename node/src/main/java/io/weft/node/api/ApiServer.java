@@ -29,7 +29,7 @@ import java.util.function.Function;
  * where there is one.
  */
 public final class ApiServer implements AutoCloseable {
-  public static final int MAX_BODY_BYTES = 1 << 20;
+  public static final int MAX_BODY_BYTES = 16 << 20;
 
   /** Further connections are closed. */
   public static final int MAX_CONNECTIONS = 256;

@@ -27,6 +27,9 @@ import io.weft.node.cli.host.TokenCommand;
 import io.weft.node.cli.host.UpCommand;
 import io.weft.node.cli.keys.CaCommand;
 import io.weft.node.cli.keys.KeysCommand;
+import io.weft.node.cli.manifests.ApplyCommand;
+import io.weft.node.cli.manifests.DiffCommand;
+import io.weft.node.cli.manifests.ExportCommand;
 import io.weft.node.cli.members.EventCommand;
 import io.weft.node.cli.members.EventsCommand;
 import io.weft.node.cli.members.LabelsCommand;
@@ -48,6 +51,7 @@ import io.weft.node.cli.policies.FlowsCommand;
 import io.weft.node.cli.policies.PolicyCommand;
 import io.weft.node.cli.registry.RegistryCommand;
 import io.weft.node.cli.registry.VotersCommand;
+import io.weft.node.cli.services.DiscoveryCommand;
 import io.weft.node.cli.services.ServiceCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -189,6 +193,10 @@ public final class WeftMain extends CommandGroup {
         new LabelsCommand(),
         new EventCommand(),
         new QueryCommand(),
+        new ApplyCommand(),
+        new DiffCommand(),
+        new ExportCommand(),
+        new DiscoveryCommand(),
         new NetworkCommand(),
         new ServiceCommand(),
         new PolicyCommand(),

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 
 /** Reads the files that a user names, reporting any failure as a usage error. */
 public final class InputFiles {
+  public static final String STDIN = "standard input";
+
   private InputFiles() {}
 
   /** The file's text, decoded by {@link InputText}. */
@@ -20,6 +22,16 @@ public final class InputFiles {
     } catch (IOException e) {
       throw new ApiException(
           ErrorKind.USAGE, file + " cannot be read: check the path and its permissions", e);
+    }
+  }
+
+  public static String standardInput(int maxKib) {
+    try {
+      return InputText.read(System.in, maxKib);
+    } catch (InputException e) {
+      throw new ApiException(ErrorKind.USAGE, STDIN + " " + e.getMessage(), e);
+    } catch (IOException e) {
+      throw new ApiException(ErrorKind.USAGE, STDIN + " cannot be read: " + e.getMessage(), e);
     }
   }
 }

@@ -5,6 +5,7 @@ import io.weft.gossip.Member;
 import io.weft.node.dashboard.DashboardState.EndpointRow;
 import io.weft.node.report.Redaction;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.labels.PublicLabels;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
@@ -75,7 +76,12 @@ record EndpointSearch(
 
   private EndpointRow row(NodeId host, EndpointRecord endpoint) {
     List<String> labels = new ArrayList<>();
-    endpoint.labels().forEach((key, value) -> labels.add(key + "=" + Redaction.label(key, value)));
+    endpoint
+        .labels()
+        .forEach(
+            (key, value) ->
+                labels.add(
+                    PublicLabels.includes(key) ? key + "=" + Redaction.label(key, value) : key));
     return new EndpointRow(
         endpoint.name().isEmpty() ? endpoint.id() : endpoint.name(),
         networkNames.getOrDefault(endpoint.networkId(), endpoint.networkId()),

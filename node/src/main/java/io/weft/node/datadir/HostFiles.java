@@ -63,6 +63,8 @@ public final class HostFiles {
   /** The CA fingerprint in the token that {@code weft up} was given. */
   public static final String JOINED_CA = "joined-ca";
 
+  public static final String DISCOVERY_TOKEN = "discovery-token";
+
   private static final int CHECKSUM_BYTES = Integer.BYTES;
 
   /** State grows with the host's endpoints and the cluster's networks, beyond a secret's bound. */
@@ -91,6 +93,7 @@ public final class HostFiles {
           AGENT_LOG + ".1",
           JOIN_TOKEN,
           JOINED_CA,
+          DISCOVERY_TOKEN,
           SAVED_SETTINGS,
           "registry",
           "registry.tail",

@@ -40,6 +40,9 @@ public final class AuditTrail implements AutoCloseable {
       Set.of(
           "cluster-created",
           "network-created",
+          "network-updated",
+          "route-declared",
+          "route-removed",
           "network-removed",
           "policy-applied",
           "policy-removed",

@@ -19,6 +19,7 @@ import io.weft.node.dashboard.DashboardState.Policies;
 import io.weft.node.dashboard.DashboardState.PolicyRow;
 import io.weft.node.resource.flows.FlowView;
 import io.weft.overlay.health.AddressUse;
+import io.weft.overlay.records.LabelGroup;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -178,5 +179,10 @@ record LargeCluster(int hosts, String userText) implements AdminContent {
 
   private static <T> T view(Map<String, Object> fields, Class<T> type) {
     return new ObjectMapper().convertValue(fields, type);
+  }
+
+  @Override
+  public Optional<Object> discover(LabelGroup tool, String token, List<String> networks) {
+    return Optional.empty();
   }
 }

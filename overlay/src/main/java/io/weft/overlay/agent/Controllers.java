@@ -3,6 +3,7 @@ package io.weft.overlay.agent;
 import io.weft.gossip.core.GossipCore;
 import io.weft.gossip.signing.RecordSigner;
 import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.endpoints.DeclaredRouteController;
 import io.weft.overlay.agent.endpoints.LeaseRecovery;
 import io.weft.overlay.agent.endpoints.LocalEndpoints;
 import io.weft.overlay.agent.endpoints.RangeExchange;
@@ -22,6 +23,9 @@ import io.weft.overlay.agent.keys.CaController;
 import io.weft.overlay.agent.keys.ExpiryController;
 import io.weft.overlay.agent.keys.KeyRotationController;
 import io.weft.overlay.agent.keys.KeyringController;
+import io.weft.overlay.agent.labels.LabelIndex;
+import io.weft.overlay.agent.labels.LabelProblems;
+import io.weft.overlay.agent.labels.LabelServiceController;
 import io.weft.overlay.agent.links.LinkController;
 import io.weft.overlay.agent.membership.GossipController;
 import io.weft.overlay.agent.membership.MembershipController;
@@ -95,6 +99,7 @@ final class Controllers {
     var confirmations = new OwnerConfirmations(cluster, tunnels, takeover);
     var plans = new PlanController(cluster, tunnels, takeover, endpoints, paths, confirmations);
     var health = new HealthController(cluster, endpoints);
+    var labels = new LabelIndex(cluster, endpoints);
     return List.of(
         cluster.context().storage,
         new UpgradeController(cluster),
@@ -145,6 +150,10 @@ final class Controllers {
         new HostRecordPublisher(cluster, paths::udpPeers, keys),
         new PolicyController(cluster),
         new PublishController(cluster, endpoints),
+        new DeclaredRouteController(cluster, endpoints),
+        labels,
+        new LabelServiceController(cluster, labels),
+        new LabelProblems(cluster, labels),
         confirmations,
         plans,
         new NameController(cluster, endpoints, tunnels, plans),

@@ -1,5 +1,6 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.overlay.records.LabelGroup;
 import io.weft.overlay.records.RecordLimits;
 import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.overlay.registry.Service;
@@ -19,6 +20,9 @@ import java.util.regex.Pattern;
 public final class MetadataBudget {
   private static final int MAX_SHARE_BYTES = 1_024;
   private static final int MAX_ALIAS_BYTES = 2_048;
+
+  /** Few containers have a {@link LabelGroup}, and their replicas share it. */
+  private static final int GROUP_SHARES = 3;
 
   /** Protobuf's tags and lengths around one label or alias. */
   private static final int FRAMING_BYTES = 9;
@@ -61,11 +65,13 @@ public final class MetadataBudget {
         labels.compute(ServiceSpec.WEIGHT_LABEL, (key, _) -> full.labels().get(key));
       }
     }
+    addGroups(labels, full.labels(), optionalBytes * GROUP_SHARES);
     List<Map.Entry<String, String>> optional =
         full.labels().entrySet().stream()
             .filter(
                 l ->
                     !labels.containsKey(l.getKey())
+                        && !LabelGroup.includes(l.getKey())
                         && !OrderCheck.tooLong(l)
                         && !BOILERPLATE.matcher(l.getKey()).matches())
             .sorted(Comparator.comparingInt(l -> bytes(l.getKey() + l.getValue())))
@@ -88,6 +94,23 @@ public final class MetadataBudget {
   public static Metadata fit(
       String id, Metadata full, NetworkPolicies policies, int optionalBytes) {
     return fit(id, full, policies, List.of(), optionalBytes);
+  }
+
+  private static void addGroups(
+      Map<String, String> kept, SortedMap<String, String> all, int budgetBytes) {
+    int left = budgetBytes;
+    for (LabelGroup group : LabelGroup.values()) {
+      Map<String, String> labels = group.of(all);
+      int size = labels.entrySet().stream().mapToInt(l -> bytes(l.getKey() + l.getValue())).sum();
+      if (size <= left
+          && kept.size() + labels.size() + LabelGroup.values().length <= RecordLimits.MAX_LABELS
+          && labels.entrySet().stream().noneMatch(OrderCheck::tooLong)) {
+        kept.putAll(labels);
+        left -= size;
+      } else if (!labels.isEmpty() && kept.size() < RecordLimits.MAX_LABELS) {
+        kept.put(group.overflowKey(), "true");
+      }
+    }
   }
 
   private static List<String> aliases(Metadata full) {

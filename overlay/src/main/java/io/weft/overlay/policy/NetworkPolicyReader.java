@@ -1,6 +1,7 @@
 package io.weft.overlay.policy;
 
 import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.input.Fields;
 import io.weft.overlay.input.InputException;
 import io.weft.overlay.input.YamlNode;
 import io.weft.overlay.registry.LabelSelector;

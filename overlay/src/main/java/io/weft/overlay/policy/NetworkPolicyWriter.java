@@ -131,7 +131,8 @@ public final class NetworkPolicyWriter {
     return items.collect(Collectors.joining(", ", "[", "]"));
   }
 
-  private static String scalar(String text) {
+  /** Quotes text unless it is safe as it is. */
+  public static String scalar(String text) {
     return PLAIN.matcher(text).matches()
         ? text
         : text.codePoints()

@@ -35,6 +35,17 @@ public record GatewayRole(
         Comparator.comparing((Advertisement route) -> !route.direct())
             .thenComparingInt(Advertisement::metric)
             .thenComparingLong(Advertisement::sinceMillis);
+
+    /** Stands for the time of a route from the registry, which has none. */
+    private static final long DECLARED = 1;
+
+    public static Advertisement declared(IpPrefix subnet, int metric, boolean masquerade) {
+      return new Advertisement(subnet, metric, masquerade, DECLARED, false);
+    }
+
+    public boolean isDeclared() {
+      return sinceMillis == DECLARED;
+    }
   }
 
   public GatewayRole {

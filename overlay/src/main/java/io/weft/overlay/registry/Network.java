@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param hostBlockLength6 prefix length of a host's IPv6 block; 0 without IPv6
  * @param reserved a range of {@code subnet} whose addresses are leased singly on request, or null
  * @param composeKey its key in the Compose file that created it, or empty
+ * @param labelServices whether its endpoints' labels may define services
  */
 public record Network(
     String name,
@@ -29,7 +30,8 @@ public record Network(
     int hostBlockLength6,
     @Nullable IpPrefix reserved,
     NetworkKind kind,
-    String composeKey) {
+    String composeKey,
+    boolean labelServices) {
 
   /** A network that Compose did not create. */
   public Network(
@@ -44,7 +46,18 @@ public record Network(
       @Nullable IpPrefix reserved,
       NetworkKind kind) {
     this(
-        name, id, vni, subnet, subnet6, mtu, hostBlockLength, hostBlockLength6, reserved, kind, "");
+        name,
+        id,
+        vni,
+        subnet,
+        subnet6,
+        mtu,
+        hostBlockLength,
+        hostBlockLength6,
+        reserved,
+        kind,
+        "",
+        false);
   }
 
   /** An overlay network. */
@@ -69,7 +82,24 @@ public record Network(
         hostBlockLength6,
         reserved,
         NetworkKind.OVERLAY,
-        "");
+        "",
+        false);
+  }
+
+  public Network withLabelServices(boolean wanted) {
+    return new Network(
+        name,
+        id,
+        vni,
+        subnet,
+        subnet6,
+        mtu,
+        hostBlockLength,
+        hostBlockLength6,
+        reserved,
+        kind,
+        composeKey,
+        wanted);
   }
 
   /** Whether all of the block lies in the reserved part. */

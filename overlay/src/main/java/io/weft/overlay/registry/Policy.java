@@ -30,6 +30,9 @@ public record Policy(
     Map<PolicyDirection, List<Rule>> directions,
     boolean kubernetes,
     boolean audit) {
+  /** Begins the names of policies copied from Kubernetes, whose own names have no underscore. */
+  public static final String KUBERNETES_PREFIX = "k8s_";
+
   public Policy {
     SortedMap<PolicyDirection, List<Rule>> copy = new TreeMap<>();
     directions.forEach((direction, rules) -> copy.put(direction, List.copyOf(rules)));

@@ -15,7 +15,7 @@ public final class PolicyLabels {
   /** {@code weft.namespace.team=ops} is what a namespace selector sees as {@code team=ops}. */
   public static final String NAMESPACE = "weft.namespace.";
 
-  static final String NAMESPACE_NAME = NAMESPACE + "kubernetes.io/metadata.name";
+  public static final String NAMESPACE_NAME = NAMESPACE + "kubernetes.io/metadata.name";
 
   private PolicyLabels() {}
 

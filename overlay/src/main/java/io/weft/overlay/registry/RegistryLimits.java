@@ -54,6 +54,9 @@ public final class RegistryLimits {
 
   public static final int MAX_SERVICES = 4096;
 
+  /** Routes that manifests declare. */
+  public static final int MAX_ROUTES = 4096;
+
   /** Drained or reweighted backends of one service. */
   public static final int MAX_BACKEND_SETTINGS = 128;
 

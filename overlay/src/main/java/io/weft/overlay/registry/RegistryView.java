@@ -3,6 +3,7 @@ package io.weft.overlay.registry;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.collect.PersistentMap;
 import java.util.List;
 import java.util.Optional;
 
@@ -87,6 +88,12 @@ public interface RegistryView {
 
   /** All services, by name. */
   List<Service> services();
+
+  /** The routes that manifests declare. */
+  PersistentMap<ResourceId, DeclaredRoute> routes();
+
+  /** The creator of each resource that a manifest or labels created. */
+  PersistentMap<ResourceId, String> owners();
 
   /** The parts of a network that load-balanced services keep from hosts. */
   default List<IpPrefix> virtualAddresses(Network network) {

@@ -106,7 +106,12 @@ public record ServicePort(Protocol protocol, int port, int target, List<HostPort
   }
 
   public boolean occupies(Protocol kind, HostPort host) {
-    return protocol == kind && published.stream().anyMatch(host::overlaps);
+    for (HostPort own : published) {
+      if (protocol == kind && host.overlaps(own)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether feature level 2 can express it: at most one host port, on every address. */

@@ -1,6 +1,7 @@
 package io.weft.overlay.registry;
 
 import io.weft.vxlan.desired.Frontend.Algorithm;
+import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.PortRange;
 import java.util.List;
 import java.util.stream.Stream;
@@ -74,6 +75,20 @@ public record ServiceSpec(
 
   public boolean publishes() {
     return ports.stream().anyMatch(port -> !port.published().isEmpty());
+  }
+
+  /** Without streams, because a batch calls it for every pair of services. */
+  public boolean occupies(PortRange.Protocol protocol, HostPort host) {
+    for (ServicePort port : ports) {
+      if (port.occupies(protocol, host)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  public boolean sharesHostPort(ServiceSpec other) {
+    return ports.stream().anyMatch(port -> other.ports.stream().anyMatch(port::sharesHostPort));
   }
 
   static void checkRange(String what, long value, long min, long max) {

@@ -23,6 +23,16 @@ public record HealthRecord(SortedMap<Integer, BackendState> states) {
     return states.getOrDefault(checkId, BackendState.STARTING);
   }
 
+  /**
+   * Hosts learn of a service's new check at different times. Until they agree, a healthy backend
+   * stays so while it passes another check.
+   */
+  public BackendState stateOf(int checkId, boolean wasHealthy) {
+    return wasHealthy && !states.containsKey(checkId) && states.containsValue(BackendState.HEALTHY)
+        ? BackendState.HEALTHY
+        : stateOf(checkId);
+  }
+
   public byte[] encode() {
     BackendHealth.Builder proto = BackendHealth.newBuilder();
     states.entrySet().stream()

@@ -110,6 +110,16 @@ final class HostWorld {
     return seen(number, admit(number, reply));
   }
 
+  /** As {@link #joined}, through host 1 and with a role. */
+  SimHost joinedAs(int number, Grant grant) {
+    JoinToken token = JoinToken.create(Keys.CA.fingerprint(), new SecureRandom());
+    submit(
+        1,
+        new TokenCommands.CreateToken(
+            token.id(), Blob.of(token.secretHash()), clock.wallMillis() + 600_000, 1, grant));
+    return seen(number, admit(number, ask(number, 1, token)));
+  }
+
   /** As {@link #joined}, at an address of another's choice. */
   SimHost joinedAt(int number, int via, PeerAddress address) {
     JoinReply reply = ask(number, via, token(via, 1));

@@ -23,6 +23,7 @@ import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.services.ServiceCommands;
 import io.weft.overlay.registry.services.ServiceCommands.CreateService;
 import io.weft.overlay.service.BackendState;
+import io.weft.overlay.service.ServiceOptions;
 import io.weft.vxlan.desired.Frontend;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -76,6 +77,27 @@ final class LoadBalancingTest {
     assertEveryHostUses(1, 3);
     world.run(4_000);
     assertEveryHostUses(1, 2, 3);
+  }
+
+  @Test
+  void aNewHealthCheckEmptiesNoRotation() {
+    world.get(3).failing.add(backends.get(2).id());
+    world.run(2_000);
+    world.begin(
+        2,
+        new ServiceCommands.UpdateService(
+            "web",
+            ServiceOptions.parse(
+                new LabelSelector(WEB), Map.of("ports", "80", "health", "http:/"))));
+    for (int i = 0; i < 2_000; i++) {
+      world.run(1);
+      assertEveryHostUses(1, 2);
+    }
+    assertThat(services(3).services().getFirst().balancing().health().probe())
+        .isEqualTo(new Probe.Http(80, "/"));
+    world.get(2).failing.add(backends.get(1).id());
+    world.run(2_000);
+    assertEveryHostUses(1);
   }
 
   @Test

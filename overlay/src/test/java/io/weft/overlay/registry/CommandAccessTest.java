@@ -5,6 +5,7 @@ import static io.weft.overlay.registry.Commands.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.registry.batch.Batch;
 import io.weft.overlay.registry.cluster.ClusterCommands;
 import io.weft.overlay.registry.hosts.HostCommands;
 import io.weft.overlay.registry.hosts.TokenCommands;
@@ -16,13 +17,16 @@ import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.policies.PolicyCommands;
 import io.weft.overlay.registry.proto.Command;
 import io.weft.overlay.registry.proto.Command.BodyCase;
+import io.weft.overlay.registry.routes.RouteCommands;
 import io.weft.overlay.registry.services.ServiceCommands;
 import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.registry.state.Requester;
 import io.weft.overlay.registry.voters.VoterCommands;
+import io.weft.overlay.service.ServiceOptions;
 import io.weft.security.identity.NodeId;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -73,6 +77,15 @@ class CommandAccessTest {
           admins(new PolicyCommands.RemovePolicy("db")),
           admins(new ServiceCommands.CreateService("web", "blue", null, null)),
           admins(new ServiceCommands.RemoveService("web")),
+          admins(
+              new ServiceCommands.UpdateService(
+                  "web",
+                  ServiceOptions.parse(
+                      new LabelSelector(new TreeMap<>(Map.of("a", "b"))), Map.of("ports", "80")))),
+          admins(new NetworkCommands.UpdateNetwork("blue", true)),
+          admins(new RouteCommands.PutRoute(new DeclaredRoute("blue", BLOCK, "h", 1, true))),
+          admins(new RouteCommands.RemoveRoute(DeclaredRoute.id("blue", BLOCK, "h"))),
+          admins(new Batch(ResourceId.LABELS, List.of())),
           admins(
               new ServiceCommands.SetBackend("web", new BackendSetting("a1", 1, true), List.of())),
           itself(new HostCommands.RegisterHost(WORKER, "x")),

@@ -10,7 +10,9 @@ import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.Scope;
+import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.networks.TemporaryNetwork;
 import io.weft.overlay.registry.state.RegistryCommand;
@@ -220,6 +222,7 @@ final class NetworkController {
             "Weft network '%s' (%s) differs from this Docker network in subnet or --internal; run 'docker network rm %s'"
                 .formatted(name, existing.subnet(), docker.name()));
       }
+      optIn(options, existing);
       return binding(docker, existing, false);
     }
     if (!quorum) {
@@ -246,7 +249,21 @@ final class NetworkController {
     CommandResult.Answer created =
         ControlPlane.await(
             control.<CommandResult.Answer>ask(reply -> new HostInput.Submit(create, reply)));
-    return binding(docker, ((CommandResult.NetworkAnswer) created).network(), true);
+    Network network = ((CommandResult.NetworkAnswer) created).network();
+    optIn(options, network);
+    return binding(docker, network, true);
+  }
+
+  /** A worker can still use the network; its containers' labels are then reported. */
+  private void optIn(NetworkOptions options, Network network) {
+    NodeId self = control.self();
+    if (options.labelServices()
+        && !network.labelServices()
+        && control.registry(view -> view.isAdmin(self))) {
+      var update = new NetworkCommands.UpdateNetwork(network.name(), true);
+      ControlPlane.await(
+          control.<CommandResult.Answer>ask(reply -> new HostInput.Submit(update, reply)));
+    }
   }
 
   static ApiException noQuorum() {
@@ -337,7 +354,14 @@ final class NetworkController {
 
   private static boolean isShared(RegistryView registry, NodeId self, Network network) {
     return registry.policyIndex().networksWithAudited().contains(network.name())
-        || registry.services().stream().anyMatch(s -> network.reserves(s.address()))
+        || registry.services().stream()
+            .anyMatch(
+                s ->
+                    s.network().equals(network.name())
+                        && !ResourceId.LABELS.equals(
+                            registry.owners().get(ResourceId.service(s.name()))))
+        || registry.routes().values().stream()
+            .anyMatch(route -> route.network().equals(network.name()))
         || registry.leases().stream()
             .anyMatch(
                 lease -> lease.networkId().equals(network.id()) && !lease.holder().equals(self));

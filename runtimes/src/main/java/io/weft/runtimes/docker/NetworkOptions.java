@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.overlay.input.Literals;
 import io.weft.overlay.registry.RegistryLimits;
 import java.util.List;
 import java.util.Map;
@@ -16,9 +17,15 @@ import org.jspecify.annotations.Nullable;
  * @param network the Weft network's name
  */
 record NetworkOptions(
-    @Nullable String network, int vni, int mtu, int hostBlock, @Nullable IpPrefix reserve) {
+    @Nullable String network,
+    int vni,
+    int mtu,
+    int hostBlock,
+    @Nullable IpPrefix reserve,
+    boolean labelServices) {
   private static final List<String> KEYS =
-      List.of(EngineNetwork.NETWORK_OPTION, "vni", "mtu", "host-block", "reserve");
+      List.of(
+          EngineNetwork.NETWORK_OPTION, "vni", "mtu", "host-block", "reserve", "label-services");
   private static final String DOCKERS = "com.docker.network.";
 
   static NetworkOptions parse(JsonNode... sources) {
@@ -41,7 +48,12 @@ record NetworkOptions(
         number(all, "vni", 1, RegistryLimits.MAX_VNI),
         number(all, "mtu", RegistryLimits.MIN_MTU, RegistryLimits.MAX_MTU),
         number(all, "host-block", 8, RegistryLimits.MAX_HOST_BLOCK_LENGTH),
-        reserve == null ? null : IpPrefix.parseSubnet(reserve));
+        reserve == null ? null : IpPrefix.parseSubnet(reserve),
+        Literals.bool(all.getOrDefault("label-services", "false"))
+            .orElseThrow(
+                () ->
+                    new ApiException(
+                        ErrorKind.USAGE, "option label-services must be true or false")));
   }
 
   private static int number(Map<String, String> all, String key, int min, int max) {

@@ -62,9 +62,9 @@ class EngineNetworkTest {
         Options: {vni: 6, com.docker.network.driver.mtu: 1300, com.docker.network.other: x}
         """;
     assertThat(network(options + "Driver: weft").options())
-        .isEqualTo(new NetworkOptions("blue", 6, 1300, 0, null));
+        .isEqualTo(new NetworkOptions("blue", 6, 1300, 0, null, false));
     assertThat(network(options + "Driver: macvlan").options())
-        .isEqualTo(new NetworkOptions("blue", 5, 0, 0, null));
+        .isEqualTo(new NetworkOptions("blue", 5, 0, 0, null, false));
   }
 
   @ParameterizedTest

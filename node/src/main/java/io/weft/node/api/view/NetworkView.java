@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param hostBlock prefix length of the block that each host leases
  * @param reserved a CIDR in {@code subnet} for explicitly requested addresses, or null
  * @param kind "overlay", "internal" (no route out) or "pool" (addresses only)
+ * @param labelServices whether its endpoints' labels may define services
  */
 public record NetworkView(
     String name,
@@ -22,10 +23,25 @@ public record NetworkView(
     int mtu,
     int hostBlock,
     @Nullable String reserved,
-    String kind) {
+    String kind,
+    boolean labelServices) {
   /** Older agents send no kind. */
   public NetworkView {
     kind = Objects.requireNonNullElse(kind, "overlay");
+  }
+
+  /** A network that takes no services from labels. */
+  public NetworkView(
+      String name,
+      String id,
+      int vni,
+      @Nullable String subnet,
+      @Nullable String subnet6,
+      int mtu,
+      int hostBlock,
+      @Nullable String reserved,
+      String kind) {
+    this(name, id, vni, subnet, subnet6, mtu, hostBlock, reserved, kind, false);
   }
 
   /** An overlay network. */

@@ -8,6 +8,8 @@ import io.weft.node.api.view.NetworkView;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.cli.common.CommandGroup;
 import io.weft.node.cli.common.NumberConverters;
+import io.weft.node.resource.networks.NetworkUpdate;
+import io.weft.overlay.registry.Capability;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +19,12 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "network",
-    description = "Create, remove and list overlay networks.",
-    subcommands = {NetworkCommand.Create.class, NetworkCommand.Remove.class},
+    description = "Create, change, remove and list overlay networks.",
+    subcommands = {
+      NetworkCommand.Create.class,
+      NetworkCommand.Update.class,
+      NetworkCommand.Remove.class
+    },
     footer = {"", "Example:", "  weft network create blue --subnet 10.32.0.0/16"})
 public final class NetworkCommand extends CommandGroup {
   @Command(
@@ -60,6 +66,11 @@ public final class NetworkCommand extends CommandGroup {
                 + " ('weft attach --ip').")
     private @Nullable String reserved;
 
+    @Option(
+        names = "--label-services",
+        description = "Let weft.service.* labels of its containers define services.")
+    private boolean labelServices;
+
     @Option(names = "--internal", description = "Give endpoints no route out of the network.")
     private boolean internal;
 
@@ -84,13 +95,56 @@ public final class NetworkCommand extends CommandGroup {
       String kind = internal ? "internal" : pool ? "pool" : null;
       CreateNetworkRequest request =
           new CreateNetworkRequest(name, subnet, subnet6, vni, mtu, hostBlock, reserved, kind);
-      return client.createNetwork(
-          flannel == null ? request : FlannelFile.read(flannel, request, this::note));
+      if (labelServices
+          && (pool || !Capability.LABEL_GROUPS.availableAt(client.status().featureLevel()))) {
+        throw new ApiException(
+            ErrorKind.REFUSED,
+            "--label-services requires feature level 3 and a network that is not a pool");
+      }
+      NetworkView created =
+          client.createNetwork(
+              flannel == null ? request : FlannelFile.read(flannel, request, this::note));
+      return labelServices ? update(client, name, true) : created;
     }
 
     @Override
     protected String text(NetworkView network) {
       return NetworksCommand.table(List.of(network));
+    }
+  }
+
+  private static NetworkView update(ApiClient client, String name, boolean labelServices) {
+    return client.call(
+        "PATCH",
+        "/v1/networks/" + ApiClient.encoded(name),
+        new NetworkUpdate(labelServices),
+        NetworkView.class);
+  }
+
+  @Command(
+      name = "update",
+      description = "Turn a network's services from labels on or off.",
+      footer = {"", "Example:", "  weft network update blue --label-services"})
+  static final class Update extends AgentCall<NetworkView> {
+    @Parameters(paramLabel = "NAME", description = "Network name.")
+    private String name = "";
+
+    @Option(
+        names = "--label-services",
+        negatable = true,
+        required = true,
+        description = "Let weft.service.* labels of its containers define services.")
+    private boolean labelServices;
+
+    @Override
+    protected NetworkView ask(ApiClient client) {
+      return update(client, name, labelServices);
+    }
+
+    @Override
+    protected String text(NetworkView network) {
+      return "label services are %s in network %s\n"
+          .formatted(network.labelServices() ? "on" : "off", network.name());
     }
   }
 

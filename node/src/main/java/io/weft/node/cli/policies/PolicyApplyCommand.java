@@ -9,9 +9,8 @@ import io.weft.node.cli.common.ExitCodes;
 import io.weft.node.cli.common.OutputOption;
 import io.weft.node.cli.common.SocketOption;
 import io.weft.node.config.InputFiles;
-import io.weft.overlay.input.InputException;
+import io.weft.node.resource.policies.PolicyFile;
 import io.weft.overlay.input.InputText;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -49,7 +48,6 @@ import picocli.CommandLine.Parameters;
     })
 final class PolicyApplyCommand implements Callable<Integer> {
   private static final int MAX_KIB = 16_384;
-  private static final String STDIN = "standard input";
 
   @Mixin private final SocketOption socket = new SocketOption();
   @Mixin private final OutputOption output = new OutputOption();
@@ -77,7 +75,7 @@ final class PolicyApplyCommand implements Callable<Integer> {
   private boolean audit;
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() {
     List<PolicyView> policies = read().stream().map(p -> audit ? p.withAudit(true) : p).toList();
     ApiClient client = socket.client();
     if (policies.size() > 1 || policies.getFirst().spec() != null) {
@@ -91,17 +89,17 @@ final class PolicyApplyCommand implements Callable<Integer> {
   }
 
   /** Reads everything first, so that a mistake in one document applies none. */
-  private List<PolicyView> read() throws IOException {
+  private List<PolicyView> read() {
     Map<String, PolicyView> policies = new LinkedHashMap<>();
     Set<String> skipped = new TreeSet<>();
     List<String> names = new ArrayList<>();
     for (Path file : Stream.concat(files.stream(), moreFiles.stream()).toList()) {
       boolean stdin = file.toString().equals("-");
-      names.add(stdin ? STDIN : file.toString());
+      names.add(stdin ? InputFiles.STDIN : file.toString());
       for (PolicyView policy :
           PolicyFile.parse(
               names.getLast(),
-              stdin ? standardInput() : InputFiles.read(file, MAX_KIB),
+              stdin ? InputFiles.standardInput(MAX_KIB) : InputFiles.read(file, MAX_KIB),
               network,
               skipped::add)) {
         if (!policies
@@ -127,14 +125,6 @@ final class PolicyApplyCommand implements Callable<Integer> {
           "skipped objects that are not policies: " + InputText.escape(String.join(", ", skipped)));
     }
     return List.copyOf(policies.values());
-  }
-
-  private static String standardInput() throws IOException {
-    try {
-      return InputText.read(System.in, MAX_KIB);
-    } catch (InputException e) {
-      throw new ApiException(ErrorKind.USAGE, STDIN + " " + e.getMessage(), e);
-    }
   }
 
   private static void requireNetworks(ApiClient client, List<PolicyView> policies) {

@@ -4,13 +4,14 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.BalancerView;
 import io.weft.node.cli.common.DurationConverter;
+import io.weft.node.resource.services.ServiceUpdate;
+import io.weft.node.resource.services.ServiceViews;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -85,26 +86,37 @@ final class BalancerOptions {
   /** Null without {@code --select}. */
   @Nullable BalancerView view() {
     if (!selector.isEmpty()) {
-      return new BalancerView(
-          new TreeMap<>(selector),
-          ports,
-          publish,
-          algorithm,
-          health,
-          millis(interval),
-          millis(timeout),
-          maxFails,
-          millis(ejectTime),
-          preserveClient);
+      return given();
     }
-    if (!ports.isEmpty()
-        || Stream.of(
-                publish, preserveClient, algorithm, health, interval, timeout, maxFails, ejectTime)
-            .anyMatch(Objects::nonNull)) {
+    if (!ServiceViews.options(given()).isEmpty()) {
       throw new ApiException(
           ErrorKind.USAGE, "load balancing needs a selector; add one, such as --select app=web");
     }
     return null;
+  }
+
+  ServiceUpdate update(List<String> reset) {
+    SortedMap<String, String> options = ServiceViews.options(given());
+    reset.forEach(key -> options.putIfAbsent(key, ""));
+    if (selector.isEmpty() && options.isEmpty()) {
+      throw new ApiException(
+          ErrorKind.USAGE, "nothing to change; add a flag such as --algorithm or --publish");
+    }
+    return new ServiceUpdate(selector.isEmpty() ? null : new TreeMap<>(selector), options);
+  }
+
+  private BalancerView given() {
+    return new BalancerView(
+        new TreeMap<>(selector),
+        ports,
+        publish,
+        algorithm,
+        health,
+        millis(interval),
+        millis(timeout),
+        maxFails,
+        millis(ejectTime),
+        preserveClient);
   }
 
   private static @Nullable Long millis(@Nullable Duration duration) {

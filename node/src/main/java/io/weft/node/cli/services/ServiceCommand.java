@@ -13,6 +13,7 @@ import io.weft.node.cli.common.RegistryCall;
 import io.weft.node.cli.common.ResourceType;
 import io.weft.node.table.Table;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Parameters;
     description = "Manage load-balanced services and movable addresses.",
     subcommands = {
       ServiceCommand.Create.class,
+      ServiceCommand.Update.class,
       ServiceCommand.Remove.class,
       ServiceCommand.Ls.class,
       BackendCommands.Backends.class,
@@ -112,6 +114,48 @@ public final class ServiceCommand extends CommandGroup {
           client.createService(new ServiceRequest(name, network, ip, balancer.view()));
       return BackendCommands.await(
           client, created, b -> b.state().equals("starting"), FIRST_CHECKS);
+    }
+
+    @Override
+    protected String text(ServiceView service) {
+      return table(List.of(service), this::host);
+    }
+  }
+
+  @Command(
+      name = "update",
+      description = {
+        "Change a service, keeping its address and connections.",
+        "Omitted flags keep their values. --select, --port and --publish replace the whole list."
+      },
+      footer = {
+        "",
+        "Example:",
+        "  weft service update web --algorithm source-hash --reset publish"
+      })
+  static final class Update extends AgentCall<ServiceView> {
+    @Parameters(paramLabel = "NAME", description = "Service name.")
+    private String name = "";
+
+    @Option(
+        names = "--reset",
+        paramLabel = "FLAG",
+        split = ",",
+        description = "Restore the default of these flags, such as publish or health.")
+    private List<String> reset = new ArrayList<>();
+
+    @Mixin private final BalancerOptions balancer = new BalancerOptions();
+
+    @Override
+    protected ServiceView ask(ApiClient client) {
+      ServiceView updated =
+          client.call(
+              "PATCH",
+              "/v1/services/" + ApiClient.encoded(name),
+              balancer.update(reset),
+              ServiceView.class);
+      return BackendCommands.await(
+          client, updated, b -> b.state().equals("starting"), Create.FIRST_CHECKS);
     }
 
     @Override

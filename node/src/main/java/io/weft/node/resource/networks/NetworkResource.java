@@ -53,10 +53,6 @@ public final class NetworkResource {
       summary = "Create a network",
       description = "Idempotent: the same request returns the existing network.")
   public CompletableFuture<NetworkView> createNetwork(CreateNetworkRequest request) {
-    if (TemporaryNetwork.matches(request.name())) {
-      throw new ApiException(
-          ErrorKind.USAGE, "this name is reserved for 'weft verify'; choose another");
-    }
     NetworkCommands.CreateNetwork command =
         new NetworkCommands.CreateNetwork(
                 request.name(),
@@ -67,22 +63,56 @@ public final class NetworkResource {
                 orZero(request.hostBlock()))
             .reserving(block("reserved", request.reserved()))
             .ofKind(kind(request.kind()));
-    Integer mtu = request.mtu();
+    return mirrored(calls.submit(prepare(command, List.of())).thenApply(this::networkOf));
+  }
+
+  /**
+   * Checks and completes a new network with what only this host knows.
+   *
+   * @param planned networks that will exist by then
+   */
+  public NetworkCommands.CreateNetwork prepare(
+      NetworkCommands.CreateNetwork request, List<Network> planned) {
+    if (TemporaryNetwork.matches(request.name())) {
+      throw new ApiException(
+          ErrorKind.USAGE, "this name is reserved for 'weft verify'; choose another");
+    }
+    int mtu = request.mtu();
     int linkMtu = calls.look(core -> core.controller(MtuController.class).linkMtu());
-    if (mtu != null && mtu > linkMtu) {
+    if (mtu > linkMtu) {
       throw new ApiException(
           ErrorKind.USAGE,
           "MTU %d exceeds this host's tunnel MTU (%d); lower it or omit it"
               .formatted(mtu, linkMtu));
     }
-    if (command.subnet() == null) {
-      command = SubnetChoice.complete(command, calls);
-    }
-    var created = calls.submit(command).thenApply(this::networkOf);
+    return request.subnet() == null ? SubnetChoice.complete(request, planned, calls) : request;
+  }
+
+  private CompletableFuture<NetworkView> mirrored(CompletableFuture<NetworkView> network) {
+    var created = network;
     for (RuntimeAdapter runtime : runtimes) {
       created = created.thenCompose(runtime::mirrored);
     }
     return created;
+  }
+
+  /** Waits until this host's runtimes have this network, and so all earlier ones. */
+  public void awaitMirror(String name) {
+    calls
+        .look(core -> core.registry().network(name).map(network -> view(core, network)))
+        .ifPresent(network -> mirrored(CompletableFuture.completedFuture(network)).join());
+  }
+
+  @Route(
+      value = "PATCH /v1/networks/{network}",
+      summary = "Change a network",
+      description = "Needs feature level 3.")
+  public CompletableFuture<NetworkView> updateNetwork(
+      @Param(name = "network", description = "The network name.") String name,
+      NetworkUpdate request) {
+    return calls
+        .submit(new NetworkCommands.UpdateNetwork(name, request.labelServices()))
+        .thenApply(this::networkOf);
   }
 
   private static NetworkKind kind(@Nullable String text) {
@@ -131,7 +161,8 @@ public final class NetworkResource {
         Math.min(n.mtu(), tunnelMtu),
         n.hostBlockLength(),
         reserved == null ? null : reserved.toString(),
-        n.kind().text());
+        n.kind().text(),
+        n.labelServices());
   }
 
   @Route(
@@ -142,6 +173,12 @@ public final class NetworkResource {
       @Param(name = "network", description = "The network name or ID.") String network) {
     String name =
         calls.look(core -> core.registry().networkById(network).map(Network::name).orElse(network));
+    requireUnused(name);
+    return calls.submit(new NetworkCommands.RemoveNetwork(name)).thenApply(this::networkOf);
+  }
+
+  /** Throws if the network has endpoints. */
+  public void requireUnused(String name) {
     List<EndpointView> used =
         calls.look(EndpointViews::endpoints).stream()
             .filter(e -> e.network().equals(name))
@@ -158,6 +195,5 @@ public final class NetworkResource {
           ErrorKind.REFUSED,
           "containers on this host hold addresses of network %s; stop them first".formatted(name));
     }
-    return calls.submit(new NetworkCommands.RemoveNetwork(name)).thenApply(this::networkOf);
   }
 }

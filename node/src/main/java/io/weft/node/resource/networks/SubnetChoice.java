@@ -6,6 +6,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.config.HostNetwork;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ final class SubnetChoice {
   private SubnetChoice() {}
 
   /** Completes a request that names no subnet. */
-  static CreateNetwork complete(CreateNetwork request, CoreClient calls) {
+  static CreateNetwork complete(CreateNetwork request, List<Network> planned, CoreClient calls) {
     List<IpPrefix> routes = HostNetwork.routes();
     if (routes.stream().noneMatch(RegistryLimits.AUTOMATIC_SUBNETS::overlaps)) {
       return request;
@@ -29,6 +30,7 @@ final class SubnetChoice {
     var _ = calls.confirm();
     List<IpPrefix> taken = new ArrayList<>(routes);
     calls.look(core -> core.registry().networks()).forEach(n -> taken.add(n.subnet()));
+    planned.forEach(n -> taken.add(n.subnet()));
     IpPrefix range = HostNetwork.automaticRange(taken);
     List<IpPrefix> routed =
         HostNetwork.subnets(range)
@@ -61,6 +63,7 @@ final class SubnetChoice {
             request.mtu(),
             request.hostBlockLength())
         .reserving(request.reserved())
+        .withComposeKey(request.composeKey())
         .ofKind(request.kind());
   }
 }

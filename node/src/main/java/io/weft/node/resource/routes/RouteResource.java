@@ -8,13 +8,18 @@ import io.weft.node.api.Route;
 import io.weft.node.config.HostNetwork;
 import io.weft.node.control.CoreClient;
 import io.weft.node.control.Gateways;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.endpoints.DeclaredRouteController;
 import io.weft.overlay.endpoint.AllowedAddresses;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.records.GatewayRole.Advertisement;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.NetworkKind;
-import java.net.InetAddress;
+import io.weft.overlay.registry.routes.RouteCommands;
+import io.weft.overlay.registry.routes.RouteRules;
+import io.weft.overlay.registry.state.RegistryCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,8 +29,6 @@ import java.util.function.UnaryOperator;
 
 /** Serves advertised subnets and exported blocks. A change returns the network's routes. */
 public final class RouteResource {
-  private static final int DEFAULT_METRIC = 100;
-  private static final int MAX_METRIC = 65_535;
   private static final Set<Integer> RESERVED_TABLES = Set.of(253, 254, 255, 7940, 7941, 7942, 7943);
 
   private final CoreClient calls;
@@ -53,12 +56,20 @@ public final class RouteResource {
   public RoutesView advertiseRoutes(AdvertiseRequest request) {
     Network network = calls.network(request.network());
     List<IpPrefix> subnets = parse(request.subnets());
-    subnets.forEach(subnet -> check(network, subnet));
-    int metric = Objects.requireNonNullElse(request.metric(), DEFAULT_METRIC);
-    if (metric < 0 || metric > MAX_METRIC) {
-      throw invalid("the metric must be from 0 to " + MAX_METRIC);
+    int metric = Objects.requireNonNullElse(request.metric(), DeclaredRoute.DEFAULT_METRIC);
+    List<Network> networks = calls.look(core -> core.registry().networks());
+    for (IpPrefix subnet : subnets) {
+      Optional<String> defect = RouteRules.defect(network, subnet, metric, networks);
+      if (defect.isPresent()) {
+        throw invalid(defect.get());
+      }
     }
     boolean masquerade = Objects.requireNonNullElse(request.masquerade(), true);
+    for (DeclaredRoute old : declared(network, subnets)) {
+      submit(
+          new RouteCommands.PutRoute(
+              new DeclaredRoute(old.network(), old.subnet(), old.host(), metric, masquerade)));
+    }
     long now = System.currentTimeMillis();
     List<IpPrefix> working = HostNetwork.workingRoutes();
     return change(
@@ -88,6 +99,7 @@ public final class RouteResource {
         throw notHere("advertise %s into network %s".formatted(subnet, name));
       }
     }
+    declared(network, subnets).forEach(route -> submit(new RouteCommands.RemoveRoute(route.id())));
     return change(network, role -> role.withRoutes(without(role, subnets)));
   }
 
@@ -148,30 +160,15 @@ public final class RouteResource {
     }
   }
 
-  private void check(Network network, IpPrefix subnet) {
-    InetAddress base = subnet.address();
-    if (base.isAnyLocalAddress()
-        || base.isLoopbackAddress()
-        || base.isLinkLocalAddress()
-        || base.isMulticastAddress()) {
-      throw invalid(
-          subnet + " is a default, loopback, link-local or multicast route; give a LAN subnet");
-    }
-    if (subnet.isIpv6() && network.subnet6() == null) {
-      throw invalid("network " + network.name() + " has no IPv6 subnet; give an IPv4 one");
-    }
-    calls
-        .look(
-            core ->
-                core.registry().networks().stream()
-                    .filter(n -> n.kind() != NetworkKind.POOL && n.overlaps(subnet))
-                    .findFirst())
-        .ifPresent(
-            other -> {
-              throw invalid(
-                  "%s overlaps network %s; give a subnet outside Weft's networks"
-                      .formatted(subnet, other.name()));
-            });
+  /** Those that a manifest declared, which must change in the registry or would be restored. */
+  private List<DeclaredRoute> declared(Network network, List<IpPrefix> subnets) {
+    return calls.look(core -> core.controller(DeclaredRouteController.class).own()).stream()
+        .filter(route -> route.network().equals(network.name()) && subnets.contains(route.subnet()))
+        .toList();
+  }
+
+  private void submit(RegistryCommand command) {
+    var _ = calls.<CommandResult.Answer>await(reply -> new HostInput.Submit(command, reply));
   }
 
   private static ApiException notHere(String what) {

@@ -15,12 +15,15 @@ import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.ServicesView;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.endpoints.RangeExchange;
 import io.weft.overlay.registry.BackendSetting;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServiceSpec;
+import io.weft.overlay.registry.batch.Batch;
 import io.weft.overlay.registry.services.ServiceCommands;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -75,6 +78,28 @@ public final class ServiceResource {
         spec == null
             ? calls.submit(command)
             : calls.ask(reply -> new RangeExchange.ClaimForService(command, reply)));
+  }
+
+  @Route(
+      value = "PATCH /v1/services/{service}",
+      summary = "Change a load-balanced service",
+      description = "Keeps its addresses and connections. Needs feature level 3.")
+  public CompletableFuture<ServiceView> updateService(
+      @Param(name = "service", description = NAME) String name, ServiceUpdate request) {
+    var _ = calls.<Long>await(HostInput.Confirm::new);
+    Service old = calls.look(core -> find(core, name));
+    ResourceId id = ResourceId.service(name);
+    if (ResourceId.LABELS.equals(calls.look(core -> core.registry().owners()).get(id))) {
+      throw new ApiException(ErrorKind.REFUSED, id + " " + Batch.describeOwner(ResourceId.LABELS));
+    }
+    if (!old.isBalanced()) {
+      throw new ApiException(
+          ErrorKind.REFUSED, id + " is not load-balanced; remove it, and create it with --select");
+    }
+    return view(
+        calls.submit(
+            new ServiceCommands.UpdateService(
+                name, ServiceViews.updated(old.balancing(), request))));
   }
 
   @Route(

@@ -13,19 +13,21 @@ import io.weft.overlay.agent.services.ServiceController;
 import io.weft.overlay.input.InputText;
 import io.weft.overlay.registry.HealthCheck;
 import io.weft.overlay.registry.LabelSelector;
-import io.weft.overlay.registry.Probe;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServicePort;
 import io.weft.overlay.registry.ServiceSpec;
 import io.weft.overlay.service.Backend;
 import io.weft.overlay.service.Rotation;
+import io.weft.overlay.service.ServiceOptions;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.Frontend;
-import io.weft.vxlan.desired.PortRange;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Converts services to and from the API's form. */
@@ -96,25 +98,46 @@ public final class ServiceViews {
         spec.preserveClient() ? true : null);
   }
 
+  /** The settings that are given, in the form of {@link ServiceOptions}. */
+  public static SortedMap<String, String> options(BalancerView view) {
+    SortedMap<String, String> options = new TreeMap<>();
+    put(options, "ports", view.ports().isEmpty() ? null : String.join(",", view.ports()), "");
+    put(options, "publish", view.publish() == null ? null : String.join(",", view.publish()), "");
+    put(options, "preserve-client", view.preserveClient(), "");
+    put(options, "algorithm", view.algorithm(), "");
+    put(options, "health", view.health(), "");
+    put(options, "health-interval", view.healthIntervalMillis(), "ms");
+    put(options, "health-timeout", view.healthTimeoutMillis(), "ms");
+    put(options, "max-fails", view.maxFails(), "");
+    put(options, "eject-time", view.ejectMillis(), "ms");
+    return options;
+  }
+
+  private static void put(
+      Map<String, String> options, String key, @Nullable Object value, String unit) {
+    if (value != null) {
+      options.put(key, value + unit);
+    }
+  }
+
   static ServiceSpec spec(BalancerView view) {
+    return spec(view.selector(), options(view));
+  }
+
+  static ServiceSpec updated(ServiceSpec old, ServiceUpdate update) {
+    if (!ServiceOptions.KEYS.containsAll(update.options().keySet())) {
+      throw new ApiException(
+          ErrorKind.USAGE, "unknown option; use " + String.join(", ", ServiceOptions.KEYS));
+    }
+    Map<String, String> options = ServiceOptions.format(old);
+    options.putAll(update.options());
+    options.values().removeIf(String::isEmpty);
+    return spec(requireNonNullElse(update.selector(), old.selector().labels()), options);
+  }
+
+  private static ServiceSpec spec(SortedMap<String, String> selector, Map<String, String> options) {
     try {
-      List<ServicePort> ports =
-          ServicePort.parse(view.ports(), requireNonNullElse(view.publish(), List.of()));
-      boolean udpOnly = ServiceSpec.targets(ports, PortRange.Protocol.TCP).isEmpty();
-      String check = ports.isEmpty() ? "none" : udpOnly ? "udp" : "tcp";
-      HealthCheck defaults =
-          HealthCheck.of(Probe.parse(requireNonNullElse(view.health(), check), ports));
-      return new ServiceSpec(
-          new LabelSelector(view.selector()),
-          ports,
-          ServiceSpec.algorithm(requireNonNullElse(view.algorithm(), "round-robin")),
-          new HealthCheck(
-              defaults.probe(),
-              requireNonNullElse(view.healthIntervalMillis(), defaults.intervalMillis()),
-              requireNonNullElse(view.healthTimeoutMillis(), defaults.timeoutMillis()),
-              requireNonNullElse(view.maxFails(), defaults.maxFails()),
-              requireNonNullElse(view.ejectMillis(), defaults.ejectMillis())),
-          requireNonNullElse(view.preserveClient(), false));
+      return ServiceOptions.parse(new LabelSelector(selector), options);
     } catch (IllegalArgumentException e) {
       throw new ApiException(ErrorKind.USAGE, InputText.excerpt(String.valueOf(e.getMessage())), e);
     }

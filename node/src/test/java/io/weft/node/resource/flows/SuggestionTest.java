@@ -38,8 +38,7 @@ class SuggestionTest {
           24,
           0,
           null,
-          NetworkKind.OVERLAY,
-          "");
+          NetworkKind.OVERLAY);
   private static final long NOW = 100_000;
 
   private final FlowHistory history = new FlowHistory();

@@ -32,7 +32,7 @@ public final class HostAddresses {
   }
 
   /** The same request, with what it must not overlap of the hosts' own addresses. */
-  static CreateNetwork avoid(CreateNetwork request, Collection<InetAddress> hosts) {
+  public static CreateNetwork avoid(CreateNetwork request, Collection<InetAddress> hosts) {
     TreeSet<IpPrefix> avoided = new TreeSet<>(request.avoid());
     for (InetAddress host : hosts) {
       IpAddress address = IpAddress.of(host);

@@ -64,6 +64,7 @@ public final class HealthController implements Controller {
   private final EndpointController local;
   private final Map<String, Watched> watched = new TreeMap<>();
   private final Set<String> inherited = new TreeSet<>();
+  private Map<String, HealthCheck> checkByService = Map.of();
   private @Nullable Map<String, BackendState> engine;
   private long nextNanos = Long.MAX_VALUE;
 
@@ -87,6 +88,7 @@ public final class HealthController implements Controller {
   /** Starts and stops checks. {@code atStart} is for the backends of the previous run. */
   void select(Collection<Selection> selections, boolean atStart) {
     Map<String, Set<HealthCheck>> wanted = wantedChecks(selections);
+    Map<String, Set<HealthCheck>> vouched = replacements(selections);
     if (atStart) {
       inherited.addAll(wanted.keySet());
     }
@@ -107,11 +109,34 @@ public final class HealthController implements Controller {
           for (HealthCheck check : checks) {
             CheckRun run =
                 backend.runs.computeIfAbsent(
-                    check, _ -> new CheckRun(check, atStart, context.now()));
+                    check,
+                    _ ->
+                        new CheckRun(
+                            check,
+                            atStart || vouched.getOrDefault(id, Set.of()).contains(check),
+                            context.now()));
             nextNanos = Math.min(nextNanos, run.dueNanos());
           }
           publish(backend);
         });
+  }
+
+  /** By endpoint, the checks of updated services that replace one that it passes. */
+  private Map<String, Set<HealthCheck>> replacements(Collection<Selection> selections) {
+    Map<String, HealthCheck> before = checkByService;
+    checkByService = new TreeMap<>();
+    Map<String, Set<HealthCheck>> replacements = new TreeMap<>();
+    for (Selection selection : selections) {
+      HealthCheck check = selection.service().balancing().health();
+      HealthCheck old = before.getOrDefault(selection.service().name(), check);
+      checkByService.put(selection.service().name(), check);
+      if (!old.equals(check)) {
+        watched.keySet().stream()
+            .filter(id -> recordOf(id).stateOf(old.id()) == BackendState.HEALTHY)
+            .forEach(id -> replacements.computeIfAbsent(id, _ -> new LinkedHashSet<>()).add(check));
+      }
+    }
+    return replacements;
   }
 
   private Map<String, Set<HealthCheck>> wantedChecks(Collection<Selection> selections) {

@@ -35,11 +35,13 @@ import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.ServiceNetwork;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +70,9 @@ public final class ServiceController implements Controller {
 
   /** Gossip hides the records of a failed host, whose backends are still the last resort. */
   private final Map<RecordKey, HealthRecord> remoteHealth = new LinkedHashMap<>();
+
+  /** By service, the endpoints that their hosts last reported as healthy. */
+  private Map<String, Set<String>> serving = Map.of();
 
   private Set<NodeId> tunnelsDown = Set.of();
   private @Nullable List<ServiceNetwork> planned;
@@ -205,6 +210,7 @@ public final class ServiceController implements Controller {
     }
     selections.update(cluster.directory().endpoints().known().with(context.self, local.records()));
     health.select(selections.all(), topologyRevision < 0);
+    serving = healthyBackends();
     topologyRevision = plans.topologyRevision();
     stale = false;
     revision++;
@@ -280,6 +286,22 @@ public final class ServiceController implements Controller {
     return backends;
   }
 
+  private Map<String, Set<String>> healthyBackends() {
+    Map<String, Set<String>> healthy = new TreeMap<>();
+    for (Selection selection : selections.all()) {
+      Service service = selection.service();
+      int checkId = service.balancing().health().id();
+      for (PlacedEndpoint placed : selection.endpoints()) {
+        if (reportedState(service, checkId, placed) == BackendState.HEALTHY) {
+          healthy
+              .computeIfAbsent(service.name(), _ -> new LinkedHashSet<>())
+              .add(placed.endpoint().id());
+        }
+      }
+    }
+    return healthy;
+  }
+
   private BackendState reportedState(Service service, int checkId, PlacedEndpoint placed) {
     String id = placed.endpoint().id();
     HealthRecord record =
@@ -289,7 +311,7 @@ public final class ServiceController implements Controller {
                 new RecordKey(placed.host(), HealthRecord.KEY_PREFIX + id), HealthRecord.NONE);
     return service.settingOf(id).drained()
         ? record.states().getOrDefault(service.balancing().drainCheck().id(), BackendState.DRAINING)
-        : record.stateOf(checkId);
+        : record.stateOf(checkId, serving.getOrDefault(service.name(), Set.of()).contains(id));
   }
 
   @Override

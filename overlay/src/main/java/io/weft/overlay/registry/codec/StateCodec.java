@@ -34,6 +34,7 @@ public final class StateCodec {
             .setMtu(n.mtu())
             .setKind(kind(n.kind()))
             .setComposeKey(n.composeKey())
+            .setLabelServices(n.labelServices())
             .setHostBlockLength(n.hostBlockLength())
             .setHostBlockLength6(n.hostBlockLength6());
     if (n.subnet6() != null) {
@@ -58,7 +59,8 @@ public final class StateCodec {
         n.getHostBlockLength6(),
         n.hasReserved() ? ProtoValues.block(n.getReserved()) : null,
         kind(n.getKind()),
-        n.getComposeKey());
+        n.getComposeKey(),
+        n.getLabelServices());
   }
 
   public static io.weft.overlay.registry.proto.NetworkKind kind(NetworkKind kind) {

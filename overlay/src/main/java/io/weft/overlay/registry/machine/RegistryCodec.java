@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.registry.batch.Batch;
 import io.weft.overlay.registry.cluster.ClusterCommands;
 import io.weft.overlay.registry.codec.ProtoValues;
 import io.weft.overlay.registry.hosts.HostCommands;
@@ -14,10 +15,12 @@ import io.weft.overlay.registry.leases.LeaseCommands;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.policies.PolicyCommands;
 import io.weft.overlay.registry.proto.Command;
+import io.weft.overlay.registry.routes.RouteCommands;
 import io.weft.overlay.registry.services.ServiceCommands;
 import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.registry.voters.VoterCommands;
 import io.weft.security.identity.NodeId;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +53,8 @@ public final class RegistryCodec {
           VoterCommands::decode,
           CaCommands::decode,
           ServiceCommands::decode,
+          RouteCommands::decode,
+          RegistryCodec::batch,
           KeyCommands::decode);
 
   private RegistryCodec() {}
@@ -118,5 +123,17 @@ public final class RegistryCodec {
       }
     }
     throw new MalformedRegistryException("the command is empty");
+  }
+
+  private static @Nullable RegistryCommand batch(Command envelope)
+      throws MalformedRegistryException {
+    if (!envelope.hasBatch()) {
+      return null;
+    }
+    List<RegistryCommand> steps = new ArrayList<>();
+    for (Command step : envelope.getBatch().getStepsList()) {
+      steps.add(body(step));
+    }
+    return new Batch(envelope.getBatch().getOwner(), steps);
   }
 }

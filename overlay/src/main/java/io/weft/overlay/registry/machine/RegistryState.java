@@ -8,6 +8,7 @@ import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.Nothing;
 import io.weft.overlay.registry.CommandResult.Refused;
+import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
@@ -19,6 +20,7 @@ import io.weft.overlay.registry.RefusalCode;
 import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.RequiredKeys;
+import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.Token;
 import io.weft.overlay.registry.VoterPolicy;
@@ -38,6 +40,7 @@ import io.weft.overlay.registry.state.Requester;
 import io.weft.overlay.registry.state.SnapshotCodec;
 import io.weft.overlay.registry.voters.VoterRules;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.collect.PersistentMap;
 import java.util.List;
 import java.util.Optional;
 
@@ -279,6 +282,16 @@ public final class RegistryState implements RegistryView {
   @Override
   public CaRotation caRotation() {
     return data.caRotation;
+  }
+
+  @Override
+  public PersistentMap<ResourceId, DeclaredRoute> routes() {
+    return data.routes;
+  }
+
+  @Override
+  public PersistentMap<ResourceId, String> owners() {
+    return data.owners;
   }
 
   @Override

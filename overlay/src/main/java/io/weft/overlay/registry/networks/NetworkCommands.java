@@ -152,6 +152,35 @@ public final class NetworkCommands {
     }
   }
 
+  /** Sets {@link Network#labelServices}. */
+  public record UpdateNetwork(String name, boolean labelServices) implements RegistryCommand {
+    @Override
+    public Capability requirement() {
+      return Capability.LABEL_GROUPS;
+    }
+
+    @Override
+    public boolean permits(Requester from) {
+      return from.isAdmin();
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      return NetworkRules.update(data, this);
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope.getUpdateNetworkBuilder().setName(name).setLabelServices(labelServices);
+    }
+
+    @Override
+    public void announce(CommandOutcome outcome) {
+      outcome.event(
+          "network-updated", name, "label services are " + (labelServices ? "on" : "off"));
+    }
+  }
+
   /** Removes a network; its leases, subnet and VNI go into quarantine. */
   public record RemoveNetwork(String name) implements RegistryCommand {
 
@@ -185,6 +214,10 @@ public final class NetworkCommands {
       throws MalformedRegistryException {
     return switch (envelope.getBodyCase()) {
       case CREATE_NETWORK -> createNetwork(envelope.getCreateNetwork());
+      case UPDATE_NETWORK ->
+          new UpdateNetwork(
+              envelope.getUpdateNetwork().getName(),
+              envelope.getUpdateNetwork().getLabelServices());
       case REMOVE_NETWORK -> new RemoveNetwork(envelope.getRemoveNetwork().getName());
       default -> null;
     };

@@ -10,13 +10,16 @@ import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.RefusalCode;
 import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.cluster.RecoveryEpoch;
 import io.weft.overlay.registry.leases.ReservedRules;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.networks.NetworkCommands.RemoveNetwork;
 import io.weft.overlay.registry.policies.PolicyRules;
+import io.weft.overlay.registry.routes.RouteRules;
 import io.weft.overlay.registry.services.ServiceRules;
 import io.weft.overlay.registry.state.NetworkTable.Retired;
 import io.weft.overlay.registry.state.Refusals;
@@ -101,7 +104,8 @@ final class NetworkRules {
             subnet6 == null ? 0 : subnet6.length() + RegistryLimits.HOST_BITS_IPV6,
             reserved,
             c.kind(),
-            c.composeKey());
+            c.composeKey(),
+            false);
     data.networks.add(network);
     return new Done(new NetworkAnswer(network));
   }
@@ -195,6 +199,19 @@ final class NetworkRules {
     return null;
   }
 
+  static CommandResult update(RegistryData data, NetworkCommands.UpdateNetwork c) {
+    Network old = data.networks.named(c.name());
+    if (old == null) {
+      return Refusals.noNetwork(c.name());
+    }
+    if (c.labelServices() && old.kind() == NetworkKind.POOL) {
+      return Refusals.invalid("a pool cannot have services; use an overlay network");
+    }
+    Network network = old.withLabelServices(c.labelServices());
+    data.networks.replace(network);
+    return new Done(new NetworkAnswer(network));
+  }
+
   static CommandResult remove(RegistryData data, RemoveNetwork c) {
     Network network = data.networks.named(c.name());
     if (network == null) {
@@ -213,6 +230,8 @@ final class NetworkRules {
       }
     }
     ServiceRules.removeAll(data, network);
+    RouteRules.removeAll(data, network);
+    data.disown(ResourceId.network(c.name()));
     return new Done(new NetworkAnswer(network));
   }
 }

@@ -11,6 +11,7 @@ import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RefusalCode;
 import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.StoredPolicy;
 import io.weft.overlay.registry.codec.EncodedPolicy;
 import io.weft.overlay.registry.codec.PolicyCodec;
@@ -18,6 +19,7 @@ import io.weft.overlay.registry.state.Refusals;
 import io.weft.overlay.registry.state.RegistryData;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -206,10 +208,14 @@ public final class PolicyRules {
     next.byId()
         .diff(
             data.policies.byId(),
-            (id, _, policy) -> {
+            (id, old, policy) -> {
               data.policyRevision = data.sequence;
               if (policy == null) {
                 data.changedByName.add(new RegistryChange.PolicyGone(id));
+                Policy gone = Objects.requireNonNull(old).policy();
+                if (next.named(gone.network(), gone.name()).isEmpty()) { // else its format changed
+                  data.disown(ResourceId.of(gone));
+                }
               } else {
                 updates.add(new RegistryChange.PolicyIs(id, policy));
               }

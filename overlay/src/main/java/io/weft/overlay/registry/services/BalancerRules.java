@@ -21,10 +21,11 @@ import io.weft.overlay.registry.state.Refusals;
 import io.weft.overlay.registry.state.RegistryData;
 import io.weft.vxlan.desired.HostPort;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The rules for load-balanced services. No lease ever covers a virtual address (INV-IPAM-1). */
@@ -37,8 +38,8 @@ final class BalancerRules {
 
   private BalancerRules() {}
 
-  static CommandResult create(
-      RegistryData data, Network network, CreateService c, ServiceSpec spec) {
+  private static @Nullable Refused checkSpec(
+      RegistryData data, Network network, String name, ServiceSpec spec) {
     if (network.kind() == NetworkKind.POOL
         || (spec.publishes() && network.kind() != NetworkKind.OVERLAY)) {
       return Refusals.invalid(
@@ -50,18 +51,47 @@ final class BalancerRules {
     }
     for (ServicePort port : spec.ports()) {
       for (HostPort host : port.published()) {
-        Refused bad = checkHostPort(data, network, port, host);
+        Refused bad = checkHostPort(data, network, name, port, host);
         if (bad != null) {
           return bad;
         }
       }
     }
+    return null;
+  }
+
+  static CommandResult update(RegistryData data, ServiceCommands.UpdateService c) {
+    Service old = data.services.get(c.name());
+    if (old == null || !old.isBalanced()) {
+      return unknown(c.name());
+    }
+    Refused bad =
+        checkSpec(
+            data, Objects.requireNonNull(data.networks.named(old.network())), c.name(), c.spec());
+    if (bad != null) {
+      return bad;
+    }
+    Service service =
+        new Service(
+            old.name(), old.network(), old.address(), old.address6(), c.spec(), old.settings());
+    ServiceRules.put(data, service);
+    return new Done(new CommandResult.ServiceAnswer(service));
+  }
+
+  static CommandResult create(
+      RegistryData data, Network network, CreateService c, ServiceSpec spec) {
+    Refused bad = checkSpec(data, network, c.name(), spec);
+    if (bad != null) {
+      return bad;
+    }
     if (data.isRecovering()) {
       return Refusals.recovering(
           data, "an address that seems free may be in use: try again in %d s");
     }
-    Set<IpAddress> named = new TreeSet<>();
-    data.services.values().forEach(service -> named.addAll(service.addresses()));
+    Set<IpAddress> named = LinkedHashSet.newLinkedHashSet(data.services.size());
+    data.services.values().stream()
+        .filter(service -> service.network().equals(network.name()))
+        .forEach(service -> named.addAll(service.addresses()));
     IpAddress address = c.address() != null ? c.address() : choose(data, network, named);
     IpPrefix subnet6 = network.subnet6();
     IpAddress address6 = subnet6 == null ? null : highestFree(data, network, subnet6, named);
@@ -88,7 +118,7 @@ final class BalancerRules {
   }
 
   private static @Nullable Refused checkHostPort(
-      RegistryData data, Network network, ServicePort port, HostPort host) {
+      RegistryData data, Network network, String name, ServicePort port, HostPort host) {
     if (host.port() >= FIRST_AGENT_PORT && host.port() <= LAST_AGENT_PORT) {
       return Refusals.invalid("port %d is Weft's own; publish another".formatted(host.port()));
     }
@@ -99,7 +129,8 @@ final class BalancerRules {
     }
     for (Service other : data.services.values()) {
       if (other.isBalanced()
-          && other.balancing().ports().stream().anyMatch(p -> p.occupies(port.protocol(), host))) {
+          && !other.name().equals(name)
+          && other.balancing().occupies(port.protocol(), host)) {
         return new Refused(
             RefusalCode.CONFLICT,
             "service '%s' already publishes port %d; choose another"
@@ -138,9 +169,7 @@ final class BalancerRules {
   static CommandResult setBackend(RegistryData data, SetBackend c) {
     Service old = data.services.get(c.service());
     if (old == null || !old.isBalanced()) {
-      return new Refused(
-          RefusalCode.UNKNOWN,
-          "there is no load-balanced service '%s'; see 'weft service ls'".formatted(c.service()));
+      return unknown(c.service());
     }
     List<BackendSetting> settings = new ArrayList<>(old.settings());
     settings.removeIf(
@@ -165,5 +194,11 @@ final class BalancerRules {
             old.spec(),
             List.copyOf(settings)));
     return new Done(new CommandResult.Nothing());
+  }
+
+  private static Refused unknown(String name) {
+    return new Refused(
+        RefusalCode.UNKNOWN,
+        "there is no load-balanced service '%s'; see 'weft service ls'".formatted(name));
   }
 }

@@ -83,6 +83,34 @@ public final class ServiceCommands {
     }
   }
 
+  /** Changes a load-balanced service. Its addresses and backend settings stay. */
+  public record UpdateService(String name, ServiceSpec spec) implements RegistryCommand {
+    @Override
+    public Capability requirement() {
+      return Capability.SERVICE_UPDATES;
+    }
+
+    @Override
+    public boolean permits(Requester from) {
+      return from.isAdmin();
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      return BalancerRules.update(data, this);
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope.getUpdateServiceBuilder().setName(name).setSpec(ServiceCodec.encode(spec));
+    }
+
+    @Override
+    public void announce(CommandOutcome outcome) {
+      outcome.event("service-updated", name, "by request");
+    }
+  }
+
   /** Removes a service; no endpoint may hold its address. */
   public record RemoveService(String name) implements RegistryCommand {
 
@@ -177,6 +205,10 @@ public final class ServiceCommands {
         yield new SetBackend(
             c.getService(), ServiceCodec.decode(c.getSetting()), List.copyOf(c.getForgetList()));
       }
+      case UPDATE_SERVICE ->
+          new UpdateService(
+              envelope.getUpdateService().getName(),
+              ServiceCodec.decode(envelope.getUpdateService().getSpec()));
       case REMOVE_SERVICE -> new RemoveService(envelope.getRemoveService().getName());
       default -> null;
     };

@@ -12,6 +12,7 @@ import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RefusalCode;
 import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServiceSpec;
 import io.weft.overlay.registry.leases.LeaseRules;
@@ -140,6 +141,7 @@ public final class ServiceRules {
 
   private static void drop(RegistryData data, Service service) {
     data.services.remove(service.name());
+    data.disown(ResourceId.service(service.name()));
     data.changedByName.add(new RegistryChange.ServiceGone(service.name()));
   }
 

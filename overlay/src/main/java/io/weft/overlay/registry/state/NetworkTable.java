@@ -10,8 +10,9 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Current and quarantined networks, indexed by name, ID, VNI and subnet. */
@@ -32,8 +33,8 @@ public final class NetworkTable {
   /** The used or quarantined VNIs, as offsets into the automatic range. */
   private final BitSet automaticVnis = new BitSet();
 
-  /** The IDs of networks added or removed since {@link #clearChanges}. */
-  private final TreeSet<String> changed = new TreeSet<>();
+  /** By ID, the former value of each network that changed since {@link #clearChanges}. */
+  private final TreeMap<String, Optional<Network>> changed = new TreeMap<>();
 
   void clearChanges() {
     changed.clear();
@@ -41,7 +42,7 @@ public final class NetworkTable {
 
   List<RegistryChange> changes() {
     List<RegistryChange> changes = new ArrayList<>();
-    for (String id : changed) {
+    for (String id : changed.keySet()) {
       Network network = byId.get(id);
       changes.add(
           network == null
@@ -81,8 +82,25 @@ public final class NetworkTable {
     return retiredByVni.get(vni);
   }
 
+  /** Changes settings other than the name, VNI and subnets. */
+  public void replace(Network network) {
+    remove(network);
+    add(network);
+  }
+
+  /** Undoes {@link #add} and {@link #replace}. */
+  void undoChanges() {
+    new TreeMap<>(changed)
+        .forEach(
+            (id, former) -> {
+              remove(Objects.requireNonNull(byId.get(id)));
+              former.ifPresent(this::add);
+            });
+    changed.clear();
+  }
+
   public void add(Network network) {
-    changed.add(network.id());
+    changed.putIfAbsent(network.id(), Optional.empty());
     byName.put(network.name(), network);
     byId.put(network.id(), network);
     byVni.put(network.vni(), network);
@@ -96,7 +114,13 @@ public final class NetworkTable {
 
   /** Removes a network, and quarantines its subnet and VNI. */
   public void retire(Network network, long reusableAtMillis) {
-    changed.add(network.id());
+    remove(network);
+    addRetired(new Retired(network, reusableAtMillis));
+  }
+
+  private void remove(Network network) {
+    changed.putIfAbsent(network.id(), Optional.ofNullable(byId.get(network.id())));
+    mark(network.vni(), false);
     byName.remove(network.name());
     byId.remove(network.id());
     byVni.remove(network.vni());
@@ -105,7 +129,6 @@ public final class NetworkTable {
     if (subnet6 != null) {
       subnets.remove(subnet6);
     }
-    addRetired(new Retired(network, reusableAtMillis));
   }
 
   void addRetired(Retired gone) {

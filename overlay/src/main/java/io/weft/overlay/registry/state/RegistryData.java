@@ -2,6 +2,7 @@ package io.weft.overlay.registry.state;
 
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CaRotation;
+import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.Lease;
@@ -10,10 +11,12 @@ import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.Token;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.collect.PersistentMap;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -72,6 +75,11 @@ public final class RegistryData {
 
   public PolicyIndex policies = PolicyIndex.EMPTY;
 
+  public PersistentMap<ResourceId, DeclaredRoute> routes = PersistentMap.empty();
+
+  /** See {@link RegistryView#owners}. */
+  public PersistentMap<ResourceId, String> owners = PersistentMap.empty();
+
   /** The sequence of the last policy change; initially 0. */
   public long policyRevision;
 
@@ -90,6 +98,11 @@ public final class RegistryData {
     if (!host.equals(hosts.put(host.id(), host))) {
       changedHosts.add(host.id());
     }
+  }
+
+  /** A later resource of the same name must not be pruned. */
+  public void disown(ResourceId removed) {
+    owners = owners.without(removed);
   }
 
   /** The changes of the last applied entry. */

@@ -2,14 +2,17 @@ package io.weft.overlay.registry.state;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.Token;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.overlay.registry.codec.EncodedPolicy;
 import io.weft.overlay.registry.codec.ProtoValues;
+import io.weft.overlay.registry.codec.RouteCodec;
 import io.weft.overlay.registry.codec.ServiceCodec;
 import io.weft.overlay.registry.codec.StateCodec;
 import io.weft.overlay.registry.proto.Remembered;
@@ -91,6 +94,14 @@ public final class SnapshotCodec {
       snapshot.setCaRotation(StateCodec.caRotation(data.caRotation));
     }
     data.services.values().forEach(s -> snapshot.addServices(ServiceCodec.encode(s)));
+    data.routes.values().forEach(route -> snapshot.addRoutes(RouteCodec.encode(route)));
+    data.owners.forEach(
+        (id, owner) ->
+            snapshot
+                .addOwnersBuilder()
+                .setKind(id.kind().name())
+                .setName(id.name())
+                .setOwner(owner));
     data.cachedResults.forEach(
         (key, result) ->
             snapshot.addRemembered(
@@ -186,6 +197,15 @@ public final class SnapshotCodec {
     for (var proto : snapshot.getServicesList()) {
       data.services.put(proto.getName(), ServiceCodec.decode(proto));
     }
+    for (var proto : snapshot.getRoutesList()) {
+      DeclaredRoute route = RouteCodec.decode(proto);
+      data.routes = data.routes.with(route.id(), route);
+    }
+    for (var proto : snapshot.getOwnersList()) {
+      data.owners =
+          data.owners.with(
+              new ResourceId(kind(proto.getKind()), proto.getName()), proto.getOwner());
+    }
     for (var proto : snapshot.getRememberedList()) {
       data.cachedResults.put(
           ProtoValues.blob(proto.getIdempotencyKey()), ProtoValues.blob(proto.getResult()));
@@ -197,5 +217,13 @@ public final class SnapshotCodec {
       data.voterPolicy = StateCodec.voterPolicy(snapshot.getVoterPolicy());
     }
     return data;
+  }
+
+  private static ResourceId.Kind kind(String name) throws MalformedRegistryException {
+    try {
+      return ResourceId.Kind.valueOf(name);
+    } catch (IllegalArgumentException _) {
+      throw new MalformedRegistryException("an owned resource is of an unknown kind");
+    }
   }
 }

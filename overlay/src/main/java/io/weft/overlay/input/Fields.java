@@ -1,7 +1,5 @@
-package io.weft.overlay.policy;
+package io.weft.overlay.input;
 
-import io.weft.overlay.input.InputException;
-import io.weft.overlay.input.YamlNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -9,12 +7,12 @@ import java.util.function.Function;
 /**
  * A YAML mapping, read as Kubernetes does: null counts as absent, and an unknown key is an error.
  */
-final class Fields {
+public final class Fields {
   private final YamlNode.Mapping mapping;
   private final String what;
 
   /** Without {@code keys}, any key is accepted. */
-  Fields(YamlNode node, String what, String... keys) {
+  public Fields(YamlNode node, String what, String... keys) {
     this.what = what;
     if (!(node instanceof YamlNode.Mapping given)) {
       throw new InputException(
@@ -33,27 +31,27 @@ final class Fields {
     }
   }
 
-  List<YamlNode.Entry> entries() {
+  public List<YamlNode.Entry> entries() {
     return mapping.entries();
   }
 
-  Optional<YamlNode> get(String key) {
+  public Optional<YamlNode> get(String key) {
     return Optional.ofNullable(mapping.get(key))
         .map(YamlNode.Entry::value)
         .filter(value -> !(value instanceof YamlNode.Nothing));
   }
 
-  YamlNode require(String key) {
+  public YamlNode require(String key) {
     return get(key)
         .orElseThrow(
             () -> new InputException(mapping.line(), what + " needs the key '" + key + "'"));
   }
 
-  Optional<String> text(String key) {
+  public Optional<String> text(String key) {
     return get(key).map(Fields::text);
   }
 
-  static String text(YamlNode node) {
+  public static String text(YamlNode node) {
     return node instanceof YamlNode.Nothing
         ? ""
         : node.literal()
@@ -63,7 +61,7 @@ final class Fields {
                         node.line(), "expected a single value, not a list or mapping"));
   }
 
-  <T> List<T> list(String key, Function<YamlNode, T> item) {
+  public <T> List<T> list(String key, Function<YamlNode, T> item) {
     YamlNode node = get(key).orElse(new YamlNode.Sequence(0, List.of()));
     if (!(node instanceof YamlNode.Sequence list)) {
       throw new InputException(
@@ -73,7 +71,7 @@ final class Fields {
   }
 
   /** Gives a validation error the node's line. */
-  static <T> T located(YamlNode node, Function<YamlNode, T> reader) {
+  public static <T> T located(YamlNode node, Function<YamlNode, T> reader) {
     try {
       return reader.apply(node);
     } catch (InputException e) {

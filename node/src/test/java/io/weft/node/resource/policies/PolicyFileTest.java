@@ -1,4 +1,4 @@
-package io.weft.node.cli.policies;
+package io.weft.node.resource.policies;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.PolicyRuleView;
 import io.weft.node.api.view.PolicyView;
-import io.weft.node.resource.policies.PolicyViews;
 import io.weft.overlay.policy.NetworkPolicyWriter;
 import java.io.IOException;
 import java.util.ArrayList;

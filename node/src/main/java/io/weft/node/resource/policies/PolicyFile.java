@@ -1,11 +1,10 @@
-package io.weft.node.cli.policies;
+package io.weft.node.resource.policies;
 
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.PolicyRuleView;
 import io.weft.node.api.view.PolicyView;
-import io.weft.node.resource.policies.PolicyViews;
 import io.weft.overlay.input.InputException;
 import io.weft.overlay.input.YamlDocument;
 import io.weft.overlay.input.YamlNode;
@@ -16,7 +15,6 @@ import io.weft.overlay.policy.NetworkPolicyReader;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.policies.PolicyCommands;
 import io.weft.vxlan.desired.PortRange;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -29,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Parses Weft and Kubernetes policies strictly: a misspelled, duplicate or empty key could allow
  * more than intended.
  */
-final class PolicyFile {
+public final class PolicyFile {
 
   private static final String KEYS = "name, network, select and allow";
   private static final String RULES =
@@ -44,32 +42,42 @@ final class PolicyFile {
    * @param skipped receives the kind of each Kubernetes object that is not a policy
    * @throws ApiException of kind USAGE with the file, the line and what is wrong there
    */
-  static List<PolicyView> parse(
+  public static List<PolicyView> parse(
       String file, String text, @Nullable String network, Consumer<String> skipped) {
     try {
-      YamlDocument document = YamlDocument.parseAll(text);
-      if (!document.duplicates().isEmpty()) {
-        YamlDocument.Duplicate first = document.duplicates().getFirst();
-        throw new InputException(first.line(), first.message());
-      }
-      NetworkPolicyReader kubernetes = new NetworkPolicyReader(network, skipped);
-      List<PolicyView> policies = new ArrayList<>();
-      for (YamlNode root : ((Sequence) document.root()).items()) {
-        for (Policy policy :
-            NetworkPolicyReader.isManifest(root)
-                ? kubernetes.read(root)
-                : List.of(PolicyViews.policy(policy(root, network)))) {
-          Optional<String> defect = PolicyCommands.defect(policy);
-          if (defect.isPresent()) {
-            throw new InputException(root.line(), defect.get());
-          }
-          policies.add(PolicyViews.view(policy));
-        }
-      }
-      return policies;
+      return documents(text).stream()
+          .flatMap(root -> read(root, network, skipped).stream())
+          .map(PolicyViews::view)
+          .toList();
     } catch (InputException e) {
       throw new ApiException(ErrorKind.USAGE, file + ":" + e.line() + ": " + e.getMessage(), e);
     }
+  }
+
+  /** A file's documents. Throws {@link InputException}, also for a duplicate key. */
+  public static List<YamlNode> documents(String text) {
+    YamlDocument document = YamlDocument.parseAll(text);
+    if (!document.duplicates().isEmpty()) {
+      YamlDocument.Duplicate first = document.duplicates().getFirst();
+      throw new InputException(first.line(), first.message());
+    }
+    return ((Sequence) document.root()).items();
+  }
+
+  /** As {@link #parse} for one document, but throws {@link InputException}. */
+  public static List<Policy> read(
+      YamlNode root, @Nullable String network, Consumer<String> skipped) {
+    List<Policy> policies =
+        NetworkPolicyReader.isManifest(root)
+            ? new NetworkPolicyReader(network, skipped).read(root)
+            : List.of(PolicyViews.policy(policy(root, network)));
+    for (Policy policy : policies) {
+      Optional<String> defect = PolicyCommands.defect(policy);
+      if (defect.isPresent()) {
+        throw new InputException(root.line(), defect.get());
+      }
+    }
+    return policies;
   }
 
   private static PolicyView policy(YamlNode root, @Nullable String override) {

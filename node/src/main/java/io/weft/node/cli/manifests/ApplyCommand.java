@@ -1,0 +1,38 @@
+package io.weft.node.cli.manifests;
+
+import io.weft.node.api.ApiClient;
+import io.weft.node.cli.common.AgentCall;
+import io.weft.node.resource.manifests.ApplyView;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+@Command(
+    name = "apply",
+    description = {
+      "Create and change networks, services, policies and routes from files.",
+      "Everything is validated first. See docs/guides/apply.md for the format."
+    },
+    footer = {"", "Example:", "  weft apply -f weft.yaml --prune"})
+public final class ApplyCommand extends AgentCall<ApplyView> {
+  @Mixin private final ManifestOptions manifests = new ManifestOptions();
+
+  @Override
+  protected ApplyView ask(ApiClient client) {
+    return manifests.send(client, false, this::note);
+  }
+
+  @Override
+  protected String text(ApplyView view) {
+    StringBuilder text = new StringBuilder();
+    view.changes()
+        .forEach(
+            change ->
+                text.append(
+                    "%s %s %sd\n".formatted(change.kind(), change.name(), change.action())));
+    return text.append(view.changes().size())
+        .append(" changed, ")
+        .append(view.unchanged())
+        .append(" unchanged\n")
+        .toString();
+  }
+}

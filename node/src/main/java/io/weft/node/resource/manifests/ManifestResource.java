@@ -1,0 +1,179 @@
+package io.weft.node.resource.manifests;
+
+import io.weft.gossip.MemberState;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.Route;
+import io.weft.node.control.CoreClient;
+import io.weft.node.resource.networks.NetworkResource;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.replication.HostAddresses;
+import io.weft.overlay.input.InputText;
+import io.weft.overlay.manifest.Difference;
+import io.weft.overlay.manifest.Inventory;
+import io.weft.overlay.manifest.ManifestException;
+import io.weft.overlay.manifest.Resource;
+import io.weft.overlay.manifest.Rollout;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.DeclaredRoute;
+import io.weft.overlay.registry.HostState;
+import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.ResourceId;
+import io.weft.overlay.registry.machine.RegistryState;
+import io.weft.overlay.registry.state.Refusals;
+import io.weft.overlay.registry.state.RegistryCommand;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Serves {@code weft apply}, {@code diff} and {@code export}. */
+public final class ManifestResource {
+  private final CoreClient calls;
+  private final NetworkResource networks;
+
+  public ManifestResource(CoreClient calls, NetworkResource networks) {
+    this.calls = calls;
+    this.networks = networks;
+  }
+
+  @Route(
+      value = "GET /v1/manifests",
+      summary = "Export networks, services, policies and routes",
+      description = "As one YAML manifest, confirmed by a quorum.")
+  public ManifestFile exportManifest() {
+    return new ManifestFile("weft.yaml", ManifestWriter.file(inventory().exported()));
+  }
+
+  @Route(
+      value = "POST /v1/manifests",
+      summary = "Apply manifests, or compare them with the cluster",
+      description =
+          "Idempotent. Every change is validated before the first is made. Needs feature level 3.",
+      exactBody = true)
+  public ApplyView applyManifests(ApplyRequest request) {
+    String owner = Objects.requireNonNullElse(request.owner(), "default");
+    CommandResult.Refused badOwner = Refusals.label("manifest owner", owner);
+    if (badOwner != null) {
+      throw new ApiException(ErrorKind.USAGE, badOwner.message());
+    }
+    Manifest manifest = new Manifest(request.files());
+    List<Difference> differences;
+    List<RegistryCommand> commands;
+    try {
+      differences =
+          Difference.between(
+              inventory(), manifest.resources(), owner, Boolean.TRUE.equals(request.prune()));
+      commands = differences.isEmpty() ? List.of() : plan(owner, differences);
+    } catch (ManifestException e) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          manifest.prefix(e.resource()) + InputText.excerpt(String.valueOf(e.getMessage())),
+          e);
+    }
+    if (!Boolean.TRUE.equals(request.dryRun())) {
+      submit(commands);
+      differences.stream()
+          .filter(d -> d.before() == null && d.after() instanceof Resource.OfNetwork)
+          .map(d -> d.id().name())
+          .findFirst()
+          .ifPresent(networks::awaitMirror);
+    }
+    int changed = (int) differences.stream().filter(d -> d.after() != null).count();
+    return new ApplyView(
+        differences.stream().map(ManifestResource::view).toList(),
+        manifest.resources().size() - changed,
+        warnings(manifest));
+  }
+
+  private Inventory inventory() {
+    var _ = calls.<Long>await(HostInput.Confirm::new);
+    return calls.look(core -> Inventory.of(core.registry(), core.lastEndpoints()));
+  }
+
+  private List<RegistryCommand> plan(String owner, List<Difference> differences) {
+    for (Difference difference : differences) {
+      if (difference.after() == null && difference.before() instanceof Resource.OfNetwork) {
+        try {
+          networks.requireUnused(difference.id().name());
+        } catch (ApiException e) {
+          throw new ManifestException(difference.id(), "cannot be pruned: " + e.line());
+        }
+      }
+    }
+    RegistryState copy = copyOfRegistry();
+    List<InetAddress> hosts =
+        calls.look(HostCore::members).stream()
+            .filter(member -> member.state() != MemberState.LEFT)
+            .map(member -> member.address().ip())
+            .toList();
+    return Rollout.plan(
+        copy,
+        owner,
+        differences,
+        create -> {
+          try {
+            return HostAddresses.avoid(networks.prepare(create, copy.networks()), hosts);
+          } catch (ApiException e) {
+            throw new ManifestException(ResourceId.network(create.name()), e.line());
+          }
+        });
+  }
+
+  private RegistryState copyOfRegistry() {
+    try {
+      return RegistryState.restore(calls.look(HostCore::registryCopy).state().toByteArray());
+    } catch (MalformedRegistryException e) {
+      throw new IllegalStateException("the replica cannot read its own snapshot", e);
+    }
+  }
+
+  private void submit(List<RegistryCommand> commands) {
+    int done = 0;
+    for (RegistryCommand command : commands) {
+      try {
+        var _ = calls.<CommandResult.Answer>await(reply -> new HostInput.Submit(command, reply));
+      } catch (ApiException e) {
+        throw done == 0
+            ? e
+            : new ApiException(
+                ErrorKind.REFUSED,
+                "only %d of %d batches were applied, so apply again; the next one failed: %s"
+                    .formatted(done, commands.size(), e.line()),
+                e);
+      }
+      done++;
+    }
+  }
+
+  private List<String> warnings(Manifest manifest) {
+    Set<String> named =
+        calls.look(core -> core.registry().hosts()).stream()
+            .filter(host -> host.state() == HostState.ACTIVE)
+            .map(host -> host.name())
+            .collect(Collectors.toCollection(HashSet::new));
+    List<String> warnings = new ArrayList<>();
+    for (Resource resource : manifest.resources()) {
+      if (resource instanceof Resource.OfRoute(DeclaredRoute route) && named.add(route.host())) {
+        warnings.add(
+            "%sthere is no host '%s'; its routes take effect when it joins"
+                .formatted(manifest.prefix(route.id()), route.host()));
+      }
+    }
+    return warnings;
+  }
+
+  private static ApplyView.ResourceChange view(Difference difference) {
+    String change = difference.after() == null ? "remove" : "update";
+    return new ApplyView.ResourceChange(
+        difference.id().kind().text(),
+        difference.id().name(),
+        difference.before() == null ? "create" : change,
+        ManifestWriter.item(difference.before()),
+        ManifestWriter.item(difference.after()));
+  }
+}

@@ -1,0 +1,241 @@
+package io.weft.node.resource.manifests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.manifest.Difference;
+import io.weft.overlay.manifest.Inventory;
+import io.weft.overlay.manifest.Resource;
+import io.weft.overlay.manifest.Rollout;
+import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.Service;
+import io.weft.overlay.registry.ServiceSpec;
+import io.weft.overlay.registry.cluster.ClusterCommands;
+import io.weft.overlay.registry.codec.ResultCodec;
+import io.weft.overlay.registry.machine.RegistryCodec;
+import io.weft.overlay.registry.machine.RegistryState;
+import io.weft.overlay.registry.networks.NetworkCommands;
+import io.weft.overlay.registry.services.ServiceCommands;
+import io.weft.overlay.registry.state.FeatureLevel;
+import io.weft.overlay.registry.state.RegistryCommand;
+import io.weft.security.identity.NodeId;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** From text to the registry's state machine and back. */
+final class ManifestTest {
+  private static final String BLUE = "networks: [{name: blue, subnet: 10.1.0.0/16}]\n";
+  private static final String EVERYTHING =
+      """
+      networks:
+        - {name: automatic}
+        - {name: blue, subnet: 10.32.0.0/16, subnet6: "fd00:1::/64", vni: 7, mtu: 1300, host-block: /26,
+           reserve: 10.32.255.0/24, compose-key: default, label-services: yes}
+        - {name: closed, kind: internal}
+      services:
+        - {name: address, network: blue}
+        - {name: web, network: blue, ip: 10.32.255.0, select: {app: "no", v: 1.10, "a\\nb": "é: #"},
+           ports: ["80:8080", 53/udp], publish: ["8000:80", "[2001:db8::7]:53:53/udp"], preserve-client: true,
+           algorithm: source-hash, health: "http:81/a,b", health-interval: 1m30s, health-timeout: 2s,
+           max-fails: 3, eject-time: 0}
+      policies:
+        - {name: db, network: blue, audit: true, select: {},
+           allow: [{}, {from: {}, ports: [icmp]}, {cidr: 0.0.0.0/0}, {cidr: "::/0"}]}
+      routes:
+        - {network: blue, subnet: 192.168.1.0/24, host: h2, metric: 0, masquerade: false}
+      ---
+      apiVersion: networking.k8s.io/v1
+      kind: NetworkPolicy
+      metadata: {name: out, namespace: closed}
+      spec: {egress: [{to: [{podSelector: {}, namespaceSelector: {}}], ports: [{port: http}, {protocol: UDP}]}]}
+      """;
+
+  private long index;
+  private RegistryState registry = new RegistryState();
+
+  @BeforeEach
+  void emptyCluster() throws Exception {
+    registry = new RegistryState();
+    Blob blob = Blob.of(new byte[1]);
+    submit(
+        new ClusterCommands.CreateGenesis(
+            "test", blob, new NodeId("ab".repeat(32)), "h1", blob, 60_000, FeatureLevel.SUPPORTED));
+  }
+
+  @Test
+  void anExportRebuildsTheClusterAndASecondApplyChangesNothing() throws Exception {
+    assertThat(apply(EVERYTHING)).hasSize(1);
+    assertThat(apply(EVERYTHING)).isEmpty();
+    String exported = export();
+    assertThat(apply(exported)).isEmpty();
+    emptyCluster();
+    apply(exported);
+    assertThat(apply(EVERYTHING)).isEmpty();
+    assertThat(export()).isEqualTo(exported);
+    assertThat(registry.networks()).extracting(Network::id).hasSize(3).doesNotHaveDuplicates();
+    apply("networks: []");
+    assertThat(Inventory.of(registry, Map.of()).resources()).isEmpty();
+    assertThat(registry.owners()).isEmpty();
+  }
+
+  @Test
+  void aMistakeNamesItsLine() {
+    String service = "services:\n- name: a\n  network: b\n  select: {a: b}\n  ports: [80]\n  ";
+    Map.of(
+            "netwroks: []",
+            "f:1: unknown key 'netwroks'",
+            "networks:\n- name: a\n  subnet: 10.0.0.0/33",
+            "f:3: ",
+            "networks:\n- name: a\n- name: a",
+            "f:3: network a is already declared at f:2",
+            "networks: []\nnetworks: []",
+            "f:2: 'networks' is already set",
+            service + "algorithm: random",
+            "f:6: 'random' is not an algorithm",
+            service + "eject-time: 5",
+            "f:6: eject-time must be a duration",
+            "services:\n- {name: a, network: b, ports: [80]}",
+            "f:2: a service needs the key 'select'",
+            "{apiVersion: v1, kind: Service}",
+            "f:1: kind 'Service' is not supported",
+            "# nothing",
+            "the input is empty")
+        .forEach(
+            (text, error) -> assertThatThrownBy(() -> apply(text)).hasMessageStartingWith(error));
+  }
+
+  @Test
+  void whatTheRegistryWouldRefuseIsFoundBeforeAnyCommand() throws Exception {
+    apply(BLUE);
+    Map.of(
+            BLUE.replace("10.1", "10.2"),
+            "subnet cannot change from 10.1.0.0/16",
+            BLUE + services(8000, 8000),
+            "service s1: service 's0' already publishes port 8000",
+            BLUE + "routes: [{network: blue, subnet: 10.1.2.0/24, host: h}]",
+            "overlaps network blue",
+            BLUE + "policies: [{name: p, network: red, select: {}}]",
+            "no network 'red'",
+            services(8000),
+            "would also remove service s0")
+        .forEach(
+            (text, error) ->
+                assertThatThrownBy(() -> plan("default", text)).hasMessageContaining(error));
+  }
+
+  @Test
+  void aBatchThatLosesARaceChangesNothing() throws Exception {
+    apply("networks: [{name: automatic, subnet: 10.9.0.0/16, label-services: true}]");
+    RegistryCommand batch = plan("default", EVERYTHING).getFirst();
+    submit(
+        new NetworkCommands.CreateNetwork("lan", IpPrefix.parse("192.168.1.0/24"), null, 0, 0, 0));
+    String before = export();
+    assertThat(submit(batch)).isInstanceOf(CommandResult.Refused.class);
+    assertThat(export()).isEqualTo(before);
+    assertThat(registry.changes()).isEmpty();
+    assertThat(registry.owners()).hasSize(1);
+
+    submit(new NetworkCommands.RemoveNetwork("lan"));
+    RegistryState restarted = RegistryState.restore(registry.snapshot());
+    assertThat(submit(batch)).isInstanceOf(CommandResult.Done.class);
+    restarted.apply(index, 0, encode(batch));
+    assertThat(restarted.stateHash()).isEqualTo(registry.stateHash());
+  }
+
+  @Test
+  void pruningSparesWhatThisOwnerDidNotCreate() throws Exception {
+    apply(BLUE + services(8000, 8001));
+    ServiceSpec spec = registry.services().getFirst().balancing();
+    submit(new ServiceCommands.RemoveService("s0"));
+    submit(new ServiceCommands.CreateService("s0", "blue", null, spec));
+    submit(plan("other", "{name: p, network: blue, select: {}}").getFirst());
+    apply(BLUE + services(9000, 8001));
+    assertThatThrownBy(() -> plan("other", services(9000, 9001)))
+        .hasMessageContaining("--owner default");
+    apply(BLUE);
+    assertThat(registry.services()).extracting(Service::name).containsExactly("s0");
+    assertThat(registry.policies()).hasSize(1);
+  }
+
+  @Test
+  void servicesExchangePortsAndKeepTheirAddresses() throws Exception {
+    apply(BLUE + services(8000, 8001));
+    List<IpAddress> addresses = registry.services().stream().map(Service::address).toList();
+    assertThat(apply(BLUE + services(8001, 8000))).hasSize(1);
+    assertThat(apply(BLUE + services(8001, 8000))).isEmpty();
+    assertThat(registry.services()).extracting(Service::address).isEqualTo(addresses);
+  }
+
+  @Test
+  void aThousandResourcesFit() throws Exception {
+    assertThat(apply(BLUE + services(IntStream.range(9000, 10_000).toArray())))
+        .hasSizeBetween(2, 10);
+    assertThat(registry.services()).hasSize(1000);
+    assertThat(apply(export())).isEmpty();
+  }
+
+  @Test
+  void theSchemaHasTheKeysThatTheReaderTakes() throws Exception {
+    JsonNode definitions =
+        new ObjectMapper()
+            .readTree(Path.of("src/main/packaging/weft.schema.json").toFile())
+            .get("definitions");
+    for (String kind : List.of("network", "service", "route")) {
+      Iterable<String> keys = definitions.get(kind).get("properties")::fieldNames;
+      assertThatThrownBy(() -> apply(kind + "s: [{x: 1}]"))
+          .hasMessageEndingWith(" has " + String.join(", ", keys));
+    }
+  }
+
+  private static String services(int... hostPorts) {
+    return IntStream.range(0, hostPorts.length)
+        .mapToObj(
+            i ->
+                "- {name: s%d, network: blue, select: {a: b}, ports: [80], publish: [%d]}\n"
+                    .formatted(i, hostPorts[i]))
+        .collect(Collectors.joining("", "services:\n", ""));
+  }
+
+  private String export() {
+    return ManifestWriter.file(Inventory.of(registry, Map.of()).exported());
+  }
+
+  private List<RegistryCommand> plan(String owner, String text) throws Exception {
+    RegistryState copy = RegistryState.restore(registry.snapshot());
+    List<Resource> wanted = new Manifest(List.of(new ManifestFile("f", text))).resources();
+    return Rollout.plan(
+        copy,
+        owner,
+        Difference.between(Inventory.of(copy, Map.of()), wanted, owner, true),
+        create -> create);
+  }
+
+  private List<RegistryCommand> apply(String text) throws Exception {
+    List<RegistryCommand> commands = plan("default", text);
+    for (RegistryCommand command : commands) {
+      assertThat(submit(command)).isInstanceOf(CommandResult.Done.class);
+    }
+    return commands;
+  }
+
+  private CommandResult submit(RegistryCommand command) throws Exception {
+    index++;
+    return ResultCodec.decode(registry.apply(index, 0, encode(command)));
+  }
+
+  private byte[] encode(RegistryCommand command) {
+    return RegistryCodec.encode(ByteBuffer.allocate(16).putLong(index).array(), command);
+  }
+}

@@ -1,0 +1,123 @@
+package io.weft.overlay.agent.labels;
+
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.input.InputText;
+import io.weft.overlay.labels.LabelServices;
+import io.weft.overlay.labels.Labelled;
+import io.weft.overlay.records.LabelGroup;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Reports labels that have no effect: service labels on their endpoint's host, and discovery labels
+ * on the host that serves them. Until one does, they may be meant for another tool.
+ */
+public final class LabelProblems implements Controller {
+  /** Covers a burst of containers, and the creation of their service. */
+  private static final long SETTLE_MILLIS = 2_000;
+
+  /** Several of Prometheus's default intervals. */
+  private static final long SERVED_MILLIS = 300_000;
+
+  private static final int MAX_NAMED = 3;
+
+  /** What a discovery response left out. */
+  public record Served(LabelGroup group, List<Labelled.Rejection> rejections)
+      implements HostInput {}
+
+  private record Report(List<Labelled.Rejection> rejections, long untilNanos) {}
+
+  private final Cluster cluster;
+  private final HostContext context;
+  private final LabelIndex index;
+  private final Map<LabelGroup, Report> served = new EnumMap<>(LabelGroup.class);
+  private List<Labelled.Rejection> own = List.of();
+  private long revision;
+  private long dueNanos = Long.MAX_VALUE;
+
+  public LabelProblems(Cluster cluster, LabelIndex index) {
+    this.cluster = cluster;
+    context = cluster.context();
+    this.index = index;
+  }
+
+  @Override
+  public void subscribe(Bus bus) {
+    bus.on(
+        Served.class,
+        s -> served.put(s.group(), new Report(s.rejections(), context.inMillis(SERVED_MILLIS))));
+  }
+
+  @Override
+  public boolean isDirty() {
+    return revision != index.revision()
+        && dueNanos == Long.MAX_VALUE
+        && !(index.isEmpty() && own.isEmpty());
+  }
+
+  @Override
+  public void runDue() {
+    if (isDirty()) {
+      dueNanos = context.inMillis(SETTLE_MILLIS);
+    } else if (dueNanos <= context.now()) {
+      dueNanos = Long.MAX_VALUE;
+      revision = index.revision();
+      own =
+          new LabelServices(cluster.replica().view(), index.with(LabelGroup.SERVICE))
+              .rejections().stream()
+                  .filter(rejection -> rejection.source().host().id().equals(context.self))
+                  .toList();
+    }
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return dueNanos;
+  }
+
+  @Override
+  public void problems(Consumer<Problem> report) {
+    summary(own)
+        .ifPresent(
+            text ->
+                report.accept(
+                    Problem.warn(
+                        "service-labels",
+                        text,
+                        "correct the labels; see docs/guides/services.md")));
+    summary(
+            served.values().stream()
+                .filter(last -> last.untilNanos() > context.now())
+                .flatMap(last -> last.rejections().stream())
+                .toList())
+        .ifPresent(
+            text ->
+                report.accept(
+                    Problem.warn(
+                        "discovery-labels",
+                        text,
+                        "correct the labels; see docs/guides/discovery.md")));
+  }
+
+  /** Replicas share a cause, so it names one endpoint for each. */
+  private static Optional<String> summary(List<Labelled.Rejection> rejections) {
+    Map<String, String> byCause = new LinkedHashMap<>();
+    rejections.forEach(
+        r -> byCause.putIfAbsent(r.cause(), InputText.escape(r.source() + ": " + r.cause())));
+    String more =
+        byCause.size() > MAX_NAMED ? " (and " + (byCause.size() - MAX_NAMED) + " more)" : "";
+    return byCause.values().stream()
+        .limit(MAX_NAMED)
+        .reduce((a, b) -> a + "; also " + b)
+        .map(text -> text + more);
+  }
+}

@@ -1,0 +1,32 @@
+package io.weft.overlay.labels;
+
+import io.weft.overlay.registry.PolicyLabels;
+import io.weft.overlay.registry.ServiceSpec;
+import java.util.Set;
+
+/** The labels that name a workload. Any other label may hold a secret. */
+public final class PublicLabels {
+  private static final Set<String> KEYS =
+      Set.of(
+          "app",
+          "component",
+          "env",
+          "role",
+          "tier",
+          "version",
+          "k8s-app",
+          "app.kubernetes.io/name",
+          "app.kubernetes.io/instance",
+          "app.kubernetes.io/component",
+          PolicyLabels.NAMESPACE_NAME,
+          "com.docker.compose.project",
+          "com.docker.compose.service",
+          LabelServices.NAME,
+          ServiceSpec.WEIGHT_LABEL);
+
+  private PublicLabels() {}
+
+  public static boolean includes(String key) {
+    return KEYS.contains(key);
+  }
+}

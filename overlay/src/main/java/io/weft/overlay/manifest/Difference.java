@@ -1,0 +1,132 @@
+package io.weft.overlay.manifest;
+
+import io.weft.overlay.registry.ResourceId;
+import io.weft.overlay.registry.batch.Batch;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
+import io.weft.overlay.registry.services.ServiceCommands.CreateService;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A resource in which a manifest and the cluster differ.
+ *
+ * @param before null if it is to be created
+ * @param after null if it is to be pruned
+ */
+public record Difference(ResourceId id, @Nullable Resource before, @Nullable Resource after) {
+  /**
+   * Compares a manifest with the cluster.
+   *
+   * @throws ManifestException if a difference cannot be applied
+   */
+  public static List<Difference> between(
+      Inventory cluster, Collection<Resource> manifest, String owner, boolean prune) {
+    SortedMap<ResourceId, Resource> undeclared = cluster.resources();
+    List<Difference> differences = new ArrayList<>();
+    for (Resource wanted : manifest) {
+      ResourceId id = wanted.id();
+      Resource before = undeclared.remove(id);
+      Resource after = before == null ? wanted : updated(before, wanted);
+      String current = cluster.owners().getOrDefault(id, owner);
+      boolean differs = !after.equals(before);
+      if (current.equals(ResourceId.LABELS) || (differs && !current.equals(owner))) {
+        throw new ManifestException(id, "it " + Batch.describeOwner(current));
+      }
+      if (differs) {
+        differences.add(new Difference(id, before, after));
+      }
+    }
+    if (prune) {
+      differences.addAll(pruned(cluster, undeclared.values(), manifest, owner));
+    }
+    differences.sort(Comparator.comparing(Difference::id));
+    return differences;
+  }
+
+  private static Collection<Difference> pruned(
+      Inventory cluster,
+      Collection<Resource> undeclared,
+      Collection<Resource> manifest,
+      String owner) {
+    Map<ResourceId, Difference> pruned = new TreeMap<>();
+    List<Resource> kept = new ArrayList<>(manifest);
+    for (Resource resource : undeclared) {
+      if (owner.equals(cluster.owners().get(resource.id()))) {
+        pruned.put(resource.id(), new Difference(resource.id(), resource, null));
+      } else if (!cluster.isDerived(resource)) {
+        kept.add(resource);
+      }
+    }
+    for (Resource resource : kept) {
+      ResourceId network = ResourceId.network(resource.network());
+      if (pruned.containsKey(network)) {
+        throw new ManifestException(
+            network,
+            "pruning it would also remove "
+                + resource.id()
+                + "; remove that first, or declare the network");
+      }
+    }
+    return pruned.values();
+  }
+
+  /** What the cluster chose, such as an address, stays if the manifest omits it. */
+  private static Resource updated(Resource before, Resource wanted) {
+    ResourceId id = wanted.id();
+    if (before instanceof Resource.OfNetwork(CreateNetwork old, _)
+        && wanted instanceof Resource.OfNetwork(CreateNetwork next, boolean labelServices)) {
+      fixed(id, "subnet", old.subnet(), next.subnet() == null ? old.subnet() : next.subnet());
+      fixed(id, "subnet6", old.subnet6(), next.subnet6());
+      fixed(id, "vni", old.vni(), next.vni() == 0 ? old.vni() : next.vni());
+      fixed(id, "mtu", old.mtu(), next.mtu() == 0 ? old.mtu() : next.mtu());
+      fixed(
+          id,
+          "host-block",
+          old.hostBlockLength(),
+          next.hostBlockLength() == 0 ? old.hostBlockLength() : next.hostBlockLength());
+      fixed(id, "reserve", old.reserved(), next.reserved());
+      fixed(id, "kind", old.kind().text(), next.kind().text());
+      fixed(
+          id,
+          "compose-key",
+          old.composeKey(),
+          next.composeKey().isEmpty() ? old.composeKey() : next.composeKey());
+      return new Resource.OfNetwork(old, labelServices);
+    }
+    if (before instanceof Resource.OfService(CreateService old)
+        && wanted instanceof Resource.OfService(CreateService next)) {
+      fixed(id, "network", old.network(), next.network());
+      fixed(id, "ip", old.address(), next.address() == null ? old.address() : next.address());
+      fixed(
+          id,
+          "load balancing",
+          old.spec() == null ? "off" : "on",
+          next.spec() == null ? "off" : "on");
+      return new Resource.OfService(
+          new CreateService(old.name(), old.network(), old.address(), next.spec()));
+    }
+    return wanted;
+  }
+
+  private static void fixed(
+      ResourceId id, String key, @Nullable Object old, @Nullable Object next) {
+    if (!Objects.equals(old, next)) {
+      throw new ManifestException(
+          id,
+          "%s cannot change from %s to %s; keep it, or first run 'weft %s rm %s'"
+              .formatted(
+                  key,
+                  Objects.toString(old, "none"),
+                  Objects.toString(next, "none"),
+                  id.kind().text(),
+                  id.name()));
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package io.weft.overlay.manifest;
+
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.GatewayRole;
+import io.weft.overlay.registry.DeclaredRoute;
+import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyIndex;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.ResourceId;
+import io.weft.overlay.registry.Service;
+import io.weft.overlay.registry.networks.TemporaryNetwork;
+import io.weft.security.identity.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * An immutable copy of what manifests can describe, cheap enough to take on the control thread.
+ *
+ * @param routes those in the registry
+ * @param advertised those of {@code weft route advertise}, which only gossip carries
+ */
+public record Inventory(
+    List<Network> networks,
+    List<Service> services,
+    PolicyIndex policies,
+    Map<ResourceId, DeclaredRoute> routes,
+    List<DeclaredRoute> advertised,
+    Map<ResourceId, String> owners) {
+  public static Inventory of(RegistryView registry, Map<NodeId, List<EndpointRecord>> endpoints) {
+    List<DeclaredRoute> advertised = new ArrayList<>();
+    for (Host host : registry.hosts()) {
+      for (EndpointRecord endpoint : endpoints.getOrDefault(host.id(), List.of())) {
+        GatewayRole role = endpoint.gateway();
+        if (role != null) {
+          registry
+              .networkById(endpoint.networkId())
+              .ifPresent(network -> advertised.addAll(advertised(network, host, role)));
+        }
+      }
+    }
+    return new Inventory(
+        registry.networks(),
+        registry.services(),
+        registry.policyIndex(),
+        registry.routes(),
+        advertised,
+        registry.owners());
+  }
+
+  private static List<DeclaredRoute> advertised(Network network, Host host, GatewayRole role) {
+    return role.routes().stream()
+        .filter(route -> !route.isDeclared())
+        .map(
+            route ->
+                new DeclaredRoute(
+                    network.name(),
+                    route.subnet(),
+                    host.name(),
+                    route.metric(),
+                    route.masquerade()))
+        .toList();
+  }
+
+  /** Decodes every policy. */
+  public SortedMap<ResourceId, Resource> resources() {
+    SortedMap<ResourceId, Resource> all = new TreeMap<>();
+    Consumer<Resource> add = resource -> all.put(resource.id(), resource);
+    networks.stream().map(Resource.OfNetwork::of).forEach(add);
+    services.stream().map(Resource.OfService::of).forEach(add);
+    policies.all().map(Resource.OfPolicy::new).forEach(add);
+    Stream.concat(advertised.stream(), routes.values().stream())
+        .map(Resource.OfRoute::new)
+        .forEach(add);
+    return all;
+  }
+
+  /** Leaves out what labels, Kubernetes and {@code weft verify} maintain. */
+  public List<Resource> exported() {
+    return resources().values().stream().filter(resource -> !isDerived(resource)).toList();
+  }
+
+  boolean isDerived(Resource resource) {
+    return TemporaryNetwork.matches(resource.network())
+        || ResourceId.LABELS.equals(owners.get(resource.id()))
+        || (resource instanceof Resource.OfPolicy(Policy policy)
+            && policy.name().startsWith(Policy.KUBERNETES_PREFIX)
+            && !owners.containsKey(resource.id()));
+  }
+}

@@ -1,0 +1,202 @@
+package io.weft.overlay.manifest;
+
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.DeclaredRoute;
+import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.registry.ResourceId;
+import io.weft.overlay.registry.ServiceSpec;
+import io.weft.overlay.registry.batch.Batch;
+import io.weft.overlay.registry.codec.ResultCodec;
+import io.weft.overlay.registry.machine.RegistryCodec;
+import io.weft.overlay.registry.machine.RegistryState;
+import io.weft.overlay.registry.networks.NetworkCommands;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
+import io.weft.overlay.registry.policies.PolicyCommands;
+import io.weft.overlay.registry.routes.RouteCommands;
+import io.weft.overlay.registry.services.ServiceCommands;
+import io.weft.overlay.registry.services.ServiceCommands.CreateService;
+import io.weft.overlay.registry.state.RegistryCommand;
+import io.weft.overlay.service.ServiceOptions;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Turns differences into registry commands, and tries each on a copy of the registry first. */
+public final class Rollout {
+  /**
+   * Policies come before what exposes endpoints, and go after it. Explicit values precede automatic
+   * ones, which could take them.
+   */
+  private enum Phase {
+    EXPLICIT_VNI,
+    EXPLICIT_SUBNET,
+    NETWORK,
+    POLICY,
+    RELEASE,
+    EXPLICIT_ADDRESS,
+    SERVICE,
+    ROUTE,
+    REMOVE_POLICY,
+    REMOVE_NETWORK
+  }
+
+  private record Step(Phase phase, ResourceId id, RegistryCommand command, boolean batched) {}
+
+  private final RegistryState copy;
+  private final String owner;
+  private final List<Step> steps = new ArrayList<>();
+  private long trials;
+
+  private Rollout(RegistryState copy, String owner) {
+    this.copy = copy;
+    this.owner = owner;
+  }
+
+  /**
+   * The commands to submit, in order.
+   *
+   * @param copy is changed as the registry would be
+   * @param complete adds what only the host knows to a new network
+   * @throws ManifestException if the registry would refuse a change
+   */
+  public static List<RegistryCommand> plan(
+      RegistryState copy,
+      String owner,
+      List<Difference> differences,
+      UnaryOperator<CreateNetwork> complete) {
+    Rollout rollout = new Rollout(copy, owner);
+    List<ServiceSpec> published =
+        differences.stream()
+            .flatMap(d -> specOf(d.after()).stream())
+            .filter(ServiceSpec::publishes)
+            .toList();
+    for (Difference difference : differences) {
+      rollout.releasePorts(difference, published);
+      rollout.add(difference);
+    }
+    rollout.steps.sort(Comparator.comparing(Step::phase));
+    return rollout.commands(complete);
+  }
+
+  private static Optional<ServiceSpec> specOf(@Nullable Resource resource) {
+    return resource instanceof Resource.OfService service
+        ? Optional.ofNullable(service.settings().spec())
+        : Optional.empty();
+  }
+
+  /** Lets services exchange their host ports. */
+  private void releasePorts(Difference difference, List<ServiceSpec> published) {
+    ServiceSpec old = specOf(difference.before()).orElse(null);
+    ServiceSpec next = specOf(difference.after()).orElse(null);
+    if (old != null
+        && next != null
+        && published.stream().anyMatch(other -> !other.equals(next) && other.sharesHostPort(old))) {
+      add(
+          Phase.RELEASE,
+          difference.id(),
+          new ServiceCommands.UpdateService(
+              difference.id().name(), ServiceOptions.unpublished(old)));
+    }
+  }
+
+  private void add(Difference difference) {
+    ResourceId id = difference.id();
+    boolean exists = difference.before() != null;
+    switch (difference.after()) {
+      case null -> remove(Objects.requireNonNull(difference.before()));
+      case Resource.OfNetwork(CreateNetwork create, boolean labelServices) -> {
+        if (!exists) {
+          Phase explicit = create.vni() == 0 ? Phase.EXPLICIT_SUBNET : Phase.EXPLICIT_VNI;
+          add(create.subnet() == null ? Phase.NETWORK : explicit, id, create);
+        }
+        if (exists || labelServices) {
+          add(Phase.NETWORK, id, new NetworkCommands.UpdateNetwork(id.name(), labelServices));
+        }
+      }
+      case Resource.OfService(CreateService create) ->
+          add(
+              create.address() == null ? Phase.SERVICE : Phase.EXPLICIT_ADDRESS,
+              id,
+              exists
+                  ? new ServiceCommands.UpdateService(
+                      id.name(), Objects.requireNonNull(create.spec()))
+                  : create);
+      case Resource.OfPolicy(Policy policy) ->
+          add(Phase.POLICY, id, new PolicyCommands.ApplyPolicy(policy));
+      // A route that was advertised by hand is new to the registry, so a batch would own it.
+      case Resource.OfRoute(DeclaredRoute route) ->
+          steps.add(
+              new Step(
+                  Phase.ROUTE,
+                  id,
+                  new RouteCommands.PutRoute(route),
+                  !exists || copy.routes().containsKey(id)));
+    }
+  }
+
+  private void add(Phase phase, ResourceId id, RegistryCommand command) {
+    steps.add(new Step(phase, id, command, true));
+  }
+
+  private void remove(Resource resource) {
+    ResourceId id = resource.id();
+    switch (resource) {
+      case Resource.OfService _ ->
+          add(Phase.RELEASE, id, new ServiceCommands.RemoveService(id.name()));
+      case Resource.OfRoute _ -> add(Phase.RELEASE, id, new RouteCommands.RemoveRoute(id));
+      case Resource.OfPolicy(Policy policy) ->
+          add(Phase.REMOVE_POLICY, id, new PolicyCommands.RemovePolicy(policy.id()));
+      case Resource.OfNetwork _ ->
+          steps.add(
+              new Step(
+                  Phase.REMOVE_NETWORK, id, new NetworkCommands.RemoveNetwork(id.name()), false));
+    }
+  }
+
+  private List<RegistryCommand> commands(UnaryOperator<CreateNetwork> complete) {
+    List<RegistryCommand> commands = new ArrayList<>();
+    List<RegistryCommand> batch = new ArrayList<>();
+    int batchBytes = 0;
+    for (Step step : steps) {
+      RegistryCommand command =
+          step.command() instanceof CreateNetwork create ? complete.apply(create) : step.command();
+      int bytes =
+          tryOnCopy(step.id(), step.batched() ? new Batch(owner, List.of(command)) : command);
+      if (!batch.isEmpty()
+          && (!step.batched() || batchBytes + bytes > RegistryLimits.MAX_POLICY_BATCH_BYTES)) {
+        commands.add(new Batch(owner, batch));
+        batch.clear();
+        batchBytes = 0;
+      }
+      (step.batched() ? batch : commands).add(command);
+      batchBytes += bytes;
+    }
+    if (!batch.isEmpty()) {
+      commands.add(new Batch(owner, batch));
+    }
+    return commands;
+  }
+
+  /** Returns the command's size. */
+  private int tryOnCopy(ResourceId id, RegistryCommand command) {
+    byte[] key =
+        ByteBuffer.allocate(RegistryLimits.IDEMPOTENCY_KEY_BYTES).putLong(--trials).array();
+    byte[] bytes = RegistryCodec.encode(key, command);
+    try {
+      if (ResultCodec.decode(copy.apply(0, copy.timeMillis(), bytes))
+          instanceof CommandResult.Refused refused) {
+        throw new ManifestException(id, refused.message());
+      }
+    } catch (MalformedRegistryException e) {
+      throw new IllegalStateException("the registry cannot read its own result", e);
+    }
+    return bytes.length;
+  }
+}
