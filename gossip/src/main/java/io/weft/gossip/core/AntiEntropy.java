@@ -266,7 +266,7 @@ final class AntiEntropy {
    * Applies deltas, and returns the owners that advanced and can accept more immediately. Stops at
    * the first forged delta, since its sender evidently does not verify.
    */
-  List<NodeId> applyDeltas(Step step, NodeId sender, List<OwnerDelta> deltas) {
+  List<NodeId> applyDeltas(Step step, Route route, NodeId sender, List<OwnerDelta> deltas) {
     if (deltas.isEmpty()) {
       return List.of();
     }
@@ -285,7 +285,7 @@ final class AntiEntropy {
         continue;
       }
       long before = records.head();
-      SignatureVerifier.Result result = verifier.verify(step.nowNanos(), records, delta);
+      SignatureVerifier.Result result = verify(step, route, records, delta);
       if (result.verdict() == SignatureVerifier.Verdict.FORGED) {
         return advanced;
       }
@@ -318,6 +318,16 @@ final class AntiEntropy {
       }
     }
     return advanced;
+  }
+
+  private SignatureVerifier.Result verify(
+      Step step, Route route, OwnerRecords held, OwnerDelta delta) {
+    NodeId linkPeer = route instanceof Route.Link link ? link.peer() : null;
+    int allowance = step.out().signatureAllowance(linkPeer, delta.owner());
+    SignatureVerifier.Result result = verifier.verify(step.nowNanos(), held, delta, allowance);
+    boolean forged = result.verdict() == SignatureVerifier.Verdict.FORGED;
+    step.out().signaturesChecked(linkPeer, delta.owner(), result.checked(), forged);
+    return result;
   }
 
   private boolean apply(

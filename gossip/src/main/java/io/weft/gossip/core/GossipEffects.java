@@ -3,6 +3,7 @@ package io.weft.gossip.core;
 import io.weft.gossip.PeerAddress;
 import io.weft.security.identity.NodeId;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The I/O that a {@link GossipCore} step requests. The implementation takes ownership of the
@@ -25,6 +26,19 @@ public interface GossipEffects {
 
   /** A member's first labels have arrived, for which there is no event. */
   default void labelsReceived(NodeId member) {}
+
+  /**
+   * Limits the signature checks for one owner's delta. The rest is pulled again later.
+   *
+   * @param linkPeer the sender; null for a datagram, which any member could have sealed
+   */
+  default int signatureAllowance(@Nullable NodeId linkPeer, NodeId owner) {
+    return Integer.MAX_VALUE;
+  }
+
+  /** Reports how much of a {@link #signatureAllowance} was used. */
+  default void signaturesChecked(
+      @Nullable NodeId linkPeer, NodeId owner, int count, boolean forged) {}
 
   /** Sends over the peer's link. Without one, drops the message; the core retries. */
   void sendLink(NodeId to, byte[] payload);

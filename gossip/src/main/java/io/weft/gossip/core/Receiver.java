@@ -128,7 +128,7 @@ final class Receiver {
         members.merge(step, other, source, sender);
       }
     }
-    List<NodeId> advanced = sync.applyDeltas(step, sender, envelope.deltas());
+    List<NodeId> advanced = sync.applyDeltas(step, route, sender, envelope.deltas());
     if (!schedule.joined) {
       broadcasts.joined();
     }

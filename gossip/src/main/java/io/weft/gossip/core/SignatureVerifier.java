@@ -46,7 +46,7 @@ final class SignatureVerifier {
    * @param delta the input, truncated if the rate limit was reached
    * @param key the owner's key; null if it is unknown and the delta has no valid one
    */
-  record Result(Verdict verdict, OwnerDelta delta, @Nullable OwnerKey key) {}
+  record Result(Verdict verdict, OwnerDelta delta, @Nullable OwnerKey key, int checked) {}
 
   /** Number of deltas rejected as forged. */
   long forged() {
@@ -60,13 +60,13 @@ final class SignatureVerifier {
   }
 
   /** Verifies the records that are newer than {@code held}. */
-  Result verify(long nowNanos, OwnerRecords held, OwnerDelta delta) {
+  Result verify(long nowNanos, OwnerRecords held, OwnerDelta delta, int allowance) {
     if (!held.continuedBy(delta)) {
-      return new Result(Verdict.VALID, delta, held.ownerKey()); // a gap: will not be applied
+      return new Result(Verdict.VALID, delta, held.ownerKey(), 0); // a gap: will not be applied
     }
-    int tokens = tokens(nowNanos);
-    if (tokens == 0) {
-      return new Result(Verdict.THROTTLED, delta.first(0), held.ownerKey());
+    int tokens = Math.min(tokens(nowNanos), allowance);
+    if (tokens <= 0) {
+      return new Result(Verdict.THROTTLED, delta.first(0), held.ownerKey(), 0);
     }
     OwnerKey key = keyOf(held, delta);
     Verdict verdict = key == null ? Verdict.FORGED : Verdict.VALID;
@@ -88,7 +88,8 @@ final class SignatureVerifier {
     }
     fullNanos = Math.max(fullNanos, nowNanos) + checked * NANOS_PER_TOKEN;
     forged += verdict == Verdict.FORGED ? 1 : 0;
-    return new Result(verdict, verdict == Verdict.THROTTLED ? delta.first(good) : delta, key);
+    return new Result(
+        verdict, verdict == Verdict.THROTTLED ? delta.first(good) : delta, key, checked);
   }
 
   private @Nullable OwnerKey keyOf(OwnerRecords held, OwnerDelta delta) {

@@ -1,6 +1,7 @@
 package io.weft.gossip.transport;
 
 import io.weft.gossip.PeerAddress;
+import io.weft.security.identity.CertifiedRole;
 import io.weft.security.identity.NodeId;
 
 /**
@@ -14,6 +15,9 @@ public interface TransportListener {
 
   /** An unauthenticated datagram arrived. */
   void datagram(PeerAddress from, byte[] payload);
+
+  /** The peer's certificate has a role. Precedes {@link #dialed} or {@link #accepted}. */
+  default void certified(NodeId peer, CertifiedRole role) {}
 
   /** A dial succeeded and the peer is authenticated. */
   void dialed(long linkId, NodeId peer);

@@ -83,7 +83,7 @@ class SignatureVerifierTest {
   }
 
   private void take(long nowNanos, OwnerDelta delta) {
-    SignatureVerifier.Result finding = verifier.verify(nowNanos, other, delta);
+    SignatureVerifier.Result finding = verifier.verify(nowNanos, other, delta, Integer.MAX_VALUE);
     assertThat(finding.verdict()).isNotEqualTo(SignatureVerifier.Verdict.FORGED);
     other.apply(nowNanos, finding.delta(), finding.key(), (key, value) -> changed.add(key));
   }
@@ -147,10 +147,10 @@ class SignatureVerifierTest {
                     "key0", 1, new byte[] {2}, delta.records().getFirst().signature())),
             delta.ownerKey());
     for (int i = 0; i < SignatureVerifier.BURST; i++) {
-      assertThat(verifier.verify(0, other, forged).verdict())
+      assertThat(verifier.verify(0, other, forged, Integer.MAX_VALUE).verdict())
           .isEqualTo(SignatureVerifier.Verdict.FORGED);
     }
-    assertThat(verifier.verify(0, other, forged).verdict())
+    assertThat(verifier.verify(0, other, forged, Integer.MAX_VALUE).verdict())
         .as("not even looked at")
         .isEqualTo(SignatureVerifier.Verdict.THROTTLED);
     assertThat(verifier.forged()).isEqualTo(SignatureVerifier.BURST);

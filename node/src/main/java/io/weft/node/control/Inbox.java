@@ -3,9 +3,11 @@ package io.weft.node.control;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
 import io.weft.gossip.transport.TransportListener;
+import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.consensus.ConsensusListener;
 import io.weft.overlay.consensus.EngineStatus;
+import io.weft.security.identity.CertifiedRole;
 import io.weft.security.identity.NodeId;
 import java.util.function.Consumer;
 
@@ -35,6 +37,11 @@ public final class Inbox implements TransportListener, ConsensusListener {
   @Override
   public void datagram(PeerAddress from, byte[] payload) {
     put(new HostInput.Datagram(from, payload));
+  }
+
+  @Override
+  public void certified(NodeId peer, CertifiedRole role) {
+    put(new PeerAccess.Certified(peer, role));
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
 import io.weft.gossip.transport.TransportListener;
 import io.weft.gossip.transport.netty.NettyTransport;
+import io.weft.security.identity.CertifiedRole;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.driver.DataPlane;
 import io.weft.vxlan.relay.SidebandMessage;
@@ -69,6 +70,11 @@ public final class LinkCarrier implements TransportListener {
           .ifPresentOrElse(
               link -> newestLink.put(node, link.getKey()), () -> newestLink.remove(node));
     }
+  }
+
+  @Override
+  public void certified(NodeId peer, CertifiedRole role) {
+    next.certified(peer, role);
   }
 
   @Override

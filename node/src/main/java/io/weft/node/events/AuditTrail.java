@@ -47,6 +47,7 @@ public final class AuditTrail implements AutoCloseable {
           "policy-applied",
           "policy-removed",
           "port-scan",
+          "peer-refused",
           "token-created",
           "token-used",
           "token-revoked",

@@ -84,7 +84,8 @@ final class Controllers {
     var tunnels = new TunnelController(cluster, exchange);
     var paths = new PathController(cluster, keyring, tunnels);
     var takeover = new TakeoverController(cluster, tunnels);
-    var rpc = new RpcController(cluster.context(), cluster.links(), cluster.topology());
+    var rpc =
+        new RpcController(cluster.context(), cluster.links(), cluster.topology(), cluster.access());
     var ranges = new RangeExchange(cluster, rpc);
     var mtu = new MtuController(cluster);
     var local = new LocalEndpoints(cluster, ranges, mtu);
@@ -102,9 +103,10 @@ final class Controllers {
     var labels = new LabelIndex(cluster, endpoints);
     return List.of(
         cluster.context().storage,
+        cluster.access(),
         new UpgradeController(cluster),
         new GossipController(cluster, keyring, gossip, paths::gossipFrom, router),
-        new LinkController(cluster.context(), cluster.links(), cluster.replica()),
+        new LinkController(cluster.context(), cluster.links(), cluster.replica(), cluster.access()),
         cluster.topology(),
         forwarder,
         relayedLinks,

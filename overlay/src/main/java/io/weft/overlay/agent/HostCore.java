@@ -52,6 +52,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -80,16 +81,17 @@ public final class HostCore {
   public HostCore(
       HostOptions options, KeyExchange exchange, RecordSigner signer, RandomGenerator random)
       throws MalformedRegistryException {
-    this(options, exchange, signer, random, new GossipCodec());
+    this(options, exchange, signer, random, new GossipCodec(), _ -> List.of());
   }
 
-  /** The same, with a codec that the hosts of a simulation share. */
+  /** The same, with a codec that the hosts of a simulation share, and controllers of its own. */
   public HostCore(
       HostOptions options,
       KeyExchange exchange,
       RecordSigner signer,
       RandomGenerator random,
-      GossipCodec codec)
+      GossipCodec codec,
+      Function<Cluster, List<Controller>> extra)
       throws MalformedRegistryException {
     context = new HostContext(options, random);
     var identity = options.identity();
@@ -109,7 +111,8 @@ public final class HostCore {
             random,
             codec);
     cluster = Cluster.of(context, gossip);
-    controllers = Controllers.of(cluster, gossip, keyring, exchange, signer);
+    controllers = new ArrayList<>(Controllers.of(cluster, gossip, keyring, exchange, signer));
+    controllers.addAll(extra.apply(cluster));
     scheduler = new Scheduler(context, controllers);
     context.bus.on(HostInput.Start.class, _ -> controllers.forEach(Controller::start));
     context.bus.on(HostInput.Timer.class, _ -> {});

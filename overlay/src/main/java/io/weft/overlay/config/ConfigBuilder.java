@@ -50,7 +50,10 @@ final class ConfigBuilder {
             (String) value("esp.offloads"),
             integer("esp.queues"),
             (Boolean) value("esp.detached")),
-        new WeftConfig.Relay((Boolean) value("relay.enabled"), !text("bind").isEmpty()),
+        new WeftConfig.Relay(
+            (Boolean) value("relay.enabled"),
+            !text("bind").isEmpty(),
+            integer("relay.workerMbits")),
         new WeftConfig.Vxlan(integer("vxlan.port"), integer("floodLimit")),
         new WeftConfig.Raft(millis("raft.electionTimeout")),
         new WeftConfig.Registry(millis("registry.quarantine"), integer("maxFeatureLevel")),

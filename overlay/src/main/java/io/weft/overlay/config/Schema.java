@@ -287,6 +287,12 @@ final class Schema {
               new Flag(),
               "true",
               "Forward encrypted traffic between members that have no direct path. A host that declines can still use other relays."),
+          number(
+              "relay.workerMbits",
+              "100",
+              0,
+              1_000_000,
+              "Limit on the frames that this host relays for each worker, in Mbit/s over both directions. 0 means no limit."),
           key(
               "vxlan.port",
               port(),

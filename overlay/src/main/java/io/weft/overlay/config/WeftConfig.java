@@ -65,9 +65,10 @@ public record WeftConfig(
    *
    * @param enabled whether it forwards other hosts' traffic
    * @param portsForwarded whether {@code bind} is set, so that a NAT does not hide this host
+   * @param workerMbits the limit on the frames that it relays for one worker, in Mbit/s; 0 for none
    */
-  public record Relay(boolean enabled, boolean portsForwarded) {
-    public static final Relay DEFAULT = new Relay(true, false);
+  public record Relay(boolean enabled, boolean portsForwarded, int workerMbits) {
+    public static final Relay DEFAULT = new Relay(true, false, 100);
   }
 
   /** VXLAN inside ESP. */

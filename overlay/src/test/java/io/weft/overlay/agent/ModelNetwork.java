@@ -4,8 +4,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
 import io.weft.gossip.transport.TransportListener;
+import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.proto.JoinReply;
+import io.weft.security.identity.CertifiedRole;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -171,10 +173,17 @@ final class ModelNetwork {
             long acceptedId = nextAcceptedId;
             nextAcceptedId += 2;
             links.add(new Link(from.number, linkId, target.number, acceptedId, null));
+            presentCertificate(from, target);
+            presentCertificate(target, from);
             from.put(new HostInput.Dialed(linkId, target.id));
             target.put(new HostInput.Accepted(acceptedId, from.id, from.address));
           }
         });
+  }
+
+  private static void presentCertificate(SimHost from, SimHost to) {
+    CertifiedRole.of(from.identity.certificate())
+        .ifPresent(role -> to.put(new PeerAccess.Certified(from.id, role)));
   }
 
   Joiner joiner(SimHost at) {

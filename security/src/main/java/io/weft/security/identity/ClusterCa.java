@@ -31,6 +31,7 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.ContentSigner;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster's certificate authority (X.509, RFC 5280). It signs node certificates, never
@@ -204,16 +205,26 @@ public final class ClusterCa {
    * @throws IllegalArgumentException if the name is invalid
    */
   public X509Certificate sign(CertificateRequest request, String nodeName, Instant now) {
-    return sign(request, nodeName, now.minus(BACKDATING), now);
+    return sign(request, nodeName, now.minus(BACKDATING), now, null);
   }
 
   /** Like {@link #sign}, but valid since the CA is, in case the signer's clock is ahead. */
   public X509Certificate signBackdated(CertificateRequest request, String nodeName, Instant now) {
-    return sign(request, nodeName, certificate.getNotBefore().toInstant(), now);
+    return signBackdated(request, nodeName, now, null);
+  }
+
+  /** The same, and states the host's role if one is given. */
+  public X509Certificate signBackdated(
+      CertificateRequest request, String nodeName, Instant now, @Nullable CertifiedRole role) {
+    return sign(request, nodeName, certificate.getNotBefore().toInstant(), now, role);
   }
 
   private X509Certificate sign(
-      CertificateRequest request, String nodeName, Instant notBefore, Instant now) {
+      CertificateRequest request,
+      String nodeName,
+      Instant notBefore,
+      Instant now,
+      @Nullable CertifiedRole role) {
     NodeCertificate subject =
         new NodeCertificate(request.nodeId(), Names.check("node name", nodeName), cluster);
     Instant expiry = now.plus(NODE_VALIDITY);
@@ -225,7 +236,7 @@ public final class ClusterCa {
               new BigInteger(SERIAL_BITS, random),
               Date.from(notBefore),
               Date.from(expiry.isBefore(last) ? expiry : last),
-              subject.subject(),
+              subject.subject(role),
               request.publicKey());
       builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
       builder.addExtension(

@@ -8,6 +8,7 @@ import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x500.style.IETFUtils;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The subject of a node certificate.
@@ -33,12 +34,16 @@ public record NodeCertificate(NodeId id, String name, String cluster) {
     return new NodeCertificate(id, name, cluster);
   }
 
-  X500Name subject() {
-    return new X500NameBuilder(BCStyle.INSTANCE)
-        .addRDN(BCStyle.O, cluster)
-        .addRDN(BCStyle.CN, name)
-        .addRDN(BCStyle.UID, id.hex())
-        .build();
+  X500Name subject(@Nullable CertifiedRole role) {
+    X500NameBuilder subject =
+        new X500NameBuilder(BCStyle.INSTANCE)
+            .addRDN(BCStyle.O, cluster)
+            .addRDN(BCStyle.CN, name)
+            .addRDN(BCStyle.UID, id.hex());
+    if (role != null) {
+      subject.addRDN(BCStyle.OU, role.toString());
+    }
+    return subject.build();
   }
 
   static String single(X500Name subject, ASN1ObjectIdentifier attribute, String what)

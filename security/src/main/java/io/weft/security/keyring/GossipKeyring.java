@@ -128,6 +128,11 @@ public final class GossipKeyring {
     return datagram;
   }
 
+  /** Whether a datagram's header, which is not authenticated yet, names this sender. */
+  public static boolean namesSender(byte[] datagram, NodeId sender) {
+    return datagram.length >= OVERHEAD_BYTES && DatagramHeader.sender(datagram).equals(sender);
+  }
+
   /** Authenticates and decrypts a datagram. Never throws on malformed input. */
   public synchronized Opened open(byte[] datagram) {
     if (datagram.length < OVERHEAD_BYTES) {

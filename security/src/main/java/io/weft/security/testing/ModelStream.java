@@ -1,5 +1,6 @@
 package io.weft.security.testing;
 
+import io.weft.security.identity.CertifiedRole;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.security.tls.SecureStream;
@@ -7,6 +8,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +28,7 @@ public final class ModelStream implements SecureStream {
   private int sent;
   private int received;
   private @Nullable NodeId peer;
+  private Optional<CertifiedRole> peerRole = Optional.empty();
 
   public ModelStream(NodeIdentity identity, boolean client) {
     this.identity = identity;
@@ -36,7 +40,8 @@ public final class ModelStream implements SecureStream {
     boolean ownFlight = handshaking() && client == (sent == received);
     byte[] body =
         ownFlight
-            ? (identity.id() + identity.caFingerprint()).getBytes(StandardCharsets.US_ASCII)
+            ? (identity.id() + identity.caFingerprint() + ownRole())
+                .getBytes(StandardCharsets.US_ASCII)
             : plaintext;
     return body.length == 0
         ? body
@@ -53,13 +58,15 @@ public final class ModelStream implements SecureStream {
     if (!handshake) {
       return body;
     }
-    String flight = new String(body, StandardCharsets.US_ASCII);
+    String[] parts = new String(body, StandardCharsets.US_ASCII).split("/", 2);
+    String flight = parts[0];
     int digits = 2 * NodeId.BYTES;
     if (flight.length() < digits || !identity.believes(flight.substring(digits))) {
       throw new IOException("the peer's CA is not trusted");
     }
     if (sent > 0) {
       peer = new NodeId(flight.substring(0, digits));
+      peerRole = Stream.of(parts).skip(1).findFirst().map(CertifiedRole::parse);
     }
     return new byte[0];
   }
@@ -67,6 +74,15 @@ public final class ModelStream implements SecureStream {
   @Override
   public @Nullable NodeId peer() {
     return peer;
+  }
+
+  @Override
+  public Optional<CertifiedRole> peerRole() {
+    return peerRole;
+  }
+
+  private String ownRole() {
+    return CertifiedRole.of(identity.certificate()).map(role -> "/" + role).orElse("");
   }
 
   private boolean handshaking() {

@@ -1,5 +1,6 @@
 package io.weft.security.tls;
 
+import io.weft.security.identity.CertifiedRole;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.KeyPairs;
 import io.weft.security.identity.NodeCertificate;
@@ -99,6 +100,10 @@ final class ClusterTrust extends X509ExtendedTrustManager {
                   + is
                   + ": correct or remove the 'cluster' key in the configuration"
               : "the peer's certificate is for " + is);
+    }
+    if (knownCa == null && CertifiedRole.of(leaf).filter(CertifiedRole::worker).isPresent()) {
+      throw new CertificateException(
+          peer.name() + " is a worker and must not see the token; join through an admin");
     }
     if (peerCheck.revoked(peer.id())) {
       throw new CertificateException("node " + peer.id().shortForm() + " has been revoked");

@@ -1,5 +1,6 @@
 package io.weft.security.tls;
 
+import io.weft.security.identity.CertifiedRole;
 import io.weft.security.identity.NodeCertificate;
 import io.weft.security.identity.NodeId;
 import java.security.cert.Certificate;
@@ -38,6 +39,11 @@ public final class PeerIdentity {
                     "the handshake accepted an invalid node certificate", e);
               }
             });
+  }
+
+  /** The role in the peer's certificate, if it has one. */
+  public static Optional<CertifiedRole> roleOf(SSLSession session) {
+    return leaf(session).flatMap(CertifiedRole::of);
   }
 
   /** The CA in the peer's chain, if any. A joining host may trust it, since its token pinned it. */

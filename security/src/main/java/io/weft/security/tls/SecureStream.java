@@ -1,7 +1,9 @@
 package io.weft.security.tls;
 
+import io.weft.security.identity.CertifiedRole;
 import io.weft.security.identity.NodeId;
 import java.io.IOException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,4 +22,9 @@ public interface SecureStream {
 
   /** The authenticated peer; null until the handshake completes. */
   @Nullable NodeId peer();
+
+  /** The role in that peer's certificate, if it has one. */
+  default Optional<CertifiedRole> peerRole() {
+    return Optional.empty();
+  }
 }

@@ -2,10 +2,12 @@ package io.weft.security.tls;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
+import io.weft.security.identity.CertifiedRole;
 import io.weft.security.identity.NodeId;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -57,6 +59,11 @@ public final class TlsStream implements SecureStream {
   @Override
   public @Nullable NodeId peer() {
     return peer;
+  }
+
+  @Override
+  public Optional<CertifiedRole> peerRole() {
+    return PeerIdentity.roleOf(engine.getSession());
   }
 
   private void encrypt(ByteBuffer plaintext) throws SSLException {

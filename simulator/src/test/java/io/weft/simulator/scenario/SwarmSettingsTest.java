@@ -30,6 +30,7 @@ class SwarmSettingsTest {
           List.of(
               "driver",
               "floodLimit",
+              "relay.workerMbits",
               "vxlan.port",
               "esp.crypto",
               "esp.offloads",

@@ -135,6 +135,7 @@ final class ControlLink implements AutoCloseable {
     writeList(state.settled().exceptions(), this::writeAddress);
     out.writeBoolean(state.formerKeys());
     writeForwarding(state.forwarding());
+    writeLimits(state.forwarding());
   }
 
   DesiredState readState() throws IOException {
@@ -145,7 +146,7 @@ final class ControlLink implements AutoCloseable {
         new Settled(in.readBoolean(), readList(this::readAddress)),
         DesiredPolicy.NONE,
         in.readBoolean(),
-        readForwarding(),
+        readLimits(readForwarding()),
         Optional.empty(),
         PersistentMap.empty());
   }
@@ -244,6 +245,27 @@ final class ControlLink implements AutoCloseable {
         in.readBoolean(),
         in.readBoolean(),
         readList(() -> new RelayEntry(readHop(), in.readInt(), readHop())));
+  }
+
+  /** Separate from the entries, whose format the handover fixes. */
+  private void writeLimits(DesiredForwarding forwarding) throws IOException {
+    for (RelayEntry entry : forwarding.relays()) {
+      writeOptional(
+          entry.limit(),
+          limit -> {
+            out.writeUTF(limit.account());
+            out.writeLong(limit.bytesPerSecond());
+          });
+    }
+  }
+
+  private DesiredForwarding readLimits(DesiredForwarding forwarding) throws IOException {
+    List<RelayEntry> entries = new ArrayList<>();
+    for (RelayEntry entry : forwarding.relays()) {
+      var limit = readOptional(() -> new RelayEntry.Limit(in.readUTF(), in.readLong()));
+      entries.add(new RelayEntry(entry.from(), entry.spi(), entry.to(), limit));
+    }
+    return new DesiredForwarding(forwarding.pathProbes(), forwarding.onDemand(), entries);
   }
 
   private void writePath(TunnelPath path) throws IOException {

@@ -36,6 +36,7 @@ public final class KernelPaths implements AutoCloseable {
   private final PathRoutes routes;
   private final LongAdder dropped = new LongAdder();
   private final PathTable table;
+  private RelayTable relays = RelayTable.EMPTY;
   private final SourceMonitor monitor = new SourceMonitor();
   private Map<InetAddress, Hop> hops = new HashMap<>();
   private Map<InetAddress, Set<Integer>> inbound = Map.of();
@@ -87,7 +88,8 @@ public final class KernelPaths implements AutoCloseable {
     if (needsSidePort) {
       SidePort port = side == null ? SidePort.open(esp, agent, dropped) : side;
       side = port;
-      port.relay(new RelayTable(withOwnLinks(forwarding, spis), spis::isInbound));
+      relays = relays.next(withOwnLinks(forwarding, spis), spis::isInbound);
+      port.relay(relays);
       sidePort = port.port();
     }
     Map<InetAddress, Set<Integer>> accepted = new HashMap<>(inbound);

@@ -28,7 +28,7 @@ public final class Forwarder {
   private int bytes;
   private int packetBytes;
 
-  /** Counts the packets that the socket refuses in {@code failed}. */
+  /** Counts the packets that the socket or a rate limit refuses in {@code failed}. */
   public Forwarder(
       GsoSender sender,
       Supplier<RelayTable> table,
@@ -96,7 +96,10 @@ public final class Forwarder {
       return;
     }
     row = null;
-    if (pending.entry().to() instanceof TunnelPath.Link link) {
+    Policer policer = pending.policer();
+    if (policer != null && !policer.admits(System.nanoTime(), bytes)) {
+      failed.add(Math.ceilDiv(bytes, packetBytes));
+    } else if (pending.entry().to() instanceof TunnelPath.Link link) {
       SidebandMessage.Frames.pack(link.node(), buffer, start, bytes, packetBytes, agent);
     } else {
       send(pending.to(), buffer, start, bytes, packetBytes);

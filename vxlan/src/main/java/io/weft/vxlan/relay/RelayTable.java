@@ -11,7 +11,9 @@ import java.lang.foreign.MemorySegment;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
@@ -23,13 +25,14 @@ public final class RelayTable {
   public static final RelayTable EMPTY = new RelayTable(DesiredForwarding.NONE, _ -> false);
 
   /** An entry with its UDP hops as {@code struct sockaddr}; those of links are empty. */
-  record Row(RelayEntry entry, MemorySegment from, MemorySegment to) {}
+  record Row(RelayEntry entry, MemorySegment from, MemorySegment to, @Nullable Policer policer) {}
 
   private static final Row[] NO_ROWS = {};
 
   private final boolean pathProbes;
   private final int[] spis;
   private final Row[][] rows;
+  private final Map<RelayEntry.Limit, Policer> policers = new HashMap<>();
 
   /**
    * Indexes the entries. The first one for an SPI and a previous hop wins.
@@ -37,17 +40,33 @@ public final class RelayTable {
    * @param own this host's inbound SPIs, which no entry may divert
    */
   public RelayTable(DesiredForwarding desired, IntPredicate own) {
+    this(desired, own, Map.of());
+  }
+
+  private RelayTable(
+      DesiredForwarding desired, IntPredicate own, Map<RelayEntry.Limit, Policer> inherited) {
     pathProbes = desired.pathProbes();
     Arena arena = Arena.ofAuto();
     SortedMap<Integer, List<Row>> bySpi = new TreeMap<>();
     for (RelayEntry entry : desired.relays()) {
-      Row row = new Row(entry, encode(arena, entry.from()), encode(arena, entry.to()));
+      Policer policer = entry.limit().map(limit -> policer(limit, inherited)).orElse(null);
+      Row row = new Row(entry, encode(arena, entry.from()), encode(arena, entry.to()), policer);
       IntStream.of(entry.spi(), SecurityAssociation.udpSpi(entry.spi()))
           .filter(spi -> spi != 0 && !own.test(spi))
           .forEach(spi -> bySpi.computeIfAbsent(spi, _ -> new ArrayList<>()).add(row));
     }
     spis = bySpi.keySet().stream().mapToInt(Integer::intValue).toArray();
     rows = bySpi.values().stream().map(list -> list.toArray(NO_ROWS)).toArray(Row[][]::new);
+  }
+
+  /** The next table. It keeps the state of the rate limits, so that a new plan grants no burst. */
+  public RelayTable next(DesiredForwarding desired, IntPredicate own) {
+    return new RelayTable(desired, own, policers);
+  }
+
+  private Policer policer(RelayEntry.Limit limit, Map<RelayEntry.Limit, Policer> inherited) {
+    return policers.computeIfAbsent(
+        limit, _ -> inherited.getOrDefault(limit, new Policer(limit.bytesPerSecond())));
   }
 
   private static MemorySegment encode(Arena arena, Hop hop) {

@@ -39,6 +39,7 @@ public final class UserEncryptor implements Encryptor {
   private final EncryptorSettings settings;
   private final Steering steering;
   private final UserForwarding forwarding;
+  private RelayTable relays = RelayTable.EMPTY;
   private Map<Integer, Integer> queueBySpi = Map.of();
   private DesiredForwarding forwarded = DesiredForwarding.NONE;
   private List<DesiredTunnel> published = List.of();
@@ -175,7 +176,8 @@ public final class UserEncryptor implements Encryptor {
     for (int number = 0; number < queues.size(); number++) {
       queues.get(number).loop().publish(tables.get(number));
     }
-    forwarding.relay(new RelayTable(desired, spi -> QueueInbox.ofOwner(inboxes, spi) != null));
+    relays = relays.next(desired, spi -> QueueInbox.ofOwner(inboxes, spi) != null);
+    forwarding.relay(relays);
     forwarding.held().keysChanged();
     routes.follow(tunnels);
     Map<Integer, Integer> exceptions = steering.exceptions(tunnels);

@@ -9,6 +9,7 @@ import io.weft.vxlan.desired.TunnelPath;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,7 @@ class ForwarderTest {
 
   private final List<SidebandMessage> sent = new ArrayList<>();
   private final List<Integer> delivered = new ArrayList<>();
-  private final RelayTable table =
+  private RelayTable table =
       new RelayTable(
           new DesiredForwarding(
               true, false, List.of(entry(300, "b"), entry(301, "c"), entry(OWN_SPI, "b"))),
@@ -53,5 +54,39 @@ class ForwarderTest {
     injector.inject(frames("b", 300));
 
     assertThat(sent).isEmpty();
+  }
+
+  @Test
+  void entriesShareTheirLimitAcrossPlans() {
+    var limit = Optional.of(new RelayEntry.Limit("a", 1));
+    var from = new TunnelPath.Link("a");
+    var to = new TunnelPath.Link("b");
+    var plan =
+        new DesiredForwarding(
+            true,
+            false,
+            List.of(
+                new RelayEntry(from, 300, to, limit),
+                new RelayEntry(from, 301, to, limit),
+                entry(302, "c")));
+    int[] burst = IntStream.generate(() -> 300).limit(30).toArray(); // 20 minutes' worth
+    table = table.next(plan, _ -> false);
+    injector.inject(frames("a", burst));
+    table = table.next(plan, _ -> false);
+    injector.inject(frames("a", 300, 301, 302));
+
+    assertThat(sent)
+        .usingRecursiveComparison()
+        .isEqualTo(List.of(frames("b", burst), frames("c", 302)));
+  }
+
+  @Test
+  void aPolicerPassesItsRateAndOneBurst() {
+    Policer policer = new Policer(100_000);
+    assertThat(
+            IntStream.range(0, 10_000)
+                .filter(millis -> policer.admits(millis * 1_000_000L, 1_000))
+                .count())
+        .isEqualTo(1_025);
   }
 }

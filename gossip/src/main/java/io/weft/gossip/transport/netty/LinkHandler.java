@@ -10,6 +10,7 @@ import io.netty.handler.timeout.IdleState;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.weft.gossip.transport.Channel;
 import io.weft.gossip.transport.Transport;
+import io.weft.security.identity.CertifiedRole;
 import io.weft.security.identity.NodeId;
 import io.weft.security.tls.PeerIdentity;
 import java.io.IOException;
@@ -43,6 +44,7 @@ final class LinkHandler extends ByteToMessageDecoder {
   private final boolean dialled;
   private final @Nullable NodeId expected;
   private @Nullable NodeId peer;
+  private Optional<CertifiedRole> role = Optional.empty();
   private boolean authenticated;
   private boolean ready;
   private boolean ended;
@@ -59,6 +61,10 @@ final class LinkHandler extends ByteToMessageDecoder {
   @Override
   public void handlerAdded(ChannelHandlerContext ctx) {
     context = ctx;
+  }
+
+  Optional<CertifiedRole> role() {
+    return role;
   }
 
   boolean anonymous() {
@@ -117,6 +123,7 @@ final class LinkHandler extends ByteToMessageDecoder {
     SSLSession session = tls.engine().getSession();
     Optional<NodeId> id = PeerIdentity.of(session);
     peer = id.orElse(null);
+    role = PeerIdentity.roleOf(session);
     if (dialled && peer == null) {
       end("the peer presented no certificate");
     } else if (expected != null && !expected.equals(peer)) {

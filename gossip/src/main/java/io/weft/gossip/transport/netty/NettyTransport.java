@@ -352,6 +352,7 @@ public final class NettyTransport implements Transport {
         return;
       }
       links.put(id, link);
+      link.role().ifPresent(role -> to.certified(peer, role));
       to.dialed(id, peer);
     }
 
@@ -409,6 +410,7 @@ public final class NettyTransport implements Transport {
         to.acceptedAnonymous(id, from);
       } else {
         links.put(id, link);
+        link.role().ifPresent(role -> to.certified(peer, role));
         to.accepted(id, peer, from);
       }
     }

@@ -9,6 +9,7 @@ import io.weft.gossip.transport.Transport;
 import io.weft.gossip.transport.TransportContract;
 import io.weft.gossip.transport.TransportListener;
 import io.weft.security.identity.CertificateRequest;
+import io.weft.security.identity.CertifiedRole;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.KeyPairs;
 import io.weft.security.identity.NodeId;
@@ -128,6 +129,30 @@ class NettyTransportTest extends TransportContract {
                     b.localAddress(), TlsContexts.joiner(ca.fingerprint()), new byte[1], 60_000))
         .isInstanceOf(CutOffException.class)
         .hasMessageContaining("the peer closed the link");
+  }
+
+  private NodeIdentity worker() {
+    KeyPair keys = KeyPairs.generate();
+    return NodeIdentity.of(
+        keys.getPrivate(),
+        ca.signBackdated(
+            CertificateRequest.create(keys, "edge"),
+            "edge",
+            Instant.now(),
+            new CertifiedRole(true, 42)),
+        ca.certificate());
+  }
+
+  @Test
+  void aJoinerSendsNothingToAWorker() {
+    Transport b = open(worker(), PeerCheck.NONE);
+    b.start(answering(b));
+
+    assertThatThrownBy(
+            () ->
+                JoinClient.ask(
+                    b.localAddress(), TlsContexts.joiner(ca.fingerprint()), new byte[1], 60_000))
+        .hasMessageContaining("edge is a worker and must not see the token; join through an admin");
   }
 
   /** Answers each message with its channel and itself. */

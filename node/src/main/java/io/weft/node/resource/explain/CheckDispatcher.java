@@ -6,7 +6,9 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.api.Json;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.rpc.RpcController;
+import io.weft.security.identity.NodeId;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -78,8 +80,42 @@ final class CheckDispatcher {
 
   private void serve(RpcController.Request request) {
     CheckResponse response =
-        guarded(() -> local.run(Json.answer(request.payload(), CheckRequest.class), true));
+        guarded(() -> runFor(request.peer(), Json.answer(request.payload(), CheckRequest.class)));
     calls.put(new RpcController.Respond(request, Json.bytes(response)));
+  }
+
+  private CheckResponse runFor(NodeId peer, CheckRequest request) {
+    if (calls.look(core -> permits(core, peer, request))) {
+      return local.run(request, true);
+    }
+    String action =
+        request.kind() == CheckRequest.Kind.FIREWALL
+            ? "reading another host's firewall rules"
+            : "a check outside the worker's networks";
+    calls.put(new PeerAccess.Refused(peer, action));
+    return CheckResponse.of(
+        AGENT.failed(PeerAccess.needsAdmin(action), "run 'weft explain' on an admin"));
+  }
+
+  /** A worker may examine its own tunnels, and the endpoints of its networks. */
+  private static boolean permits(HostCore core, NodeId peer, CheckRequest request) {
+    PeerAccess access = core.controller(PeerAccess.class);
+    if (!access.isWorker(peer)) {
+      return true;
+    }
+    boolean inScope =
+        core.localEndpoints().stream()
+            .anyMatch(
+                e ->
+                    e.record().id().equals(request.endpoint())
+                        && access.mayUse(peer, e.record().networkId()));
+    return switch (request.kind()) {
+      case EXPOSED -> access.mayUse(peer, request.target());
+      case TUNNEL ->
+          inScope || (request.endpoint().isEmpty() && request.target().equals(peer.hex()));
+      case INTERFACE, ENTRIES, ROUTE, LISTENER, PROBE -> inScope;
+      case FIREWALL, FORWARDING -> false;
+    };
   }
 
   private CheckResponse guarded(Callable<CheckResponse> check) {

@@ -4,6 +4,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.Json;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.access.RpcTopic;
 import io.weft.overlay.agent.rpc.RpcController;
 import io.weft.overlay.input.InputText;
 import io.weft.overlay.registry.Host;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
 
 /** Collects the flows of all hosts on request, and serves this host's to its peers. */
 final class ClusterFlows {
-  private static final String TOPIC = "flows";
+  private static final RpcTopic TOPIC = RpcTopic.FLOWS;
   private static final int MAX_CALLS = 16;
   private static final int MAX_SERVED = 16;
   private static final int MAX_RESPONSE_BYTES = 2 << 20;

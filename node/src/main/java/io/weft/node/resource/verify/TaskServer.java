@@ -8,6 +8,7 @@ import io.weft.node.firewall.BridgeHooks;
 import io.weft.node.firewall.Drop;
 import io.weft.node.health.HealthMonitor;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.access.RpcTopic;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.rpc.RpcController;
 import io.weft.overlay.registry.Network;
@@ -26,7 +27,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Runs tasks on this host, for itself and for peers. Repeating a task is safe. */
 final class TaskServer {
-  static final String TOPIC = "verify";
+  static final RpcTopic TOPIC = RpcTopic.VERIFY;
 
   /** Well within the timeout of a request between agents. */
   static final long MAX_WAIT_MILLIS = 8_000;

@@ -7,6 +7,7 @@ import io.weft.node.api.Route;
 import io.weft.node.control.CoreClient;
 import io.weft.node.health.HealthMonitor;
 import io.weft.node.resource.explain.ExplainResource;
+import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.security.identity.NodeId;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,6 +54,11 @@ public final class VerifyResource {
     }
     if (timeoutMillis < MIN_TIMEOUT_MILLIS || timeoutMillis > MAX_TIMEOUT_MILLIS) {
       throw new ApiException(ErrorKind.USAGE, "the timeout must be from 1s to 10m");
+    }
+    if (calls.look(core -> core.controller(PeerAccess.class).isWorker(core.self().id()))) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          PeerAccess.needsAdmin("'weft verify'") + "; run it on an admin and name this host");
     }
     var _ = calls.confirm(); // a host may just have joined
     HostSelection hosts = calls.look(core -> HostSelection.of(core, names, sample));

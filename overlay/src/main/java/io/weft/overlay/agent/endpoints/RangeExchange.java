@@ -105,6 +105,10 @@ public final class RangeExchange implements Controller {
       cluster.context().reject("INVALID_RANGE_REQUEST");
       return;
     }
+    if (!cluster.access().mayUse(peer, network.id())) {
+      cluster.access().refuse(peer, "requesting addresses outside the worker's networks");
+      return;
+    }
     var response = RangeResponse.newBuilder().setId(request.getId());
     Reply<Boolean> reply =
         Reply.of(

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.gossip.Member;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -85,6 +86,7 @@ public final class JoinController implements Controller {
       "too many joins from this address were refused recently; try again in a minute";
 
   private final HostContext context;
+  private final PeerAccess access;
   private final Directory directory;
   private final Links links;
   private final Topology topology;
@@ -103,6 +105,7 @@ public final class JoinController implements Controller {
   public JoinController(Cluster cluster, KeyringController keyring, InstanceController instances) {
     this.instances = instances;
     this.context = cluster.context();
+    this.access = cluster.access();
     this.directory = cluster.directory();
     this.links = cluster.links();
     this.topology = cluster.topology();
@@ -233,6 +236,10 @@ public final class JoinController implements Controller {
   }
 
   private void decide(JoinRequest request, String from, Consumer<JoinReply> reply) {
+    if (access.isWorker(context.self)) {
+      refuse("this host is a worker; join through an admin", from, reply);
+      return;
+    }
     if (request.getTokenId().length() > MAX_TEXT
         || request.getSecret().length() > MAX_TEXT
         || request.getName().length() > MAX_TEXT) {
@@ -305,12 +312,13 @@ public final class JoinController implements Controller {
   }
 
   private void forward(JoinRequest request, String from, Consumer<JoinReply> reply) {
+
     NodeId voter = voters.reachableVoter(1);
     if (voter == null && voters.leads()) {
       reply.accept(refusal("the only voter does not have the CA key; see 'weft status' on it"));
       return;
     }
-    if (voter == null || forwarded.size() >= MAX_PENDING) {
+    if (voter == null || !access.isAdmin(voter) || forwarded.size() >= MAX_PENDING) {
       reply.accept(refusal("no voter of the cluster can be reached from here; try another host"));
       return;
     }
@@ -333,7 +341,9 @@ public final class JoinController implements Controller {
       JoinReply.Builder granted =
           JoinReply.newBuilder()
               .setCertificate(
-                  ByteString.copyFrom(ca.signBackdated(csr, name, localCa.now()).getEncoded()))
+                  ByteString.copyFrom(
+                      ca.signBackdated(csr, name, localCa.now(), access.roleToCertify(csr.nodeId()))
+                          .getEncoded()))
               .setCaCertificate(ByteString.copyFrom(ca.certificate().getEncoded()))
               .setCluster(ca.cluster())
               .addAllSeed(seeds())

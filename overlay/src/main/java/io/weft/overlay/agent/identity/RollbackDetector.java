@@ -4,6 +4,7 @@ import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Instance;
+import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.proto.Hello;
 import io.weft.overlay.agent.replication.Cluster;
@@ -12,6 +13,8 @@ import io.weft.overlay.registry.cluster.RecoveryEpoch;
 import io.weft.security.identity.NodeId;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Stops a restarted leader whose log lacks entries that a peer has applied (INV-RAFT-1). */
 public final class RollbackDetector implements Controller {
@@ -31,6 +34,9 @@ public final class RollbackDetector implements Controller {
 
   /** The peers whose position has not been found in this replica's history. */
   private final TreeMap<NodeId, Hello> unmatched = new TreeMap<>();
+
+  /** The last worker to claim a rollback, which only an operator can check. */
+  private @Nullable NodeId claimant;
 
   private long untilNanos;
   private boolean greeted;
@@ -113,12 +119,29 @@ public final class RollbackDetector implements Controller {
     if (!matches(hello)
         && RecoveryEpoch.of(hello.getRegistryIndex()) == RecoveryEpoch.of(replica.index())
         && !replica.view().revoked(peer)) {
+      if (cluster.access().isWorker(peer)) {
+        cluster.access().refuse(peer, "stopping a leader for a lost log entry");
+        claimant = peer;
+        return;
+      }
       context.event(
           "registry-rolled-back",
           context.identity.name(),
           "%s has applied entry %d, which this leader's log has lost"
               .formatted(cluster.directory().nameOf(peer), hello.getRegistryIndex()));
       instances.save(instances.instance().in(Instance.State.ROLLED_BACK));
+    }
+  }
+
+  @Override
+  public void problems(Consumer<Problem> report) {
+    if (claimant != null && !replica.view().revoked(claimant)) {
+      report.accept(
+          Problem.warn(
+              "rollback-claimed",
+              "worker %s claims registry entries that this leader's log lacks"
+                  .formatted(cluster.directory().nameOf(claimant)),
+              "if this host's disk was restored, see 'weft registry recover --help'; otherwise revoke that worker"));
     }
   }
 }

@@ -2,6 +2,7 @@ package io.weft.overlay.agent.keys;
 
 import com.google.protobuf.ByteString;
 import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -22,6 +23,7 @@ import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.keys.CaCommands;
 import io.weft.security.identity.CertificateRequest;
+import io.weft.security.identity.CertifiedRole;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.InvalidRequestException;
 import io.weft.security.identity.NodeId;
@@ -40,6 +42,7 @@ public final class CaController implements Controller {
   static final long RETRY_MILLIS = 500;
 
   private final HostContext context;
+  private final PeerAccess access;
   private final Links links;
   private final Topology topology;
   private final Voters voters;
@@ -60,6 +63,7 @@ public final class CaController implements Controller {
 
   public CaController(Cluster cluster) {
     this.context = cluster.context();
+    this.access = cluster.access();
     this.links = cluster.links();
     this.topology = cluster.topology();
     this.voters = cluster.voters();
@@ -183,7 +187,7 @@ public final class CaController implements Controller {
       CertificateRequest parsed = CertificateRequest.parse(request);
       String name = view.host(host).map(Host::name).orElse(host.shortForm());
       return parsed.nodeId().equals(host)
-          ? Pem.der(ca.signBackdated(parsed, name, localCa.now()))
+          ? Pem.der(ca.signBackdated(parsed, name, localCa.now(), access.roleToCertify(host)))
           : null;
     } catch (InvalidRequestException | IllegalArgumentException e) {
       return null;
@@ -208,14 +212,23 @@ public final class CaController implements Controller {
               own.privateKey(),
               Pem.certificate(certificate),
               rotating && next != null ? next : own.caCertificate());
-      if ((rotating || ExpiryController.outlasts(made.certificate(), own.certificate()))
+      boolean newRole = access.ownCertificateIsOutdated() && roleIndex(made) > roleIndex(own);
+      if ((rotating || newRole || ExpiryController.outlasts(made.certificate(), own.certificate()))
           && install(made.believing(rotating ? own.caCertificate() : next))) {
         context.event("certificate-renewed", own.name(), "by CA " + made.caFingerprint());
         retryNanos = context.now();
+        if (newRole && !access.isWorker(context.self)) {
+          // A peer with a stale replica learns of the promotion only from a handshake.
+          links.closeAll("this host was promoted");
+        }
       }
     } catch (CertificateException | IllegalArgumentException e) {
       refuse("received an invalid certificate: " + e.getMessage());
     }
+  }
+
+  private static long roleIndex(NodeIdentity identity) {
+    return CertifiedRole.of(identity.certificate()).map(CertifiedRole::registryIndex).orElse(0L);
   }
 
   /** INV-SEC-3: stops trusting the old CA, and disconnects peers that are not active hosts. */
@@ -249,6 +262,7 @@ public final class CaController implements Controller {
       return false;
     }
     context.identity = identity;
+    access.ownCertificateChanged();
     return true;
   }
 

@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.keys;
 
+import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Problem;
@@ -26,6 +27,7 @@ public final class ExpiryController implements Controller {
   private static final long MAX_RETRY_MILLIS = 30_000;
 
   private final HostContext context;
+  private final PeerAccess access;
   private final LocalCa localCa;
   private final CaController certificates;
   private Instant now = Instant.EPOCH;
@@ -34,6 +36,7 @@ public final class ExpiryController implements Controller {
 
   public ExpiryController(Cluster cluster, CaController certificates) {
     this.context = cluster.context();
+    this.access = cluster.access();
     this.localCa = cluster.localCa();
     this.certificates = certificates;
   }
@@ -45,7 +48,7 @@ public final class ExpiryController implements Controller {
       return;
     }
     now = localCa.now();
-    boolean due = renewableWithin(RENEW);
+    boolean due = renewableWithin(RENEW) || access.ownCertificateIsOutdated();
     pauseMillis = due ? Math.min(pauseMillis + CHECK_MILLIS, MAX_RETRY_MILLIS) : CHECK_MILLIS;
     checkNanos = context.inMillis(pauseMillis);
     if (due) {

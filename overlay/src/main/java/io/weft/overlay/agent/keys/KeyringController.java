@@ -2,6 +2,7 @@ package io.weft.overlay.agent.keys;
 
 import com.google.protobuf.ByteString;
 import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -43,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  * arrives, the current keyring stays in use.
  *
  * <p>A peer's keyring that is ahead of the replica cannot be verified, so it is never saved. It is
- * used only while no quorum responds, because the host would otherwise be cut off from gossip.
+ * used only while no quorum responds, because the host would otherwise be cut off from gossip. A
+ * worker's is never used.
  */
 public final class KeyringController implements Controller {
   /** The interval between requests for a missing key, each to a random peer. */
@@ -58,6 +60,7 @@ public final class KeyringController implements Controller {
   static final int MAX_KEYRING_BYTES = 1_024;
 
   private final HostContext context;
+  private final PeerAccess access;
   private final GossipKeyring keyring;
   private final Directory directory;
   private final Links links;
@@ -95,6 +98,7 @@ public final class KeyringController implements Controller {
 
   public KeyringController(Cluster cluster, GossipKeyring keyring) {
     this.context = cluster.context();
+    this.access = cluster.access();
     this.keyring = keyring;
     this.saved = keyring.keys();
     this.directory = cluster.directory();
@@ -111,8 +115,8 @@ public final class KeyringController implements Controller {
     bus.onMessage(BodyCase.KEYRING_ASK, (peer, m) -> onRequest(peer, m.getKeyringAsk()));
     bus.onMessage(
         BodyCase.KEYRING,
-        (_, m) -> {
-          if (!onKeyring(m.getKeyring())) {
+        (peer, m) -> {
+          if (!onKeyring(peer, m.getKeyring())) {
             context.reject("MALFORMED_KEYRING");
           }
         });
@@ -237,7 +241,7 @@ public final class KeyringController implements Controller {
   }
 
   /** Handles a peer's keyring; returns false if it is malformed. */
-  boolean onKeyring(ByteString text) {
+  boolean onKeyring(NodeId from, ByteString text) {
     if (text.size() > MAX_KEYRING_BYTES) {
       return false;
     }
@@ -248,12 +252,22 @@ public final class KeyringController implements Controller {
       return false;
     }
     if (replica.view().created() && replica.index() >= received.revision()) {
-      settle(received.secrets());
-    } else if (received.revision() > (offered == null ? revision() : offered.revision())) {
+      settle(access.isWorker(from) ? verifiable(received) : received.secrets());
+    } else if (!access.isWorker(from)
+        && received.revision() > (offered == null ? revision() : offered.revision())) {
       offered = received;
       useOfferedNanos = Math.min(useOfferedNanos, context.inMillis(VERIFY_MILLIS));
     }
     return true;
+  }
+
+  /** The registry has no fingerprint of the founding key. */
+  private SortedMap<Integer, byte[]> verifiable(GossipKeys keys) {
+    TreeMap<Integer, byte[]> secrets = new TreeMap<>(keys.secrets());
+    secrets
+        .keySet()
+        .removeIf(epoch -> Blob.EMPTY.equals(epochs().accepted().getOrDefault(epoch, Blob.EMPTY)));
+    return secrets;
   }
 
   private void checkOffer(GossipKeys offer) {

@@ -3,6 +3,8 @@ package io.weft.overlay.agent.links;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.gossip.link.LinkInput;
 import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.access.PeerAccess;
+import io.weft.overlay.agent.access.PeerRule;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -15,10 +17,13 @@ import io.weft.security.identity.NodeId;
 /** Authorizes links, and dispatches their messages. */
 public final class LinkController implements Controller {
   private final HostContext context;
+  private final PeerAccess access;
   private final Links links;
   private final RegistryReplica replica;
 
-  public LinkController(HostContext context, Links links, RegistryReplica replica) {
+  public LinkController(
+      HostContext context, Links links, RegistryReplica replica, PeerAccess access) {
+    this.access = access;
     this.context = context;
     this.links = links;
     this.replica = replica;
@@ -72,7 +77,10 @@ public final class LinkController implements Controller {
   /** An unauthenticated peer may only send join requests. */
   void message(long linkId, Channel channel, byte[] bytes) {
     NodeId peer = links.peerOf(linkId);
-    if (channel == Channel.JOIN || peer == null || !links.admit(linkId, channel, bytes)) {
+    if (peer == null
+        || access.refusal(peer, PeerRule.of(channel), channel) != null
+        || channel == Channel.JOIN
+        || !links.admit(linkId, channel, bytes)) {
       return;
     }
     if (channel == Channel.REGISTRY) {
@@ -90,6 +98,8 @@ public final class LinkController implements Controller {
       context.reject("MALFORMED_REGISTRY_MESSAGE");
       return;
     }
-    context.bus.deliver(peer, message);
+    if (access.refusal(peer, PeerRule.of(message.getBodyCase()), message.getBodyCase()) == null) {
+      context.bus.deliver(peer, message);
+    }
   }
 }

@@ -364,8 +364,12 @@ public final class Links {
   public void yielded(boolean now) {
     yielded = now;
     if (yielded) {
-      List.copyOf(peerOf.keySet()).forEach(link -> close(link, YIELDED));
+      closeAll(YIELDED);
     }
+  }
+
+  public void closeAll(String cause) {
+    List.copyOf(peerOf.keySet()).forEach(link -> close(link, cause));
   }
 
   public boolean hasYielded() {

@@ -9,6 +9,7 @@ import io.weft.gossip.core.GossipEffects;
 import io.weft.gossip.core.GossipEvent;
 import io.weft.gossip.core.GossipInput;
 import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -30,6 +31,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Drives the gossip core and authenticates its datagrams. Inputs and events are queued so that the
@@ -40,6 +42,7 @@ public final class GossipController implements Controller {
   private static final int RESTART_GRACE_INTERVALS = 5;
 
   private final HostContext context;
+  private final PeerAccess access;
   private final GossipKeyring keyring;
   private final GossipCore core;
   private final Links links;
@@ -76,6 +79,17 @@ public final class GossipController implements Controller {
         }
 
         @Override
+        public int signatureAllowance(@Nullable NodeId linkPeer, NodeId owner) {
+          return access.signatureAllowance(linkPeer, owner);
+        }
+
+        @Override
+        public void signaturesChecked(
+            @Nullable NodeId linkPeer, NodeId owner, int count, boolean forged) {
+          access.signaturesChecked(linkPeer, owner, count, forged);
+        }
+
+        @Override
         public void sendLink(NodeId to, byte[] payload) {
           links.send(to, Channel.GOSSIP, payload);
         }
@@ -100,6 +114,7 @@ public final class GossipController implements Controller {
     this.router = router;
     this.routing = cluster.routing();
     this.context = cluster.context();
+    this.access = cluster.access();
     this.keyring = keyring;
     this.core = core;
     this.links = cluster.links();

@@ -11,9 +11,11 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The tunnels that this host relays, one circuit per direction.
@@ -55,13 +57,15 @@ final class Circuits {
 
   private final HostContext context;
   private final Predicate<NodeId> present;
+  private final Predicate<NodeId> isWorker;
   private final Map<Ends, Circuit> circuits = new LinkedHashMap<>();
   private final Deque<Runnable> unplanned = new ArrayDeque<>();
   private final Deque<Confirmation> unapplied = new ArrayDeque<>();
   private long appliedVersion;
   private long sweepNanos = Long.MAX_VALUE;
 
-  Circuits(HostContext context, Predicate<NodeId> present) {
+  Circuits(HostContext context, Predicate<NodeId> present, Predicate<NodeId> isWorker) {
+    this.isWorker = isWorker;
     this.context = context;
     this.present = present;
   }
@@ -86,7 +90,8 @@ final class Circuits {
     setup.getSpiList().forEach(spi -> remember(circuit.spis, spi, MAX_SPIS));
     Set<RelayEntry> entries = new LinkedHashSet<>();
     for (Neighbour source : circuit.sources) {
-      circuit.spis.forEach(spi -> entries.add(new RelayEntry(source.hop(), spi, to.hop())));
+      circuit.spis.forEach(
+          spi -> entries.add(new RelayEntry(source.hop(), spi, to.hop(), limit(route, source))));
     }
     if (!entries.equals(circuit.entries) || !unplanned.isEmpty()) {
       circuit.entries = entries;
@@ -97,6 +102,16 @@ final class Circuits {
     } else {
       unapplied.add(new Confirmation(unapplied.getLast().planVersion(), confirm));
     }
+  }
+
+  /** A worker pays for the frames that it sends, receives or hands to this relay. */
+  private Optional<RelayEntry.Limit> limit(List<NodeId> route, Neighbour source) {
+    long bytesPerSecond = context.options.relay().workerMbits() * 1_000_000L / Byte.SIZE;
+    return Stream.of(source.id(), route.getFirst(), route.getLast())
+        .filter(isWorker)
+        .findFirst()
+        .filter(_ -> bytesPerSecond > 0)
+        .map(worker -> new RelayEntry.Limit(worker.hex(), bytesPerSecond));
   }
 
   private static <T> void remember(SequencedSet<T> recent, T value, int limit) {

@@ -69,12 +69,13 @@ public final class PathController implements Controller {
     context = cluster.context();
     this.tunnels = tunnels;
     local = new OwnAddresses(context);
-    transport = new ProbeTransport(cluster, keyring, local);
+    var authenticator = new ProbeAuthenticator(cluster, keyring);
+    transport = new ProbeTransport(cluster, authenticator, local);
     expected = new ExpectedDetours(context);
     saved = new SavedDetours(context);
     machines = new PathMachines(cluster, tunnels, transport, expected, saved);
-    circuits = new Circuits(context, cluster.routing()::isPresent);
-    responder = new ProbeResponder(cluster, transport, machines, circuits);
+    circuits = new Circuits(context, cluster.routing()::isPresent, cluster.access()::isWorker);
+    responder = new ProbeResponder(cluster, authenticator, transport, machines, circuits);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.weft.overlay.agent.paths;
 
 import com.google.protobuf.ByteString;
 import io.weft.gossip.PeerAddress;
+import io.weft.overlay.agent.access.Budget;
 import io.weft.overlay.agent.paths.proto.ProbeRequest;
 import io.weft.overlay.agent.paths.proto.ProbeResponse;
 import io.weft.overlay.agent.replication.Cluster;
@@ -15,13 +16,19 @@ final class ProbeResponder {
   private static final int MAX_ROUTE = RelayRoute.MAX_RELAYS + 2;
 
   private final Cluster cluster;
+  private final ProbeAuthenticator authenticator;
   private final ProbeTransport transport;
   private final PathMachines machines;
   private final Circuits circuits;
 
   ProbeResponder(
-      Cluster cluster, ProbeTransport transport, PathMachines machines, Circuits circuits) {
+      Cluster cluster,
+      ProbeAuthenticator authenticator,
+      ProbeTransport transport,
+      PathMachines machines,
+      Circuits circuits) {
     this.cluster = cluster;
+    this.authenticator = authenticator;
     this.transport = transport;
     this.machines = machines;
     this.circuits = circuits;
@@ -36,9 +43,13 @@ final class ProbeResponder {
         || !cluster.routing().directAllowed(from.id())) {
       return;
     }
+    if (!authenticator.isFrom(route.getFirst(), request, position)) {
+      cluster.context().reject("PATH_PROBE_REFUSED");
+      return;
+    }
     if (position == route.size() - 1) {
       answer(from, route.getFirst(), request);
-    } else {
+    } else if (cluster.access().spend(from.id(), Budget.RELAYED_PROBES, 1)) {
       forward(from, route, route.get(position + 1), request);
     }
     PeerAddress source = from.udp();

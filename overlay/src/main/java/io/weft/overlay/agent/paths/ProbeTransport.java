@@ -13,7 +13,6 @@ import io.weft.overlay.agent.paths.proto.UdpAddress;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.security.identity.NodeId;
-import io.weft.security.keyring.GossipKeyring;
 import io.weft.security.keyring.Opened;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
@@ -36,14 +35,14 @@ final class ProbeTransport {
 
   private final Cluster cluster;
   private final HostContext context;
-  private final GossipKeyring keyring;
+  private final ProbeAuthenticator authenticator;
   private final OwnAddresses local;
   private final LinkedHashMap<Long, Pending> pending = new LinkedHashMap<>();
 
-  ProbeTransport(Cluster cluster, GossipKeyring keyring, OwnAddresses local) {
+  ProbeTransport(Cluster cluster, ProbeAuthenticator authenticator, OwnAddresses local) {
     this.cluster = cluster;
     context = cluster.context();
-    this.keyring = keyring;
+    this.authenticator = authenticator;
     this.local = local;
   }
 
@@ -62,6 +61,7 @@ final class ProbeTransport {
             && pending.firstEntry().getValue().expiresNanos() <= context.now())) {
       pending.pollFirstEntry();
     }
+    authenticator.tagOrigin(request);
     long nonce = context.random.nextLong();
     pending.put(nonce, new Pending(to, context.inMillis(TIMEOUT_MILLIS), callback));
     send(to, PathMessage.newBuilder().setRequest(request.setNonce(nonce)).build());
@@ -103,7 +103,8 @@ final class ProbeTransport {
       context
           .out()
           .sendPathProbe(
-              to.udp(), keyring.seal(MAGIC.concat(message.toByteString()).toByteArray()));
+              to.udp(),
+              authenticator.seal(to.id(), MAGIC.concat(message.toByteString()).toByteArray()));
     } else if (cluster.links().directLink(to.id()) >= 0) {
       sendOnLink(to.id(), message);
     }
@@ -120,7 +121,8 @@ final class ProbeTransport {
 
   /** Null unless a current member sealed the datagram (INV-SEC-4). */
   @Nullable Received open(HostInput.PathProbe datagram) {
-    if (!(keyring.open(datagram.bytes()) instanceof Opened.Accepted opened)
+    Opened.Accepted opened = authenticator.open(datagram.bytes());
+    if (opened == null
         || cluster.replica().view().revoked(opened.sender())
         || cluster.links().fence().hasLeft(opened.sender(), datagram.from().ip())) {
       context.reject("PATH_PROBE_REFUSED");

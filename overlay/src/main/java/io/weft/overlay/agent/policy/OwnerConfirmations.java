@@ -2,6 +2,7 @@ package io.weft.overlay.agent.policy;
 
 import io.weft.gossip.Member;
 import io.weft.linux.ip.IpAddress;
+import io.weft.overlay.agent.access.RpcTopic;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -41,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * one.
  */
 public final class OwnerConfirmations implements Controller {
-  private static final String TOPIC = "confirm-owners";
+  private static final RpcTopic TOPIC = RpcTopic.CONFIRM_OWNERS;
   private static final int MAX_BATCH = 256;
   private static final int MAX_IN_FLIGHT = 32;
   private static final long MIN_RETRY_MILLIS = 50;

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.gossip.Member;
 import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.access.Budget;
+import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -18,6 +20,7 @@ import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeyring;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Sends, forwards and delivers source-routed packets. A relay keeps no state for them. */
 public final class Forwarder implements Controller {
@@ -31,6 +34,7 @@ public final class Forwarder implements Controller {
   record LinkDatagram(NodeId peer, ByteString sealed) implements Signal {}
 
   private final HostContext context;
+  private final PeerAccess access;
   private final Links links;
   private final Routing routing;
   private final Directory directory;
@@ -38,6 +42,7 @@ public final class Forwarder implements Controller {
 
   public Forwarder(Cluster cluster, GossipKeyring keyring) {
     this.context = cluster.context();
+    this.access = cluster.access();
     this.links = cluster.links();
     this.routing = cluster.routing();
     this.directory = cluster.directory();
@@ -68,7 +73,7 @@ public final class Forwarder implements Controller {
         || (!byLink && !isDatagram(packet))) {
       context.reject("MALFORMED_RELAY_PACKET");
     } else if (at < packet.getPathCount() - 1) {
-      forward(packet, route);
+      forward(byLink ? peer : null, packet, route);
     } else if (packet.getType() == PacketType.ECHO_REQUEST) {
       send(route.reversed().packet(PacketType.ECHO_REPLY, packet.getId()));
     } else if (routing.enabled()) {
@@ -84,8 +89,12 @@ public final class Forwarder implements Controller {
     }
   }
 
-  private void forward(RelayPacket packet, SourceRoute route) {
-    boolean sent = routing.willRelay(context.self) && send(packet);
+  private void forward(@Nullable NodeId linkPeer, RelayPacket packet, SourceRoute route) {
+    int kib = Math.ceilDiv(packet.getSerializedSize(), 1024);
+    boolean sent =
+        routing.willRelay(context.self)
+            && access.spend(linkPeer, Budget.RELAYED_KIB, kib)
+            && send(packet);
     if (!sent && (packet.getType() == PacketType.OPEN || packet.getType() == PacketType.DATA)) {
       send(route.reversed().packet(PacketType.RESET, packet.getId()));
     }

@@ -3,11 +3,13 @@ package io.weft.overlay.agent.relay;
 import com.google.protobuf.ByteString;
 import io.weft.gossip.transport.Channel;
 import io.weft.gossip.transport.Transport;
+import io.weft.security.identity.CertifiedRole;
 import io.weft.security.identity.NodeId;
 import io.weft.security.tls.SecureStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,10 @@ final class MessageStream {
 
   @Nullable NodeId peer() {
     return stream.peer();
+  }
+
+  Optional<CertifiedRole> peerRole() {
+    return stream.peerRole();
   }
 
   /** The handshake messages to send; may be empty. */

@@ -109,7 +109,8 @@ public final class ReachabilityController implements Controller {
             natAddress(),
             udpBlocked && cluster.topology().isSparse(),
             linked().stream().map(NodeId::prefix).toList(),
-            unreachable.stream().filter(this::seemsAdjacent).map(NodeId::prefix).toList());
+            unreachable.stream().filter(this::seemsAdjacent).map(NodeId::prefix).toList(),
+            !observed.isEmpty() && onlyWorkersObserved());
     routing.setOwn(now);
     if (!now.equals(published) && review.passed(nextPublishNanos)) {
       published = now;
@@ -131,12 +132,21 @@ public final class ReachabilityController implements Controller {
    */
   private boolean dialledFromOutside(NodeId peer) {
     ByteString nat = routing.reachability(peer).natAddress();
-    return !observed.containsValue(nat)
+    boolean credible =
+        !cluster.access().isWorker(peer)
+            || cluster.access().isWorker(context.self)
+            || onlyWorkersObserved();
+    return credible
+        && !observed.containsValue(nat)
         && cluster
             .links()
             .source(peer)
             .filter(ip -> nat.equals(ByteString.copyFrom(ip.getAddress())))
             .isPresent();
+  }
+
+  private boolean onlyWorkersObserved() {
+    return observed.keySet().stream().allMatch(cluster.access()::isWorker);
   }
 
   /** Keeps the published address while a linked peer confirms it, since a NAT may have several. */

@@ -2,6 +2,8 @@ package io.weft.overlay.agent.relay;
 
 import com.google.protobuf.ByteString;
 import io.weft.gossip.core.GossipEffects;
+import io.weft.overlay.agent.access.Budget;
+import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -67,6 +69,7 @@ public final class RelayedLinks implements Controller {
   }
 
   private final HostContext context;
+  private final PeerAccess access;
   private final Links links;
   private final Routing routing;
   private final Directory directory;
@@ -78,6 +81,7 @@ public final class RelayedLinks implements Controller {
 
   public RelayedLinks(Cluster cluster, Forwarder forwarder) {
     this.context = cluster.context();
+    this.access = cluster.access();
     this.links = cluster.links();
     this.routing = cluster.routing();
     this.directory = cluster.directory();
@@ -161,10 +165,25 @@ public final class RelayedLinks implements Controller {
         || key.route().relays().isEmpty()
         || (context.self.compareTo(peer) < 0 && isOpening(peer))
         || handshakes().filter(c -> c.key.route().hosts().get(1).equals(lastHop)).count()
-            >= MAX_HANDSHAKES) {
+            >= MAX_HANDSHAKES
+        || !withinBudget(key.route())) {
       return null;
     }
     return add(key, peer, false);
+  }
+
+  /**
+   * A worker can invent the hosts before it on a route, so the nearest one pays for the handshake.
+   */
+  private boolean withinBudget(SourceRoute back) {
+    return back.hosts().stream()
+        .skip(1)
+        .map(routing::resolve)
+        .filter(Objects::nonNull)
+        .filter(access::isWorker)
+        .findFirst()
+        .map(worker -> access.spend(worker, Budget.COSTLY_MESSAGES, 1))
+        .orElse(true);
   }
 
   private void receive(Circuit circuit, ByteString chunk) {
@@ -202,6 +221,10 @@ public final class RelayedLinks implements Controller {
       throw new IOException("this host's certificates have just changed");
     }
     circuit.established = true;
+    circuit
+        .stream
+        .peerRole()
+        .ifPresent(role -> context.bus.deliver(new PeerAccess.Certified(circuit.peer, role)));
     handshakes()
         .filter(c -> c.client && c.peer.equals(circuit.peer))
         .forEach(c -> fail(c, "duplicate"));

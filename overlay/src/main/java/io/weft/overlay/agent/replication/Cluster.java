@@ -1,6 +1,7 @@
 package io.weft.overlay.agent.replication;
 
 import io.weft.gossip.core.GossipCore;
+import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.links.Links;
@@ -16,6 +17,7 @@ public record Cluster(
     HostContext context,
     Directory directory,
     RegistryReplica replica,
+    PeerAccess access,
     Routing routing,
     Links links,
     Topology topology,
@@ -32,13 +34,15 @@ public record Cluster(
                 RegistryState.restore(saved.state().toByteArray()), saved.index());
     Directory directory = new Directory(context.self, gossip);
     Routing routing = new Routing(context, gossip, replica, directory.grace());
+    PeerAccess access = new PeerAccess(context, replica);
     Links links = new Links(context, replica, routing);
     Topology topology = new Topology(context, directory, replica, links);
-    Voters voters = new Voters(context.self, directory, links, topology, replica);
+    Voters voters = new Voters(context.self, directory, links, topology, replica, access);
     return new Cluster(
         context,
         directory,
         replica,
+        access,
         routing,
         links,
         topology,

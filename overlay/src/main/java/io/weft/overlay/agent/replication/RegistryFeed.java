@@ -173,6 +173,7 @@ public final class RegistryFeed implements Controller {
   private boolean trusts(NodeId origin, Entries entries) {
     return !origin.equals(context.self)
         && replica.view().wantedVoters().contains(origin)
+        && !cluster.access().isWorker(origin)
         && RecoveryEpoch.of(entries.getAfterIndex()) == RecoveryEpoch.of(replica.index());
   }
 

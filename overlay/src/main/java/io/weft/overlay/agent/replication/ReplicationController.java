@@ -424,6 +424,9 @@ public final class ReplicationController implements Controller {
       if (!Objects.equals(next, source)) {
         incoming.reset();
       }
+      if (next == null) {
+        voters.dialClaimedVoters();
+      }
       source = next;
       ask();
     }

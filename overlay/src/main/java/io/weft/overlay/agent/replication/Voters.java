@@ -2,6 +2,7 @@ package io.weft.overlay.agent.replication;
 
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
+import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
@@ -28,13 +29,20 @@ public final class Voters {
   private final Links links;
   private final Topology topology;
   private final NodeId self;
+  private final PeerAccess access;
   private final RegistryReplica replica;
   private EngineStatus status = EngineStatus.STOPPED;
   private boolean leaving;
   private @Nullable String logFailure;
 
   Voters(
-      NodeId self, Directory directory, Links links, Topology topology, RegistryReplica replica) {
+      NodeId self,
+      Directory directory,
+      Links links,
+      Topology topology,
+      RegistryReplica replica,
+      PeerAccess access) {
+    this.access = access;
     this.replica = replica;
     this.self = self;
     this.directory = directory;
@@ -157,8 +165,8 @@ public final class Voters {
   }
 
   /**
-   * Other members that say they are voters and have not left. One of an earlier era votes on
-   * nothing that counts.
+   * Other admins that say they are voters and have not left. One of an earlier era votes on nothing
+   * that counts.
    */
   public SortedMap<NodeId, HostRecord> voterHosts() {
     TreeMap<NodeId, HostRecord> found = new TreeMap<>();
@@ -167,11 +175,24 @@ public final class Voters {
         .forEach(
             (id, host) -> {
               if (isVoterRole(host.registryRole())
+                  && !access.isWorker(id)
                   && RecoveryEpoch.of(host.registryIndex()) >= RecoveryEpoch.of(replica.index())) {
                 found.put(id, host);
               }
             });
     return found;
+  }
+
+  /** A stale replica may have missed the voters' promotion, which their certificates show. */
+  void dialClaimedVoters() {
+    directory
+        .hosts()
+        .forEach(
+            (id, host) -> {
+              if (isVoterRole(host.registryRole()) && access.isWorker(id)) {
+                topology.demand(id);
+              }
+            });
   }
 
   /** The voters as this host knows them, by id, with their part. */

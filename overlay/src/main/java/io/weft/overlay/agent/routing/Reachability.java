@@ -12,13 +12,15 @@ import java.util.List;
  * @param natAddress the address of its NAT as peers see it; empty if there is none
  * @param linked peers through which it can be reached
  * @param unreachable live peers to which it cannot get a direct link
+ * @param natUnconfirmed whether only workers have reported the NAT
  */
 public record Reachability(
     boolean relay,
     ByteString natAddress,
     boolean udpBlocked,
     List<Long> linked,
-    List<Long> unreachable) {
+    List<Long> unreachable,
+    boolean natUnconfirmed) {
   /** The key under which it is gossiped. */
   public static final String KEY = "reach";
 
@@ -34,6 +36,15 @@ public record Reachability(
     unreachable = unreachable.stream().limit(MAX_LISTED).toList();
   }
 
+  public Reachability(
+      boolean relay,
+      ByteString natAddress,
+      boolean udpBlocked,
+      List<Long> linked,
+      List<Long> unreachable) {
+    this(relay, natAddress, udpBlocked, linked, unreachable, false);
+  }
+
   public boolean behindNat() {
     return !natAddress.isEmpty();
   }
@@ -43,6 +54,7 @@ public record Reachability(
         .setDeclinesRelay(!relay)
         .setNatAddress(natAddress)
         .setUdpBlocked(udpBlocked)
+        .setNatUnconfirmed(natUnconfirmed)
         .addAllLinked(linked)
         .addAllUnreachable(unreachable)
         .build()
@@ -58,7 +70,8 @@ public record Reachability(
           record.getNatAddress(),
           record.getUdpBlocked(),
           record.getLinkedList(),
-          record.getUnreachableList());
+          record.getUnreachableList(),
+          record.getNatUnconfirmed());
     } catch (InvalidProtocolBufferException e) {
       return DEFAULT;
     }

@@ -2,6 +2,9 @@ package io.weft.overlay.agent.rpc;
 
 import com.google.protobuf.ByteString;
 import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.access.PeerAccess;
+import io.weft.overlay.agent.access.PeerRule;
+import io.weft.overlay.agent.access.RpcTopic;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -29,27 +32,26 @@ public final class RpcController implements Controller {
   public static final int MAX_PENDING = 256;
   public static final long TIMEOUT_MILLIS = 20_000;
 
-  private static final String DEFAULT_TOPIC = "";
   private static final Refusal OLDER =
       new Refusal(Refusal.Kind.NOT_FOUND, "it runs an older version");
 
   /** Sends a request. It is refused as NOT_FOUND if the peer's version has no RPC or no topics. */
-  public record Call(NodeId peer, String topic, byte[] payload, Reply<byte[]> reply)
+  public record Call(NodeId peer, RpcTopic topic, byte[] payload, Reply<byte[]> reply)
       implements HostInput {
     public Call(NodeId peer, byte[] payload, Reply<byte[]> reply) {
-      this(peer, DEFAULT_TOPIC, payload, reply);
+      this(peer, RpcTopic.EXPLAIN, payload, reply);
     }
   }
 
   /** Sets a topic's handler. It must not block, and responds with {@link Respond}. */
-  public record Serve(String topic, Consumer<Request> handler) implements HostInput {
+  public record Serve(RpcTopic topic, Consumer<Request> handler) implements HostInput {
     public Serve(Consumer<Request> handler) {
-      this(DEFAULT_TOPIC, handler);
+      this(RpcTopic.EXPLAIN, handler);
     }
   }
 
   /** A peer's request. */
-  public record Request(NodeId peer, long id, String topic, byte[] payload) {}
+  public record Request(NodeId peer, long id, RpcTopic topic, byte[] payload) {}
 
   /** Completes a peer's request. */
   public record Respond(Request request, byte[] payload) implements HostInput {}
@@ -57,14 +59,16 @@ public final class RpcController implements Controller {
   private record Pending(NodeId peer, long deadlineNanos, Reply<RegistryMessage> reply) {}
 
   private final HostContext context;
+  private final PeerAccess access;
   private final Links links;
   private final Topology topology;
 
   private final Map<Long, Pending> pending = new LinkedHashMap<>();
 
-  private final Map<String, Consumer<Request>> handlers = new TreeMap<>();
+  private final Map<RpcTopic, Consumer<Request>> handlers = new TreeMap<>();
 
-  public RpcController(HostContext context, Links links, Topology topology) {
+  public RpcController(HostContext context, Links links, Topology topology, PeerAccess access) {
+    this.access = access;
     this.context = context;
     this.links = links;
     this.topology = topology;
@@ -83,14 +87,20 @@ public final class RpcController implements Controller {
 
   private void call(Call call) {
     var rpc =
-        Rpc.newBuilder().setTopic(call.topic()).setPayload(ByteString.copyFrom(call.payload()));
+        Rpc.newBuilder()
+            .setTopic(call.topic().wireName())
+            .setPayload(ByteString.copyFrom(call.payload()));
     call(
         call.peer(),
         TIMEOUT_MILLIS,
         id -> RegistryMessage.newBuilder().setRpc(rpc.setId(id)),
         Reply.of(
             response -> {
-              if (response.hasRpc() && response.getRpc().getTopic().equals(call.topic())) {
+              if (!response.getRpc().getRefusal().isEmpty()) {
+                call.reply()
+                    .refused(new Refusal(Refusal.Kind.REFUSED, response.getRpc().getRefusal()));
+              } else if (response.hasRpc()
+                  && response.getRpc().getTopic().equals(call.topic().wireName())) {
                 call.reply().done(response.getRpc().getPayload().toByteArray());
               } else {
                 call.reply().refused(OLDER);
@@ -133,7 +143,8 @@ public final class RpcController implements Controller {
   }
 
   private void respond(Request request, byte[] payload) {
-    var rpc = Rpc.newBuilder().setId(request.id()).setTopic(request.topic()).setResponse(true);
+    var rpc =
+        Rpc.newBuilder().setId(request.id()).setTopic(request.topic().wireName()).setResponse(true);
     send(
         request.peer(),
         RegistryMessage.newBuilder().setRpc(rpc.setPayload(ByteString.copyFrom(payload))));
@@ -144,9 +155,21 @@ public final class RpcController implements Controller {
     if (rpc.getResponse()) {
       complete(peer, rpc.getId(), message);
     } else {
+      RpcTopic.named(rpc.getTopic()).ifPresent(topic -> serve(peer, topic, rpc));
+    }
+  }
+
+  private void serve(NodeId peer, RpcTopic topic, Rpc rpc) {
+    String refusal = access.refusal(peer, PeerRule.of(topic), topic);
+    if (refusal == null) {
       handlers
-          .getOrDefault(rpc.getTopic(), _ -> {})
-          .accept(new Request(peer, rpc.getId(), rpc.getTopic(), rpc.getPayload().toByteArray()));
+          .getOrDefault(topic, _ -> {})
+          .accept(new Request(peer, rpc.getId(), topic, rpc.getPayload().toByteArray()));
+    } else {
+      send(
+          peer,
+          RegistryMessage.newBuilder()
+              .setRpc(rpc.toBuilder().clearPayload().setResponse(true).setRefusal(refusal)));
     }
   }
 

@@ -1,33 +1,41 @@
 package io.weft.overlay.agent.voters;
 
+import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.routing.Routing;
+import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.security.identity.NodeId;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Counts, for voter selection, the hosts that cannot connect to each host. */
+/** Counts, for voter selection, the admins that cannot connect to each host. */
 final class BrokenPaths {
   /** A shorter outage moves no voter. */
   private static final long STABLE_MILLIS = 30_000;
 
   private final HostContext context;
+  private final PeerAccess access;
+  private final RegistryReplica replica;
   private final Routing routing;
   private final TreeMap<NodeId, Set<NodeId>> cutOff = new TreeMap<>();
   private long revision = -1;
+  private long registryIndex;
   private List<NodeId> affectedVoters = List.of();
   private long stableNanos;
 
   BrokenPaths(Cluster cluster) {
     this.context = cluster.context();
+    this.access = cluster.access();
+    this.replica = cluster.replica();
     this.routing = cluster.routing();
   }
 
   void refresh(List<NodeId> voters) {
-    if (revision != routing.revision()) {
+    if (revision != routing.revision() || registryIndex != replica.index()) {
+      registryIndex = replica.index();
       revision = routing.revision();
       cutOff.clear();
       routing.present().forEach(this::addPathsOf);
@@ -42,16 +50,23 @@ final class BrokenPaths {
   private void addPathsOf(NodeId host) {
     for (long prefix : routing.reachability(host).unreachable()) {
       NodeId peer = routing.resolve(prefix);
-      if (peer != null && routing.isPresent(peer)) {
+      if (peer != null && routing.isPresent(peer) && counts(host) && counts(peer)) {
         cutOff.computeIfAbsent(host, _ -> new TreeSet<>()).add(peer);
         cutOff.computeIfAbsent(peer, _ -> new TreeSet<>()).add(host);
       }
     }
   }
 
+  /** A worker could report, or cause, a broken path to each voter that it wants replaced. */
+  private boolean counts(NodeId host) {
+    return !access.hasWorkers() || access.isAdmin(host);
+  }
+
   /** A host behind NAT ranks last. */
   int unreachableFrom(NodeId host) {
-    return routing.behindNat(host) ? Integer.MAX_VALUE : cutOff.getOrDefault(host, Set.of()).size();
+    return routing.behindNat(host) && !routing.reachability(host).natUnconfirmed()
+        ? Integer.MAX_VALUE
+        : cutOff.getOrDefault(host, Set.of()).size();
   }
 
   boolean isStable() {

@@ -3,6 +3,7 @@ package io.weft.overlay.agent.voters;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.EngineTask;
@@ -58,6 +59,7 @@ public final class EngineController implements Controller {
   static final int MAX_DOUBLINGS = 4;
 
   private final HostContext context;
+  private final PeerAccess access;
   private final Directory directory;
   private final Voters voters;
   private final RegistryReplica replica;
@@ -96,6 +98,7 @@ public final class EngineController implements Controller {
 
   public EngineController(Cluster cluster, VoterController controller) {
     this.context = cluster.context();
+    this.access = cluster.access();
     this.directory = cluster.directory();
     this.voters = cluster.voters();
     this.replica = cluster.replica();
@@ -175,10 +178,11 @@ public final class EngineController implements Controller {
    */
   private void raftMessage(NodeId peer, byte[] bytes) {
     RegistryView view = replica.view();
-    if (view.created()
-        && !view.wantedVoters().contains(peer)
-        && !voters.status().voterIds().contains(peer)
-        && !joins(peer)) {
+    if (access.isWorker(peer)
+        || (view.created()
+            && !view.wantedVoters().contains(peer)
+            && !voters.status().voterIds().contains(peer)
+            && !joins(peer))) {
       context.reject("RAFT_FROM_NO_VOTER");
       context.out().engineReceiveFromOutside(peer, bytes);
       return;

@@ -2,6 +2,7 @@ package io.weft.overlay.agent.voters;
 
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
+import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class VoterController implements Controller {
 
   private final HostContext context;
+  private final PeerAccess access;
   private final Directory directory;
   private final Voters voters;
   private final RegistryReplica replica;
@@ -47,6 +49,7 @@ public final class VoterController implements Controller {
 
   public VoterController(Cluster cluster) {
     this.context = cluster.context();
+    this.access = cluster.access();
     this.directory = cluster.directory();
     this.voters = cluster.voters();
     this.replica = cluster.replica();
@@ -60,11 +63,20 @@ public final class VoterController implements Controller {
   }
 
   void memberState(Member member) {
-    if (member.state() == MemberState.FAILED) {
+    if (stateOf(member) == MemberState.FAILED) {
       awaySince.putIfAbsent(member.id(), context.now());
     } else {
       awaySince.remove(member.id());
     }
+  }
+
+  /** A worker can gossip that a voter has left. A real departure also reaches the registry. */
+  private MemberState stateOf(Member member) {
+    return member.state() == MemberState.LEFT
+            && access.hasWorkers()
+            && replica.view().active(member.id())
+        ? MemberState.FAILED
+        : member.state();
   }
 
   /** Called periodically on the leader. */
@@ -147,7 +159,7 @@ public final class VoterController implements Controller {
 
   /** Returns null for a host that has left. */
   private @Nullable Eligibility eligibility(Host host, @Nullable Member member) {
-    MemberState state = member == null ? MemberState.FAILED : member.state();
+    MemberState state = member == null ? MemberState.FAILED : stateOf(member);
     return switch (state) {
       case ALIVE -> {
         var record = directory.host(host.id());

@@ -2,7 +2,9 @@ package io.weft.simulator.fleet.model;
 
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.security.identity.CertifiedRole;
 import io.weft.security.identity.NodeId;
 import io.weft.simulator.network.FabricHost;
 import io.weft.vxlan.desired.TunnelPath;
@@ -51,6 +53,7 @@ final class HostInbox implements FabricHost {
       command.dialed(linkId);
     } else {
       host.environment().monitor().dialAnswered(host.number, linkId, true);
+      presentCertificate(peer);
       put(new HostInput.Dialed(linkId, peer));
     }
   }
@@ -68,6 +71,7 @@ final class HostInbox implements FabricHost {
 
   @Override
   public void accepted(long linkId, NodeId peer, PeerAddress from) {
+    presentCertificate(peer);
     put(new HostInput.Accepted(linkId, peer, from));
   }
 
@@ -93,6 +97,16 @@ final class HostInbox implements FabricHost {
       command.failed(linkId);
     } else {
       put(new HostInput.Closed(linkId, cause));
+    }
+  }
+
+  private void presentCertificate(NodeId peer) {
+    for (Machine other : host.peers()) {
+      Identities.Made made = other.disk().identity;
+      if (made != null && made.identity().id().equals(peer)) {
+        CertifiedRole.of(made.identity().certificate())
+            .ifPresent(role -> put(new PeerAccess.Certified(peer, role)));
+      }
     }
   }
 

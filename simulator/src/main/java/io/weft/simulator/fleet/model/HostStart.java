@@ -87,7 +87,8 @@ final class HostStart {
               new SeededKeyExchange(random("exchange", life)),
               new CheapSigner(made.identity().id()),
               random,
-              host.environment().codec());
+              host.environment().codec(),
+              _ -> List.of());
       if (Boolean.getBoolean("weft.checkWakeups")) {
         core.checkWakeups();
       }

@@ -1,0 +1,187 @@
+package io.weft.overlay.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.weft.gossip.signing.RecordSigner;
+import io.weft.gossip.transport.Channel;
+import io.weft.gossip.wire.Body;
+import io.weft.gossip.wire.Envelope;
+import io.weft.gossip.wire.GossipCodec;
+import io.weft.gossip.wire.OwnerDelta;
+import io.weft.gossip.wire.RecordItem;
+import io.weft.overlay.agent.access.Budget;
+import io.weft.overlay.agent.access.PeerAccess;
+import io.weft.overlay.agent.access.RpcTopic;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.proto.Hello;
+import io.weft.overlay.agent.proto.RegistryMessage;
+import io.weft.overlay.agent.proto.RelayPacket;
+import io.weft.overlay.agent.rpc.RpcController;
+import io.weft.overlay.registry.Grant;
+import io.weft.overlay.registry.state.FeatureLevel;
+import io.weft.security.identity.CertifiedRole;
+import io.weft.security.keyring.GossipKeyring;
+import io.weft.vxlan.desired.RelayEntry;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A worker's limits as a peer. The simulator's rogue worker covers forged state. */
+class WorkerPeersTest {
+  private HostWorld world;
+  private SimHost admin;
+  private SimHost worker;
+
+  @BeforeEach
+  void start(@TempDir Path directory) {
+    world = new HostWorld(7, directory).grown(2);
+    admin = world.get(1);
+
+    worker = world.joined(3, 1, Grant.WORKER);
+    world.run(5_000);
+  }
+
+  @AfterEach
+  void stop() {
+    world.close();
+  }
+
+  private long rejected(String cause) {
+    return admin.core().rejected().getOrDefault(cause, 0L);
+  }
+
+  @Test
+  void aHostKnowsAWorkerBeforeItHasTheRegistry() {
+    world.network.filter = (_, to, channel, _) -> to != 4 || channel != Channel.REGISTRY;
+    SimHost joiner = world.admit(4, world.ask(4, 1, world.token(1, 1)));
+    world.run(100);
+
+    PeerAccess access = joiner.core().controller(PeerAccess.class);
+    assertThat(joiner.registry().created()).isFalse();
+    assertThat(access.isWorker(worker.id)).isTrue();
+    assertThat(access.isAdmin(admin.id)).isTrue();
+    assertThat(CertifiedRole.of(joiner.identity.certificate())).isEmpty();
+  }
+
+  @Test
+  void nobodyJoinsThroughAWorker() {
+    assertThat(world.ask(4, 3, world.token(1, 1)).getError()).contains("join through an admin");
+  }
+
+  @Test
+  void aRefusedRequestNamesTheRole() {
+    Answer<byte[]> answer = new Answer<>();
+    admin.put(
+        new RpcController.Serve(
+            RpcTopic.VERIFY,
+            request -> admin.put(new RpcController.Respond(request, new byte[0]))));
+    worker.put(new RpcController.Call(admin.id, RpcTopic.VERIFY, new byte[0], answer));
+
+    assertThat(world.await(answer).refusal().message())
+        .isEqualTo("sending 'verify' requires the admin role");
+  }
+
+  @Test
+  void distinctRefusalsAreAuditedUpToALimit() {
+    IntStream.range(0, 500)
+        .forEach(i -> admin.put(new PeerAccess.Refused(worker.id, "action " + i)));
+    world.run(10);
+
+    assertThat(admin.events)
+        .filteredOn(event -> event.type().equals("peer-refused"))
+        .hasSize(Budget.AUDIT_ENTRIES.burst());
+    assertThat(rejected("ROLE_REQUIRED")).isEqualTo(500);
+  }
+
+  @Test
+  void aRollbackClaimRaisesAWarningAndStopsNothing() {
+    worker.crash();
+    admin.crash();
+    admin.restart();
+    var claim =
+        Hello.newBuilder().setSupportedLevel(FeatureLevel.SUPPORTED).setRegistryIndex(9_999);
+    admin.put(new HostInput.Accepted(9_001, worker.id, worker.address));
+    admin.put(
+        new HostInput.Message(
+            9_001,
+            Channel.REGISTRY,
+            RegistryMessage.newBuilder().setHello(claim).build().toByteArray()));
+
+    world.until("the leader warns", () -> admin.problems().contains("rollback-claimed"));
+    assertThat(admin.instance.halted()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void forgedSignaturesCostLittleAndBlockNoRecords(boolean onLink) {
+    SimHost owner = world.get(2);
+    var item = new RecordItem("forged", 1_000, new byte[1], new byte[RecordSigner.SIGNATURE_BYTES]);
+    var delta = new OwnerDelta(owner.id, owner.generation, 1, 1_000, 0, null, List.of(item), null);
+    byte[] forged =
+        new GossipCodec().encode(new Envelope(null, new Body.News(), List.of(), List.of(delta)));
+    var impostor = new GossipKeyring(Keys.CLUSTER, owner.id, 99, worker.savedKeys);
+    owner.put(
+        new HostInput.ChangeLabels(new TreeMap<>(Map.of("zone", "b")), List.of(), new Answer<>()));
+    for (int i = 0; i < 2_000; i++) {
+      if (onLink) {
+        world.network.sendBetween(worker, admin, Channel.GOSSIP, forged);
+      } else {
+        world.network.datagram(worker, admin.address, impostor.seal(forged));
+      }
+      world.run(1);
+    }
+
+    assertThat(rejected("MALFORMED_FORGED"))
+        .as("%s", admin.core().rejected())
+        .isBetween(1L, 2L * Budget.FORGED_SIGNATURES.burst());
+    assertThat(admin.core().members()).anyMatch(member -> member.labels().containsKey("zone"));
+  }
+
+  @Test
+  void relayedControlTrafficIsLimited() {
+    int kib = 512;
+    byte[] packet =
+        RelayPacket.newBuilder()
+            .addAllPath(List.of(worker.id.prefix(), admin.id.prefix(), world.get(2).id.prefix()))
+            .setPayload(ByteString.copyFrom(new byte[kib * 1024 - 100]))
+            .build()
+            .toByteArray();
+    AtomicInteger forwarded = new AtomicInteger();
+    world.network.filter =
+        (from, _, channel, _) ->
+            from != 1 || channel != Channel.RELAY || forwarded.incrementAndGet() < 0;
+    for (int i = 0; i < 200; i++) {
+      world.network.sendBetween(worker, admin, Channel.RELAY, packet);
+    }
+    world.run(10);
+
+    assertThat(forwarded).hasValue(Budget.RELAYED_KIB.burst() / kib);
+  }
+
+  @Test
+  void aWorkersFramesAreRelayedAtALimitedRate() {
+    world.underlay.monitor();
+    world.underlay.cut(2, 3);
+    world.until(
+        "host 1 relays",
+        () ->
+            world.underlay.walk(worker, world.get(2)).equals(List.of(1, 2))
+                && world.underlay.walk(world.get(2), worker).equals(List.of(1, 3)));
+
+    assertThat(Objects.requireNonNull(admin.applied).forwarding().relays())
+        .extracting(RelayEntry::limit)
+        .containsOnly(Optional.of(new RelayEntry.Limit(worker.id.hex(), 12_500_000)));
+  }
+}

@@ -1,0 +1,23 @@
+package io.weft.vxlan.relay;
+
+/** A token bucket of bytes that several forwarding threads share. */
+final class Policer {
+  /** A shorter burst would keep TCP well below the rate. */
+  private static final long BURST_NANOS = 250_000_000L;
+
+  private final long bytesPerSecond;
+  private long fullNanos = Long.MIN_VALUE;
+
+  Policer(long bytesPerSecond) {
+    this.bytesPerSecond = bytesPerSecond;
+  }
+
+  /** The last batch may overdraw the bucket, so that a large one passes at any rate. */
+  synchronized boolean admits(long nowNanos, int bytes) {
+    if (fullNanos >= nowNanos + BURST_NANOS) {
+      return false;
+    }
+    fullNanos = Math.max(fullNanos, nowNanos) + bytes * 1_000_000_000L / bytesPerSecond;
+    return true;
+  }
+}
