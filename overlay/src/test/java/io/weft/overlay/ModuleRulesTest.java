@@ -21,6 +21,7 @@ class ModuleRulesTest {
     "io.weft.overlay.ipam..",
     "io.weft.overlay.planner..",
     "io.weft.overlay.records..",
+    "io.weft.overlay.scope..",
     "io.weft.overlay.agent..",
     "io.weft.overlay.arbiter..",
     "io.weft.overlay.check..",

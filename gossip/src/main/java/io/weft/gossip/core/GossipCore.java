@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ObjLongConsumer;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -222,6 +223,20 @@ public final class GossipCore {
       next = Math.min(next, schedule.nextProberNanos());
     }
     return hasGossip() ? Math.min(next, nextGossipNanos) : next;
+  }
+
+  /**
+   * Passes every member that this core reports through a filter, which does not affect what it
+   * gossips. Call it again whenever the filter's results change.
+   */
+  public void filterMembers(UnaryOperator<Member> filter) {
+    members.views.filter(filter);
+    cachedMembers = null;
+  }
+
+  /** A member's labels before {@link #filterMembers}. */
+  public SortedMap<String, String> declaredLabels(NodeId id) {
+    return members.views.declaredLabels(id);
   }
 
   /** Returns the local member. */

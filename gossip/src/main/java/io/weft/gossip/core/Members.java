@@ -42,7 +42,7 @@ final class Members {
   private final SuspicionTimes times;
   private final ProbeHints hints;
   private final FlapDamper damper;
-  private final MemberViews views;
+  final MemberViews views;
   private final LocalMember local;
   private long droppedWhenFull;
 

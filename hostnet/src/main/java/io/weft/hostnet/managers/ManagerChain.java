@@ -45,6 +45,7 @@ public final class ManagerChain {
       Consumer<String> onVanished, Manager policy, Manager driver, List<Manager> services) {
     List<Manager> all = new ArrayList<>();
     all.add(new PortMonitor(kernel, onVanished));
+    all.add(new AddressFence(kernel.nftables()));
     all.add(new HostIsolation(kernel.nftables(), floodLimit));
     // A reused address loses its permissions before any entry leads to it.
     all.add(policy);

@@ -13,6 +13,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** One rule: conditions that must all hold, and then one verdict. */
 public final class RuleWriter {
@@ -30,6 +31,7 @@ public final class RuleWriter {
   private static final int META_OIFNAME = 7;
   private static final int META_NFPROTO = 15;
   private static final int META_L4PROTO = 16;
+  private static final int META_TIME_NS = 30;
   private static final int FIB_RESULT_OIF = 1;
   private static final int FIB_SADDR_IIF = 1 | 8;
   private static final int FIB_RESULT_ADDRTYPE = 3;
@@ -348,6 +350,13 @@ public final class RuleWriter {
   /** The route to its source does not use its input device. For the prerouting hook. */
   public RuleWriter failsReversePath() {
     return numbers("fib", REG, FIB_RESULT_OIF, FIB_SADDR_IIF).compare(CMP_EQ, hostOrder(0));
+  }
+
+  /** The wall clock is before this Unix time. Needs Linux 5.4. */
+  public RuleWriter before(long wallMillis) {
+    return numbers("meta", REG, META_TIME_NS)
+        .numbers("byteorder", REG, REG, BYTEORDER_HTON, Long.BYTES, Long.BYTES)
+        .compare(CMP_LT, Expressions.be64(TimeUnit.MILLISECONDS.toNanos(wallMillis)));
   }
 
   /** Matches at random, for {@code share} of {@code scale} packets. */

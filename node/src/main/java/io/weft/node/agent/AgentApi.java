@@ -13,6 +13,7 @@ import io.weft.node.resource.endpoints.EndpointResource;
 import io.weft.node.resource.events.EventResource;
 import io.weft.node.resource.explain.ExplainResource;
 import io.weft.node.resource.flows.FlowResource;
+import io.weft.node.resource.hosts.ApprovalResource;
 import io.weft.node.resource.hosts.HostResource;
 import io.weft.node.resource.ipam.IpamResource;
 import io.weft.node.resource.keys.KeyResource;
@@ -69,6 +70,7 @@ public record AgentApi(
           new Resource<>(
               TopologyResource.class, a -> new TopologyResource(a.calls, a.diagnostics.config())),
           new Resource<>(HostResource.class, a -> new HostResource(a.calls, a.purge)),
+          new Resource<>(ApprovalResource.class, a -> new ApprovalResource(a.calls)),
           new Resource<>(TokenResource.class, a -> new TokenResource(a.calls)),
           new Resource<>(VoterResource.class, a -> new VoterResource(a.calls, a.options, a.engine)),
           new Resource<>(KeyResource.class, a -> new KeyResource(a.calls)),

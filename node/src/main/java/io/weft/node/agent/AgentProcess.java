@@ -5,6 +5,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.netty.NettyTransport;
 import io.weft.hostnet.gateway.HostIsolation;
+import io.weft.hostnet.managers.AddressFence;
 import io.weft.hostnet.policy.KernelSupport;
 import io.weft.hostnet.policy.PolicyEnforcer;
 import io.weft.linux.ffi.MissingCapabilityException;
@@ -398,6 +399,7 @@ final class AgentProcess implements AutoCloseable {
         plane.apply(DesiredState.empty(advertised)); // keys would outlive this process
       }
       HostIsolation.remove();
+      AddressFence.remove();
       files.saveLocal(LocalState.NONE);
     } catch (IOException | RuntimeException e) {
       LOG.warn("event=not-all-removed cause=\"{}\"", e.getMessage());

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 public final class AttachReadiness {
   /** The problems under which the core refuses to allocate an address. */
   private static final Set<String> BLOCKING =
-      Set.of("identity-conflict", "leases-unconfirmed", "disk-write-failed");
+      Set.of("identity-conflict", "leases-unconfirmed", "membership-expired", "disk-write-failed");
 
   private AttachReadiness() {}
 

@@ -66,6 +66,7 @@ public final class AuditTrail implements AutoCloseable {
           "lease-granted",
           "lease-released",
           "host-removed",
+          "host-approvals-changed",
           "host-registered",
           "voters-policy");
 

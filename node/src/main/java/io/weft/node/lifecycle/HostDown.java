@@ -4,6 +4,7 @@ import io.weft.gossip.transport.netty.PortTakenException;
 import io.weft.hostnet.gateway.HostAccess;
 import io.weft.hostnet.gateway.HostIsolation;
 import io.weft.hostnet.gateway.LinuxForwardingState;
+import io.weft.hostnet.managers.AddressFence;
 import io.weft.hostnet.policy.KernelSupport;
 import io.weft.hostnet.policy.PolicyEnforcer;
 import io.weft.hostnet.service.ServiceManager;
@@ -129,6 +130,7 @@ public final class HostDown {
       if (endpoints.isEmpty()) {
         new PolicyEnforcer(kernel, KernelSupport::probe).apply(nothing, Scope.DRIFT);
         HostIsolation.remove();
+        AddressFence.remove();
       }
     }
   }

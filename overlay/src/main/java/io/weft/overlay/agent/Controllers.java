@@ -49,6 +49,9 @@ import io.weft.overlay.agent.replication.RegistryFeed;
 import io.weft.overlay.agent.replication.ReplicationController;
 import io.weft.overlay.agent.replication.UpgradeController;
 import io.weft.overlay.agent.rpc.RpcController;
+import io.weft.overlay.agent.scopes.AbsenceController;
+import io.weft.overlay.agent.scopes.RenewalController;
+import io.weft.overlay.agent.scopes.ScopeController;
 import io.weft.overlay.agent.services.HealthController;
 import io.weft.overlay.agent.services.PublishController;
 import io.weft.overlay.agent.services.ServiceController;
@@ -98,7 +101,10 @@ final class Controllers {
     var admin = new HostAdminController(cluster);
     var replication = new ReplicationController(cluster);
     var confirmations = new OwnerConfirmations(cluster, tunnels, takeover);
-    var plans = new PlanController(cluster, tunnels, takeover, endpoints, paths, confirmations);
+    var renewal = new RenewalController(cluster);
+    var plans =
+        new PlanController(
+            cluster, tunnels, takeover, endpoints, paths, confirmations, renewal::expiry);
     var health = new HealthController(cluster, endpoints);
     var labels = new LabelIndex(cluster, endpoints);
     return List.of(
@@ -118,8 +124,10 @@ final class Controllers {
         new AliasController(cluster),
         new OnDemandTunnels(cluster, tunnels),
         tunnels,
+        new ScopeController(cluster, gossip, endpoints),
         new MembershipController(cluster, gossip),
-        new UserEventController(cluster.context(), cluster.directory()::ownLabels),
+        new UserEventController(
+            cluster.context(), () -> gossip.declaredLabels(cluster.context().self)),
         rpc,
         new RegistryController(cluster),
         new EvictionController(cluster),
@@ -137,7 +145,9 @@ final class Controllers {
         new JoinController(cluster, keys, instances),
         instances,
         rollback,
-        new AllocationGuard(cluster, instances, rollback),
+        renewal,
+        new AbsenceController(cluster),
+        new AllocationGuard(cluster, instances, rollback, renewal::whenValid),
         local,
         ranges,
         new LeaseRecovery(cluster, endpoints, ranges),

@@ -146,6 +146,10 @@ final class Allocator {
           Refusal.Kind.NOT_FOUND,
           "no network '%s'; list networks with 'weft networks'".formatted(request.network()));
     }
+    Refusal outside = ScopeCheck.allocation(host, request, network);
+    if (outside != null) {
+      return outside;
+    }
     IpAddress wanted = request.wanted();
     if (network.subnet6() == null
         && (request.families() == Families.IPV6

@@ -45,7 +45,10 @@ final class GatewayLifecycle {
   void set(EndpointRequest.SetGateway request) {
     Network network = request.network();
     Reply<LocalEndpoint> reply = request.reply();
-    if (!host.registry().supports(Capability.GATEWAYS)) {
+    Refusal outside = ScopeCheck.gateway(host, request.change().apply(GatewayRole.UNUSED));
+    if (outside != null) {
+      reply.refused(outside);
+    } else if (!host.registry().supports(Capability.GATEWAYS)) {
       reply.refused(
           new Refusal(
               Refusal.Kind.REFUSED, "routing requires feature level 2; upgrade every host first"));

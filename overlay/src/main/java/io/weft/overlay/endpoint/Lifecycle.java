@@ -74,12 +74,13 @@ final class Lifecycle {
                   "the endpoint's addresses were released, or its network was removed; connect it again"));
       return;
     }
+    EndpointRecord record = merged(parts, request.mac(), request.options());
     Refusal refusal = AllowedAddresses.check(request.options().allowedAddresses(), host.registry());
+    refusal = refusal != null ? refusal : ScopeCheck.mac(host, record);
     if (refusal != null) {
       request.reply().refused(refusal);
       return;
     }
-    EndpointRecord record = merged(parts, request.mac(), request.options());
     LocalEndpoint endpoint =
         new LocalEndpoint(
             record,
@@ -176,7 +177,8 @@ final class Lifecycle {
     EndpointRecord record = request.metadata().applyTo(before.record());
     Refusal refusal = OrderCheck.invalid(record.id(), request.metadata());
     if (refusal == null && !record.equals(before.record())) {
-      refusal = table.quota().checkSize(before.record(), record);
+      refusal = ScopeCheck.metadata(host, request.owner(), record.id(), request.metadata());
+      refusal = refusal != null ? refusal : table.quota().checkSize(before.record(), record);
     }
     if (refusal != null) {
       reply.refused(refusal);

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 record HostPlan(
     PlannerInput input,
     List<DesiredTunnel> tunnels,
+    Map<InetAddress, PlannedPeer> workers,
     Map<NodeId, HostRoute> routes,
     List<Finding> findings) {
 
@@ -50,6 +51,6 @@ record HostPlan(
                 : new HostRoute(peer.present(), peer.handle(host), host.innerMtu()));
       }
     }
-    return new HostPlan(input, List.copyOf(tunnels.tunnels()), routes, findings);
+    return new HostPlan(input, List.copyOf(tunnels.tunnels()), tunnels.workers(), routes, findings);
   }
 }

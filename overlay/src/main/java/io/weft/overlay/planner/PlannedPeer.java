@@ -2,6 +2,7 @@ package io.weft.overlay.planner;
 
 import io.weft.gossip.MemberState;
 import io.weft.overlay.records.HostRecord;
+import io.weft.overlay.scope.WorkerScope;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.TunnelPath;
 import java.net.InetAddress;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param keys the security associations between it and this host
  * @param alias the tunnel's handle, if another host has the peer's address
  * @param inherited whether the kernel may still have the previous agent's tunnel to it
+ * @param scope null for an admin
  */
 public record PlannedPeer(
     NodeId id,
@@ -26,11 +28,12 @@ public record PlannedPeer(
     PeerKeys keys,
     @Nullable InetAddress alias,
     TunnelPath path,
-    boolean inherited) {
+    boolean inherited,
+    @Nullable WorkerScope scope) {
   /** A peer that is reached at its own address. */
   public PlannedPeer(
       NodeId id, MemberState state, long generation, @Nullable HostRecord host, PeerKeys keys) {
-    this(id, state, generation, host, keys, null, TunnelPath.HOME, false);
+    this(id, state, generation, host, keys, null, TunnelPath.HOME, false, null);
   }
 
   /** The address that stands for the peer in the data plane. */

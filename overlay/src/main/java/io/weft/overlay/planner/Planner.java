@@ -39,6 +39,7 @@ import java.util.TreeMap;
 public final class Planner {
   private final SortedMap<String, PersistentMap<String, EndpointRecord>> local = new TreeMap<>();
   private final SortedMap<String, NetworkPlan> networks = new TreeMap<>();
+  private final FrameScopes scopes = new FrameScopes();
   private HostPlan hosts;
   private ClusterEndpoints endpoints = ClusterEndpoints.NONE;
 
@@ -83,7 +84,10 @@ public final class Planner {
     }
     desired.sort(Comparator.comparingInt(DesiredNetwork::vni));
     return new Plan(
-        new DesiredState(hosts.input().localVtep(), desired, hosts.tunnels()), findings, placed);
+        new DesiredState(
+            hosts.input().localVtep(), desired, scopes.tunnels(hosts, now, networks.keySet())),
+        findings,
+        placed);
   }
 
   private void update(NodeId host, EndpointRecord endpoint, boolean added) {

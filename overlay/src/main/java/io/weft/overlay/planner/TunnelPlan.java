@@ -8,7 +8,9 @@ import io.weft.vxlan.desired.Encapsulation;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -17,18 +19,28 @@ import java.util.TreeMap;
  *
  * @param tunnels sorted by address
  * @param addresses the host records of the peers that have a tunnel and get frames
+ * @param workers the peers that have a scope, by their tunnel's address
  */
-record TunnelPlan(List<DesiredTunnel> tunnels, SortedMap<NodeId, HostRecord> addresses) {
+record TunnelPlan(
+    List<DesiredTunnel> tunnels,
+    SortedMap<NodeId, HostRecord> addresses,
+    Map<InetAddress, PlannedPeer> workers) {
 
   /** A peer that should have a tunnel, with the record that says where it ends. */
   private record Candidate(PlannedPeer peer, HostRecord host) {
     boolean present() {
       return peer.present();
     }
+
+    /** A worker chooses its own address, and must not displace another host's tunnel with it. */
+    boolean trusted() {
+      return peer.scope() == null || peer.alias() != null;
+    }
   }
 
   private static final Comparator<Candidate> STRONGEST_FIRST =
-      Comparator.comparing(Candidate::present)
+      Comparator.comparing(Candidate::trusted)
+          .thenComparing(Candidate::present)
           .thenComparing(c -> c.peer().generation())
           .reversed()
           .thenComparing(c -> c.peer().id());
@@ -49,13 +61,17 @@ record TunnelPlan(List<DesiredTunnel> tunnels, SortedMap<NodeId, HostRecord> add
     }
     List<DesiredTunnel> tunnels = new ArrayList<>();
     SortedMap<NodeId, HostRecord> addresses = new TreeMap<>();
+    Map<InetAddress, PlannedPeer> workers = new LinkedHashMap<>();
     for (Candidate candidate : byAddress.values()) {
+      if (candidate.peer().scope() != null) {
+        workers.put(candidate.peer().handle(candidate.host()), candidate.peer());
+      }
       tunnels.add(tunnel(input, candidate, findings));
       if (candidate.peer().carries()) {
         addresses.put(candidate.peer().id(), candidate.host());
       }
     }
-    return new TunnelPlan(tunnels, addresses);
+    return new TunnelPlan(tunnels, addresses, workers);
   }
 
   /**

@@ -1,15 +1,43 @@
 package io.weft.overlay.registry;
 
 import io.weft.security.identity.NodeId;
+import java.util.List;
 
-/** A registered host, in its state since log time {@code sinceMillis}. Names need not be unique. */
-public record Host(NodeId id, String name, HostState state, long sinceMillis, Grant grant) {
+/**
+ * A registered host, in its state since log time {@code sinceMillis}. Names need not be unique.
+ *
+ * @param renewal the sequence number of an ephemeral host's last renewal
+ */
+public record Host(
+    NodeId id,
+    String name,
+    HostState state,
+    long sinceMillis,
+    Grant grant,
+    List<Approval> approvals,
+    long renewal) {
+  public Host {
+    approvals = grant.isWorker() ? List.copyOf(approvals) : List.of();
+  }
+
+  public Host(NodeId id, String name, HostState state, long sinceMillis, Grant grant) {
+    this(id, name, state, sinceMillis, grant, List.of(), 0);
+  }
+
   /** An admin. */
   public Host(NodeId id, String name, HostState state, long sinceMillis) {
     this(id, name, state, sinceMillis, Grant.ADMIN);
   }
 
   public Host withGrant(Grant next) {
-    return new Host(id, name, state, sinceMillis, next);
+    return new Host(id, name, state, sinceMillis, next, approvals, renewal);
+  }
+
+  public Host withApprovals(List<Approval> next) {
+    return new Host(id, name, state, sinceMillis, grant, next, renewal);
+  }
+
+  public Host renewed(long sequence) {
+    return new Host(id, name, state, sinceMillis, grant, approvals, sequence);
   }
 }

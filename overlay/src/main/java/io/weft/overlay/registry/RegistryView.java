@@ -60,6 +60,9 @@ public interface RegistryView {
   /** The leases that the host may use in the network. */
   List<Lease> leasesOf(String networkId, NodeId holder);
 
+  /** The same in all networks. */
+  List<Lease> leasesOf(NodeId holder);
+
   /** The lease whose block holds this address, in any state. */
   Optional<Lease> leaseAt(String networkId, IpAddress address);
 

@@ -26,6 +26,7 @@ import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.SecurityAssociation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -154,6 +155,14 @@ final class ModelEffects implements HostEffects {
     }
   }
 
+  /** The peer's address, or the alias that a host has given it. */
+  private static InetAddress handle(SimHost at, SimHost peer) {
+    InetAddress handle = at.core().tunnelHandle(peer.id);
+    return handle == null || handle.equals(at.core().host(peer.id).vtep())
+        ? peer.address.ip()
+        : handle;
+  }
+
   private static boolean sends(@Nullable DesiredState plan, SecurityAssociation association) {
     return plan != null && plan.tunnels().stream().anyMatch(t -> association.equals(t.outbound()));
   }
@@ -172,12 +181,13 @@ final class ModelEffects implements HostEffects {
       for (SimHost peer : host.world.live()) {
         DesiredState applied = peer.applied;
         if (peer.address.ip().equals(tunnel.peer())
+            && handle(host, peer).equals(tunnel.peer())
             && !peer.isNewlyCloned()
             && !host.isNewlyCloned()) {
           boolean has =
               applied != null
                   && applied.tunnels().stream()
-                      .filter(t -> t.peer().equals(host.address.ip()))
+                      .filter(t -> t.peer().equals(handle(peer, host)))
                       .flatMap(t -> t.inbound().stream())
                       .anyMatch(outbound::equals);
           if (!has) {

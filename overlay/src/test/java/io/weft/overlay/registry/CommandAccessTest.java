@@ -9,6 +9,7 @@ import io.weft.overlay.registry.batch.Batch;
 import io.weft.overlay.registry.cluster.ClusterCommands;
 import io.weft.overlay.registry.hosts.HostCommands;
 import io.weft.overlay.registry.hosts.TokenCommands;
+import io.weft.overlay.registry.hosts.WorkerCommands;
 import io.weft.overlay.registry.keys.CaCommands;
 import io.weft.overlay.registry.keys.KeyCommands;
 import io.weft.overlay.registry.leases.LeaseCommands;
@@ -57,6 +58,9 @@ class CommandAccessTest {
           nobody(new ClusterCommands.RestoreState(0, 9, HASH)),
           voters(new ClusterCommands.HoldBlocks(1, true)),
           voters(new HostCommands.FenceHost(WORKER)),
+          admins(new WorkerCommands.Approve(WORKER, List.of(new Approval.Gateway("eu")), false)),
+          itself(new WorkerCommands.RenewHost(WORKER)),
+          voters(new WorkerCommands.ExpireHost(WORKER, 0)),
           voters(new HostCommands.RevokeHost(WORKER)),
           voters(new TokenCommands.UseToken("t2", HASH, STRANGER, "x")),
           voters(new VoterCommands.SetWantedVoters(List.of(WORKER))),

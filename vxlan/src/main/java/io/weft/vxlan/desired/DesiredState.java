@@ -32,7 +32,8 @@ public record DesiredState(
     boolean formerKeys,
     DesiredForwarding forwarding,
     Optional<List<ServiceNetwork>> services,
-    PersistentMap<String, PublishedEndpoint> published) {
+    PersistentMap<String, PublishedEndpoint> published,
+    AddressExpiry expiry) {
   /** One that has no policy, and lets former keys serve. */
   public DesiredState(
       InetAddress localVtep,
@@ -48,7 +49,8 @@ public record DesiredState(
         true,
         DesiredForwarding.NONE,
         Optional.of(List.of()),
-        PersistentMap.empty());
+        PersistentMap.empty(),
+        AddressExpiry.NEVER);
   }
 
   /** One that is complete. */
@@ -83,22 +85,66 @@ public record DesiredState(
             formerKeys,
             forwarding,
             services,
-            published);
+            published,
+            expiry);
   }
 
   public DesiredState withServices(Optional<List<ServiceNetwork>> next) {
     return new DesiredState(
-        localVtep, networks, tunnels, settled, policy, formerKeys, forwarding, next, published);
+        localVtep,
+        networks,
+        tunnels,
+        settled,
+        policy,
+        formerKeys,
+        forwarding,
+        next,
+        published,
+        expiry);
   }
 
   public DesiredState withPublished(PersistentMap<String, PublishedEndpoint> next) {
     return new DesiredState(
-        localVtep, networks, tunnels, settled, policy, formerKeys, forwarding, services, next);
+        localVtep,
+        networks,
+        tunnels,
+        settled,
+        policy,
+        formerKeys,
+        forwarding,
+        services,
+        next,
+        expiry);
+  }
+
+  public DesiredState expiring(AddressExpiry next) {
+    return next.equals(expiry)
+        ? this
+        : new DesiredState(
+            localVtep,
+            networks,
+            tunnels,
+            settled,
+            policy,
+            formerKeys,
+            forwarding,
+            services,
+            published,
+            next);
   }
 
   public DesiredState withNetworks(List<DesiredNetwork> next) {
     return new DesiredState(
-        localVtep, next, tunnels, settled, policy, formerKeys, forwarding, services, published);
+        localVtep,
+        next,
+        tunnels,
+        settled,
+        policy,
+        formerKeys,
+        forwarding,
+        services,
+        published,
+        expiry);
   }
 
   /** The same with this policy. */
@@ -106,13 +152,31 @@ public record DesiredState(
     return by.equals(policy)
         ? this
         : new DesiredState(
-            localVtep, networks, tunnels, settled, by, formerKeys, forwarding, services, published);
+            localVtep,
+            networks,
+            tunnels,
+            settled,
+            by,
+            formerKeys,
+            forwarding,
+            services,
+            published,
+            expiry);
   }
 
   /** The same, in which a former run's keys serve no more. */
   public DesiredState withoutFormerKeys() {
     return new DesiredState(
-        localVtep, networks, tunnels, settled, policy, false, forwarding, services, published);
+        localVtep,
+        networks,
+        tunnels,
+        settled,
+        policy,
+        false,
+        forwarding,
+        services,
+        published,
+        expiry);
   }
 
   /** The same, receiving path probes and relaying these packets. */
@@ -135,14 +199,32 @@ public record DesiredState(
             .map(tunnel -> peers.contains(tunnel.peer()) ? tunnel.expectingDetour() : tunnel)
             .toList();
     return new DesiredState(
-        localVtep, networks, ready, settled, policy, formerKeys, forwarding, services, published);
+        localVtep,
+        networks,
+        ready,
+        settled,
+        policy,
+        formerKeys,
+        forwarding,
+        services,
+        published,
+        expiry);
   }
 
   private DesiredState with(DesiredForwarding next) {
     return next.equals(forwarding)
         ? this
         : new DesiredState(
-            localVtep, networks, tunnels, settled, policy, formerKeys, next, services, published);
+            localVtep,
+            networks,
+            tunnels,
+            settled,
+            policy,
+            formerKeys,
+            next,
+            services,
+            published,
+            expiry);
   }
 
   /** Empty if the network has no services, or they are not known yet. */

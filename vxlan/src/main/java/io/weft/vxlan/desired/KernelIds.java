@@ -21,6 +21,7 @@ public final class KernelIds {
 
   // Chain priorities on the host, in order. Defragmentation is at -400, and would mix the networks'
   // fragments without their zones. Conntrack is at -200, and most firewalls are at 0.
+  public static final int CHAIN_EXPIRY = -470;
   public static final int CHAIN_ADMIT = -460;
   public static final int CHAIN_ISOLATION = -450;
   public static final int CHAIN_POLICY_EARLY = -450;

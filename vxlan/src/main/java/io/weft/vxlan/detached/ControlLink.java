@@ -4,6 +4,7 @@ import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
 import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.desired.AddressExpiry;
 import io.weft.vxlan.desired.DesiredForwarding;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
@@ -148,7 +149,8 @@ final class ControlLink implements AutoCloseable {
         in.readBoolean(),
         readLimits(readForwarding()),
         Optional.empty(),
-        PersistentMap.empty());
+        PersistentMap.empty(),
+        AddressExpiry.NEVER);
   }
 
   void writeHandover(HandoverState state) throws IOException {

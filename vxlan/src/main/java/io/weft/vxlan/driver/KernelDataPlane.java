@@ -241,7 +241,7 @@ final class KernelDataPlane implements DataPlane {
           ? ApplyReport.UNCHANGED
           : ApplyReport.UNCHANGED.and(List.of(new ApplyFailure(null, text)));
     } finally {
-      associations.restrict(scopes.workers());
+      associations.restrict(scopes.workers().keySet());
     }
   }
 

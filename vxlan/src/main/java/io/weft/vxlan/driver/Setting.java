@@ -30,6 +30,7 @@ final class Setting {
         desired.formerKeys(),
         desired.forwarding(),
         desired.services(),
-        desired.published());
+        desired.published(),
+        desired.expiry());
   }
 }

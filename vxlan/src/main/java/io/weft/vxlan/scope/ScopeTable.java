@@ -22,7 +22,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -54,8 +53,8 @@ public final class ScopeTable {
   }
 
   /** The peers that the last {@link #apply} had to restrict, even if it threw. */
-  public Set<InetAddress> workers() {
-    return scopes.keySet();
+  public Map<InetAddress, FrameScope> workers() {
+    return scopes;
   }
 
   /** Returns whether it repaired someone else's change. */

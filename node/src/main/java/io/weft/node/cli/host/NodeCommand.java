@@ -26,6 +26,9 @@ import picocli.CommandLine.Parameters;
     subcommands = {
       RoleCommands.Promote.class,
       RoleCommands.Demote.class,
+      ApprovalCommands.Approvals.class,
+      ApprovalCommands.Approve.class,
+      ApprovalCommands.Unapprove.class,
       NodeCommand.Remove.class,
       NodeCommand.Revoke.class,
       NodeCommand.Adopt.class

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * @param type {@code advertised}, {@code exported}, or {@code default} for the host's CNI
  *     containers
  * @param gateway the host's address on the network
- * @param state {@code active}, or {@code standby} while another host is preferred
+ * @param state {@code active}; {@code standby} while another host is preferred; {@code pending}
+ *     until an admin approves a worker's route
  * @param table the kernel routing table of an exported block
  */
 public record RouteView(

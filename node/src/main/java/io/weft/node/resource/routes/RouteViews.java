@@ -3,8 +3,10 @@ package io.weft.node.resource.routes;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.scopes.ScopeController;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.GatewayRole;
+import io.weft.overlay.registry.Approval;
 import io.weft.overlay.registry.Network;
 import io.weft.security.identity.NodeId;
 import java.net.InetAddress;
@@ -21,7 +23,7 @@ final class RouteViews {
     RouteView view(
         IpPrefix subnet,
         String type,
-        boolean active,
+        String state,
         @Nullable Integer metric,
         boolean masquerade,
         @Nullable Integer table) {
@@ -38,14 +40,14 @@ final class RouteViews {
           type,
           host.hex(),
           via,
-          active ? "active" : "standby",
+          state,
           metric,
           masquerade,
           table);
     }
   }
 
-  private record Offer(Gateway by, GatewayRole.Advertisement route) {}
+  private record Offer(Gateway by, GatewayRole.Advertisement route, boolean pending) {}
 
   private RouteViews() {}
 
@@ -54,7 +56,14 @@ final class RouteViews {
     List<Offer> offers = new ArrayList<>();
     for (Gateway gateway : gateways(core)) {
       GatewayRole role = gateway.role();
-      role.routes().forEach(route -> offers.add(new Offer(gateway, route)));
+      List<Approval> pending = core.controller(ScopeController.class).pending(gateway.host());
+      for (GatewayRole.Advertisement route : role.routes()) {
+        offers.add(
+            new Offer(
+                gateway,
+                route,
+                pending.contains(new Approval.Route(gateway.network().name(), route.subnet()))));
+      }
       if (role.defaultRoute()) {
         gateway
             .ips()
@@ -64,7 +73,7 @@ final class RouteViews {
                         gateway.view(
                             IpPrefix.around(IpAddress.of(ip), 0),
                             "default",
-                            true,
+                            "active",
                             null,
                             true,
                             null)));
@@ -76,18 +85,21 @@ final class RouteViews {
                 lease ->
                     views.add(
                         gateway.view(
-                            lease.block(), "exported", true, null, false, role.exportTable())));
+                            lease.block(), "exported", "active", null, false, role.exportTable())));
       }
     }
     offers.sort(Comparator.comparing(Offer::route, GatewayRole.Advertisement.BEST_FIRST));
     Set<String> served = new HashSet<>();
     for (Offer offer : offers) {
       GatewayRole.Advertisement route = offer.route();
-      boolean first = served.add(offer.by().network().id() + " " + route.subnet());
+      String state =
+          offer.pending()
+              ? "pending"
+              : served.add(offer.by().network().id() + " " + route.subnet()) ? "active" : "standby";
       views.add(
           offer
               .by()
-              .view(route.subnet(), "advertised", first, route.metric(), route.masquerade(), null));
+              .view(route.subnet(), "advertised", state, route.metric(), route.masquerade(), null));
     }
     views.sort(Comparator.comparing(RouteView::network).thenComparing(RouteView::subnet));
     return views;
@@ -99,7 +111,12 @@ final class RouteViews {
         .forEach(
             (host, records) -> {
               for (EndpointRecord record : records) {
-                GatewayRole role = record.gateway();
+                // The claimed role also has the pending routes.
+                GatewayRole role =
+                    core.controller(ScopeController.class)
+                        .claimed(host)
+                        .getOrDefault(record.id(), record)
+                        .gateway();
                 if (role != null) {
                   core.registry()
                       .networkById(record.networkId())

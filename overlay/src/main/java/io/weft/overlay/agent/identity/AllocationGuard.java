@@ -33,6 +33,7 @@ public final class AllocationGuard implements Controller {
   private final Cluster cluster;
   private final InstanceController instances;
   private final RollbackDetector rollback;
+  private final Consumer<Signal.MayAllocate> next;
   private final Deque<Signal.MayAllocate> waiting = new ArrayDeque<>();
   private long catchUpNanos;
   private long confirmNanos;
@@ -45,7 +46,12 @@ public final class AllocationGuard implements Controller {
    */
   private boolean usedUnverified;
 
-  public AllocationGuard(Cluster cluster, InstanceController instances, RollbackDetector rollback) {
+  public AllocationGuard(
+      Cluster cluster,
+      InstanceController instances,
+      RollbackDetector rollback,
+      Consumer<Signal.MayAllocate> next) {
+    this.next = next;
     this.context = cluster.context();
     this.cluster = cluster;
     this.instances = instances;
@@ -90,7 +96,7 @@ public final class AllocationGuard implements Controller {
               new Refusal(Refusal.Kind.NO_QUORUM, "the agent is still starting; retry shortly"));
     } else {
       usedUnverified = context.options.ranBefore();
-      request.proceed().run();
+      next.accept(request);
     }
   }
 

@@ -69,7 +69,7 @@ public final class AliasController implements Controller {
       if (hosts.size() > 1 && areDistinctMachines(hosts)) {
         hosts.stream()
             .filter(id -> !directory.isAliased(id))
-            .sorted(Comparator.comparingLong(this::joinedMillis))
+            .sorted(Comparator.comparing(this::isWorker).thenComparingLong(this::joinedMillis))
             .skip(1)
             .toList()
             .forEach(id -> alias(id, claims.keySet()));
@@ -88,7 +88,13 @@ public final class AliasController implements Controller {
 
   private boolean areDistinctMachines(List<NodeId> hosts) {
     return hosts.stream().anyMatch(cluster.routing()::behindNat)
+        || hosts.stream().anyMatch(this::isWorker)
         || hosts.stream().mapToInt(this::espPort).distinct().count() > 1;
+  }
+
+  /** A worker's claim to an address does not show that the other claimant is gone. */
+  private boolean isWorker(NodeId id) {
+    return !id.equals(context.self) && cluster.access().isWorker(id);
   }
 
   private int espPort(NodeId id) {

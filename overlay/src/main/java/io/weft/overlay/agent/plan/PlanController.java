@@ -30,6 +30,7 @@ import io.weft.overlay.policy.PolicyPlanner;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.registry.Capability;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.desired.AddressExpiry;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.ServiceNetwork;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Feeds changes to the planner, and numbers the plans. */
@@ -51,6 +53,7 @@ public final class PlanController implements Controller {
   private final EndpointController local;
   private final PathController paths;
   private final OwnerConfirmations confirmations;
+  private final Supplier<AddressExpiry> expiry;
   private final PlanLog log;
   private final PolicyPlanner policies = new PolicyPlanner();
   private List<NetworkEndpoints> networks = List.of();
@@ -70,7 +73,9 @@ public final class PlanController implements Controller {
       TakeoverController takeover,
       EndpointController local,
       PathController paths,
-      OwnerConfirmations confirmations) {
+      OwnerConfirmations confirmations,
+      Supplier<AddressExpiry> expiry) {
+    this.expiry = expiry;
     this.confirmations = confirmations;
     this.paths = paths;
     this.local = local;
@@ -151,7 +156,8 @@ public final class PlanController implements Controller {
               tunnels.keys(member.id()),
               directory.isAliased(member.id()) ? directory.tunnelHandle(member.id()) : null,
               paths.path(member.id()),
-              takeover.awaits(member.id())));
+              takeover.awaits(member.id()),
+              directory.endpoints().scope(member.id()).orElse(null)));
     }
     HostOptions options = context.options;
     return new PlannerInput(
@@ -197,7 +203,7 @@ public final class PlanController implements Controller {
   }
 
   private void publish(DesiredState planned, boolean hostsChanged) {
-    DesiredState desired = planned.withServices(services);
+    DesiredState desired = planned.withServices(services).expiring(expiry.get());
     if (!desired.equals(last)) {
       context.plan(desired);
       log.planned(context.planVersion(), hostsChanged, last, desired);

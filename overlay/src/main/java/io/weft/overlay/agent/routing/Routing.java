@@ -15,6 +15,7 @@ import io.weft.overlay.agent.routing.HostGraph.Vertex;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.agent.state.RestartGrace;
 import io.weft.overlay.registry.Capability;
+import io.weft.overlay.scope.WorkerScope;
 import io.weft.security.identity.NodeId;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -27,11 +28,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The routing service: who may be contacted directly, and through which relays otherwise. */
 public final class Routing {
-  public static final String REGION_LABEL = "region";
+  public static final String REGION_LABEL = WorkerScope.REGION_LABEL;
   public static final String ZONE_LABEL = "zone";
 
   /** Set to {@code true}, it confines the outside traffic of the host's region to such hosts. */
-  public static final String GATEWAY_LABEL = "region-gateway";
+  public static final String GATEWAY_LABEL = WorkerScope.GATEWAY_LABEL;
 
   /** A search considers at most this many relays, whatever the cluster's size. */
   private static final int MAX_CANDIDATES = 40;

@@ -64,9 +64,13 @@ public final class PublishController implements Controller {
     replica.view().services().stream()
         .filter(s -> s.isBalanced() && s.balancing().publishes())
         .forEach(s -> wanted.add(s.network()));
-    failures.keySet().retainAll(wanted);
     dueNanos =
         wanted.isEmpty() && pending.isEmpty() ? Long.MAX_VALUE : context.inMillis(RETRY_MILLIS);
+    replica
+        .view()
+        .grant(context.self)
+        .ifPresent(own -> wanted.removeIf(name -> !own.scope().allowsNetwork(name)));
+    failures.keySet().retainAll(wanted);
     for (Network network : replica.view().networks()) {
       boolean publishes =
           local

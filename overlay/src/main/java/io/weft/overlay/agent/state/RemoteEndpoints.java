@@ -5,17 +5,63 @@ import io.weft.gossip.MemberState;
 import io.weft.gossip.core.GossipEvent;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointReader;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.scope.WorkerScope;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.collect.PersistentMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
-/** The peers' endpoints, maintained record by record from gossip events. */
+/**
+ * The peers' endpoints, maintained record by record from gossip events, and limited to their
+ * scopes.
+ */
 public final class RemoteEndpoints {
   private final Map<NodeId, EndpointReader> readers = new TreeMap<>();
   private ClusterEndpoints known = ClusterEndpoints.NONE;
   private ClusterEndpoints live = ClusterEndpoints.NONE;
+  private Function<NodeId, Optional<WorkerScope>> scopes = _ -> Optional.empty();
   private long malformed;
+
+  /** Sets the source of scopes, before the first event. */
+  public void restrict(Function<NodeId, Optional<WorkerScope>> source) {
+    scopes = source;
+  }
+
+  /** Empty for an admin. */
+  public Optional<WorkerScope> scope(NodeId host) {
+    return scopes.apply(host);
+  }
+
+  /** A host's endpoints before its scope is applied. */
+  public PersistentMap<String, EndpointRecord> claimed(NodeId host) {
+    EndpointReader reader = readers.get(host);
+    return reader == null ? PersistentMap.empty() : reader.endpoints();
+  }
+
+  public void scopeChanged(Member member) {
+    admit(member.id(), PersistentMap.empty());
+    updateLive(member);
+  }
+
+  /** Filters the records that differ from those that were filtered last. */
+  private void admit(NodeId host, PersistentMap<String, EndpointRecord> before) {
+    WorkerScope scope = scope(host).orElse(null);
+    if (scope == null) {
+      known = known.with(host, claimed(host));
+      return;
+    }
+    claimed(host)
+        .diff(
+            before,
+            (id, _, now) ->
+                known =
+                    known.with(
+                        host, known.of(host).with(id, now == null ? null : scope.admit(now))));
+  }
 
   /** Those of alive and suspect members. */
   public ClusterEndpoints live() {
@@ -36,10 +82,15 @@ public final class RemoteEndpoints {
     if (event instanceof GossipEvent.RecordChanged record && EndpointReader.reads(record.key())) {
       EndpointReader reader =
           readers.computeIfAbsent(member.id(), _ -> new EndpointReader(() -> malformed++));
+      PersistentMap<String, EndpointRecord> before = reader.endpoints();
       reader.generation(member.generation());
       reader.changed(record.key(), record.value());
-      known = known.with(member.id(), reader.endpoints());
+      admit(member.id(), before);
     }
+    updateLive(member);
+  }
+
+  private void updateLive(Member member) {
     live =
         live.with(member.id(), (member.present() ? known : ClusterEndpoints.NONE).of(member.id()));
   }

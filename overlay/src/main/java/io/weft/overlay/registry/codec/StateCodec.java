@@ -133,6 +133,8 @@ public final class StateCodec {
               case REVOKED -> HostState.HOST_STATE_REVOKED;
             })
         .setSinceMillis(h.sinceMillis())
+        .addAllApprovals(ApprovalCodec.encode(h.approvals()))
+        .setRenewal(h.renewal())
         .build();
   }
 
@@ -152,7 +154,9 @@ public final class StateCodec {
         h.getName(),
         state,
         h.getSinceMillis(),
-        GrantCodec.decode(h.getGrant()));
+        GrantCodec.decode(h.getGrant()),
+        ApprovalCodec.decode(h.getApprovalsList()),
+        h.getRenewal());
   }
 
   public static io.weft.overlay.registry.proto.Token token(Token t) {

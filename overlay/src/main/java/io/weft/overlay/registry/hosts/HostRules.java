@@ -5,7 +5,6 @@ import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.HostAnswer;
 import io.weft.overlay.registry.CommandResult.LeaseAnswer;
 import io.weft.overlay.registry.CommandResult.Refused;
-import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.Lease;
@@ -77,7 +76,10 @@ public final class HostRules {
   public static Host put(RegistryData data, NodeId id, String name, HostState state) {
     Host known = data.hosts.get(id);
     long since = known != null && known.state() == state ? known.sinceMillis() : data.timeMillis;
-    Host host = new Host(id, name, state, since, known == null ? Grant.ADMIN : known.grant());
+    Host host =
+        known == null
+            ? new Host(id, name, state, since)
+            : new Host(id, name, state, since, known.grant(), known.approvals(), known.renewal());
     data.put(host);
     return host;
   }

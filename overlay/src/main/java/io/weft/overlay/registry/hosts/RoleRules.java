@@ -105,7 +105,7 @@ public final class RoleRules {
         withdrawSecrets(backup, worker.id());
       }
       if (before != null) {
-        backup.put(before.withGrant(worker.grant()));
+        backup.put(before.withGrant(worker.grant()).withApprovals(worker.approvals()));
       } else if (worker.state() != HostState.REVOKED) { // the recovery itself repeats revocations
         backup.put(worker);
       }

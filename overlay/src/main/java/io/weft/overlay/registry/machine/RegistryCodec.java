@@ -9,6 +9,7 @@ import io.weft.overlay.registry.cluster.ClusterCommands;
 import io.weft.overlay.registry.codec.ProtoValues;
 import io.weft.overlay.registry.hosts.HostCommands;
 import io.weft.overlay.registry.hosts.TokenCommands;
+import io.weft.overlay.registry.hosts.WorkerCommands;
 import io.weft.overlay.registry.keys.CaCommands;
 import io.weft.overlay.registry.keys.KeyCommands;
 import io.weft.overlay.registry.leases.LeaseCommands;
@@ -46,6 +47,7 @@ public final class RegistryCodec {
       List.of(
           ClusterCommands::decode,
           HostCommands::decode,
+          WorkerCommands::decode,
           NetworkCommands::decode,
           PolicyCommands::decode,
           LeaseCommands::decode,

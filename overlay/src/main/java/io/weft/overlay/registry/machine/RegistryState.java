@@ -235,6 +235,11 @@ public final class RegistryState implements RegistryView {
   }
 
   @Override
+  public List<Lease> leasesOf(NodeId holder) {
+    return List.copyOf(data.heldBy(holder, null));
+  }
+
+  @Override
   public Optional<Lease> leaseAt(String networkId, IpAddress address) {
     return data.leases.at(networkId, address);
   }

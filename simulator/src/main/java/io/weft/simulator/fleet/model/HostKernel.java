@@ -2,6 +2,7 @@ package io.weft.simulator.fleet.model;
 
 import io.weft.hostnet.gateway.ForwardingState;
 import io.weft.hostnet.gateway.ModelForwardingState;
+import io.weft.hostnet.managers.AddressFence;
 import io.weft.hostnet.managers.ManagerChain;
 import io.weft.hostnet.service.ServiceManager;
 import io.weft.linux.ip.AddressOrder;
@@ -12,6 +13,7 @@ import io.weft.overlay.endpoint.WireOrder;
 import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.FrameScope;
 import io.weft.vxlan.driver.ApplyFailure;
 import io.weft.vxlan.driver.ApplyReport;
 import io.weft.vxlan.driver.Manager;
@@ -28,6 +30,7 @@ import io.weft.vxlan.kernel.VxlanFactory;
 import io.weft.vxlan.reconcile.IncrementalReconciler;
 import io.weft.vxlan.reconcile.ReconcileReport;
 import io.weft.vxlan.reconcile.Reconciler;
+import io.weft.vxlan.scope.ScopeTable;
 import io.weft.vxlan.testing.ModelKernel;
 import io.weft.vxlan.xfrm.Policy;
 import io.weft.vxlan.xfrm.SaSpec;
@@ -72,6 +75,8 @@ public final class HostKernel {
   private PathTable paths = new PathTable();
   private IncrementalReconciler networks = incremental();
   private @Nullable XfrmReconciler associations;
+  private @Nullable ScopeTable scopeTable;
+  private Map<InetAddress, FrameScope> scopes = Map.of();
   private ForwardingState uplinks = new ModelForwardingState();
   private Managers managers = new Managers(List.of(new Driver()));
   private InetAddress local;
@@ -144,6 +149,7 @@ public final class HostKernel {
                 List.of(new ServiceManager(kernel, () -> true)));
     XfrmReconciler made = new XfrmReconciler(xfrm, address, VXLAN_PORT, ESP_PORT);
     associations = made;
+    scopeTable = new ScopeTable(kernel.nftables(), address, VXLAN_PORT);
     if (kernel.links().stream().anyMatch(l -> DeviceNames.vniOfVxlan(l.name()).isPresent())) {
       made.guard();
     }
@@ -160,6 +166,7 @@ public final class HostKernel {
     features = new FeatureTables(kernel);
     ports.clear();
     associations = null;
+    scopes = Map.of();
     version++;
   }
 
@@ -239,11 +246,14 @@ public final class HostKernel {
 
   private List<ApplyFailure> reconcile(DesiredState desired) {
     XfrmReconciler ipsec = associations;
-    if (ipsec == null) {
+    if (ipsec == null || scopeTable == null) {
       return List.of(new ApplyFailure(null, "the data plane is not open"));
     }
     version++;
     paths.apply(desired);
+    scopeTable.apply(desired);
+    scopes = scopeTable.workers();
+    ipsec.restrict(scopes.keySet());
     if (desired.networks().isEmpty() && desired.tunnels().isEmpty()) {
       ReconcileReport gone = networks.reconcile(desired);
       if (gone.converged()) {
@@ -346,6 +356,19 @@ public final class HostKernel {
   public boolean hasKeyTo(HostKernel other) {
     return xfrm.specs().stream()
         .anyMatch(sa -> sa.source().equals(local) && other.xfrm.has(other.local, sa.keys()));
+  }
+
+  /** Whether a peer's tunnel may deliver this frame (INV-SEC-7). */
+  boolean admits(InetAddress peer, int vni, PacketWalk.Source source) {
+    FrameScope scope = scopes.get(peer);
+    return scope == null || scope.admits(vni, source.mac(), source.ip());
+  }
+
+  /** Whether an ephemeral host's bridges drop all frames at this local time. */
+  public boolean isExpired(long wallMillis) {
+    return AddressFence.installed(kernel.nftables())
+        .filter(expiry -> expiry.wallMillis() <= wallMillis)
+        .isPresent();
   }
 
   public PathTable paths() {

@@ -46,11 +46,15 @@ public final class PacketWalk {
       boolean home,
       SaSpec sa,
       int vni,
+      Source source,
       MacAddress mac) {
     public FleetHost to() {
       return route.host();
     }
   }
+
+  /** A frame's source addresses. */
+  public record Source(MacAddress mac, InetAddress ip) {}
 
   public record Lost(String where) implements End {}
 
@@ -81,6 +85,11 @@ public final class PacketWalk {
     if (!port.up() || bridge == null || !kernel.link(bridge).up()) {
       return new Lost("host " + from.number + ": the endpoint's port is down or on no bridge");
     }
+    if (kernel.isExpired(from.wallMillis())) {
+      return new Lost("host " + from.number + ": its addresses have expired");
+    }
+    Source source =
+        new Source(HostKernel.mac(sender), sender.order().addresses().getFirst().address());
     int vni = DeviceNames.vniOfBridge(bridge).orElse(0);
     String vxlan = DeviceNames.vxlan(vni);
     LinkState device = kernel.link(vxlan);
@@ -109,7 +118,7 @@ public final class PacketWalk {
     List<String> lost = new ArrayList<>();
     for (InetAddress vtep : targets) {
       from.frameSent(vtep);
-      End end = underlay(from, vtep, vni, mac, device.mtu());
+      End end = underlay(from, vtep, vni, source, mac, device.mtu());
       if (end instanceof Delivered there) {
         return new Delivered(there.endpointId(), flooded, there.packet());
       }
@@ -126,13 +135,25 @@ public final class PacketWalk {
 
   /** Where a tunnel probe of this size arrives; null if it is lost. */
   public @Nullable FleetHost probe(FleetHost from, InetAddress vtep, int bytes) {
-    return underlay(from, vtep, DesiredNetwork.PROBE_VNI, MacAddress.ZERO, bytes)
+    return underlay(
+                from,
+                vtep,
+                DesiredNetwork.PROBE_VNI,
+                new Source(MacAddress.ZERO, from.kernel().local()),
+                MacAddress.ZERO,
+                bytes)
             instanceof Delivered delivered
         ? delivered.packet().to()
         : null;
   }
 
-  private End underlay(FleetHost from, InetAddress vtep, int vni, MacAddress mac, int innerMtu) {
+  /** A frame that root on a host writes straight into a tunnel. */
+  public End forge(FleetHost from, InetAddress vtep, int vni, Source source, MacAddress mac) {
+    return underlay(from, vtep, vni, source, mac, DesiredNetwork.MIN_MTU);
+  }
+
+  private End underlay(
+      FleetHost from, InetAddress vtep, int vni, Source inner, MacAddress mac, int innerMtu) {
     HostKernel kernel = from.kernel();
     InetAddress source = kernel.local();
     Policy.Rule rule = kernel.xfrm().rule(Direction.OUT, source, vtep);
@@ -151,7 +172,7 @@ public final class PacketWalk {
     boolean home = path instanceof TunnelPath.Home;
     return switch (send(from, path, sa, innerMtu)) {
       case UnderlayWalk.Dropped(var why) -> new Lost(way + why);
-      case UnderlayWalk.Arrived route -> arrive(new Packet(from, route, home, sa, vni, mac));
+      case UnderlayWalk.Arrived route -> arrive(new Packet(from, route, home, sa, vni, inner, mac));
     };
   }
 
@@ -190,6 +211,12 @@ public final class PacketWalk {
     }
     if (vni == DesiredNetwork.PROBE_VNI) {
       return new Delivered("", false, packet);
+    }
+    if (!kernel.admits(inbound.source(), vni, packet.source())) {
+      return new Lost(where + "the frame is outside the sender's scope");
+    }
+    if (kernel.isExpired(packet.to().wallMillis())) {
+      return new Lost(where + "the receiver's addresses have expired");
     }
     LinkState vxlan = kernel.link(DeviceNames.vxlan(vni));
     String bridge = vxlan.master();

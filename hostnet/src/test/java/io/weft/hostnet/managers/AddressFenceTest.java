@@ -1,0 +1,45 @@
+package io.weft.hostnet.managers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.vxlan.desired.AddressExpiry;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.driver.ApplyReport;
+import io.weft.vxlan.driver.DriverChoice;
+import io.weft.vxlan.driver.Scope;
+import io.weft.vxlan.driver.TwoHosts;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinuxKernel;
+import java.io.IOException;
+import java.net.InetAddress;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("netns")
+class AddressFenceTest {
+  @Test
+  void theKernelKeepsTheDeadlineAcrossAgents() throws Exception {
+    long now = System.currentTimeMillis();
+    try (TwoHosts hosts = new TwoHosts(false)) {
+      hosts.up(DriverChoice.CLEAR);
+      assertAfterRestart(hosts, AddressExpiry.NEVER, true);
+      assertAfterRestart(hosts, AddressExpiry.INHERITED, false);
+      assertAfterRestart(hosts, new AddressExpiry(now + 3_600_000), true);
+      assertAfterRestart(hosts, AddressExpiry.INHERITED, true);
+      assertAfterRestart(hosts, new AddressExpiry(now), false);
+      assertAfterRestart(hosts, AddressExpiry.NEVER, true);
+    }
+  }
+
+  private static void assertAfterRestart(TwoHosts hosts, AddressExpiry expiry, boolean passes)
+      throws IOException {
+    DesiredState desired = DesiredState.empty(InetAddress.getLoopbackAddress()).expiring(expiry);
+    try (Kernel kernel = LinuxKernel.open(hosts.one.namespace)) {
+      ApplyReport report =
+          hosts.one.namespace.call(
+              () -> new AddressFence(kernel.nftables()).apply(desired, Scope.DRIFT));
+      assertThat(report.failures()).isEmpty();
+    }
+    assertThat(hosts.echo(false, new byte[8], passes ? 50 : 1)).as("%s", expiry).isEqualTo(passes);
+  }
+}

@@ -1,0 +1,5 @@
+/** Enforces workers' scopes, and expires ephemeral hosts. */
+@NullMarked
+package io.weft.overlay.agent.scopes;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,53 @@
+package io.weft.overlay.planner;
+
+import io.weft.overlay.records.ClusterEndpoints;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.scope.WorkerScope;
+import io.weft.security.identity.NodeId;
+import io.weft.vxlan.collect.PersistentMap;
+import io.weft.vxlan.desired.DesiredTunnel;
+import io.weft.vxlan.desired.FrameScope;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Restricts the workers' tunnels, recomputing only the scopes whose inputs have changed. */
+final class FrameScopes {
+  private record Inputs(
+      WorkerScope scope, PersistentMap<String, EndpointRecord> endpoints, Set<String> networkIds) {}
+
+  private record Planned(Inputs inputs, FrameScope frames) {}
+
+  private Map<NodeId, Planned> planned = Map.of();
+
+  List<DesiredTunnel> tunnels(
+      HostPlan hosts, ClusterEndpoints endpoints, Set<String> localNetworks) {
+    Map<NodeId, Planned> before = planned;
+    planned = new LinkedHashMap<>();
+    if (hosts.workers().isEmpty()) {
+      return hosts.tunnels();
+    }
+    Set<String> networkIds = new TreeSet<>(localNetworks);
+    List<DesiredTunnel> tunnels = new ArrayList<>();
+    for (DesiredTunnel tunnel : hosts.tunnels()) {
+      PlannedPeer worker = hosts.workers().get(tunnel.peer());
+      if (worker == null) {
+        tunnels.add(tunnel);
+        continue;
+      }
+      Inputs inputs =
+          new Inputs(Objects.requireNonNull(worker.scope()), endpoints.of(worker.id()), networkIds);
+      Planned entry = before.get(worker.id());
+      if (entry == null || !entry.inputs().equals(inputs)) {
+        entry = new Planned(inputs, inputs.scope().frames(inputs.endpoints().values(), networkIds));
+      }
+      planned.put(worker.id(), entry);
+      tunnels.add(tunnel.withScope(entry.frames()));
+    }
+    return tunnels;
+  }
+}
