@@ -8,6 +8,7 @@ import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.user.CryptoLadder;
 import io.weft.vxlan.user.EncryptorSettings;
 import io.weft.vxlan.user.Tuning;
+import io.weft.vxlan.user.WarmUp;
 import java.net.InetAddress;
 
 /** Does what a starting encryptor does, so that the JVM can cache its classes. */
@@ -23,6 +24,7 @@ public final class EncryptorTraining {
       try (LinuxKernel kernel = LinuxKernel.open()) {
         kernel.change(new KernelChange.PutAddress("lo", IpPrefix.host(local)));
         Succession.dryRun(new EncryptorSettings(local, 0, 1, Tuning.DEFAULT), crypto);
+        int _ = WarmUp.run(crypto);
       } catch (RuntimeException e) {
         System.err.println("training is incomplete: " + e);
       }

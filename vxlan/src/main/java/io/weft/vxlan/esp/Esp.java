@@ -1,5 +1,7 @@
 package io.weft.vxlan.esp;
 
+import io.weft.linux.ffi.NativeBuffer;
+
 /**
  * The layout of an ESP packet with AES-GCM: SPI 4, low sequence 4 (RFC 4303, section 2), explicit
  * IV 8 (RFC 4106, section 3.1), then encrypted payload, padding 1, 2, 3, pad length 1 and next
@@ -24,6 +26,9 @@ public final class Esp {
   /** Payload, padding and trailer together are a multiple of this. */
   public static final int ALIGNMENT_BYTES = 4;
 
+  /** The most padding beyond what alignment needs (RFC 4303, section 2.4). */
+  public static final int MAX_EXTRA_PAD_BYTES = 252;
+
   /** Tailroom that encryption needs after the plaintext. */
   public static final int BEHIND_BYTES = 8;
 
@@ -40,6 +45,15 @@ public final class Esp {
 
   /** A dummy packet, silently dropped (RFC 4303, section 2.6). */
   static final int NEXT_HEADER_NONE = 59;
+
+  /** Padding counts up from 1. Read-only. */
+  static final NativeBuffer PADDING = new NativeBuffer(255);
+
+  static {
+    for (int i = 0; i < PADDING.size(); i++) {
+      PADDING.put8(i, i + 1);
+    }
+  }
 
   private Esp() {}
 

@@ -101,7 +101,11 @@ public final class InboundSa {
   }
 
   private static boolean hasValidPadding(NativeBuffer buffer, int at, int pad) {
-    for (int i = 0; i < pad; i++) {
+    int i = 0;
+    while (i + Long.BYTES <= pad && buffer.host64(at + i) == Esp.PADDING.host64(i)) {
+      i += Long.BYTES;
+    }
+    for (; i < pad; i++) {
       if (buffer.u8(at + i) != i + 1) {
         return false;
       }

@@ -63,6 +63,17 @@ public final class OutboundSa {
    */
   public int seal(
       NativeBuffer from, int payloadAt, int payloadBytes, NativeBuffer to, int packetAt) {
+    return seal(from, payloadAt, payloadBytes, 0, to, packetAt);
+  }
+
+  /** With extra padding, a multiple of four. That needs more tailroom, which is not restored. */
+  public int seal(
+      NativeBuffer from,
+      int payloadAt,
+      int payloadBytes,
+      int extraPadBytes,
+      NativeBuffer to,
+      int packetAt) {
     long number = sequence.incrementAndGet();
     if (number > LAST_SEQUENCE) {
       throw new IllegalStateException("the sequence numbers of this SA are exhausted");
@@ -74,7 +85,7 @@ public final class OutboundSa {
     nonce.put64(Esp.SALT_BYTES, number);
     aad.put64(4, number);
 
-    int pad = Esp.padBytes(payloadBytes);
+    int pad = Esp.padBytes(payloadBytes) + extraPadBytes;
     int tail = payloadAt + payloadBytes;
     long behind = from.u64(tail);
     writeTrailer(from, tail, pad);
@@ -86,8 +97,8 @@ public final class OutboundSa {
 
   /** Padding 1, 2, 3 as far as needed, its length, the next header (RFC 4303, section 2.4). */
   private static void writeTrailer(NativeBuffer buffer, int at, int pad) {
-    for (int i = 0; i < pad; i++) {
-      buffer.put8(at + i, i + 1);
+    if (pad > 0) {
+      buffer.put(at, Esp.PADDING, 0, pad);
     }
     buffer.put8(at + pad, pad);
     buffer.put8(at + pad + 1, Esp.NEXT_HEADER_UDP);

@@ -12,18 +12,15 @@ import java.nio.ByteOrder;
 final class Checksum {
   private static final ValueLayout.OfLong WORDS = ValueLayout.JAVA_LONG_UNALIGNED;
   private static final boolean SWAPPED = ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN;
+  private static final int MIN_VECTOR_WORDS = 64;
 
   private Checksum() {}
 
   /** The sum over {@code length} bytes, an odd last one padded with zero. */
   static int sum(NativeBuffer data, int at, int length) {
-    // Keep one index and one accumulator, so that the JIT vectorizes the loop.
-    MemorySegment words = data.segment();
     int count = length / Long.BYTES;
-    long sum = 0;
-    for (int word = 0; word < count; word++) {
-      sum += halves(words.get(WORDS, at + (long) word * Long.BYTES));
-    }
+    long sum =
+        count < MIN_VECTOR_WORDS ? fewWords(data, at, count) : manyWords(data.segment(), at, count);
     int i = count * Long.BYTES;
     long rest = 0;
     if (i < length
@@ -39,6 +36,24 @@ final class Checksum {
     }
     int folded = fold(sum + halves(rest));
     return SWAPPED ? Short.toUnsignedInt(Short.reverseBytes((short) folded)) : folded;
+  }
+
+  /** Avoids {@link MemorySegment}, which is slow until the optimizing compiler has run. */
+  private static long fewWords(NativeBuffer data, int at, int count) {
+    long sum = 0;
+    for (int word = 0; word < count; word++) {
+      sum += halves(data.host64(at + word * Long.BYTES));
+    }
+    return sum;
+  }
+
+  /** Keep one index and one accumulator, so that the JIT vectorizes the loop. */
+  private static long manyWords(MemorySegment words, int at, int count) {
+    long sum = 0;
+    for (int word = 0; word < count; word++) {
+      sum += halves(words.get(WORDS, at + (long) word * Long.BYTES));
+    }
+    return sum;
   }
 
   /** For headers, which are too short to vectorize. The length must be a multiple of four. */

@@ -97,7 +97,7 @@ final class PortReader {
     if (VnetHeader.needsChecksum(buffer, 0) && !Segmenter.completeChecksum(buffer, 0, end)) {
       return false;
     }
-    batch.add(path, sa, buffer, UDP_AT, end - UDP_AT);
+    batch.addPadded(path, sa, buffer, UDP_AT, end - UDP_AT);
     return true;
   }
 }

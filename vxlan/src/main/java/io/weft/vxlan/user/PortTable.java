@@ -21,7 +21,7 @@ final class PortTable {
   }
 
   void remove(TapPort port) {
-    ports.remove(port);
+    ports.removeIf(other -> other.vni() == port.vni());
     index();
   }
 

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * the last may be shorter.
  */
 final class SendBatch {
+  /** Below any path MTU, so that padding never gets a packet dropped. */
+  private static final int MAX_PADDED_BYTES = 1_000;
+
   private final GsoSender sender;
   private final Consumer<SidebandMessage> agent;
   private final Drops drops;
@@ -35,9 +38,37 @@ final class SendBatch {
   }
 
   /** Encrypts and adds a payload, flushing first if it cannot join the batch. */
-  @SuppressWarnings("ReferenceEquality") // compares table entries by identity
   void add(TunnelTable.Path to, OutboundSa sa, NativeBuffer from, int payloadAt, int payloadBytes) {
-    int sealed = Esp.sealedBytes(payloadBytes);
+    append(to, sa, from, payloadAt, payloadBytes, 0);
+  }
+
+  /**
+   * The same, but pads a slightly shorter payload to the batch's size, which costs less than
+   * another system call on each side. Overwrites the bytes after the payload.
+   */
+  @SuppressWarnings("ReferenceEquality") // compares table entries by identity
+  void addPadded(
+      TunnelTable.Path to, OutboundSa sa, NativeBuffer from, int payloadAt, int payloadBytes) {
+    int missing = segmentBytes - Esp.sealedBytes(payloadBytes);
+    boolean joins =
+        to == path
+            && to.link() == null
+            && segments < MAX_SEGMENTS
+            && segmentBytes <= MAX_PADDED_BYTES
+            && missing > 0
+            && missing <= Esp.MAX_EXTRA_PAD_BYTES;
+    append(to, sa, from, payloadAt, payloadBytes, joins ? missing : 0);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // compares table entries by identity
+  private void append(
+      TunnelTable.Path to,
+      OutboundSa sa,
+      NativeBuffer from,
+      int payloadAt,
+      int payloadBytes,
+      int padBytes) {
+    int sealed = Esp.sealedBytes(payloadBytes) + padBytes;
     if (sealed > MAX_BYTES) { // exceeds both a datagram and the buffer
       drops.add(DropCause.TOO_BIG, 1, to.counters(), "a packet was too big for ESP in UDP");
       return;
@@ -53,7 +84,7 @@ final class SendBatch {
       path = to;
       segmentBytes = sealed;
     }
-    bytes += sa.seal(from, payloadAt, payloadBytes, packets, bytes);
+    bytes += sa.seal(from, payloadAt, payloadBytes, padBytes, packets, bytes);
     segments++;
     if (sealed < segmentBytes) {
       flush();

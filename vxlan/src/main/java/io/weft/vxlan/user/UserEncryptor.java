@@ -204,7 +204,7 @@ public final class UserEncryptor implements Encryptor {
 
   /** See {@link WarmUp}; any thread may call this. */
   public void warmUp() {
-    WarmUp.run(crypto);
+    int _ = WarmUp.run(crypto);
   }
 
   private String offload() {

@@ -330,6 +330,28 @@ class SuperFrameTest {
   }
 
   @Test
+  void smallPacketsArePaddedToShareABatch() {
+    for (int shorter = 0; shorter < 300; shorter++) {
+      List<byte[]> sent = List.of(random(402, 1), random(402 - shorter, 2), random(402, 3));
+      try (Wire wire = new Wire()) {
+        SendBatch batch = new SendBatch(wire.sender, true, wire.drops, _ -> {});
+        for (byte[] payload : sent) {
+          batch.addPadded(
+              wire.path,
+              wire.out,
+              NativeBuffer.of(Arrays.copyOf(payload, 1_000)),
+              0,
+              payload.length);
+        }
+        batch.flush();
+        List<byte[]> packets = wire.drain();
+        assertThat(packets.get(1)).hasSize(Esp.sealedBytes(shorter <= 255 ? 402 : 402 - shorter));
+        assertThat(opened(wire, packets)).containsExactlyElementsOf(sent);
+      }
+    }
+  }
+
+  @Test
   void aTrainOfOneFlowGoesUpAsOneFrame() {
     Inner whole = new Inner(false, true, 1, 7, 0, Inner.ACK | Inner.PSH, random(40_000, 5));
     try (Wire wire = new Wire()) {

@@ -76,6 +76,12 @@ class UserEncryptorTest {
   }
 
   @Test
+  void theWarmUpsFramesTakeTheWholePath() {
+    Namespaces.create().close(); // skips without the privilege
+    assertThat(WarmUp.run(AeadProvider.best())).isPositive();
+  }
+
+  @Test
   void thePrivateNamespaceHasNoOtherLinksThanTheTaps() { // INV-SEC-1
     Tuning two = new Tuning(Tuning.FASTEST, Offloads.ALL, 2);
     try (NetworkNamespace host = Namespaces.create()) {
