@@ -32,7 +32,7 @@ final class DockerGateways {
   static final NamedSet OWNERS = NamedSet.of("docker-owners", Field.IIFNAME, Field.OIFNAME);
 
   /** The gateway ports of Weft's containers, whose flows are sampled even without a policy. */
-  static final String SAMPLED = "docker-sampled";
+  static final String SAMPLED = "flows-docker";
 
   private final Kernel host;
   private final DockerSources sources;

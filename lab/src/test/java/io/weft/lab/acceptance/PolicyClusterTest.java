@@ -10,8 +10,10 @@ import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EventView;
 import io.weft.node.api.view.PolicyRuleView;
+import io.weft.node.api.view.PolicySpecView;
 import io.weft.node.api.view.PolicyView;
 import io.weft.node.resource.flows.FlowsView;
+import io.weft.node.resource.flows.SuggestionView;
 import io.weft.node.resource.policies.PolicyVerdictView;
 import io.weft.node.testing.Netns;
 import java.io.IOException;
@@ -103,6 +105,14 @@ final class PolicyClusterTest {
     assertThat(lab.weft(2, "flows", "--denied").out())
         .contains("udp/8126")
         .doesNotContain("allowed");
+    assertThat(
+            lab.client(3)
+                .get("/v1/policy-suggestion?network=shop", SuggestionView.class)
+                .policies())
+        .as("from the other hosts' flows, without the denied ones")
+        .flatMap(policy -> policy.spec().ingress())
+        .flatMap(PolicySpecView.PolicySpecRule::ports)
+        .containsExactly("udp/8125");
     assertThat(lab.client(2).policies().denied().get("shop/default-deny"))
         .isGreaterThanOrEqualTo(20);
 

@@ -6,10 +6,15 @@ import io.weft.overlay.agent.control.Ignored;
 import io.weft.overlay.agent.links.LinkLevels;
 import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.consensus.ReplicaHaltedException;
+import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.cluster.ClusterCommands.RaiseFeatureLevel;
 import io.weft.overlay.registry.state.FeatureLevel;
+import io.weft.security.identity.NodeId;
+import java.util.List;
 
 /** Enforces the cluster's feature level and, on the leader, raises it once all hosts support it. */
 public final class UpgradeController implements Controller {
@@ -17,6 +22,7 @@ public final class UpgradeController implements Controller {
 
   private final HostContext context;
   private final Links links;
+  private final Topology topology;
   private final Voters voters;
   private final RegistryReplica replica;
   private final Proposer proposer;
@@ -27,6 +33,7 @@ public final class UpgradeController implements Controller {
   public UpgradeController(Cluster cluster) {
     this.context = cluster.context();
     this.links = cluster.links();
+    this.topology = cluster.topology();
     this.voters = cluster.voters();
     this.replica = cluster.replica();
     this.proposer = cluster.proposer();
@@ -51,12 +58,28 @@ public final class UpgradeController implements Controller {
         && !raising
         && checkNanos <= context.now()) {
       checkNanos = context.inMillis(CHECK_MILLIS);
+      demandLinks(view);
       if (blockers(level + 1).isEmpty()) {
         raising = true;
         proposer.submit(
             RaiseFeatureLevel.to(level + 1, view), new Ignored<>(() -> raising = false));
       }
     }
+  }
+
+  /** Only a link tells a host's level. While some are known to be outdated, theirs are enough. */
+  private void demandLinks(RegistryView view) {
+    List<NodeId> peers =
+        view.hosts().stream()
+            .filter(host -> host.state() == HostState.ACTIVE && !host.id().equals(context.self))
+            .map(Host::id)
+            .toList();
+    List<NodeId> outdated =
+        peers.stream()
+            .filter(
+                peer -> links.featureLevel(peer).orElse(Integer.MAX_VALUE) <= view.featureLevel())
+            .toList();
+    (outdated.isEmpty() ? peers : outdated).forEach(topology::demand);
   }
 
   @Override
