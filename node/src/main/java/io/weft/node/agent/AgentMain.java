@@ -38,10 +38,14 @@ public final class AgentMain implements AgentLauncher {
   public int run(@Nullable Path config, SortedMap<String, String> overrides)
       throws InterruptedException, IOException {
 
-    // Of what the engine and others write, too, nothing is for anybody else.
-    int _ = Processes.umask(OWNER_ONLY);
-    NativeHeap.keepLittle();
-    EffectiveConfig effective = Settings.effective(config, overrides);
+    EffectiveConfig effective =
+        Preload.cryptography(
+            () -> {
+              // Of what the engine and others write, too, nothing is for anybody else.
+              int _ = Processes.umask(OWNER_ONLY);
+              NativeHeap.keepLittle();
+              return Settings.effective(config, overrides);
+            });
     WeftConfig settings = effective.config();
     LogLevels.set(settings.log().level());
     AtomicReference<@Nullable AgentProcess> running = new AtomicReference<>();
