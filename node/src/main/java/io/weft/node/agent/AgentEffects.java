@@ -194,7 +194,6 @@ final class AgentEffects implements HostEffects {
 
   @Override
   public void plan(long version, DesiredState desired) {
-    registry.expedite(); // a restart must not undo a policy that is in force
     dataPlane.plan(version, desired);
   }
 

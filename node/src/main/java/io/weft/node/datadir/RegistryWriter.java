@@ -3,7 +3,6 @@ package io.weft.node.datadir;
 import io.weft.overlay.agent.control.HostOptions.SavedRegistry;
 import io.weft.overlay.agent.control.RegistryTail;
 import java.io.IOException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -16,9 +15,6 @@ import org.slf4j.LoggerFactory;
 public final class RegistryWriter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
   private static final long CLOSE_SECONDS = 10;
-
-  /** Between writes that nothing waits for, since their syncs compete with the Raft log's. */
-  private static final long PAUSE_MILLIS = 100;
 
   /** Writes a snapshot durably. */
   public interface Saving {
@@ -34,7 +30,6 @@ public final class RegistryWriter implements AutoCloseable {
   private final Consumer<String> failed;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
-  private final Semaphore urgent = new Semaphore(0);
   private final Thread thread;
   private PendingWrites.@Nullable Write next;
   private boolean writing;
@@ -71,21 +66,8 @@ public final class RegistryWriter implements AutoCloseable {
     }
   }
 
-  /** Starts the pending write, if there is one, without a pause. */
-  public void expedite() {
-    lock.lock();
-    try {
-      if (next != null) {
-        urgent.release();
-      }
-    } finally {
-      lock.unlock();
-    }
-  }
-
   /** Waits until the pending write has completed or its failure was logged. */
   public void await() {
-    expedite();
     lock.lock();
     try {
       while ((next != null || writing) && !ended) {
@@ -101,10 +83,7 @@ public final class RegistryWriter implements AutoCloseable {
       PendingWrites.Write copy;
       while ((copy = take()) != null) {
         write(copy);
-        var _ = urgent.tryAcquire(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     } catch (Error e) {
       failed.accept("cannot write the registry replica: " + e);
       throw e;
@@ -144,7 +123,6 @@ public final class RegistryWriter implements AutoCloseable {
       }
       PendingWrites.Write taken = next;
       next = null;
-      urgent.drainPermits();
       writing = taken != null;
       return taken;
     } finally {
@@ -168,7 +146,6 @@ public final class RegistryWriter implements AutoCloseable {
     lock.lock();
     try {
       closed = true;
-      urgent.release();
       changed.signalAll();
     } finally {
       lock.unlock();
