@@ -98,7 +98,7 @@ public final class RpcController implements Controller {
             response -> {
               if (!response.getRpc().getRefusal().isEmpty()) {
                 call.reply()
-                    .refused(new Refusal(Refusal.Kind.REFUSED, response.getRpc().getRefusal()));
+                    .refused(new Refusal(Refusal.Kind.FORBIDDEN, response.getRpc().getRefusal()));
               } else if (response.hasRpc()
                   && response.getRpc().getTopic().equals(call.topic().wireName())) {
                 call.reply().done(response.getRpc().getPayload().toByteArray());
