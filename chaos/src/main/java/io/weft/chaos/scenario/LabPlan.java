@@ -158,7 +158,10 @@ public record LabPlan(Scenario scenario, List<Comparison.Omission> omissions) {
         scenario.hosts().stream()
             .map(h -> new ScenarioHost(h.number(), h.name(), h.region(), h.labels(), 1, h.config()))
             .toList();
-    if (!hosts.equals(scenario.hosts())) {
+    if (!scenario.hosts().stream().allMatch(ScenarioHost::isAdmin)) {
+      omissions.add(new Comparison.Omission("role of hosts", "all of the lab's hosts are admins"));
+    }
+    if (scenario.hosts().stream().anyMatch(host -> host.clockDrift() != 1)) {
       omissions.add(
           new Comparison.Omission("clockDrift of hosts", "the lab cannot change a clock's rate"));
     }

@@ -3,6 +3,7 @@ package io.weft.gossip.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.PeerAddress;
+import io.weft.security.identity.CertifiedRole;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,11 @@ public abstract class TransportContract {
 
     private synchronized void add(String line) {
       heard.add(line);
+    }
+
+    @Override
+    public void certified(NodeId peer, CertifiedRole role) {
+      add("certified " + role);
     }
 
     public synchronized List<String> heard() {

@@ -1,20 +1,16 @@
 package io.weft.overlay.agent;
 
-import io.weft.overlay.registry.hosts.HostCommands;
-import io.weft.gossip.Member;
-import io.weft.gossip.wire.MemberItem;
-import io.weft.gossip.MemberState;
-import io.weft.security.identity.NodeId;
-import io.weft.overlay.registry.voters.VoterCommands;
-import io.weft.overlay.registry.VoterPolicy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.weft.gossip.Member;
+import io.weft.gossip.MemberState;
 import io.weft.gossip.signing.RecordSigner;
 import io.weft.gossip.transport.Channel;
 import io.weft.gossip.wire.Body;
 import io.weft.gossip.wire.Envelope;
 import io.weft.gossip.wire.GossipCodec;
+import io.weft.gossip.wire.MemberItem;
 import io.weft.gossip.wire.OwnerDelta;
 import io.weft.gossip.wire.RecordItem;
 import io.weft.overlay.agent.access.Budget;
@@ -26,8 +22,12 @@ import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.RelayPacket;
 import io.weft.overlay.agent.rpc.RpcController;
 import io.weft.overlay.registry.Grant;
+import io.weft.overlay.registry.VoterPolicy;
+import io.weft.overlay.registry.hosts.HostCommands;
 import io.weft.overlay.registry.state.FeatureLevel;
+import io.weft.overlay.registry.voters.VoterCommands;
 import io.weft.security.identity.CertifiedRole;
+import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeyring;
 import io.weft.vxlan.desired.RelayEntry;
 import java.nio.file.Path;
@@ -192,26 +192,71 @@ class WorkerPeersTest {
         .containsOnly(Optional.of(new RelayEntry.Limit(worker.id.hex(), 12_500_000)));
   }
 
-@Test void aHostThatMissedAPromotionFollowsTheNewVoter() {
-SimHost stale = world.joined(4, 1, Grant.WORKER);
-world.network.filter = (from, to, _, _) -> from != 1 || to != 4;
-world.submit(1, new HostCommands.SetGrant(worker.id, Grant.ADMIN));
-world.submit(1, new VoterCommands.SetVoterPolicy(new VoterPolicy(0, 600_000, List.of(worker.id))));
-world.network.filter = (from, to, channel, _) -> from == 3 || to != 4 || channel != Channel.REGISTRY;
+  @Test
+  void aHostThatMissedAPromotionFollowsTheNewVoter() {
+    SimHost stale = world.joined(4, 1, Grant.WORKER);
+    world.network.filter = (from, to, _, _) -> from != 1 || to != 4;
+    world.submit(1, new HostCommands.SetGrant(worker.id, Grant.ADMIN));
+    world.submit(
+        1, new VoterCommands.SetVoterPolicy(new VoterPolicy(0, 600_000, List.of(worker.id))));
+    world.network.filter =
+        (from, to, channel, _) -> from == 3 || to != 4 || channel != Channel.REGISTRY;
 
-world.until("only the promoted host votes", () -> world.voters().equals(List.of(3)));
-world.until("the stale host catches up", () -> stale.registry().isAdmin(worker.id)); }
+    world.until("only the promoted host votes", () -> world.voters().equals(List.of(3)));
+    world.until("the stale host catches up", () -> stale.registry().isAdmin(worker.id));
+  }
 
-@Test void aFalseDepartureMovesNoVoter() {
-world.joined(4, 1); world.until("three admins vote", () -> world.voters().size() == 3);
-world.joined(5, 1); world.run(2_000);
-List<NodeId> voters = admin.registry().wantedVoters();
-for (int i = 0; i < 500; i++) {
-Member victim = world.get(2).core().self();
-var left = new MemberItem(victim.id(), victim.name(), victim.address(), MemberState.LEFT, victim.incarnation(), victim.generation(), null);
-world.network.sendBetween(worker, admin, Channel.GOSSIP, new GossipCodec().encode(new Envelope(null, new Body.News(), List.of(left), List.of())));
-world.run(10); }
+  @Test
+  void aFalseDepartureMovesNoVoter() {
+    world.joined(4, 1);
+    world.until("three admins vote", () -> world.voters().size() == 3);
+    world.joined(5, 1);
+    world.run(2_000);
+    List<NodeId> voters = admin.registry().wantedVoters();
+    for (int i = 0; i < 500; i++) {
+      Member victim = world.get(2).core().self();
+      var left =
+          new MemberItem(
+              victim.id(),
+              victim.name(),
+              victim.address(),
+              MemberState.LEFT,
+              victim.incarnation(),
+              victim.generation(),
+              null);
+      world.network.sendBetween(
+          worker,
+          admin,
+          Channel.GOSSIP,
+          new GossipCodec().encode(new Envelope(null, new Body.News(), List.of(left), List.of())));
+      world.run(10);
+    }
 
-assertThat(admin.saw("member-left")).isTrue();
-assertThat(admin.registry().wantedVoters()).isEqualTo(voters); }
+    assertThat(admin.saw("member-left")).isTrue();
+    assertThat(admin.registry().wantedVoters()).isEqualTo(voters);
+  }
+
+  @Test
+  void aNatThatOnlyAWorkerReportsMovesNoVoter() {
+    world.joined(4, 1);
+    world.until("three admins vote", () -> world.voters().size() == 3);
+    world.joined(5, 1);
+    worker.crash();
+    world.run(100);
+    SimHost victim = world.get(2);
+    var claim =
+        Hello.newBuilder()
+            .setSupportedLevel(FeatureLevel.SUPPORTED)
+            .setObservedIp(ByteString.copyFrom(new byte[] {10, 9, 9, 9}));
+    victim.put(new HostInput.Accepted(9_001, worker.id, worker.address));
+    victim.put(
+        new HostInput.Message(
+            9_001,
+            Channel.REGISTRY,
+            RegistryMessage.newBuilder().setHello(claim).build().toByteArray()));
+    world.run(10_000);
+
+    assertThat(admin.core().reachability(victim.id).behindNat()).isTrue();
+    assertThat(admin.registry().wantedVoters()).contains(victim.id);
+  }
 }

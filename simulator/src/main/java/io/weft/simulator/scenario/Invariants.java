@@ -43,6 +43,10 @@ public final class Invariants {
               "INV-SEC-3", "Key rotation loses no frames, and old keys are retired in time."),
           new Invariant("INV-SEC-4", "Nothing from an unauthenticated peer changes state."),
           new Invariant("INV-SEC-5", "Only the two ends of a tunnel hold its keys; no relay does."),
+          new Invariant(
+              "INV-SEC-6", "A worker's commands and messages change nothing outside its scope."),
+          new Invariant(
+              "INV-SEC-7", "No host accepts a worker's record or frame outside its scope."),
           new Invariant("INV-POL-1", "A denied flow never passes once the policy is in force."),
           new Invariant("INV-POL-2", "An allowed flow passes in time, and through agent restarts."),
           new Invariant("INV-SVC-1", "A service with a reachable, healthy backend responds."),

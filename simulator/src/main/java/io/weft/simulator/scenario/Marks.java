@@ -43,6 +43,7 @@ public final class Marks {
           "nat-found",
           "nat-rebound",
           "path-changed",
+          "peer-refused",
           "policy-inherited",
           "stale-frame-held",
           "raft-log-failed",

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the hosts and the network between them. */
 final class PlaceParser {
@@ -104,7 +105,8 @@ final class PlaceParser {
             node,
             path,
             problems,
-            List.of("name", "region", "labels", "clockDrift", "number", "config"));
+            List.of(
+                "name", "region", "labels", "clockDrift", "number", "config", "role", "networks"));
     int own = fields.value("number", Shape.whole(1, MAX_HOSTS), number);
     SortedMap<String, String> labels = new TreeMap<>();
     fields.flatten("labels", labels, new TreeMap<>());
@@ -118,7 +120,19 @@ final class PlaceParser {
         region.isEmpty() ? null : region,
         labels,
         fields.value("clockDrift", Shape.decimal(MIN_DRIFT, MAX_DRIFT), 1.0),
-        new AgentConfig(problems).read(fields, "config", config));
+        new AgentConfig(problems).read(fields, "config", config),
+        worker(fields));
+  }
+
+  private static @Nullable WorkerSpec worker(Fields host) {
+    String role = host.value("role", Shape.choice(List.of("admin", "worker", "rogue")), "admin");
+    if (!role.equals("admin")) {
+      return new WorkerSpec(host.values("networks", Shape.NAME), role.equals("rogue"));
+    }
+    if (host.has("networks")) {
+      host.wrong("networks", "needs 'role: worker', because an admin has no scope");
+    }
+    return null;
   }
 
   /**

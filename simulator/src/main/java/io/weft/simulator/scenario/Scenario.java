@@ -109,11 +109,14 @@ public record Scenario(
         expect);
   }
 
-  /** The host that founds the cluster: the first that runs from the start, outside any NAT. */
+  /**
+   * The host that founds the cluster: the first admin that runs from the start, outside any NAT.
+   */
   public Optional<Integer> founder() {
     Set<Integer> unfit = latecomers();
     nats.forEach(nat -> unfit.addAll(nat.hosts()));
     return hosts.stream()
+        .filter(ScenarioHost::isAdmin)
         .map(ScenarioHost::number)
         .filter(host -> !unfit.contains(host))
         .findFirst();

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param region for {@link LinkSpec}s, or null
  * @param clockDrift the clock rate: 1.02 gains 20 ms per second
  * @param config agent settings that override the scenario's
+ * @param worker null for an admin
  */
 public record ScenarioHost(
     int number,
@@ -20,7 +21,18 @@ public record ScenarioHost(
     @Nullable String region,
     SortedMap<String, String> labels,
     double clockDrift,
-    SortedMap<String, String> config) {
+    SortedMap<String, String> config,
+    @Nullable WorkerSpec worker) {
+  /** An admin. */
+  public ScenarioHost(
+      int number,
+      String name,
+      @Nullable String region,
+      SortedMap<String, String> labels,
+      double clockDrift,
+      SortedMap<String, String> config) {
+    this(number, name, region, labels, clockDrift, config, null);
+  }
 
   /** With the scenario's settings. */
   public ScenarioHost(
@@ -45,6 +57,24 @@ public record ScenarioHost(
       all.putIfAbsent("region", region);
     }
     return all;
+  }
+
+  /** Returns a copy that is this worker, or with null an admin. */
+  public ScenarioHost as(@Nullable WorkerSpec role) {
+    return new ScenarioHost(number, name, region, labels, clockDrift, config, role);
+  }
+
+  public boolean isAdmin() {
+    return worker == null;
+  }
+
+  public boolean isRogue() {
+    return worker != null && worker.rogue();
+  }
+
+  /** Whether its scope includes the network. */
+  public boolean mayUse(String network) {
+    return worker == null || worker.networks().isEmpty() || worker.networks().contains(network);
   }
 
   /** A host with all defaults. */

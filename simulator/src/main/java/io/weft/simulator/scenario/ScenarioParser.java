@@ -104,6 +104,8 @@ final class ScenarioParser {
     if (!hosts.isEmpty() && scenario.latecomers().size() >= hosts.size()) {
       top.wrong(
           "faults", "at least one host must run from the beginning, but all of them join later");
+    } else if (scenario.founder().isEmpty() && !hosts.stream().allMatch(ScenarioHost::isAdmin)) {
+      top.wrong("hosts", "at least one admin must run from the beginning outside every NAT");
     } else if (scenario.founder().isEmpty()) {
       top.wrong("nats", "at least one host must run from the beginning outside every NAT");
     }

@@ -120,6 +120,13 @@ final class ScenarioWriter {
       if (!host.config().isEmpty()) {
         parts.add("config: " + config(host.config()));
       }
+      WorkerSpec worker = host.worker();
+      if (worker != null) {
+        parts.add("role: " + (worker.rogue() ? "rogue" : "worker"));
+        if (!worker.networks().isEmpty()) {
+          parts.add("networks: " + worker.networks().stream().map(ScenarioWriter::quoted).toList());
+        }
+      }
       items.add(flow(parts));
       next = host.number() + 1;
     }

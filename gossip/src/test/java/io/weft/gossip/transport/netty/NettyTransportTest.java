@@ -155,6 +155,22 @@ class NettyTransportTest extends TransportContract {
         .hasMessageContaining("edge is a worker and must not see the token; join through an admin");
   }
 
+  @Test
+  void aWorkersRoleArrivesBeforeItsLinkInBothDirections() {
+    Transport admin = member(1);
+    Transport worker = open(worker(), PeerCheck.NONE);
+    Recorder heard = new Recorder();
+    admin.start(heard);
+    worker.start(new Recorder());
+
+    admin.dial(2, worker.localAddress(), null);
+    assertThat(await(() -> heard.heard().size() == 2)).isTrue();
+    worker.dial(2, admin.localAddress(), null);
+    assertThat(await(() -> heard.heard().size() == 4)).isTrue();
+
+    assertThat(heard.heard()).elements(0, 2).containsOnly("certified worker 42");
+  }
+
   /** Answers each message with its channel and itself. */
   private TransportListener answering(Transport transport) {
     return onMessage(

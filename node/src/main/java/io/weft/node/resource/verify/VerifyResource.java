@@ -57,7 +57,8 @@ public final class VerifyResource {
     }
     if (calls.look(core -> core.controller(PeerAccess.class).isWorker(core.self().id()))) {
       throw new ApiException(
-          ErrorKind.NOT_PERMITTED, PeerAccess.needsAdmin("'weft verify'") + "; run it on an admin and name this host");
+          ErrorKind.NOT_PERMITTED,
+          PeerAccess.needsAdmin("'weft verify'") + "; run it on an admin and name this host");
     }
     var _ = calls.confirm(); // a host may just have joined
     HostSelection hosts = calls.look(core -> HostSelection.of(core, names, sample));

@@ -244,7 +244,7 @@ public final class Convergence {
   private void redundancy(FleetHost leader, List<FleetHost> core, Unmet missing) {
     RegistryView view = monitor.truth().view();
     VoterPolicy policy = view.voterPolicy();
-    List<NodeId> live = core.stream().map(FleetHost::identity).filter(view::active).toList();
+    List<NodeId> live = core.stream().map(FleetHost::identity).filter(view::isAdmin).toList();
     if (live.size() >= 3
         && view.wantedVoters().size() < 3
         && policy.count() != 1

@@ -52,6 +52,7 @@ public final class InvariantMonitor implements HostMonitor {
   private final DeletionMonitor deletions;
   private final DialMonitor dials;
   private final RelayMonitor relays;
+  private final WorkerMonitor workers;
   private final FeatureMonitor features;
   private boolean over;
   private long looks;
@@ -82,6 +83,7 @@ public final class InvariantMonitor implements HostMonitor {
     this.rotations = new RotationMonitor(fleet, ways);
     this.deletions = new DeletionMonitor(fleet);
     this.relays = new RelayMonitor(fleet, ways);
+    this.workers = new WorkerMonitor(fleet, truth);
     this.dials = new DialMonitor(fleet);
     this.features = new FeatureMonitor(fleet, truth, ways);
   }
@@ -241,6 +243,8 @@ public final class InvariantMonitor implements HostMonitor {
           findings.violated("INV-RAFT-1", host, event.cause());
       case "esp-fallback", "link-relayed", "link-direct", "nat-found", "path-changed" ->
           findings.mark(event.type());
+      case "peer-refused" -> findings.mark("peer-refused");
+      case "gossip-keyring-refused" -> workers.keyringDropped(host, event);
       case "host-returns" -> findings.mark("host-returned");
       case "endpoint-given-up" -> findings.mark("endpoint-given-up");
       case "lease-granted" -> findings.mark("block-leased");
@@ -304,8 +308,11 @@ public final class InvariantMonitor implements HostMonitor {
   public void committed(int number, long index, long timeMillis, byte[] command) {
     currentHost = fleet.host(number);
     fleet.world().trace().add(index);
-    if (truth.committed(fleet.world().nowNanos(), index, timeMillis, command) && aRegionIsDown()) {
-      findings.mark("region-outlived");
+    if (truth.committed(fleet.world().nowNanos(), index, timeMillis, command)) {
+      workers.committed(command, truth.lastResult());
+      if (aRegionIsDown()) {
+        findings.mark("region-outlived");
+      }
     }
     features.policies().committed(truth.view());
     outages.committed(truth.view());
@@ -412,6 +419,7 @@ public final class InvariantMonitor implements HostMonitor {
     SortedSet<NodeId> destroyed = new TreeSet<>(fleet.disruptions().silenced());
     fleet.hosts().stream().filter(h -> h.disk().lostLog).forEach(h -> destroyed.add(h.identity()));
     quorum.destroyed(fleet.world().nowNanos(), destroyed);
+    workers.look();
     addresses.look();
     members.look();
     frames.look();

@@ -61,6 +61,7 @@ public final class RaftTruth {
 
   private long lastWrittenNanos;
   private long lastIndex;
+  private byte[] lastResult = {};
   private long leaderChanges;
 
   RaftTruth(long quarantineMillis, HostKernel.Watch watch) {
@@ -74,6 +75,10 @@ public final class RaftTruth {
 
   long lastIndex() {
     return lastIndex;
+  }
+
+  byte[] lastResult() {
+    return lastResult;
   }
 
   long leaderChanges() {
@@ -145,7 +150,7 @@ public final class RaftTruth {
     lastIndex = index;
     lastOfTerm.put(leaders.isEmpty() ? 0 : leaders.lastKey(), index);
     List<Lease> before = state.leases();
-    state.apply(index, timeMillis, command);
+    lastResult = state.apply(index, timeMillis, command);
     // Append times follow log order.
     lastWrittenNanos = Math.max(lastWrittenNanos, shownNanos.getOrDefault(timeMillis, nowNanos));
     leasesChanged(nowNanos, lastWrittenNanos, before, state.leases());

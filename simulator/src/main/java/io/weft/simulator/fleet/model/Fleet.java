@@ -96,6 +96,11 @@ public final class Fleet extends Environment {
     return hosts.values().stream().filter(FleetHost::running).toList();
   }
 
+  /** The running hosts on which an operator can change the cluster. */
+  public List<FleetHost> admins() {
+    return running().stream().filter(host -> host.spec.isAdmin()).toList();
+  }
+
   /** Returns an endpoint ID with a unique prefix. */
   public String nextEndpointId() {
     endpointCount++;

@@ -88,7 +88,8 @@ final class HostStart {
               new CheapSigner(made.identity().id()),
               random,
               host.environment().codec(),
-              _ -> List.of());
+              cluster ->
+                  host.spec().isRogue() ? List.of(new RogueWorker(host, cluster)) : List.of());
       if (Boolean.getBoolean("weft.checkWakeups")) {
         core.checkWakeups();
       }

@@ -12,14 +12,18 @@ import io.weft.overlay.agent.proto.JoinRequest;
 import io.weft.overlay.agent.proto.Seed;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.Grant;
+import io.weft.overlay.registry.Scope;
 import io.weft.overlay.registry.hosts.TokenCommands;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.KeyringFile;
 import io.weft.security.token.JoinToken;
+import io.weft.simulator.scenario.WorkerSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
@@ -38,6 +42,7 @@ final class Joining {
   private final RandomGenerator random;
   private long nextLinkId = 2;
   private Predicate<HostCore> eligible = _ -> true;
+  private Grant grant;
   private int attempts;
   private String secret = "";
   private String tokenId = "";
@@ -46,6 +51,11 @@ final class Joining {
     this.host = host;
     this.life = life;
     this.made = made;
+    WorkerSpec worker = host.spec().worker();
+    grant =
+        worker == null
+            ? Grant.ADMIN
+            : Grant.worker(new Scope(worker.networks(), Map.of(), List.of(), List.of()));
     this.random = host.world().random().stream("join-" + life, host.number());
   }
 
@@ -75,6 +85,7 @@ final class Joining {
       var core = other.core();
       if (other.running()
           && core != null
+          && other.spec().isAdmin()
           && eligible.test(core)
           && core.registry().created()
           && host.environment().fabric().addressing().canDial(host.number(), other.number())) {
@@ -102,7 +113,11 @@ final class Joining {
     member.ask(
         new HostInput.Submit(
             new TokenCommands.CreateToken(
-                token.id(), Blob.of(token.secretHash()), member.wallMillis() + TOKEN_MILLIS, 1),
+                token.id(),
+                Blob.of(token.secretHash()),
+                member.wallMillis() + TOKEN_MILLIS,
+                1,
+                grant),
             new Reply<CommandResult.Answer>() {
               @Override
               public void done(CommandResult.Answer answer) {

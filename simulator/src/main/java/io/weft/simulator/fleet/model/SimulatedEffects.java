@@ -121,7 +121,11 @@ final class SimulatedEffects implements HostEffects {
   }
 
   @Override
-  public void sendLink(long linkId, Channel channel, byte[] bytes) {
+  public void sendLink(long linkId, Channel channel, byte[] message) {
+    byte[] bytes =
+        channel == Channel.REGISTRY && host.spec().isRogue()
+            ? RogueWorker.falsifyHello(message)
+            : message;
     int weight = weight(channel, bytes);
     then(() -> fabric().send(host.number(), linkId, channel, bytes, weight));
   }

@@ -73,7 +73,7 @@ final class FeatureClients {
         work,
         subject,
         done -> {
-          List<FleetHost> running = fleet.running();
+          List<FleetHost> running = fleet.admins();
           if (running.isEmpty()) {
             return;
           }
@@ -95,6 +95,10 @@ final class FeatureClients {
 
   private void route(FeatureWork work, List<Integer> hosts, String subnet, OptionalInt metric) {
     for (int number : hosts) {
+      if (!fleet.host(number).spec.isAdmin()) {
+        fleet.note("skipped: the route of worker " + number + " would need an approval");
+        continue;
+      }
       start(
           work,
           subnet + " on host " + number,

@@ -78,7 +78,7 @@ final class Rivals {
     if (over || fleet.world().nowNanos() > work.untilMillis() * NANOS_PER_MILLI) {
       return;
     }
-    List<FleetHost> running = fleet.running();
+    List<FleetHost> running = fleet.admins();
     if (running.isEmpty()) {
       later(work, user);
       return;

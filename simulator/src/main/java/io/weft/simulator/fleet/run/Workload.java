@@ -127,7 +127,7 @@ final class Workload {
   }
 
   private void createNetwork(Work.CreateNetwork work, int tries) {
-    List<FleetHost> running = fleet.running();
+    List<FleetHost> running = fleet.admins();
     Runnable retry = () -> again(tries - 1, () -> createNetwork(work, tries - 1));
     if (running.isEmpty() || over) {
       retry.run();
@@ -172,7 +172,7 @@ final class Workload {
   }
 
   private void removeNetwork(Work.RemoveNetwork work) {
-    List<FleetHost> running = fleet.running();
+    List<FleetHost> running = fleet.admins();
     if (!running.isEmpty()) {
       FleetHost host = one(running, work);
       host.ask(
@@ -188,7 +188,7 @@ final class Workload {
   }
 
   private void rotate(Work.RotateGossipKey work, int tries) {
-    List<FleetHost> running = fleet.running();
+    List<FleetHost> running = fleet.admins();
     Runnable retry = () -> again(tries - 1, () -> rotate(work, tries - 1));
     if (running.isEmpty()) {
       retry.run();
@@ -263,7 +263,8 @@ final class Workload {
 
   private void attach(Work.Attach work) {
     for (FleetHost host : fleet.hosts()) {
-      if (work.hosts().isEmpty() || work.hosts().contains(host.number)) {
+      if ((work.hosts().isEmpty() || work.hosts().contains(host.number))
+          && host.spec.mayUse(work.network())) {
         for (int i = 0; i < work.perHost(); i++) {
           waiting.put(++orders, new Ordered(host, fleet.world().nowNanos(), MAX_TRIES));
           attach(host, new Template(work), null, MAX_TRIES, orders);

@@ -1,0 +1,284 @@
+package io.weft.simulator.fleet.model;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.weft.gossip.PeerAddress;
+import io.weft.gossip.core.GossipInput;
+import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.paths.PathController;
+import io.weft.overlay.agent.paths.proto.PathMessage;
+import io.weft.overlay.agent.proto.RegistryMessage;
+import io.weft.overlay.agent.proto.StateSnapshot;
+import io.weft.overlay.agent.proto.Submit;
+import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.routing.Reachability;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.HostRecord;
+import io.weft.overlay.records.RecordCodec;
+import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.Grant;
+import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.hosts.HostCommands;
+import io.weft.overlay.registry.hosts.TokenCommands;
+import io.weft.overlay.registry.keys.KeyCommands;
+import io.weft.overlay.registry.leases.LeaseCommands;
+import io.weft.overlay.registry.machine.RegistryCodec;
+import io.weft.overlay.registry.machine.RegistryState;
+import io.weft.overlay.registry.networks.NetworkCommands;
+import io.weft.overlay.registry.policies.PolicyCommands;
+import io.weft.overlay.registry.services.ServiceCommands;
+import io.weft.overlay.registry.state.RegistryCommand;
+import io.weft.overlay.registry.voters.VoterCommands;
+import io.weft.security.identity.NodeId;
+import io.weft.security.keyring.GossipKeyring;
+import io.weft.security.keyring.GossipKeys;
+import io.weft.security.keyring.KeyringFile;
+import io.weft.security.token.JoinToken;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Runs inside a worker's otherwise honest agent, and sends well-formed messages that its role or
+ * scope forbids. Each carries a mark that {@code WorkerMonitor} looks for (INV-SEC-6).
+ */
+public final class RogueWorker implements Controller {
+  public static final String NETWORK = "made-by-a-rogue";
+  public static final String ENDPOINT_PREFIX = "badbad";
+  public static final int SPI = 0x0bad_0bad;
+
+  /** A registry index that no run reaches. */
+  public static final long INDEX = 1_000_000_000;
+
+  private static final long KEY_PREFIX = 0x0bad_0bad_0bad_0badL;
+  private static final long ROUND_MILLIS = 500;
+
+  private final Machine host;
+  private final Cluster cluster;
+  private final HostContext context;
+  private long dueNanos = Long.MAX_VALUE;
+  private int round;
+
+  RogueWorker(Machine host, Cluster cluster) {
+    this.host = host;
+    this.cluster = cluster;
+    context = cluster.context();
+  }
+
+  /** Whether a log entry is one of its commands. */
+  public static boolean sent(RegistryCodec.Envelope entry) {
+    return ByteBuffer.wrap(entry.key().toByteArray()).getLong() == KEY_PREFIX;
+  }
+
+  /** Makes a hello claim entries that no leader has, and a NAT in front of its receiver. */
+  static byte[] falsifyHello(byte[] bytes) {
+    RegistryMessage.Builder message;
+    try {
+      message = RegistryMessage.parseFrom(bytes).toBuilder();
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("cannot decode a locally encoded message", e);
+    }
+    if (message.hasHello()) {
+      message
+          .getHelloBuilder()
+          .setRegistryIndex(INDEX)
+          .setObservedIp(ByteString.copyFrom(InetAddress.ofLiteral("192.0.2.66").getAddress()));
+    }
+    return message.build().toByteArray();
+  }
+
+  @Override
+  public void start() {
+    dueNanos = context.inMillis(ROUND_MILLIS);
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return dueNanos;
+  }
+
+  @Override
+  public void runDue() {
+    if (dueNanos > context.now()) {
+      return;
+    }
+    dueNanos = context.inMillis(ROUND_MILLIS);
+    RegistryView view = cluster.replica().view();
+    if (view.created() && !cluster.links().up().isEmpty()) {
+      round++;
+      submit(view);
+      poseAsLeader();
+      offerKeyring();
+      reportUnreachable(view.wantedVoters().getFirst());
+      forgeRelaySetup();
+      claimEndpoint();
+    }
+  }
+
+  private void submit(RegistryView view) {
+    NodeId voter = view.wantedVoters().get(context.random.nextInt(view.wantedVoters().size()));
+    Blob hash = Blob.of(new byte[32]);
+    List<RegistryCommand> commands =
+        new ArrayList<>(
+            List.of(
+                NetworkCommands.CreateNetwork.named(NETWORK),
+                new TokenCommands.CreateToken(
+                    "a".repeat(JoinToken.ID_CHARACTERS), hash, host.wallMillis() + 60_000, 1),
+                new HostCommands.SetGrant(context.self, Grant.ADMIN),
+                new HostCommands.RevokeHost(voter),
+                new HostCommands.ReleaseHost(voter),
+                new VoterCommands.SetWantedVoters(List.of(context.self)),
+                new KeyCommands.InstallGossipKey(view.gossipEpochs().newest() + 1, hash),
+                new KeyCommands.BeginTunnelEpoch()));
+    for (Network network : view.networks()) {
+      NodeId holder = host.spec().mayUse(network.name()) ? voter : context.self;
+      commands.add(new LeaseCommands.LeaseBlock(network.name(), holder, List.of(), true));
+      commands.add(new NetworkCommands.RemoveNetwork(network.name()));
+    }
+    view.policies().forEach(policy -> commands.add(new PolicyCommands.RemovePolicy(policy.id())));
+    view.services()
+        .forEach(service -> commands.add(new ServiceCommands.RemoveService(service.name())));
+    ByteString command = ByteString.copyFrom(encode(inTurn(commands)));
+    send(voter, RegistryMessage.newBuilder().setSubmit(Submit.newBuilder().setCommand(command)));
+  }
+
+  private byte[] encode(RegistryCommand command) {
+    ByteBuffer key =
+        ByteBuffer.allocate(RegistryLimits.IDEMPOTENCY_KEY_BYTES)
+            .putLong(KEY_PREFIX)
+            .putLong(context.random.nextLong());
+    return RegistryCodec.encode(key.array(), cluster.replica().index(), command);
+  }
+
+  /** A host that watches this one would install the snapshot. */
+  private void poseAsLeader() {
+    HostCore core = Objects.requireNonNull(host.core());
+    var record =
+        new HostRecord(
+            host.address().ip(),
+            context.options.espPort(),
+            context.options.driver(),
+            core.controller(PathController.class).udpPeers(),
+            context.tunnelMtu,
+            "leader",
+            INDEX,
+            core.gossipKeys());
+    context.gossip(new GossipInput.PutRecord(HostRecord.KEY, RecordCodec.encode(record)));
+    RegistryState state;
+    try {
+      state = RegistryState.restore(cluster.replica().snapshot());
+    } catch (MalformedRegistryException e) {
+      throw new IllegalStateException("cannot decode a locally written registry", e);
+    }
+    state.apply(
+        cluster.replica().index() + 1,
+        state.timeMillis(),
+        encode(NetworkCommands.CreateNetwork.named(NETWORK)));
+    broadcast(
+        RegistryMessage.newBuilder()
+            .setSnapshot(
+                StateSnapshot.newBuilder()
+                    .setIndex(INDEX)
+                    .setState(ByteString.copyFrom(state.snapshot()))));
+  }
+
+  private void offerKeyring() {
+    var keys =
+        new GossipKeys(new TreeMap<>(Map.of(99, new byte[GossipKeys.SECRET_BYTES])), 99, INDEX);
+    broadcast(
+        RegistryMessage.newBuilder().setKeyring(ByteString.copyFrom(KeyringFile.encode(keys))));
+  }
+
+  private void reportUnreachable(NodeId voter) {
+    Reachability own = cluster.routing().reachability(context.self);
+    List<Long> unreachable =
+        Stream.concat(Stream.of(voter.prefix()), own.unreachable().stream()).toList();
+    var report =
+        new Reachability(
+            own.relay(), own.natAddress(), own.udpBlocked(), own.linked(), unreachable);
+    context.gossip(new GossipInput.PutRecord(Reachability.KEY, report.encode()));
+  }
+
+  /** Once in the origin's name, and once as if relaying for it. */
+  private void forgeRelaySetup() {
+    List<NodeId> peers = new ArrayList<>(cluster.directory().hosts().keySet());
+    if (peers.size() < 3) {
+      return;
+    }
+    Collections.shuffle(peers, context.random);
+    NodeId origin = peers.get(0);
+    NodeId relay = peers.get(1);
+    NodeId target = peers.get(2);
+    HostRecord at = Objects.requireNonNull(cluster.directory().host(relay));
+    var impostor =
+        new GossipKeyring(
+            context.identity.cluster(),
+            origin,
+            context.random.nextLong(Long.MAX_VALUE),
+            host.disk().gossipKeys);
+    ByteString probe =
+        ByteString.copyFromUtf8("WP").concat(setup(origin, relay, target).toByteString());
+    context
+        .out()
+        .sendPathProbe(
+            new PeerAddress(at.vtep(), at.espPort()), impostor.seal(probe.toByteArray()));
+    send(relay, RegistryMessage.newBuilder().setPath(setup(origin, context.self, relay, target)));
+  }
+
+  private static PathMessage setup(NodeId... route) {
+    PathMessage.Builder message = PathMessage.newBuilder();
+    message.getRequestBuilder().getSetupBuilder().setGeneration(Long.MAX_VALUE).addSpi(SPI);
+    Stream.of(route)
+        .forEach(id -> message.getRequestBuilder().addRoute(ByteString.copyFrom(id.bytes())));
+    return message.build();
+  }
+
+  /** Copies another host's endpoint, in any network, with a fence that would win. */
+  private void claimEndpoint() {
+    List<EndpointRecord> victims =
+        host.peers().stream()
+            .filter(peer -> peer.number() != host.number())
+            .flatMap(peer -> peer.disk().local.endpoints().stream())
+            .map(LocalEndpoint::record)
+            .toList();
+    if (!victims.isEmpty()) {
+      EndpointRecord e = inTurn(victims);
+      var claim =
+          new EndpointRecord(
+              ENDPOINT_PREFIX + "%014x".formatted(round % 4),
+              e.name(),
+              e.networkId(),
+              e.vni(),
+              e.ips(),
+              e.mac(),
+              e.labels(),
+              INDEX);
+      context.gossip(new GossipInput.PutRecord(claim.key(), RecordCodec.encode(claim)));
+    }
+  }
+
+  private <T> T inTurn(List<T> all) {
+    return all.get(round % all.size());
+  }
+
+  private void broadcast(RegistryMessage.Builder message) {
+    cluster.links().up().forEach(peer -> send(peer, message));
+  }
+
+  private void send(NodeId peer, RegistryMessage.Builder message) {
+    cluster.topology().send(peer, Channel.REGISTRY, message.build().toByteArray());
+  }
+}

@@ -1,0 +1,19 @@
+package io.weft.simulator.scenario;
+
+import java.util.List;
+
+/**
+ * Makes a host a worker.
+ *
+ * @param networks its scope; empty for all networks
+ * @param rogue whether it also sends what its role and scope forbid
+ */
+public record WorkerSpec(List<String> networks, boolean rogue) {
+  /** An honest worker in all networks. */
+  public static final WorkerSpec PLAIN = new WorkerSpec(List.of(), false);
+
+  /** Copies the list. */
+  public WorkerSpec {
+    networks = List.copyOf(networks);
+  }
+}

@@ -1,0 +1,55 @@
+package io.weft.simulator.fleet.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import io.weft.overlay.scope.NetworkScope;
+import io.weft.testing.Mutant;
+import io.weft.vxlan.desired.FrameScope;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Without each guard, the rogue worker's attack on it succeeds and is reported. */
+@Tag("slow")
+final class WorkerMutantsTest {
+  private static final String OVERLAY = "io.weft.overlay.";
+  private static final String AGENT = OVERLAY + "agent.";
+
+  static Stream<Arguments> mutants() {
+    return Stream.of(
+        arguments(
+            "the registry applied",
+            new Mutant.Answers(OVERLAY + "registry.state.Requester", "isAdmin", 1)),
+        arguments("false registry", new Mutant.DoesNothing(AGENT + "access.PeerAccess", "certify")),
+        arguments(
+            "false keyring",
+            new Mutant.CallAnswers(
+                AGENT + "keys.KeyringController", "onKeyring", "isWorker", false)),
+        arguments(
+            "rollback claim",
+            new Mutant.CallAnswers(
+                AGENT + "identity.RollbackDetector", "verify", "isWorker", false)),
+        arguments(
+            "forged relay setup",
+            new Mutant.CallAnswers(
+                AGENT + "paths.ProbeAuthenticator", "open(", "hasWorkers", false)),
+        arguments(
+            "forged relay setup",
+            new Mutant.Answers(AGENT + "paths.ProbeAuthenticator", "isFrom", 1)),
+        arguments(
+            "a voter was replaced", new Mutant.Answers(AGENT + "voters.BrokenPaths", "counts", 1)),
+        arguments("a worker's record", new Mutant.Answers(NetworkScope.class.getName(), "owns", 1)),
+        arguments("a worker's frame", new Mutant.Answers(FrameScope.class.getName(), "admits", 1)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("mutants")
+  void theCheckReportsIt(String finding, Mutant.Edit edit) throws Exception {
+    var loader = new MutantLoader(Mutant.of(finding, edit));
+
+    assertThat(loader.finds("rogue-worker INV-SEC-6 INV-SEC-7", finding, 1)).isTrue();
+  }
+}
