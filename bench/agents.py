@@ -6,6 +6,7 @@ import contextlib
 import http.client
 import json
 import os
+import pathlib
 import signal
 import socket
 import subprocess
@@ -17,6 +18,8 @@ WEFT = os.environ.get("WEFT_LAUNCHER") or os.path.join(ROOT, "weft")
 LAB = f"be{os.getpid()}"
 PATIENCE_SECONDS = 60
 SMOKE = bool(os.environ.get("BENCH_SMOKE"))  # set by bench/smoke
+CGROUPS = pathlib.Path("/sys/fs/cgroup")
+CGROUP_V2 = (CGROUPS / "cgroup.controllers").exists()
 
 
 class Agent(http.client.HTTPConnection):
@@ -86,6 +89,34 @@ def spread(values, unit="s", scale=1):
     """Values, sorted, in a few words."""
     return ", ".join(f"{label} {percentile(values, share) * scale:.{0 if scale > 1 else 2}f} {unit}"
                      for label, share in (("p50", 0.5), ("p90", 0.9), ("p99", 0.99), ("worst", 1)))
+
+
+@contextlib.contextmanager
+def cpu_group(name):
+    """A temporary cgroup. Processes that remain at the end move to the root."""
+    group = CGROUPS / ("" if CGROUP_V2 else "cpu") / name
+    try:
+        group.mkdir()
+    except OSError as e:
+        sys.exit(f"cannot make {group} ({e.strerror}): run as root, where control groups have the controller 'cpu'")
+    try:
+        yield group
+    finally:
+        for pid in (group / "cgroup.procs").read_text().split():
+            with contextlib.suppress(OSError):
+                (group.parent / "cgroup.procs").write_text(pid)
+        time.sleep(1)  # for what was just killed
+        with contextlib.suppress(OSError):
+            group.rmdir()
+
+
+def limit_cpu(group, percent, period_micros=100_000):
+    """Caps the group, and gives it priority up to the cap."""
+    quota = period_micros * percent // 100
+    files = ({"cpu.max": f"{quota} {period_micros}", "cpu.weight": 10_000} if CGROUP_V2 else
+             {"cpu.cfs_period_us": period_micros, "cpu.cfs_quota_us": quota, "cpu.shares": 102_400})
+    for file, value in files.items():
+        (group / file).write_text(str(value))
 
 
 @contextlib.contextmanager
