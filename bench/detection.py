@@ -22,6 +22,7 @@ from agents import LAB, SMOKE, Agent, cpu_group, lab, limit_cpu, run, until, wef
 
 SYSTEMS = ("weft", "serf")
 SETTLE_SECONDS = 3
+WARM_UP_SECONDS = 0 if SMOKE else 15
 STARVED_HOSTS, STARVED_PERCENT, STARVED_PERIOD_MICROS = 2, 1, 1_000_000
 STARVED_SECONDS = 2 if SMOKE else 30
 SILENCE = """table inet silence {
@@ -140,6 +141,7 @@ def measure(size: int, rounds: int) -> None:
         for host in hosts:
             host.start_serf(hosts[0])
         settle(hosts)
+        time.sleep(WARM_UP_SECONDS)
         print(f"{size} hosts, {rounds} rounds; seconds until known to all: median (range)")
         for label, fault in (("kill -9", killed), ("silent host", silent)):
             seconds: dict[str, list[float]] = {system: [] for system in SYSTEMS}

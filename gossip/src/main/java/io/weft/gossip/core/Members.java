@@ -320,7 +320,7 @@ final class Members {
   /** Suspects a member whose process appears to have exited, with little time to refute. */
   void suspectExit(Step step, MemberEntry entry) {
     var _ = suspect(step, entry, "no response to a probe, and its port is closed");
-    index.exited(entry, step.nowNanos() + times.exitNanos(entry.rttMillis()));
+    index.exited(entry, step.nowNanos() + times.exitNanos());
   }
 
   void forceLeave(Step step, NodeId id) {

@@ -180,6 +180,11 @@ final class Prober {
     long seq = nextSequence();
     long stretch = health.factor();
     long direct = timeoutMillis(target);
+    if (reason == Probe.Reason.LINK_LOST) {
+      // Load cannot cause the refusal that this probe needs, so it makes no allowance for load.
+      stretch = 1;
+      direct = Math.min(direct, config.probeTimeoutMillis());
+    }
     // An indirect probe takes two round trips, so the direct timeout of three covers it.
     long others = Math.max(direct, config.probeIntervalMillis() - config.probeTimeoutMillis());
     Probe probe =
@@ -394,9 +399,12 @@ final class Prober {
     if (probe == null || !probe.nack(sender)) {
       return; // unsolicited or duplicate
     }
+    if (probe.reason == Probe.Reason.LINK_LOST) {
+      checkExit(step, probe);
+      return;
+    }
     MemberEntry target = members.get(probe.target);
     if (probe.reason != Probe.Reason.SUSPECTED
-        && probe.reason != Probe.Reason.LINK_LOST
         && config.detector().witnesses()
         && target != null
         && target.rttMillis() < indirect.nackDelayMillis()) {

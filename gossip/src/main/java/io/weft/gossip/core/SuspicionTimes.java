@@ -21,7 +21,7 @@ final class SuspicionTimes {
   /** Like the suspicion multiplier, for the time to refute the last witness. */
   private static final double REFUTATION_MULTIPLIER = 0.5;
 
-  /** Time to refute for a member whose port is closed, on top of a round trip. */
+  /** Time to refute for a member whose port is closed. */
   private static final double EXIT_INTERVALS = 0.4;
 
   private final GossipConfig config;
@@ -57,8 +57,8 @@ final class SuspicionTimes {
         recheckNanos());
   }
 
-  long exitNanos(float rttMillis) {
-    return intervals(EXIT_INTERVALS) + (long) (Math.max(0.0, rttMillis) * Step.NANOS_PER_MILLI);
+  long exitNanos() {
+    return intervals(EXIT_INTERVALS);
   }
 
   long recheckNanos() {

@@ -39,6 +39,19 @@ class ExitDetectionTest {
   }
 
   @Test
+  void poorLocalHealthDoesNotDelayIt() {
+    Cluster cluster = settled(8);
+    cluster.isolate(1);
+    cluster.seconds(2.9);
+    cluster.network.healAll();
+    cluster.seconds(1);
+    cluster.get(8).kill();
+    cluster.seconds(1.5);
+
+    assertThat(cluster.get(1).stateOf(8)).isEqualTo(MemberState.FAILED);
+  }
+
+  @Test
   void aProcessThatRestartsAtOnceNeverFails() {
     Cluster cluster = settled(8);
     cluster.get(8).kill();

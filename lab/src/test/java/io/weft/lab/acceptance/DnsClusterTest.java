@@ -89,6 +89,7 @@ final class DnsClusterTest {
             return lab.client(1).members().members().stream()
                 .anyMatch(m -> m.state().equals("failed"));
           });
+      assertBothKeepResolving(); // during the restart grace
       assertBothKeepResolving();
       assertPartitionHidesHostTwo();
       // This denies the pings.

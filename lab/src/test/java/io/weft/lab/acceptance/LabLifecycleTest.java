@@ -313,6 +313,9 @@ final class LabLifecycleTest {
         PingLoop pings = new PingLoop(from, ENDPOINTS.get(1).address())) {
       lab.lab().kill(2);
       lab.untilState(1, 2, "failed");
+      AcceptanceLab.until(
+          "the restart grace ends",
+          () -> lab.client(1).endpoints().endpoints().stream().noneMatch(e -> ip.equals(e.ip())));
       lab.lab().start(2);
       lab.untilAllAlive();
       AcceptanceLab.until(

@@ -80,6 +80,20 @@ final class LabelsTest {
   }
 
   @Test
+  void aKilledAgentKeepsItsServersAndEndpointsWhileItCouldRestart() {
+    start(1, LabelGroup.TRAEFIK, SITE);
+    EndpointRecord server = start(2, LabelGroup.TRAEFIK, SITE);
+    world.network.refusesDials = true;
+    world.get(2).crash();
+    world.run(4_000);
+    assertThat(world.get(1).core().members()).anyMatch(member -> !member.present());
+    assertThat(traefik().document().toString()).contains(url(server));
+    assertThat(world.get(1).core().endpoints().get(world.get(2).id)).hasSize(1);
+    world.run(3_000);
+    assertThat(traefik().document().toString()).doesNotContain(url(server));
+  }
+
+  @Test
   void aWorkerNeitherCreatesNorChangesNorKeepsAService() {
     start(3, LabelGroup.SERVICE, WEB);
     assertThat(services()).isEmpty();

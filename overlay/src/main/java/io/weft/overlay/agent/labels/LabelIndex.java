@@ -1,6 +1,5 @@
 package io.weft.overlay.agent.labels;
 
-import io.weft.gossip.Member;
 import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
@@ -110,7 +109,11 @@ public final class LabelIndex implements Controller {
       if (!group.of(endpoint.labels()).isEmpty() && registry.active(host) && isLeased(placed)) {
         boolean live =
             host.equals(context.self)
-                || cluster.directory().member(host).filter(Member::present).isPresent();
+                || cluster
+                    .directory()
+                    .member(host)
+                    .filter(cluster.directory().grace()::isUsable)
+                    .isPresent();
         registry
             .networkById(endpoint.networkId())
             .ifPresent(

@@ -233,7 +233,7 @@ public final class NameController implements Controller {
   public ClusterEndpoints resolvable() {
     ClusterEndpoints all = directory.endpoints().live().with(context.self, local.records());
     for (Peer peer : peers.values()) {
-      if (responds(peer) || directory.grace().covers(peer.id)) {
+      if (responds(peer)) {
         all = all.with(peer.id, endpointsOf(peer));
       }
     }

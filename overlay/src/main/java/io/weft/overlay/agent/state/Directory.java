@@ -32,10 +32,10 @@ public final class Directory {
   private final TreeMap<NodeId, HostRecord> hosts = new TreeMap<>();
   private final TreeSet<NodeId> expelled = new TreeSet<>();
 
-  private final RemoteEndpoints endpoints = new RemoteEndpoints();
+  private final RestartGrace grace = new RestartGrace();
+  private final RemoteEndpoints endpoints = new RemoteEndpoints(grace);
 
   private final TreeMap<NodeId, InetAddress> aliases = new TreeMap<>();
-  private final RestartGrace grace = new RestartGrace();
   private long malformed;
 
   public Directory(NodeId self, GossipCore gossip) {

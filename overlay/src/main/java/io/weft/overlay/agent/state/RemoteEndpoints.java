@@ -24,7 +24,12 @@ public final class RemoteEndpoints {
   private ClusterEndpoints known = ClusterEndpoints.NONE;
   private ClusterEndpoints live = ClusterEndpoints.NONE;
   private Function<NodeId, Optional<WorkerScope>> scopes = _ -> Optional.empty();
+  private final RestartGrace grace;
   private long malformed;
+
+  RemoteEndpoints(RestartGrace grace) {
+    this.grace = grace;
+  }
 
   /** Sets the source of scopes, before the first event. */
   public void restrict(Function<NodeId, Optional<WorkerScope>> source) {
@@ -63,7 +68,7 @@ public final class RemoteEndpoints {
                         host, known.of(host).with(id, now == null ? null : scope.admit(now))));
   }
 
-  /** Those of alive and suspect members. */
+  /** Those of alive and suspect members, and of agents that may be restarting. */
   public ClusterEndpoints live() {
     return live;
   }
@@ -92,7 +97,8 @@ public final class RemoteEndpoints {
 
   private void updateLive(Member member) {
     live =
-        live.with(member.id(), (member.present() ? known : ClusterEndpoints.NONE).of(member.id()));
+        live.with(
+            member.id(), (grace.isUsable(member) ? known : ClusterEndpoints.NONE).of(member.id()));
   }
 
   void remove(NodeId host) {

@@ -19,13 +19,9 @@ public final class RestartGrace {
     endNanos.put(host, untilNanos);
   }
 
-  public boolean covers(NodeId host) {
-    return endNanos.containsKey(host);
-  }
-
   /** The member's state for decisions about traffic. */
   public MemberState stateOf(Member member) {
-    return member.state() == MemberState.FAILED && covers(member.id())
+    return member.state() == MemberState.FAILED && endNanos.containsKey(member.id())
         ? MemberState.SUSPECT
         : member.state();
   }

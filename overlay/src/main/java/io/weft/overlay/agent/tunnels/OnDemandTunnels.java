@@ -1,6 +1,5 @@
 package io.weft.overlay.agent.tunnels;
 
-import io.weft.gossip.Member;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
@@ -150,7 +149,7 @@ public final class OnDemandTunnels implements Controller {
 
   /** Services and routes take a closed tunnel for a working one, so a live peer's stays wanted. */
   private boolean isAwaited(NodeId peer) {
-    return directory.member(peer).filter(Member::present).isPresent();
+    return directory.member(peer).filter(directory.grace()::isUsable).isPresent();
   }
 
   private void close(NodeId peer) {
