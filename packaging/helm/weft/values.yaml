@@ -20,6 +20,11 @@ policy:
   # need. That includes the Service traffic that the node masquerades.
   matchNodeAddresses: false
 
+admins:
+  # Only Nodes with this label are admins; the others are workers. Default: every node is an admin.
+  # It must be one that a kubelet cannot set: node-role.kubernetes.io/* or node-restriction.kubernetes.io/*.
+  nodeLabel: ""
+
 # The container runtime's directories on each node.
 cni:
   binDir: /opt/cni/bin

@@ -11,3 +11,8 @@ labels: { {{- include "weft.labels" . -}} }
 image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 {{- end }}
+
+{{/* The names of the DaemonSets and of their service accounts. */}}
+{{- define "weft.agents" -}}
+weft{{ if (.Values.admins).nodeLabel }} weft-worker{{ end }}
+{{- end }}

@@ -1,25 +1,30 @@
+{{- $adminLabel := (.Values.admins).nodeLabel }}
+{{- range $name := include "weft.agents" . | splitList " " }}
+{{- $worker := ne $name "weft" }}
+{{- with $ }}
+---
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
-  name: weft
+  name: {{ $name }}
   {{- include "weft.metadata" . | nindent 2 }}
 spec:
   selector:
-    matchLabels: { {{- include "weft.labels" . -}} }
+    matchLabels: {app.kubernetes.io/name: {{ $name -}} }
   # One node at a time keeps the registry's quorum.
   updateStrategy:
     rollingUpdate: {maxUnavailable: 1}
   minReadySeconds: 5
   template:
     metadata:
-      labels: { {{- include "weft.labels" . -}} }
+      labels: {app.kubernetes.io/name: {{ $name -}} }
       annotations:
         checksum/config: {{ toYaml .Values.config | sha256sum }}
         {{- range $key, $value := .Values.podAnnotations }}
         {{ $key }}: {{ quote $value }}
         {{- end }}
     spec:
-      serviceAccountName: weft
+      serviceAccountName: {{ $name }}
       priorityClassName: {{ quote .Values.priorityClassName }}
       hostNetwork: true
       # The encryptor outlives the pod, and the next agent adopts it.
@@ -27,6 +32,13 @@ spec:
       # A Service named weft-* would otherwise set WEFT_* variables.
       enableServiceLinks: false
       nodeSelector: {{ toJson .Values.nodeSelector }}
+      {{- with $adminLabel }}
+      affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+              - matchExpressions: [{key: {{ quote . }}, operator: {{ ternary "DoesNotExist" "Exists" $worker }}}]
+      {{- end }}
       tolerations: {{ toJson .Values.tolerations }}
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets: {{ toJson . }}
@@ -39,6 +51,11 @@ spec:
             - --config=/etc/weft/weft.yaml
             - --node=$(NODE_NAME)
             - --network={{ .Values.network.name }}
+            {{- if $worker }}
+            - --worker
+            {{- else if $adminLabel }}
+            - --admin-label={{ $adminLabel }}
+            {{- end }}
             {{- with .Values.network.subnet }}
             - --subnet={{ . }}
             {{- end }}
@@ -104,3 +121,5 @@ spec:
         - {name: cni-bin, hostPath: {path: {{ quote .Values.cni.binDir }}, type: DirectoryOrCreate}}
         - {name: cni-conf, hostPath: {path: {{ quote .Values.cni.confDir }}, type: DirectoryOrCreate}}
         - {name: cgroup, hostPath: {path: /sys/fs/cgroup, type: Directory}}
+{{- end }}
+{{- end }}

@@ -6,10 +6,9 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
   labels: {{ merge dict (.Values.podMonitor.labels | default dict) (include "weft.labels" . | fromYaml) | toJson }}
 spec:
-  # The alert rules expect the job "weft".
-  jobLabel: app.kubernetes.io/name
   selector:
-    matchLabels: { {{- include "weft.labels" . -}} }
+    matchExpressions:
+      - {key: app.kubernetes.io/name, operator: In, values: {{ include "weft.agents" . | splitList " " | toJson }}}
   podMetricsEndpoints:
     - port: metrics
       {{- with .Values.podMonitor.interval }}
@@ -17,4 +16,6 @@ spec:
       {{- end }}
       relabelings:
         - {action: replace, sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: instance}
+        # The alert rules expect this job.
+        - {action: replace, replacement: weft, targetLabel: job}
 {{- end }}

@@ -42,7 +42,7 @@ metadata:
 rules:
   - apiGroups: [""]
     resources: [secrets]
-    resourceNames: [weft-join]
+    resourceNames: [weft-join{{ if (.Values.admins).nodeLabel }}, weft-join-worker{{ end }}]
     verbs: [get, list, watch, update]
   - apiGroups: [""]
     resources: [configmaps]

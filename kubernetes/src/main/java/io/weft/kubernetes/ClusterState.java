@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The Weft cluster, as this host sees it at one moment. */
+/** The Weft cluster, as this host sees it at one moment. Only admins coordinate and admit hosts. */
 record ClusterState(
-    NodeIdentity identity, List<Host> activeHosts, List<Member> liveMembers, List<NodeId> voters) {
-  /** A host label: "true" while the host's watches are current. */
+    NodeIdentity identity, List<Host> activeHosts, List<Member> liveAdmins, List<NodeId> voters) {
+  /** A host label: "true" while the host's watches are current and it can coordinate. */
   static final String WATCHING = "weft.kubernetes.watching";
 
   static ClusterState of(HostCore core) {
@@ -23,14 +23,14 @@ record ClusterState(
         core.identity(),
         core.registry().hosts().stream().filter(host -> host.state() == HostState.ACTIVE).toList(),
         core.members().stream()
-            .filter(m -> m.state() == MemberState.ALIVE || m.state() == MemberState.SUSPECT)
+            .filter(m -> m.state() == MemberState.ALIVE || m.state() == MemberState.SUSPECT).filter(m -> core.registry().isAdmin(m.id()))
             .toList(),
         List.copyOf(core.registry().wantedVoters()));
   }
 
   /** Voters first: they change least often. */
   Stream<Member> byPreference() {
-    return liveMembers.stream()
+    return liveAdmins.stream()
         .sorted(
             Comparator.comparing((Member m) -> !voters.contains(m.id())).thenComparing(Member::id));
   }

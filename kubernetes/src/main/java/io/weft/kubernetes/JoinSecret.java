@@ -22,18 +22,21 @@ import org.jspecify.annotations.Nullable;
 record JoinSecret(Secret object) {
   static final String NAME = "weft-join";
 
+/** Has a worker token. Only admin nodes write it, and nobody claims it. */
+static final String WORKER_NAME = "weft-join-worker";
+
   /** The prefix of the clusters that nodes found. */
   static final String FOUNDED = "k8s-";
 
-  static JoinSecret read(KubernetesClient client) {
-    return of(client.secrets().withName(NAME).get());
+  static JoinSecret read(KubernetesClient client, String name) {
+    return of(name, client.secrets().withName(name).get());
   }
 
-  static JoinSecret of(@Nullable Secret object) {
+  static JoinSecret of(String name, @Nullable Secret object) {
     if (object == null) {
       throw new ApiException(
           ErrorKind.REFUSED,
-          "the Secret " + NAME + " is missing: apply the chart or the manifest again");
+          "the Secret " + name + " is missing: apply the chart or the manifest again");
     }
     return new JoinSecret(object);
   }

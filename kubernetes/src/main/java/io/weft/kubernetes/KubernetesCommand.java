@@ -69,7 +69,7 @@ public final class KubernetesCommand implements CommandProvider, Callable<Intege
               data, settings.socket().resolveSibling("kubernetes-refused"), options.node);
       if (!data.initialised()) {
         new NodeCondition(client, options).reportStopped();
-        new NodeEnrollment(client, options.node, config, flags).run();
+        new NodeEnrollment(client, options, config, flags).run();
       }
       ApiClient api = new ApiClient(settings.socket());
       CniFiles files = new CniFiles(options.hostRoot, options.network, settings.socket());

@@ -1,5 +1,6 @@
 package io.weft.kubernetes;
 
+import io.weft.overlay.registry.Role;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.weft.node.agent.AgentExtension;
 import io.weft.node.api.ApiClient;
@@ -40,7 +41,9 @@ final class NodeController implements AutoCloseable {
     ADDRESSES("check the Node's addresses; an ipBlock still sees the previous ones"),
     TOKEN("check the quorum and the Role 'weft'; new nodes cannot join"),
     NODES("check the ConfigMap weft-nodes and the quorum; lost nodes are not replaced meanwhile"),
-    CONDITION(
+    ROLE("check the chart's admins.nodeLabel, or run 'weft node promote' or 'demote' on an admin"),
+CLAIM("check the ClusterRole 'weft-worker'; a new worker node starts no pods meanwhile"),
+CONDITION(
         "check the ClusterRole 'weft'; the scheduler cannot tell whether pods can start here"),
     CGROUP("run the pod privileged; until then, restarting it interrupts traffic");
 
@@ -65,6 +68,9 @@ final class NodeController implements AutoCloseable {
   private final NodeAddressSync addresses;
   private final PodSync pods;
   private final TokenPublisher tokens;
+private final TokenPublisher workerTokens;
+private final NodeRoles roles;
+private final NodeOptions options;
   private final NodeMembership membership;
   private final DataPlaneCgroup cgroup;
   private long watchingNanos = System.nanoTime();
@@ -82,14 +88,16 @@ final class NodeController implements AutoCloseable {
       NodeOptions options) {
     this.client = client;
     calls = agent.calls();
-    String node = options.node;
-    watches = new Watches(client, node, policies.watch, wake::release);
+    this.options = options;
+    watches = new Watches(client, options, policies.watch, wake::release);
     network = new PodNetwork(client, calls, api, files, options);
     condition = new NodeCondition(client, options);
     addresses = new NodeAddressSync(calls, options);
     pods = new PodSync(client, calls, policies);
-    tokens = new TokenPublisher(client, calls, api);
-    membership = new NodeMembership(client, agent, api, node);
+    tokens = new TokenPublisher(client, calls, api, Role.ADMIN);
+workerTokens = new TokenPublisher(client, calls, api, Role.WORKER);
+roles = new NodeRoles(client, api, options);
+    membership = new NodeMembership(client, agent, api, options);
     cgroup = new DataPlaneCgroup(options.hostRoot.resolve("sys/fs/cgroup"), Path.of("/proc"));
   }
 
@@ -116,7 +124,8 @@ final class NodeController implements AutoCloseable {
         wake.drainPermits();
         attempt(Step.API, this::reportWatches);
         if (watches.current()) {
-          attempt(Step.NODES, () -> membership.reconcile(watches.nodeUid()));
+          attemptIf(options.worker, Step.CLAIM, () -> watches.node().ifPresent(new WorkerNode(client, calls)::reconcile));
+attempt(Step.NODES, () -> membership.reconcile(watches.nodeUid()));
           attempt(Step.CLUSTER, this::reconcile);
           attempt(
               Step.CONDITION,
@@ -142,7 +151,7 @@ final class NodeController implements AutoCloseable {
       watchingNanos = System.nanoTime();
     }
     boolean watching = !pastGrace(watchingNanos);
-    String label = Boolean.toString(watching);
+    String label = Boolean.toString(watching && !options.worker);
     if (!label.equals(
         calls.look(core -> core.self().labels().getOrDefault(ClusterState.WATCHING, "")))) {
       calls.<SortedMap<String, String>>await(
@@ -166,7 +175,7 @@ final class NodeController implements AutoCloseable {
     boolean coordinator = state.isCoordinator();
     attempt(Step.LABELS, () -> pods.reconcile(watches));
     attempt(Step.ADDRESSES, () -> watches.node().ifPresent(addresses::reconcile));
-    JoinSecret secret = watches.secret();
+    JoinSecret secret = watches.secret(options.secret());
     String cluster = state.identity().cluster();
     boolean published = !secret.token().isEmpty();
     if (published && !secret.cluster().isEmpty() && !secret.cluster().equals(cluster)) {
@@ -174,11 +183,17 @@ final class NodeController implements AutoCloseable {
       return;
     }
     membership.requireAdmitted(watches.nodeUid());
-    attemptIf(coordinator, Step.TOKEN, () -> tokens.reconcile(secret, state));
+    attemptIf(coordinator, Step.TOKEN, () -> publishTokens(secret, state));
     if (published) {
-      attempt(Step.NETWORK, network::reconcile);
-    }
-  }
+      attempt(Step.NETWORK, network::reconcile); }
+attempt(Step.ROLE, () -> roles.reconcile(state));
+}
+
+/** Workers wait for the admins' token, because until then another founder may win. */
+private void publishTokens(JoinSecret secret, ClusterState state) {
+tokens.reconcile(secret, state);
+if (options.adminLabel != null && !secret.token().isEmpty()) { workerTokens.reconcile(watches.secret(JoinSecret.WORKER_NAME), state); }
+}
 
   /** A founder whose claim expired has no members and no network yet, so nothing is lost. */
   private void yieldTo(JoinSecret secret, ClusterState state) {

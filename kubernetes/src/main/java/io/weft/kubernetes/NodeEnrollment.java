@@ -46,6 +46,7 @@ final class NodeEnrollment {
 
   private final KubernetesClient client;
   private final String node;
+private final NodeOptions options;
   private final @Nullable Path config;
   private final SortedMap<String, String> flags;
   private final NodeArbiter arbiter;
@@ -54,12 +55,12 @@ final class NodeEnrollment {
   private long claimSeenNanos;
 
   NodeEnrollment(
-      KubernetesClient client,
-      String node,
+      KubernetesClient client, NodeOptions options,
       @Nullable Path config,
       SortedMap<String, String> flags) {
     this.client = client;
-    this.node = node;
+    this.options = options;
+node = options.node;
     this.config = config;
     this.flags = flags;
     arbiter = new NodeArbiter(node, System.nanoTime());
@@ -89,14 +90,17 @@ final class NodeEnrollment {
     if (client.nodes().withName(node).get() == null) {
       throw waiting("there is no Node " + node + ": restart its kubelet to register it");
     }
-    JoinSecret secret = JoinSecret.read(client);
-    Roster roster = announce();
+    JoinSecret secret = JoinSecret.read(client, options.secret());
+Roster roster = options.worker ? NodeRoster.read(client).roster() : announce();
     boolean retired = roster.retired().contains(secret.cluster());
     if (!secret.token().isEmpty() && !retired) {
       join(secret, roster);
       return;
     }
-    String cluster = secret.clusterFoundedBy(node, roster);
+    if (options.worker) {
+throw waiting("no admin node has filled the Secret " + JoinSecret.WORKER_NAME + ": check that a Node has the chart's admins.nodeLabel");
+}
+String cluster = secret.clusterFoundedBy(node, roster);
     if (!secret.cluster().equals(cluster)) {
       if (secret.cluster().isEmpty() && roster.hasMembers()) {
         throw waiting(
@@ -135,7 +139,7 @@ final class NodeEnrollment {
     List<String> seeds = new ArrayList<>(secret.seeds());
     if (seeds.isEmpty()) {
       throw waiting(
-          "the Secret " + JoinSecret.NAME + " has a token but no 'seeds': add a member's address");
+          "the Secret " + options.secret() + " has a token but no 'seeds': add a member's address");
     }
     Collections.shuffle(seeds);
     try {

@@ -34,16 +34,18 @@ final class NodeMembership {
   private final AgentExtension.Agent agent;
   private final ApiClient api;
   private final String node;
+private final NodeOptions options;
   private final NodeArbiter arbiter;
   private volatile String admittedUid = "";
   private volatile List<Problem> problems = List.of();
   private boolean stopping;
 
-  NodeMembership(KubernetesClient client, AgentExtension.Agent agent, ApiClient api, String node) {
+  NodeMembership(KubernetesClient client, AgentExtension.Agent agent, ApiClient api, NodeOptions options) {
     this.client = client;
     this.agent = agent;
     this.api = api;
-    this.node = node;
+    this.options = options;
+node = options.node;
     arbiter = new NodeArbiter(node, System.nanoTime());
   }
 
@@ -74,17 +76,16 @@ final class NodeMembership {
         || !arbiter.isDue(System.nanoTime(), agent.calls().look(HostFacts::of), cachedUid)) {
       return;
     }
-    JoinSecret secret = JoinSecret.read(client);
+    JoinSecret secret = JoinSecret.read(client, options.secret());
     NodeRoster stored = NodeRoster.read(client);
-    Ruling ruling =
-        arbiter.decide(
-            System.nanoTime(),
-            agent.calls().look(HostFacts::of),
+    HostFacts host = agent.calls().look(HostFacts::of);
+var seen =
             new NodeArbiter.Observation(
                 secret.cluster(),
                 secret.tokenCa(),
                 stored.roster(),
-                name -> NodeRoster.nodeUid(client, name)));
+                name -> NodeRoster.nodeUid(client, name), name -> WorkerNode.hostOf(client.nodes().withName(name).get()));
+Ruling ruling = options.worker ? arbiter.follow(System.nanoTime(), host, seen) : arbiter.decide(System.nanoTime(), host, seen);
     if (ruling.admittedUid().isEmpty()) {
       admittedUid = "";
     }

@@ -1,5 +1,7 @@
 package io.weft.kubernetes;
 
+import java.util.Objects;
+import java.util.TreeMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Node;
@@ -28,16 +30,18 @@ final class Watches implements AutoCloseable {
   final SharedIndexInformer<Namespace> namespaces;
   private final PolicyWatch policies;
   private final SharedIndexInformer<Node> node;
-  private final SharedIndexInformer<Secret> secret;
+  private final Map<String, SharedIndexInformer<Secret>> secrets = new TreeMap<>();
   private final List<SharedIndexInformer<?>> all = new ArrayList<>();
   private volatile String lastFailure = "not connected";
 
-  Watches(KubernetesClient client, String nodeName, PolicyWatch policies, Runnable changed) {
+  Watches(KubernetesClient client, NodeOptions options, PolicyWatch policies, Runnable changed) {
+String nodeName = options.node;
     pods = watch(client.pods().inAnyNamespace().withField("spec.nodeName", nodeName), changed);
     namespaces = watch(client.namespaces().withLimit(PAGE_SIZE), changed);
     this.policies = policies;
     node = watch(client.nodes().withName(nodeName), changed);
-    secret = watch(client.secrets().withName(JoinSecret.NAME), changed);
+    for (String name : options.adminLabel == null ? List.of(options.secret()) : List.of(JoinSecret.NAME, JoinSecret.WORKER_NAME)) {
+secrets.put(name, watch(client.secrets().withName(name), changed)); }
   }
 
   /** Whether every cache is filled and receives updates. */
@@ -63,8 +67,7 @@ final class Watches implements AutoCloseable {
     return node.getStore().list().stream().findFirst();
   }
 
-  JoinSecret secret() {
-    return JoinSecret.of(secret.getStore().list().stream().findFirst().orElse(null));
+  JoinSecret secret(String name) { return JoinSecret.of(name, Objects.requireNonNull(secrets.get(name)).getStore().list().stream().findFirst().orElse(null));
   }
 
   private <T extends HasMetadata> SharedIndexInformer<T> watch(

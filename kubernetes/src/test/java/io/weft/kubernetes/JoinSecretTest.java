@@ -14,7 +14,7 @@ class JoinSecretTest {
 
   @Test
   void aMissingSecretNamesTheRemedy() {
-    assertThatThrownBy(() -> JoinSecret.of(null)).hasMessageContaining("apply the chart");
+    assertThatThrownBy(() -> JoinSecret.of(JoinSecret.NAME, null)).hasMessageContaining("apply the chart");
   }
 
   @Test
@@ -44,7 +44,7 @@ class JoinSecretTest {
   }
 
   private static JoinSecret secret(String yaml) {
-    return JoinSecret.of(Serialization.unmarshal(yaml, Secret.class));
+    return JoinSecret.of(JoinSecret.NAME, Serialization.unmarshal(yaml, Secret.class));
   }
 
   private static String base64(String text) {

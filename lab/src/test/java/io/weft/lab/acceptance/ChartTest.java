@@ -28,6 +28,7 @@ class ChartTest {
   void releasedValuesStayValid() throws Exception {
     String values =
         """
+        admins: null
         nodeCondition: null
         podMonitor: null
         policy: null
@@ -82,7 +83,14 @@ class ChartTest {
         .doesNotContain("WEFT_ADMIN_BIND");
   }
 
-  @Test
+  @Test void workerNodesNeedALabelThatTheyCannotSet() throws Exception {
+String values = "{admins: {nodeLabel: node-role.kubernetes.io/control-plane}, nodeCondition: {enabled: false}}";
+assertThat(template(0, values)).contains("serviceAccountName: weft-worker", "AdmissionPolicy");
+assertThat(template(1, values, "--kube-version", "v1.29.4")).contains("needs Kubernetes 1.30");
+assertThat(template(1, "admins: {nodeLabel: example.com/admin}")).contains("nodeLabel");
+}
+
+@Test
   void anOlderKubernetesGetsNoAdmissionPolicy() throws Exception {
     assertThat(template(0, "", "--kube-version", "v1.29.4+k3s1")).doesNotContain("AdmissionPolicy");
   }

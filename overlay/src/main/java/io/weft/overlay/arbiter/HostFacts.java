@@ -30,6 +30,8 @@ import java.util.TreeSet;
  * @param raftVoters the local engine's configuration; empty on a non-voter
  * @param quorum whether this host or a live member is in touch with a quorum
  * @param reclaimed whether the replica leases this host every address that it uses
+ * @param workers the active hosts with the worker role
+ * @param claims those of the live workers
  */
 public record HostFacts(
     NodeIdentity identity,
@@ -45,7 +47,7 @@ public record HostFacts(
     boolean reclaimed,
     boolean recovering,
     boolean canHoldBlocks,
-    long quarantineMillis) {
+    long quarantineMillis, SortedSet<NodeId> workers, SortedMap<NodeId, WorkerClaim> claims) {
 
   public static HostFacts of(HostCore core) {
     RegistryView view = core.registry();
@@ -55,7 +57,11 @@ public record HostFacts(
         .forEach(h -> active.put(h.id(), h.name()));
     SortedSet<NodeId> live = new TreeSet<>();
     core.members().stream().filter(Member::present).forEach(member -> live.add(member.id()));
-    boolean liveLeader =
+    SortedSet<NodeId> workers = new TreeSet<>(active.keySet());
+workers.removeIf(view::isAdmin);
+SortedMap<NodeId, WorkerClaim> claims = new TreeMap<>();
+core.members().stream().filter(m -> m.present() && workers.contains(m.id())).forEach(m -> WorkerClaim.of(m.labels()).ifPresent(claim -> claims.put(m.id(), claim)));
+boolean liveLeader =
         core.voterRoles().entrySet().stream()
             .anyMatch(role -> role.getValue().equals("leader") && live.contains(role.getKey()));
     return new HostFacts(
@@ -72,7 +78,7 @@ public record HostFacts(
         view.era() == 0 || core.controller(LeaseRecovery.class).hasReclaimed(),
         view.isRecovering(),
         view.supports(Capability.BLOCK_HOLDS),
-        view.quarantineMillis());
+        view.quarantineMillis(), workers, claims);
   }
 
   NodeId id() {

@@ -35,15 +35,20 @@ public final class NodeArbiter {
    * @param cluster the cluster that the join Secret names, if any
    * @param tokenCa the CA that its token pins; empty without a token
    * @param nodeUid looks up a Node now; empty if it does not exist
+   * @param nodeHost looks up the ID of the worker that a Node says it runs; empty if none
    */
   public record Observation(
-      String cluster, String tokenCa, Roster roster, UnaryOperator<String> nodeUid) {}
+      String cluster, String tokenCa, Roster roster, UnaryOperator<String> nodeUid, UnaryOperator<String> nodeHost) {
+/** In a cluster without worker nodes. */
+public Observation(String cluster, String tokenCa, Roster roster, UnaryOperator<String> nodeUid) { this(cluster, tokenCa, roster, nodeUid, _ -> ""); }
+}
 
   private final String node;
   private final long startedNanos;
   private final LossDetector losses = new LossDetector();
   private final RecoveryElection election = new RecoveryElection();
   private final Streak deleted = new Streak();
+private final Streak forgotten = new Streak();
   private Ruling last = new Ruling(Roster.EMPTY, "", false, List.of());
   private long polledNanos;
   private long holdNanos;
@@ -77,7 +82,7 @@ public final class NodeArbiter {
             || RecoveryElection.isBroken(host, roster)
             || roster.status(host.id()) != Status.MEMBER
             || host.era() != roster.epoch().era()
-            || !last.acts().isEmpty()
+            || !last.acts().isEmpty() || (steward && host.claims().entrySet().stream().anyMatch(c -> c.getValue().isPending(c.getKey(), roster)))
             || (steward && (host.recovering() || !describe(host, roster).equals(roster)));
     boolean failures = steward && !host.live().containsAll(host.active().keySet());
     return now - polledNanos
@@ -88,8 +93,7 @@ public final class NodeArbiter {
     Roster roster = seen.roster();
     String cluster = host.identity().cluster();
     String uid = seen.nodeUid().apply(node);
-    if (deleted.nanos(now, uid.isEmpty()) >= LossDetector.GRACE_NANOS
-        || roster.excludes(host.id(), cluster)) {
+    if (isLost(now, host, roster, uid)) {
       return new Ruling(
           roster.losing(List.of(host.id())), "", false, List.of(new Ruling.Discard()));
     }
@@ -117,7 +121,8 @@ public final class NodeArbiter {
     }
     List<Ruling.Act> acts = new ArrayList<>();
     if (steward) {
-      roster = describe(host, roster);
+      for (var claim : host.claims().entrySet()) { roster = claim.getValue().applyTo(roster, claim.getKey(), seen.nodeHost()); }
+roster = describe(host, roster);
       maintain(now, host, roster, acts::add);
     }
     if (mustRenew(host, roster, seen.tokenCa()) && now - startedNanos >= RENEW_AFTER_NANOS) {
@@ -129,7 +134,25 @@ public final class NodeArbiter {
     return new Ruling(roster, admitted ? uid : "", unlisted, acts);
   }
 
-  /** Call once the ruling's roster is stored. */
+  /** As {@link #decide}, for a worker node. It never changes the roster; see {@link WorkerClaim}. */
+public Ruling follow(long now, HostFacts host, Observation seen) {
+ Roster roster = seen.roster();
+ String uid = seen.nodeUid().apply(node);
+ if (isLost(now, host, roster, uid)) { return new Ruling(roster, "", false, List.of(new Ruling.Discard())); }
+ if (!belongs(host.identity().cluster(), seen)) { return new Ruling(roster, "", false, List.of()); }
+ boolean registered = host.active().containsKey(host.id());
+ boolean admitted = registered && host.era() == roster.epoch().era() && roster.status(host.id()) != null;
+ // Only a token restores the limits of a worker that a recovery has lost.
+ boolean renew = forgotten.nanos(now, !registered && host.era() > 0 && host.quorum()) >= RENEW_AFTER_NANOS
+   || (mustRenew(host, roster, seen.tokenCa()) && now - startedNanos >= RENEW_AFTER_NANOS);
+ return new Ruling(roster, admitted ? uid : "", false, renew ? List.of(new Ruling.Renew()) : List.of());
+}
+
+private boolean isLost(long now, HostFacts host, Roster roster, String uid) {
+ return deleted.nanos(now, uid.isEmpty()) >= LossDetector.GRACE_NANOS || roster.excludes(host.id(), host.identity().cluster());
+}
+
+/** Call once the ruling's roster is stored. */
   public void stored(long now, Ruling ruling) {
     last = ruling;
     polledNanos = now;
@@ -147,7 +170,7 @@ public final class NodeArbiter {
     return host.quorum()
         && (host.voters().contains(host.id())
             || host.live().stream()
-                .filter(roster.hosts().keySet()::contains)
+                .filter(id -> roster.hosts().containsKey(id) && !host.workers().contains(id))
                 .limit(1)
                 .anyMatch(host.id()::equals));
   }
