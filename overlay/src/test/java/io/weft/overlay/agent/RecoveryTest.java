@@ -1,5 +1,6 @@
 package io.weft.overlay.agent;
 
+import io.weft.overlay.registry.Grant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -99,7 +100,25 @@ class RecoveryTest {
     logs.begin(era);
   }
 
-  private static Blob copy(SimHost host) {
+  @Test void aWorkerThatTheBackupLacksDoesNotReturnAsAnAdmin() throws Exception {
+SimHost admin = world.founded().get(1);
+SimHost listed = world.joined(2, 1, Grant.WORKER);
+Blob backup = Blob.of(admin.registry().snapshot());
+SimHost lost = world.joined(3, 1, Grant.WORKER);
+world.run(5_000);
+admin.crash();
+recover(admin, backup);
+admin.restart();
+world.until("the listed worker follows", () -> listed.registry().era() > 0);
+world.until("the other is refused", () -> admin.events.stream().anyMatch(e -> e.cause().contains("without a token requires the admin role")));
+assertThat(admin.registry().grant(listed.id)).contains(Grant.WORKER);
+assertThat(admin.registry().host(lost.id)).isEmpty();
+
+assertThat(world.ask(3, 1, world.token(1, 1, Grant.WORKER)).getError()).isEmpty();
+assertThat(admin.registry().grant(lost.id)).contains(Grant.WORKER);
+}
+
+private static Blob copy(SimHost host) {
     return java.util.Objects.requireNonNull(host.savedRegistry).state();
   }
 

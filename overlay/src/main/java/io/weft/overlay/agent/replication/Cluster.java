@@ -47,7 +47,7 @@ public record Cluster(
         links,
         topology,
         voters,
-        new Proposer(context, links, topology, voters, replica),
+        new Proposer(context, links, topology, voters, replica, access),
         new LocalCa(context, directory, replica));
   }
 }

@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.replication;
 
+import io.weft.overlay.agent.access.PeerAccess;
 import com.google.protobuf.ByteString;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.control.Bus;
@@ -99,6 +100,7 @@ public final class Proposer implements Controller {
   private final Topology topology;
   private final Voters voters;
   private final RegistryReplica replica;
+private final Permission permission;
   private final TreeMap<Blob, Request> requests = new TreeMap<>();
 
   /** An attempt: which request, and which voter was asked; null is the engine here. */
@@ -111,7 +113,8 @@ public final class Proposer implements Controller {
   private long nextRequestId = 1;
 
   Proposer(
-      HostContext context, Links links, Topology topology, Voters voters, RegistryReplica replica) {
+      HostContext context, Links links, Topology topology, Voters voters, RegistryReplica replica, PeerAccess access) {
+permission = new Permission(replica, access);
     this.replica = replica;
     this.context = context;
     this.links = links;
@@ -273,7 +276,7 @@ public final class Proposer implements Controller {
             >= MAX_FORWARDED_PER_WORKER) {
       refusal = MAX_FORWARDED_PER_WORKER + " of this worker's requests are in flight";
     } else {
-      refusal = Permission.refusal(replica.view(), from, submit.getCommand().toByteArray());
+      refusal = permission.check(from, submit.getCommand().toByteArray());
     }
     if (refusal != null) {
       answer(from, submit.getRequestId(), ByteString.EMPTY, refusal);
@@ -306,7 +309,8 @@ public final class Proposer implements Controller {
   void submitted(long requestId, byte[] result) {
     Forwarded other = forwarded.remove(requestId);
     if (other != null) {
-      answer(other.from(), other.requestId(), ByteString.copyFrom(result), "");
+      permission.committed(other.from(), result);
+answer(other.from(), other.requestId(), ByteString.copyFrom(result), "");
       return;
     }
     // The answer itself comes with the entry, in the replica: see applied().

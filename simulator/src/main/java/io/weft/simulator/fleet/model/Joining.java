@@ -86,7 +86,7 @@ final class Joining {
       if (other.running()
           && core != null
           && other.spec().isAdmin()
-          && eligible.test(core)
+          && eligible.test(core) && !core.registry().isWorker(core.identity().id())
           && core.registry().created()
           && host.environment().fabric().addressing().canDial(host.number(), other.number())) {
         members.add(other);

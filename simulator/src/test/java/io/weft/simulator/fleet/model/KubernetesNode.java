@@ -1,5 +1,7 @@
 package io.weft.simulator.fleet.model;
 
+import io.weft.overlay.arbiter.WorkerClaim;
+import io.weft.overlay.registry.Grant;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.arbiter.HostFacts;
@@ -38,7 +40,9 @@ final class KubernetesNode {
   final SortedMap<String, String> pods = new TreeMap<>();
 
   boolean outside;
-  boolean powered = true;
+boolean worker;
+  String claimedNode;
+boolean powered = true;
   boolean reachesApi = true;
 
   /** Whether the Node was deleted under the present identity. */
@@ -57,6 +61,7 @@ final class KubernetesNode {
     this.host = host;
     api = fleet.api;
     name = host.spec.name();
+claimedNode = name;
     random = host.world().random().stream("kubelet", host.number);
     host.world().after(random.nextLong(SECOND), this::round);
   }
@@ -95,7 +100,7 @@ final class KubernetesNode {
         disk.beginEra(RecoveryEpoch.of(disk.registry.index()));
       }
       host.start();
-    } else if (outside) {
+    } else if (outside || (worker && !api.uid(name).isEmpty())) {
       join();
     } else if (reachesApi && !api.uid(name).isEmpty()) {
       enroll();
@@ -154,13 +159,14 @@ final class KubernetesNode {
     host.join();
     life = host.life();
     fleet.applyTrust();
-    host.joining().through(member -> member.identity().caFingerprint().equals(pinned));
+    host.joining().grant(worker ? Grant.WORKER : Grant.ADMIN);
+host.joining().through(member -> member.identity().caFingerprint().equals(pinned));
     busyUntilNanos = host.world().nowNanos() + 4 * SECOND;
   }
 
   private void reconcile() {
     HostFacts facts = HostFacts.of(host.core());
-    if (isAdmitted() && facts.quorum() && facts.identity().cluster().equals(api.cluster)) {
+    if (worker) { claim(facts); } else if (isAdmitted() && facts.quorum() && facts.identity().cluster().equals(api.cluster)) {
       api.tokenCa = facts.identity().caFingerprint();
       if (host.core().registry().networks().isEmpty()) {
         host.ask(
@@ -174,7 +180,7 @@ final class KubernetesNode {
       return;
     }
     NodeArbiter.Observation seen = api.observe();
-    Ruling ruling = arbiter.decide(host.monotonicNanos(), facts, seen);
+    Ruling ruling = worker ? arbiter.follow(host.monotonicNanos(), facts, seen) : arbiter.decide(host.monotonicNanos(), facts, seen);
     // The delay lets other nodes write first.
     Runnable store =
         () ->
@@ -194,7 +200,13 @@ final class KubernetesNode {
     }
   }
 
-  private void perform(Ruling.Act act) {
+  private void claim(HostFacts facts) {
+if (!api.uid(name).isEmpty()) { api.nodeHosts.put(api.uid(name), host.identity().hex()); }
+SortedMap<String, String> labels = new WorkerClaim(claimedNode, facts.era()).labels();
+if (facts.reclaimed() && !host.core().self().labels().entrySet().containsAll(labels.entrySet())) { host.ask(new HostInput.ChangeLabels(labels, List.of(), ignored())); }
+}
+
+private void perform(Ruling.Act act) {
     switch (act) {
       case Ruling.Report report -> fleet.advice.add(report.problem().message());
       case Ruling.Remove remove -> host.ask(new HostInput.RemoveHost(remove.host(), ignored()));
