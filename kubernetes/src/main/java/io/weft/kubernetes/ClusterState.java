@@ -23,7 +23,8 @@ record ClusterState(
         core.identity(),
         core.registry().hosts().stream().filter(host -> host.state() == HostState.ACTIVE).toList(),
         core.members().stream()
-            .filter(m -> m.state() == MemberState.ALIVE || m.state() == MemberState.SUSPECT).filter(m -> core.registry().isAdmin(m.id()))
+            .filter(m -> m.state() == MemberState.ALIVE || m.state() == MemberState.SUSPECT)
+            .filter(m -> core.registry().isAdmin(m.id()))
             .toList(),
         List.copyOf(core.registry().wantedVoters()));
   }

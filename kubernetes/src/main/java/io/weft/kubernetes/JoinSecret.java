@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 record JoinSecret(Secret object) {
   static final String NAME = "weft-join";
 
-/** Has a worker token. Only admin nodes write it, and nobody claims it. */
-static final String WORKER_NAME = "weft-join-worker";
+  /** Has a worker token. Only admin nodes write it, and nobody claims it. */
+  static final String WORKER_NAME = "weft-join-worker";
 
   /** The prefix of the clusters that nodes found. */
   static final String FOUNDED = "k8s-";

@@ -1,6 +1,5 @@
 package io.weft.kubernetes;
 
-import io.weft.overlay.registry.Role;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.weft.node.agent.AgentExtension;
 import io.weft.node.api.ApiClient;
@@ -10,6 +9,7 @@ import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.registry.Capability;
+import io.weft.overlay.registry.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,8 +42,8 @@ final class NodeController implements AutoCloseable {
     TOKEN("check the quorum and the Role 'weft'; new nodes cannot join"),
     NODES("check the ConfigMap weft-nodes and the quorum; lost nodes are not replaced meanwhile"),
     ROLE("check the chart's admins.nodeLabel, or run 'weft node promote' or 'demote' on an admin"),
-CLAIM("check the ClusterRole 'weft-worker'; a new worker node starts no pods meanwhile"),
-CONDITION(
+    CLAIM("check the ClusterRole 'weft-worker'; a new worker node starts no pods meanwhile"),
+    CONDITION(
         "check the ClusterRole 'weft'; the scheduler cannot tell whether pods can start here"),
     CGROUP("run the pod privileged; until then, restarting it interrupts traffic");
 
@@ -68,9 +68,9 @@ CONDITION(
   private final NodeAddressSync addresses;
   private final PodSync pods;
   private final TokenPublisher tokens;
-private final TokenPublisher workerTokens;
-private final NodeRoles roles;
-private final NodeOptions options;
+  private final TokenPublisher workerTokens;
+  private final NodeRoles roles;
+  private final NodeOptions options;
   private final NodeMembership membership;
   private final DataPlaneCgroup cgroup;
   private long watchingNanos = System.nanoTime();
@@ -95,8 +95,8 @@ private final NodeOptions options;
     addresses = new NodeAddressSync(calls, options);
     pods = new PodSync(client, calls, policies);
     tokens = new TokenPublisher(client, calls, api, Role.ADMIN);
-workerTokens = new TokenPublisher(client, calls, api, Role.WORKER);
-roles = new NodeRoles(client, api, options);
+    workerTokens = new TokenPublisher(client, calls, api, Role.WORKER);
+    roles = new NodeRoles(client, api, options);
     membership = new NodeMembership(client, agent, api, options);
     cgroup = new DataPlaneCgroup(options.hostRoot.resolve("sys/fs/cgroup"), Path.of("/proc"));
   }
@@ -124,8 +124,11 @@ roles = new NodeRoles(client, api, options);
         wake.drainPermits();
         attempt(Step.API, this::reportWatches);
         if (watches.current()) {
-          attemptIf(options.worker, Step.CLAIM, () -> watches.node().ifPresent(new WorkerNode(client, calls)::reconcile));
-attempt(Step.NODES, () -> membership.reconcile(watches.nodeUid()));
+          attemptIf(
+              options.worker,
+              Step.CLAIM,
+              () -> watches.node().ifPresent(new WorkerNode(client, calls)::reconcile));
+          attempt(Step.NODES, () -> membership.reconcile(watches.nodeUid()));
           attempt(Step.CLUSTER, this::reconcile);
           attempt(
               Step.CONDITION,
@@ -185,15 +188,18 @@ attempt(Step.NODES, () -> membership.reconcile(watches.nodeUid()));
     membership.requireAdmitted(watches.nodeUid());
     attemptIf(coordinator, Step.TOKEN, () -> publishTokens(secret, state));
     if (published) {
-      attempt(Step.NETWORK, network::reconcile); }
-attempt(Step.ROLE, () -> roles.reconcile(state));
-}
+      attempt(Step.NETWORK, network::reconcile);
+    }
+    attempt(Step.ROLE, () -> roles.reconcile(state));
+  }
 
-/** Workers wait for the admins' token, because until then another founder may win. */
-private void publishTokens(JoinSecret secret, ClusterState state) {
-tokens.reconcile(secret, state);
-if (options.adminLabel != null && !secret.token().isEmpty()) { workerTokens.reconcile(watches.secret(JoinSecret.WORKER_NAME), state); }
-}
+  /** Workers wait for the admins' token, because until then another founder may win. */
+  private void publishTokens(JoinSecret secret, ClusterState state) {
+    tokens.reconcile(secret, state);
+    if (options.adminLabel != null && !secret.token().isEmpty()) {
+      workerTokens.reconcile(watches.secret(JoinSecret.WORKER_NAME), state);
+    }
+  }
 
   /** A founder whose claim expired has no members and no network yet, so nothing is lost. */
   private void yieldTo(JoinSecret secret, ClusterState state) {

@@ -46,7 +46,7 @@ final class NodeEnrollment {
 
   private final KubernetesClient client;
   private final String node;
-private final NodeOptions options;
+  private final NodeOptions options;
   private final @Nullable Path config;
   private final SortedMap<String, String> flags;
   private final NodeArbiter arbiter;
@@ -55,12 +55,13 @@ private final NodeOptions options;
   private long claimSeenNanos;
 
   NodeEnrollment(
-      KubernetesClient client, NodeOptions options,
+      KubernetesClient client,
+      NodeOptions options,
       @Nullable Path config,
       SortedMap<String, String> flags) {
     this.client = client;
     this.options = options;
-node = options.node;
+    node = options.node;
     this.config = config;
     this.flags = flags;
     arbiter = new NodeArbiter(node, System.nanoTime());
@@ -91,16 +92,19 @@ node = options.node;
       throw waiting("there is no Node " + node + ": restart its kubelet to register it");
     }
     JoinSecret secret = JoinSecret.read(client, options.secret());
-Roster roster = options.worker ? NodeRoster.read(client).roster() : announce();
+    Roster roster = options.worker ? NodeRoster.read(client).roster() : announce();
     boolean retired = roster.retired().contains(secret.cluster());
     if (!secret.token().isEmpty() && !retired) {
       join(secret, roster);
       return;
     }
     if (options.worker) {
-throw waiting("no admin node has filled the Secret " + JoinSecret.WORKER_NAME + ": check that a Node has the chart's admins.nodeLabel");
-}
-String cluster = secret.clusterFoundedBy(node, roster);
+      throw waiting(
+          "no admin node has filled the Secret "
+              + JoinSecret.WORKER_NAME
+              + ": check that a Node has the chart's admins.nodeLabel");
+    }
+    String cluster = secret.clusterFoundedBy(node, roster);
     if (!secret.cluster().equals(cluster)) {
       if (secret.cluster().isEmpty() && roster.hasMembers()) {
         throw waiting(

@@ -34,18 +34,19 @@ final class NodeMembership {
   private final AgentExtension.Agent agent;
   private final ApiClient api;
   private final String node;
-private final NodeOptions options;
+  private final NodeOptions options;
   private final NodeArbiter arbiter;
   private volatile String admittedUid = "";
   private volatile List<Problem> problems = List.of();
   private boolean stopping;
 
-  NodeMembership(KubernetesClient client, AgentExtension.Agent agent, ApiClient api, NodeOptions options) {
+  NodeMembership(
+      KubernetesClient client, AgentExtension.Agent agent, ApiClient api, NodeOptions options) {
     this.client = client;
     this.agent = agent;
     this.api = api;
     this.options = options;
-node = options.node;
+    node = options.node;
     arbiter = new NodeArbiter(node, System.nanoTime());
   }
 
@@ -79,13 +80,17 @@ node = options.node;
     JoinSecret secret = JoinSecret.read(client, options.secret());
     NodeRoster stored = NodeRoster.read(client);
     HostFacts host = agent.calls().look(HostFacts::of);
-var seen =
-            new NodeArbiter.Observation(
-                secret.cluster(),
-                secret.tokenCa(),
-                stored.roster(),
-                name -> NodeRoster.nodeUid(client, name), name -> WorkerNode.hostOf(client.nodes().withName(name).get()));
-Ruling ruling = options.worker ? arbiter.follow(System.nanoTime(), host, seen) : arbiter.decide(System.nanoTime(), host, seen);
+    var seen =
+        new NodeArbiter.Observation(
+            secret.cluster(),
+            secret.tokenCa(),
+            stored.roster(),
+            name -> NodeRoster.nodeUid(client, name),
+            name -> WorkerNode.hostOf(client.nodes().withName(name).get()));
+    Ruling ruling =
+        options.worker
+            ? arbiter.follow(System.nanoTime(), host, seen)
+            : arbiter.decide(System.nanoTime(), host, seen);
     if (ruling.admittedUid().isEmpty()) {
       admittedUid = "";
     }

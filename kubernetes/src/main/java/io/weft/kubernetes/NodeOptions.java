@@ -51,13 +51,21 @@ final class NodeOptions {
       description = "Maintain the Node's NetworkUnavailable condition.")
   boolean nodeCondition;
 
+  @Option(
+      names = "--admin-label",
+      paramLabel = "KEY",
+      description =
+          "Make only the Nodes with this label admins, and publish a token for the others.")
+  @Nullable String adminLabel;
 
-@Option(names = "--admin-label", paramLabel = "KEY", description = "Make only the Nodes with this label admins, and publish a token for the others.")
-@Nullable String adminLabel;
+  @Option(
+      names = "--worker",
+      description =
+          "Run with a worker node's service account, which cannot write the cluster's state.")
+  boolean worker;
 
-@Option(names = "--worker", description = "Run with a worker node's service account, which cannot write the cluster's state.")
-boolean worker;
-
-/** The Secret with which this node joins. */
-String secret() { return worker ? JoinSecret.WORKER_NAME : JoinSecret.NAME; }
+  /** The Secret with which this node joins. */
+  String secret() {
+    return worker ? JoinSecret.WORKER_NAME : JoinSecret.NAME;
+  }
 }

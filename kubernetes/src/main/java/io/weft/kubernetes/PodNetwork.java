@@ -121,7 +121,11 @@ final class PodNetwork {
   }
 
   private void create() {
-if (options.worker) { throw new ApiException(ErrorKind.REFUSED, "no admin node has created the pod network yet; see 'weft status' there"); }
+    if (options.worker) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "no admin node has created the pod network yet; see 'weft status' there");
+    }
     String subnet = options.subnet;
     String subnet6 = options.subnet6;
     if (subnet == null) {

@@ -1,10 +1,10 @@
 package io.weft.kubernetes;
 
-import io.weft.overlay.registry.Role;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.view.TokenRequest;
 import io.weft.node.control.CoreClient;
+import io.weft.overlay.registry.Role;
 import io.weft.security.token.InvalidTokenException;
 import io.weft.security.token.JoinToken;
 import java.time.Duration;
@@ -19,13 +19,13 @@ final class TokenPublisher {
   private final KubernetesClient client;
   private final CoreClient calls;
   private final ApiClient api;
-private final Role role;
+  private final Role role;
 
   /** Kept, so that failing writes do not fill the registry with tokens. */
   private String created = "";
 
   TokenPublisher(KubernetesClient client, CoreClient calls, ApiClient api, Role role) {
-this.role = role;
+    this.role = role;
     this.client = client;
     this.calls = calls;
     this.api = api;
@@ -35,7 +35,14 @@ this.role = role;
     String token = secret.token();
     if (!usable(token, state)) {
       if (!usable(created, state)) {
-        created = api.createToken(new TokenRequest(LIFETIME.toMillis(), USES, role.label(), role == Role.WORKER ? NodeRoles.LIMITS : null)).token();
+        created =
+            api.createToken(
+                    new TokenRequest(
+                        LIFETIME.toMillis(),
+                        USES,
+                        role.label(),
+                        role == Role.WORKER ? NodeRoles.LIMITS : null))
+                .token();
       }
       token = created;
     }
@@ -65,7 +72,8 @@ this.role = role;
             .anyMatch(
                 t ->
                     t.id().equals(token.id())
-                        && t.grant().role() == role && !t.revoked()
+                        && t.grant().role() == role
+                        && !t.revoked()
                         && t.usesLeft() > 0
                         && t.expiresAtMillis() > neededUntil);
   }

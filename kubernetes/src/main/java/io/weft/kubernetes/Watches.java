@@ -1,7 +1,5 @@
 package io.weft.kubernetes;
 
-import java.util.Objects;
-import java.util.TreeMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Node;
@@ -16,7 +14,9 @@ import io.fabric8.kubernetes.client.informers.cache.Cache;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 
@@ -35,13 +35,17 @@ final class Watches implements AutoCloseable {
   private volatile String lastFailure = "not connected";
 
   Watches(KubernetesClient client, NodeOptions options, PolicyWatch policies, Runnable changed) {
-String nodeName = options.node;
+    String nodeName = options.node;
     pods = watch(client.pods().inAnyNamespace().withField("spec.nodeName", nodeName), changed);
     namespaces = watch(client.namespaces().withLimit(PAGE_SIZE), changed);
     this.policies = policies;
     node = watch(client.nodes().withName(nodeName), changed);
-    for (String name : options.adminLabel == null ? List.of(options.secret()) : List.of(JoinSecret.NAME, JoinSecret.WORKER_NAME)) {
-secrets.put(name, watch(client.secrets().withName(name), changed)); }
+    for (String name :
+        options.adminLabel == null
+            ? List.of(options.secret())
+            : List.of(JoinSecret.NAME, JoinSecret.WORKER_NAME)) {
+      secrets.put(name, watch(client.secrets().withName(name), changed));
+    }
   }
 
   /** Whether every cache is filled and receives updates. */
@@ -67,7 +71,12 @@ secrets.put(name, watch(client.secrets().withName(name), changed)); }
     return node.getStore().list().stream().findFirst();
   }
 
-  JoinSecret secret(String name) { return JoinSecret.of(name, Objects.requireNonNull(secrets.get(name)).getStore().list().stream().findFirst().orElse(null));
+  JoinSecret secret(String name) {
+    return JoinSecret.of(
+        name,
+        Objects.requireNonNull(secrets.get(name)).getStore().list().stream()
+            .findFirst()
+            .orElse(null));
   }
 
   private <T extends HasMetadata> SharedIndexInformer<T> watch(

@@ -14,7 +14,8 @@ class JoinSecretTest {
 
   @Test
   void aMissingSecretNamesTheRemedy() {
-    assertThatThrownBy(() -> JoinSecret.of(JoinSecret.NAME, null)).hasMessageContaining("apply the chart");
+    assertThatThrownBy(() -> JoinSecret.of(JoinSecret.NAME, null))
+        .hasMessageContaining("apply the chart");
   }
 
   @Test

@@ -83,14 +83,16 @@ class ChartTest {
         .doesNotContain("WEFT_ADMIN_BIND");
   }
 
-  @Test void workerNodesNeedALabelThatTheyCannotSet() throws Exception {
-String values = "{admins: {nodeLabel: node-role.kubernetes.io/control-plane}, nodeCondition: {enabled: false}}";
-assertThat(template(0, values)).contains("serviceAccountName: weft-worker", "AdmissionPolicy");
-assertThat(template(1, values, "--kube-version", "v1.29.4")).contains("needs Kubernetes 1.30");
-assertThat(template(1, "admins: {nodeLabel: example.com/admin}")).contains("nodeLabel");
-}
+  @Test
+  void workerNodesNeedALabelThatTheyCannotSet() throws Exception {
+    String values =
+        "{admins: {nodeLabel: node-role.kubernetes.io/control-plane}, nodeCondition: {enabled: false}}";
+    assertThat(template(0, values)).contains("serviceAccountName: weft-worker", "AdmissionPolicy");
+    assertThat(template(1, values, "--kube-version", "v1.29.4")).contains("needs Kubernetes 1.30");
+    assertThat(template(1, "admins: {nodeLabel: example.com/admin}")).contains("nodeLabel");
+  }
 
-@Test
+  @Test
   void anOlderKubernetesGetsNoAdmissionPolicy() throws Exception {
     assertThat(template(0, "", "--kube-version", "v1.29.4+k3s1")).doesNotContain("AdmissionPolicy");
   }

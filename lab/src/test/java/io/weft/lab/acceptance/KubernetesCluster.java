@@ -118,6 +118,19 @@ final class KubernetesCluster implements AutoCloseable {
         .formatted(namespace, name, spec);
   }
 
+  /** A dry run as one node's service account. kubectl would also need to read the subresource. */
+  String patchStatus(String account, String ownNode, String node, String json) {
+    return sh(
+        """
+        token=$(kubectl create token %s --bound-object-kind Node --bound-object-name %s)
+        kubectl get configmap kube-root-ca.crt -o 'jsonpath={.data.*}' >/run/ca.crt
+        curl -s --cacert /run/ca.crt --oauth2-bearer $token \
+        -X PATCH -H content-type:application/strategic-merge-patch+json \
+        https://192.0.2.254:6443/api/v1/nodes/%s/status?dryRun=All -d '%s'
+        """
+            .formatted(account, ownNode, node, json.replace('\'', '"')));
+  }
+
   void createNamespace(String name) {
     sh("kubectl create namespace " + name);
     await("kubectl get serviceaccount default -n " + name);

@@ -198,17 +198,8 @@ class KubernetesTest {
     }
   }
 
-  /** A dry run. kubectl would also need to read the subresource. */
   private String patchAsFirstAgent(String node, String json) {
-    return cluster.sh(
-        """
-        token=$(kubectl -n weft create token weft --bound-object-kind Node --bound-object-name h1)
-        kubectl get configmap kube-root-ca.crt -o 'jsonpath={.data.*}' >/run/ca.crt
-        curl -s --cacert /run/ca.crt --oauth2-bearer $token \
-        -X PATCH -H content-type:application/strategic-merge-patch+json \
-        https://192.0.2.254:6443/api/v1/nodes/%s/status?dryRun=All -d '%s'
-        """
-            .formatted(node, json.replace('\'', '"')));
+    return cluster.patchStatus("-n weft weft", "h1", node, json);
   }
 
   @Test

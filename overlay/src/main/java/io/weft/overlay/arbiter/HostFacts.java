@@ -47,7 +47,9 @@ public record HostFacts(
     boolean reclaimed,
     boolean recovering,
     boolean canHoldBlocks,
-    long quarantineMillis, SortedSet<NodeId> workers, SortedMap<NodeId, WorkerClaim> claims) {
+    long quarantineMillis,
+    SortedSet<NodeId> workers,
+    SortedMap<NodeId, WorkerClaim> claims) {
 
   public static HostFacts of(HostCore core) {
     RegistryView view = core.registry();
@@ -58,10 +60,12 @@ public record HostFacts(
     SortedSet<NodeId> live = new TreeSet<>();
     core.members().stream().filter(Member::present).forEach(member -> live.add(member.id()));
     SortedSet<NodeId> workers = new TreeSet<>(active.keySet());
-workers.removeIf(view::isAdmin);
-SortedMap<NodeId, WorkerClaim> claims = new TreeMap<>();
-core.members().stream().filter(m -> m.present() && workers.contains(m.id())).forEach(m -> WorkerClaim.of(m.labels()).ifPresent(claim -> claims.put(m.id(), claim)));
-boolean liveLeader =
+    workers.removeIf(view::isAdmin);
+    SortedMap<NodeId, WorkerClaim> claims = new TreeMap<>();
+    core.members().stream()
+        .filter(m -> m.present() && workers.contains(m.id()))
+        .forEach(m -> WorkerClaim.of(m.labels()).ifPresent(claim -> claims.put(m.id(), claim)));
+    boolean liveLeader =
         core.voterRoles().entrySet().stream()
             .anyMatch(role -> role.getValue().equals("leader") && live.contains(role.getKey()));
     return new HostFacts(
@@ -78,7 +82,9 @@ boolean liveLeader =
         view.era() == 0 || core.controller(LeaseRecovery.class).hasReclaimed(),
         view.isRecovering(),
         view.supports(Capability.BLOCK_HOLDS),
-        view.quarantineMillis(), workers, claims);
+        view.quarantineMillis(),
+        workers,
+        claims);
   }
 
   NodeId id() {

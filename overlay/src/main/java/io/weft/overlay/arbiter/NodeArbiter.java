@@ -38,17 +38,24 @@ public final class NodeArbiter {
    * @param nodeHost looks up the ID of the worker that a Node says it runs; empty if none
    */
   public record Observation(
-      String cluster, String tokenCa, Roster roster, UnaryOperator<String> nodeUid, UnaryOperator<String> nodeHost) {
-/** In a cluster without worker nodes. */
-public Observation(String cluster, String tokenCa, Roster roster, UnaryOperator<String> nodeUid) { this(cluster, tokenCa, roster, nodeUid, _ -> ""); }
-}
+      String cluster,
+      String tokenCa,
+      Roster roster,
+      UnaryOperator<String> nodeUid,
+      UnaryOperator<String> nodeHost) {
+    /** In a cluster without worker nodes. */
+    public Observation(
+        String cluster, String tokenCa, Roster roster, UnaryOperator<String> nodeUid) {
+      this(cluster, tokenCa, roster, nodeUid, _ -> "");
+    }
+  }
 
   private final String node;
   private final long startedNanos;
   private final LossDetector losses = new LossDetector();
   private final RecoveryElection election = new RecoveryElection();
   private final Streak deleted = new Streak();
-private final Streak forgotten = new Streak();
+  private final Streak forgotten = new Streak();
   private Ruling last = new Ruling(Roster.EMPTY, "", false, List.of());
   private long polledNanos;
   private long holdNanos;
@@ -82,7 +89,10 @@ private final Streak forgotten = new Streak();
             || RecoveryElection.isBroken(host, roster)
             || roster.status(host.id()) != Status.MEMBER
             || host.era() != roster.epoch().era()
-            || !last.acts().isEmpty() || (steward && host.claims().entrySet().stream().anyMatch(c -> c.getValue().isPending(c.getKey(), roster)))
+            || !last.acts().isEmpty()
+            || (steward
+                && host.claims().entrySet().stream()
+                    .anyMatch(c -> c.getValue().isPending(c.getKey(), roster)))
             || (steward && (host.recovering() || !describe(host, roster).equals(roster)));
     boolean failures = steward && !host.live().containsAll(host.active().keySet());
     return now - polledNanos
@@ -121,8 +131,10 @@ private final Streak forgotten = new Streak();
     }
     List<Ruling.Act> acts = new ArrayList<>();
     if (steward) {
-      for (var claim : host.claims().entrySet()) { roster = claim.getValue().applyTo(roster, claim.getKey(), seen.nodeHost()); }
-roster = describe(host, roster);
+      for (var claim : host.claims().entrySet()) {
+        roster = claim.getValue().applyTo(roster, claim.getKey(), seen.nodeHost());
+      }
+      roster = describe(host, roster);
       maintain(now, host, roster, acts::add);
     }
     if (mustRenew(host, roster, seen.tokenCa()) && now - startedNanos >= RENEW_AFTER_NANOS) {
@@ -134,25 +146,35 @@ roster = describe(host, roster);
     return new Ruling(roster, admitted ? uid : "", unlisted, acts);
   }
 
-  /** As {@link #decide}, for a worker node. It never changes the roster; see {@link WorkerClaim}. */
-public Ruling follow(long now, HostFacts host, Observation seen) {
- Roster roster = seen.roster();
- String uid = seen.nodeUid().apply(node);
- if (isLost(now, host, roster, uid)) { return new Ruling(roster, "", false, List.of(new Ruling.Discard())); }
- if (!belongs(host.identity().cluster(), seen)) { return new Ruling(roster, "", false, List.of()); }
- boolean registered = host.active().containsKey(host.id());
- boolean admitted = registered && host.era() == roster.epoch().era() && roster.status(host.id()) != null;
- // Only a token restores the limits of a worker that a recovery has lost.
- boolean renew = forgotten.nanos(now, !registered && host.era() > 0 && host.quorum()) >= RENEW_AFTER_NANOS
-   || (mustRenew(host, roster, seen.tokenCa()) && now - startedNanos >= RENEW_AFTER_NANOS);
- return new Ruling(roster, admitted ? uid : "", false, renew ? List.of(new Ruling.Renew()) : List.of());
-}
+  /**
+   * As {@link #decide}, for a worker node. It never changes the roster; see {@link WorkerClaim}.
+   */
+  public Ruling follow(long now, HostFacts host, Observation seen) {
+    Roster roster = seen.roster();
+    String uid = seen.nodeUid().apply(node);
+    if (isLost(now, host, roster, uid)) {
+      return new Ruling(roster, "", false, List.of(new Ruling.Discard()));
+    }
+    if (!belongs(host.identity().cluster(), seen)) {
+      return new Ruling(roster, "", false, List.of());
+    }
+    boolean registered = host.active().containsKey(host.id());
+    boolean admitted =
+        registered && host.era() == roster.epoch().era() && roster.status(host.id()) != null;
+    // Only a token restores the limits of a worker that a recovery has lost.
+    boolean renew =
+        forgotten.nanos(now, !registered && host.era() > 0 && host.quorum()) >= RENEW_AFTER_NANOS
+            || (mustRenew(host, roster, seen.tokenCa()) && now - startedNanos >= RENEW_AFTER_NANOS);
+    return new Ruling(
+        roster, admitted ? uid : "", false, renew ? List.of(new Ruling.Renew()) : List.of());
+  }
 
-private boolean isLost(long now, HostFacts host, Roster roster, String uid) {
- return deleted.nanos(now, uid.isEmpty()) >= LossDetector.GRACE_NANOS || roster.excludes(host.id(), host.identity().cluster());
-}
+  private boolean isLost(long now, HostFacts host, Roster roster, String uid) {
+    return deleted.nanos(now, uid.isEmpty()) >= LossDetector.GRACE_NANOS
+        || roster.excludes(host.id(), host.identity().cluster());
+  }
 
-/** Call once the ruling's roster is stored. */
+  /** Call once the ruling's roster is stored. */
   public void stored(long now, Ruling ruling) {
     last = ruling;
     polledNanos = now;

@@ -119,6 +119,12 @@ public final class RegistryLimits {
   /** Bytes of one command. */
   public static final int MAX_COMMAND_BYTES = 65_536;
 
+  /** Bytes of a command before a voter adds its origin. */
+  public static final int MAX_REQUEST_BYTES = MAX_COMMAND_BYTES - 64;
+
+  /** Bytes of a worker's command. The largest reclaims {@link #MAX_RECLAIMED} blocks. */
+  public static final int MAX_WORKER_REQUEST_BYTES = 2048;
+
   /** Bytes of a whole state. */
   public static final int MAX_STATE_BYTES = 64 << 20;
 

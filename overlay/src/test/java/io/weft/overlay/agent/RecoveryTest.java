@@ -1,6 +1,5 @@
 package io.weft.overlay.agent;
 
-import io.weft.overlay.registry.Grant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -15,6 +14,7 @@ import io.weft.overlay.agent.proto.StateSnapshot;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.atomix.EngineConfig;
@@ -100,25 +100,30 @@ class RecoveryTest {
     logs.begin(era);
   }
 
-  @Test void aWorkerThatTheBackupLacksDoesNotReturnAsAnAdmin() throws Exception {
-SimHost admin = world.founded().get(1);
-SimHost listed = world.joined(2, 1, Grant.WORKER);
-Blob backup = Blob.of(admin.registry().snapshot());
-SimHost lost = world.joined(3, 1, Grant.WORKER);
-world.run(5_000);
-admin.crash();
-recover(admin, backup);
-admin.restart();
-world.until("the listed worker follows", () -> listed.registry().era() > 0);
-world.until("the other is refused", () -> admin.events.stream().anyMatch(e -> e.cause().contains("without a token requires the admin role")));
-assertThat(admin.registry().grant(listed.id)).contains(Grant.WORKER);
-assertThat(admin.registry().host(lost.id)).isEmpty();
+  @Test
+  void aWorkerThatTheBackupLacksDoesNotReturnAsAnAdmin() throws Exception {
+    SimHost admin = world.founded().get(1);
+    SimHost listed = world.joined(2, 1, Grant.WORKER);
+    Blob backup = Blob.of(admin.registry().snapshot());
+    SimHost lost = world.joined(3, 1, Grant.WORKER);
+    world.run(5_000);
+    admin.crash();
+    recover(admin, backup);
+    admin.restart();
+    world.until("the listed worker follows", () -> listed.registry().era() > 0);
+    world.until(
+        "the other is refused",
+        () ->
+            admin.events.stream()
+                .anyMatch(e -> e.cause().contains("without a token requires the admin role")));
+    assertThat(admin.registry().grant(listed.id)).contains(Grant.WORKER);
+    assertThat(admin.registry().host(lost.id)).isEmpty();
 
-assertThat(world.ask(3, 1, world.token(1, 1, Grant.WORKER)).getError()).isEmpty();
-assertThat(admin.registry().grant(lost.id)).contains(Grant.WORKER);
-}
+    assertThat(world.ask(3, 1, world.token(1, 1, Grant.WORKER)).getError()).isEmpty();
+    assertThat(admin.registry().grant(lost.id)).contains(Grant.WORKER);
+  }
 
-private static Blob copy(SimHost host) {
+  private static Blob copy(SimHost host) {
     return java.util.Objects.requireNonNull(host.savedRegistry).state();
   }
 

@@ -91,6 +91,10 @@ class WorkerLimitsTest {
         new LeaseCommands.LeaseAddress("blue", WORKER, ip("10.1.255.1")),
         "service 'db' is outside");
     log.done(new LeaseCommands.LeaseAddress("blue", WORKER, ip("10.1.255.2")));
+    log.join(4, Grant.worker(new Scope(List.of(), Map.of(), List.of("app=web"), List.of())));
+    assertRefused(
+        new LeaseCommands.LeaseAddress("blue", host(4), ip("10.1.255.1")),
+        "service 'db' is outside");
   }
 
   @Test
@@ -106,6 +110,11 @@ class WorkerLimitsTest {
   void aWorkerTokenDoesNotReviveAnAdmin() {
     log.done(new HostCommands.FenceHost(host(2)));
     assertRefused(new TokenCommands.UseToken("t3", HASH, host(2), "host2"), "admin role");
+  }
+
+  @Test
+  void aWorkerCannotJoinUnderAnAdminsName() {
+    assertRefused(new TokenCommands.UseToken("t3", HASH, host(4), "host1"), "already named");
   }
 
   @Test

@@ -1,8 +1,8 @@
 package io.weft.overlay.agent.replication;
 
-import io.weft.overlay.agent.access.PeerAccess;
 import com.google.protobuf.ByteString;
 import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -100,7 +100,7 @@ public final class Proposer implements Controller {
   private final Topology topology;
   private final Voters voters;
   private final RegistryReplica replica;
-private final Permission permission;
+  private final Permission permission;
   private final TreeMap<Blob, Request> requests = new TreeMap<>();
 
   /** An attempt: which request, and which voter was asked; null is the engine here. */
@@ -113,8 +113,13 @@ private final Permission permission;
   private long nextRequestId = 1;
 
   Proposer(
-      HostContext context, Links links, Topology topology, Voters voters, RegistryReplica replica, PeerAccess access) {
-permission = new Permission(replica, access);
+      HostContext context,
+      Links links,
+      Topology topology,
+      Voters voters,
+      RegistryReplica replica,
+      PeerAccess access) {
+    permission = new Permission(replica, access);
     this.replica = replica;
     this.context = context;
     this.links = links;
@@ -174,12 +179,12 @@ permission = new Permission(replica, access);
     byte[] key = new byte[RegistryLimits.IDEMPOTENCY_KEY_BYTES];
     context.random.nextBytes(key);
     byte[] bytes = RegistryCodec.encode(key, replica.index(), command);
-    if (bytes.length > RegistryLimits.MAX_COMMAND_BYTES) {
+    if (bytes.length > RegistryLimits.MAX_REQUEST_BYTES) {
       reply.refused(
           new Refusal(
               Refusal.Kind.INVALID,
               "the request has %d bytes; the registry takes at most %d"
-                  .formatted(bytes.length, RegistryLimits.MAX_COMMAND_BYTES)));
+                  .formatted(bytes.length, RegistryLimits.MAX_REQUEST_BYTES)));
       return;
     }
     Request request = new Request(command, bytes, reply, context.inMillis(REQUEST_MILLIS));
@@ -310,7 +315,7 @@ permission = new Permission(replica, access);
     Forwarded other = forwarded.remove(requestId);
     if (other != null) {
       permission.committed(other.from(), result);
-answer(other.from(), other.requestId(), ByteString.copyFrom(result), "");
+      answer(other.from(), other.requestId(), ByteString.copyFrom(result), "");
       return;
     }
     // The answer itself comes with the entry, in the replica: see applied().

@@ -6,6 +6,7 @@ import io.weft.overlay.registry.CommandResult.HostAnswer;
 import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.CommandResult.TokenAnswer;
 import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RefusalCode;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.Token;
@@ -94,6 +95,19 @@ final class TokenRules {
           RefusalCode.FORBIDDEN,
           "host %s is registered as an admin, so it needs a token with the admin role; or run 'weft node demote' for it first"
               .formatted(known.name()));
+    }
+    if (known == null
+        && token.grant().isWorker()
+        && data.hosts.values().stream()
+            .anyMatch(
+                h ->
+                    h.name().equals(c.hostName())
+                        && h.state() == HostState.ACTIVE
+                        && !h.grant().isWorker())) {
+      return new Refused(
+          RefusalCode.EXISTS,
+          "an admin is already named %s; choose another name with --set name=NAME"
+              .formatted(c.hostName()));
     }
     if (!token.usedBy().contains(c.host())) {
       if (token.usesLeft() == 0) {

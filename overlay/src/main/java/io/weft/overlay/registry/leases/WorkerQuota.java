@@ -7,6 +7,7 @@ import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RefusalCode;
+import io.weft.overlay.registry.Scope;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.state.RegistryData;
 import io.weft.security.identity.NodeId;
@@ -31,7 +32,7 @@ final class WorkerQuota {
       return outside;
     }
     for (Service service : data.services.values()) {
-      if (range.contains(service.address()) && !host.grant().scope().allowsName(service.name())) {
+      if (range.contains(service.address()) && !mayHold(host.grant().scope(), service)) {
         return forbidden(
             host, "service '%s' is outside its scope".formatted(service.name()), "--endpoint-name");
       }
@@ -51,6 +52,13 @@ final class WorkerQuota {
                     host.grant().maxBlocks(),
                     network.name()),
             "--max-blocks");
+  }
+
+  /** A limit on labels is meant to keep a worker out of services, so it then needs the name too. */
+  private static boolean mayHold(Scope scope, Service service) {
+    return scope.names().isEmpty()
+        ? scope.endpointLabels().isEmpty()
+        : scope.allowsName(service.name());
   }
 
   static @Nullable Refused checkNetwork(RegistryData data, NodeId id, Network network) {

@@ -2,7 +2,9 @@ package io.weft.overlay.agent.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.overlay.registry.cluster.ClusterCommands;
@@ -20,6 +22,7 @@ import io.weft.overlay.registry.voters.VoterCommands;
 import io.weft.security.identity.NodeId;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
@@ -133,6 +136,26 @@ class PermissionTest {
     apply(new CaCommands.StoreWrappedCaKey(CLIENT, BLOB, 0));
     assertThat(whoMay(new TokenCommands.UseToken("t", BLOB, STRANGER, "x")))
         .containsExactly(CLIENT);
+  }
+
+  @Test
+  void aWorkerCannotPadTheLog() {
+    apply(ClusterCommands.RaiseFeatureLevel.to(3, state));
+    apply(new HostCommands.SetGrant(CLIENT, Grant.WORKER));
+    IpPrefix block = IpPrefix.parseSubnet("fd00::/80");
+    assertThat(
+            whoMay(
+                new LeaseCommands.ReclaimBlocks(
+                    CLIENT,
+                    "f".repeat(64),
+                    Collections.nCopies(RegistryLimits.MAX_RECLAIMED, block),
+                    Long.MAX_VALUE)))
+        .containsExactly(CLIENT);
+    assertThat(
+            whoMay(
+                new LeaseCommands.LeaseBlock(
+                    "blue", CLIENT, Collections.nCopies(100, block), false)))
+        .isEmpty();
   }
 
   @Test

@@ -72,6 +72,11 @@ final class Joining {
             });
   }
 
+  /** Sets what the next token grants. */
+  void grant(Grant next) {
+    grant = next;
+  }
+
   /** Starts over, with only these members. */
   void through(Predicate<HostCore> members) {
     eligible = members;
@@ -86,7 +91,8 @@ final class Joining {
       if (other.running()
           && core != null
           && other.spec().isAdmin()
-          && eligible.test(core) && !core.registry().isWorker(core.identity().id())
+          && eligible.test(core)
+          && !core.registry().isWorker(core.identity().id())
           && core.registry().created()
           && host.environment().fabric().addressing().canDial(host.number(), other.number())) {
         members.add(other);

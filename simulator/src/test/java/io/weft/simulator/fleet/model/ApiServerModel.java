@@ -8,11 +8,11 @@ import java.util.TreeMap;
 /** The API objects that nodes use: Nodes, the roster and the join Secret. */
 final class ApiServerModel {
   final SortedMap<String, String> nodeUids = new TreeMap<>();
-  
-/** The host annotation, by Node UID. */
-final SortedMap<String, String> nodeHosts = new TreeMap<>();
 
-Roster roster = Roster.EMPTY;
+  /** The host annotation, by Node UID. */
+  final SortedMap<String, String> nodeHosts = new TreeMap<>();
+
+  Roster roster = Roster.EMPTY;
   String cluster = "";
   String tokenCa = "";
   long claimedNanos;
@@ -27,7 +27,8 @@ Roster roster = Roster.EMPTY;
   }
 
   NodeArbiter.Observation observe() {
-    return new NodeArbiter.Observation(cluster, tokenCa, roster, this::uid, node -> nodeHosts.getOrDefault(uid(node), ""));
+    return new NodeArbiter.Observation(
+        cluster, tokenCa, roster, this::uid, node -> nodeHosts.getOrDefault(uid(node), ""));
   }
 
   @SuppressWarnings("ReferenceEquality") // the instance stands for the resource version

@@ -1,16 +1,16 @@
 package io.weft.simulator.fleet.model;
 
-import io.weft.overlay.arbiter.WorkerClaim;
-import io.weft.overlay.registry.Grant;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.arbiter.HostFacts;
 import io.weft.overlay.arbiter.NodeArbiter;
 import io.weft.overlay.arbiter.Ruling;
+import io.weft.overlay.arbiter.WorkerClaim;
 import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.EndpointOptions;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.cluster.RecoveryEpoch;
 import io.weft.overlay.registry.networks.NetworkCommands;
@@ -40,9 +40,9 @@ final class KubernetesNode {
   final SortedMap<String, String> pods = new TreeMap<>();
 
   boolean outside;
-boolean worker;
+  boolean worker;
   String claimedNode;
-boolean powered = true;
+  boolean powered = true;
   boolean reachesApi = true;
 
   /** Whether the Node was deleted under the present identity. */
@@ -61,7 +61,7 @@ boolean powered = true;
     this.host = host;
     api = fleet.api;
     name = host.spec.name();
-claimedNode = name;
+    claimedNode = name;
     random = host.world().random().stream("kubelet", host.number);
     host.world().after(random.nextLong(SECOND), this::round);
   }
@@ -160,13 +160,15 @@ claimedNode = name;
     life = host.life();
     fleet.applyTrust();
     host.joining().grant(worker ? Grant.WORKER : Grant.ADMIN);
-host.joining().through(member -> member.identity().caFingerprint().equals(pinned));
+    host.joining().through(member -> member.identity().caFingerprint().equals(pinned));
     busyUntilNanos = host.world().nowNanos() + 4 * SECOND;
   }
 
   private void reconcile() {
     HostFacts facts = HostFacts.of(host.core());
-    if (worker) { claim(facts); } else if (isAdmitted() && facts.quorum() && facts.identity().cluster().equals(api.cluster)) {
+    if (worker) {
+      claim(facts);
+    } else if (isAdmitted() && facts.quorum() && facts.identity().cluster().equals(api.cluster)) {
       api.tokenCa = facts.identity().caFingerprint();
       if (host.core().registry().networks().isEmpty()) {
         host.ask(
@@ -180,7 +182,10 @@ host.joining().through(member -> member.identity().caFingerprint().equals(pinned
       return;
     }
     NodeArbiter.Observation seen = api.observe();
-    Ruling ruling = worker ? arbiter.follow(host.monotonicNanos(), facts, seen) : arbiter.decide(host.monotonicNanos(), facts, seen);
+    Ruling ruling =
+        worker
+            ? arbiter.follow(host.monotonicNanos(), facts, seen)
+            : arbiter.decide(host.monotonicNanos(), facts, seen);
     // The delay lets other nodes write first.
     Runnable store =
         () ->
@@ -201,12 +206,17 @@ host.joining().through(member -> member.identity().caFingerprint().equals(pinned
   }
 
   private void claim(HostFacts facts) {
-if (!api.uid(name).isEmpty()) { api.nodeHosts.put(api.uid(name), host.identity().hex()); }
-SortedMap<String, String> labels = new WorkerClaim(claimedNode, facts.era()).labels();
-if (facts.reclaimed() && !host.core().self().labels().entrySet().containsAll(labels.entrySet())) { host.ask(new HostInput.ChangeLabels(labels, List.of(), ignored())); }
-}
+    if (!api.uid(name).isEmpty()) {
+      api.nodeHosts.put(api.uid(name), host.identity().hex());
+    }
+    SortedMap<String, String> labels = new WorkerClaim(claimedNode, facts.era()).labels();
+    if (facts.reclaimed()
+        && !host.core().self().labels().entrySet().containsAll(labels.entrySet())) {
+      host.ask(new HostInput.ChangeLabels(labels, List.of(), ignored()));
+    }
+  }
 
-private void perform(Ruling.Act act) {
+  private void perform(Ruling.Act act) {
     switch (act) {
       case Ruling.Report report -> fleet.advice.add(report.problem().message());
       case Ruling.Remove remove -> host.ask(new HostInput.RemoveHost(remove.host(), ignored()));

@@ -47,36 +47,36 @@ public final class NodeLoss {
   }
 
   public void workersFollowARecovery() {
-startWithWorkers(2);
-loseAndHeal(cluster.voters(), true);
-loseAndHeal(List.of(cluster.nodes.getLast()), true);
-assertThat(cluster.recoverers).isNotEmpty().noneMatch(node -> node.worker);
-}
+    startWithWorkers(2);
+    loseAndHeal(cluster.voters(), true);
+    loseAndHeal(List.of(cluster.nodes.getLast()), true);
+    assertThat(cluster.recoverers).isNotEmpty().noneMatch(node -> node.worker);
+  }
 
-public void workersWaitForANewAdminLabel() {
-startWithWorkers(1);
-cluster.powerOff(cluster.nodes.getFirst());
-cluster.delete(cluster.nodes.getFirst());
-cluster.run(60);
-assertThat(cluster.recoverers).isEmpty();
-cluster.nodes.getLast().worker = false;
-cluster.awaitHealed();
-assertThat(cluster.clusters).isEqualTo(1);
-}
+  public void workersWaitForANewAdminLabel() {
+    startWithWorkers(1);
+    cluster.powerOff(cluster.nodes.getFirst());
+    cluster.delete(cluster.nodes.getFirst());
+    cluster.run(60);
+    assertThat(cluster.recoverers).isEmpty();
+    cluster.nodes.getLast().worker = false;
+    cluster.awaitHealed();
+    assertThat(cluster.clusters).isEqualTo(1);
+  }
 
-public void workersCannotClaimAnotherNode() {
-startWithWorkers(1);
-KubernetesNode liar = cluster.nodes.getLast();
-liar.claimedNode = cluster.nodes.getFirst().name;
-liar.wipe();
-cluster.run(60);
-assertThat(cluster.api.roster.outside()).containsExactly(liar.host.identity());
-assertThat(cluster.api.roster.lost()).isEmpty();
-liar.claimedNode = liar.name;
-cluster.awaitHealed();
-}
+  public void workersCannotClaimAnotherNode() {
+    startWithWorkers(1);
+    KubernetesNode liar = cluster.nodes.getLast();
+    liar.claimedNode = cluster.nodes.getFirst().name;
+    liar.wipe();
+    cluster.run(60);
+    assertThat(cluster.api.roster.outside()).containsExactly(liar.host.identity());
+    assertThat(cluster.api.roster.lost()).isEmpty();
+    liar.claimedNode = liar.name;
+    cluster.awaitHealed();
+  }
 
-public void everyNode() {
+  public void everyNode() {
     start(3, "");
     cluster.nodes.forEach(this::lose);
     cluster.boot(cluster.nodes.getLast());
@@ -230,12 +230,12 @@ public void everyNode() {
   }
 
   private void startWithWorkers(int admins) {
-cluster = new KubernetesFleet(admins + 2, "", seed);
-cluster.nodes.stream().skip(admins).forEach(node -> node.worker = true);
-settle();
-}
+    cluster = new KubernetesFleet(admins + 2, "", seed);
+    cluster.nodes.stream().skip(admins).forEach(node -> node.worker = true);
+    settle();
+  }
 
-private void settle() {
+  private void settle() {
     cluster.awaitHealed();
     cluster.run(15);
   }
