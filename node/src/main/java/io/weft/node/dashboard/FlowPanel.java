@@ -1,9 +1,11 @@
 package io.weft.node.dashboard;
 
 import io.weft.node.api.ApiException;
+import io.weft.node.report.Redaction;
 import io.weft.node.resource.flows.FlowResource;
 import io.weft.node.resource.flows.WorkloadFlowView;
 import io.weft.node.resource.flows.WorkloadFlowsView;
+import io.weft.node.resource.flows.WorkloadView;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -41,6 +43,10 @@ public final class FlowPanel {
     return latest;
   }
 
+  private static String name(WorkloadView workload) {
+    return Redaction.label("name", workload.name());
+  }
+
   private DashboardState.Flows collect() {
     try {
       WorkloadFlowsView all = resource.overview(MAX_HOSTS);
@@ -53,8 +59,8 @@ public final class FlowPanel {
             .add(
                 new DashboardState.FlowRow(
                     f.network(),
-                    f.from().name(),
-                    f.to().name(),
+                    name(f.from()),
+                    name(f.to()),
                     f.port(),
                     f.verdict(),
                     f.policies()));

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * one; those on workers can only be backends.
  */
 public final class LabelServices {
-  static final String NAME = "weft.service.name";
+  public static final String NAME = "weft.service.name";
 
   private final RegistryView registry;
   private final Map<String, Service> existing = new TreeMap<>();

@@ -6,21 +6,17 @@ import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.access.RpcTopic;
 import io.weft.overlay.agent.rpc.RpcController;
-import io.weft.overlay.input.InputText;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
+import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
 import java.io.IOException;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 
 /** Collects the flows of all hosts on request, and serves this host's to its peers. */
 final class ClusterFlows {
@@ -28,10 +24,6 @@ final class ClusterFlows {
   private static final int MAX_CALLS = 16;
   private static final int MAX_SERVED = 16;
   private static final int MAX_RESPONSE_BYTES = 2 << 20;
-  private static final int MAX_FLOWS = 16_384;
-  private static final int MAX_GAPS_PER_HOST = 8;
-  private static final String TRUNCATED =
-      "there are too many flows to list; choose one network or a shorter period";
 
   private final CoreClient calls;
   private final FlowMonitor local;
@@ -71,7 +63,8 @@ final class ClusterFlows {
         ? bytes
         : encode(
             new WorkloadFlowsView(
-                report.flows().subList(0, report.flows().size() / 2), List.of(TRUNCATED)));
+                report.flows().subList(0, report.flows().size() / 2),
+                List.of(MergedFlows.TRUNCATED)));
   }
 
   /** Queries this host and then others, up to {@code maxHosts} in total. */
@@ -80,18 +73,15 @@ final class ClusterFlows {
     List<Host> hosts =
         calls.look(core -> core.registry().hosts()).stream()
             .filter(host -> host.state() == HostState.ACTIVE)
-            .filter(
-                host ->
-                    query.network() == null || host.grant().scope().allowsNetwork(query.network()))
+            .filter(query::concerns)
             .sorted(Comparator.comparing(host -> !host.id().equals(self)))
             .toList();
-    Map<List<Object>, WorkloadFlowView> flows = new LinkedHashMap<>();
-    Set<String> gaps = new TreeSet<>();
+    MergedFlows merged = new MergedFlows(query);
     boolean worker = calls.look(core -> core.registry().isWorker(self));
     if (worker) {
-      gaps.add("a worker sees only its own flows; run this on an admin host");
+      merged.addGap("a worker sees only its own flows; run this on an admin host");
     } else if (hosts.size() > maxHosts) {
-      gaps.add(
+      merged.addGap(
           "only %d of %d hosts were queried; run 'weft flows --all-hosts'"
               .formatted(maxHosts, hosts.size()));
     }
@@ -104,47 +94,29 @@ final class ClusterFlows {
                 host ->
                     Map.entry(
                         host, host.id().equals(self) ? local.report(query) : fetch(host, query))))
-        .forEach(report -> merge(report.getKey(), report.getValue(), query, flows, gaps));
-    return new WorkloadFlowsView(
-        flows.values().stream()
-            .sorted(
-                Comparator.comparing(WorkloadFlowView::network)
-                    .thenComparing(f -> f.from().name())
-                    .thenComparing(f -> f.to().name())
-                    .thenComparing(WorkloadFlowView::port))
-            .toList(),
-        List.copyOf(gaps));
-  }
-
-  private static void merge(
-      Host host,
-      WorkloadFlowsView report,
-      FlowQuery query,
-      Map<List<Object>, WorkloadFlowView> flows,
-      Set<String> gaps) {
-    report.gaps().stream()
-        .limit(MAX_GAPS_PER_HOST)
-        .forEach(gap -> gaps.add(host.name() + ": " + InputText.excerpt(gap)));
-    for (WorkloadFlowView flow : report.flows()) {
-      if (flows.size() == MAX_FLOWS) {
-        gaps.add(TRUNCATED);
-      } else if (query.covers(flow.network()) && couldObserve(host, flow)) {
-        flow.addTo(flows);
-      }
+        .forEach(
+            report ->
+                merged.add(
+                    report.getKey().name(), report.getKey().grant().scope(), report.getValue()));
+    if (query.thorough()) {
+      calls.look(core -> departures(core.registry(), query)).ifPresent(merged::addGap);
     }
+    return merged.view();
   }
 
-  /** A worker must not add rules between workloads that it may not run. */
-  private static boolean couldObserve(Host host, WorkloadFlowView flow) {
-    var scope = host.grant().scope();
-    return scope.allowsNetwork(flow.network())
-        && Stream.of(flow.from(), flow.to())
-            .filter(WorkloadView::endpoint)
-            .anyMatch(
-                end ->
-                    end.labels().entrySet().stream()
-                        .allMatch(
-                            label -> scope.allowsEndpointLabel(label.getKey(), label.getValue())));
+  private static Optional<String> departures(RegistryView registry, FlowQuery query) {
+    return registry.hosts().stream()
+        .filter(host -> host.state() != HostState.ACTIVE && query.concerns(host))
+        .max(Comparator.comparingLong(Host::sinceMillis))
+        .filter(
+            host ->
+                query.sinceMillis() == 0
+                    || registry.timeMillis() - host.sinceMillis() <= query.sinceMillis())
+        .map(
+            host ->
+                "%s left the cluster with its flows %s ago"
+                    .formatted(
+                        host.name(), FlowHistory.age(registry.timeMillis() - host.sinceMillis())));
   }
 
   private WorkloadFlowsView fetch(Host host, FlowQuery query) {

@@ -25,7 +25,8 @@ final class FlowHistory {
     RESTARTED("the agent restarted and lost earlier flows"),
     SAMPLED("new flows exceeded the sampling rate"),
     VANISHED("an endpoint was removed before its flow was recorded"),
-    EVICTED("the history is full and dropped flows last seen");
+    EVICTED("the history is full and dropped flows last seen"),
+    EVICTED_OUTBOUND("the history is full and dropped outbound flows last seen");
 
     private final String text;
 
@@ -40,11 +41,14 @@ final class FlowHistory {
 
   private final SequencedMap<List<Object>, Seen> passed = new LinkedHashMap<>();
   private final SequencedMap<List<Object>, Seen> denied = new LinkedHashMap<>();
+  private final SequencedMap<List<Object>, Seen> outbound = new LinkedHashMap<>();
   private final Map<Loss, Long> losses = new LinkedHashMap<>();
 
   /** {@code wouldDeny} keeps apart the clients that only an address rule distinguishes. */
   synchronized void add(Connection flow, boolean allowed, boolean wouldDeny, long nowMillis) {
-    var table = allowed ? passed : denied;
+    // A crawler must not evict the flows between workloads.
+    boolean leaves = flow.to().endpoint() == null;
+    var table = !allowed ? denied : leaves ? outbound : passed;
     table.putLast(
         List.of(
             flow.network(),
@@ -56,7 +60,10 @@ final class FlowHistory {
     if (table.size() > (allowed ? MAX_PASSED : MAX_DENIED)) {
       Seen oldest = table.pollFirstEntry().getValue();
       if (allowed) {
-        missed(Gap.EVICTED, oldest.connection().network(), oldest.millis());
+        missed(
+            leaves ? Gap.EVICTED_OUTBOUND : Gap.EVICTED,
+            oldest.connection().network(),
+            oldest.millis());
       }
     }
   }
@@ -77,7 +84,7 @@ final class FlowHistory {
 
   /** A later network of the same name must not inherit flows. */
   synchronized void forget(String network) {
-    Stream.of(passed, denied)
+    Stream.of(passed, outbound, denied)
         .forEach(
             table -> table.values().removeIf(seen -> seen.connection().network().equals(network)));
     losses.keySet().removeIf(loss -> loss.network().equals(network));
@@ -95,7 +102,7 @@ final class FlowHistory {
   }
 
   private synchronized List<Seen> entries() {
-    return Stream.concat(passed.values().stream(), denied.values().stream()).toList();
+    return Stream.of(passed, outbound, denied).flatMap(table -> table.values().stream()).toList();
   }
 
   private synchronized List<String> gaps(FlowQuery query, long startMillis, long nowMillis) {
@@ -103,6 +110,7 @@ final class FlowHistory {
     losses.forEach(
         (loss, millis) -> {
           if (millis >= startMillis
+              && (query.outbound() || loss.gap() != Gap.EVICTED_OUTBOUND)
               && (loss.network().equals(ALL_NETWORKS) || query.covers(loss.network()))) {
             latest.merge(loss.gap(), millis, Math::max);
           }
@@ -113,7 +121,7 @@ final class FlowHistory {
   }
 
   /** Rounded down, so that it is a value for {@code --since} that excludes the gap. */
-  private static String age(long millis) {
+  static String age(long millis) {
     Duration age = Duration.ofMillis(millis);
     return age.toHours() > 1
         ? age.toHours() + "h"

@@ -13,6 +13,7 @@ import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.policy.ScanDetector;
 import io.weft.overlay.registry.Capability;
+import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.Network;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -185,11 +186,19 @@ public final class FlowMonitor implements AutoCloseable {
   private void noteRestart() {
     long now = System.currentTimeMillis();
     try {
-      core.look(HostCore::allocations)
-          .forEach(old -> history.missed(FlowHistory.Gap.RESTARTED, old.networkName(), now));
+      core.look(FlowMonitor::usedNetworks)
+          .forEach(old -> history.missed(FlowHistory.Gap.RESTARTED, old, now));
     } catch (ApiException _) {
       history.missed(FlowHistory.Gap.RESTARTED, FlowHistory.ALL_NETWORKS, now);
     }
+  }
+
+  /** A host keeps a block after its last endpoint has gone. */
+  private static List<String> usedNetworks(HostCore host) {
+    return Stream.concat(
+            host.allocations().stream().map(LocalEndpoint::networkName),
+            host.registry().leasesOf(host.self().id()).stream().map(Lease::networkName))
+        .toList();
   }
 
   private void noteLoss() {

@@ -1,5 +1,6 @@
 package io.weft.node.resource.flows;
 
+import io.weft.overlay.registry.Host;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,9 +11,18 @@ import org.jspecify.annotations.Nullable;
  * @param sinceMillis their greatest age; 0 for any
  * @param labels further keys that identify a workload
  * @param thorough whether to catch up with the registry, and list every endpoint's open connections
+ * @param outbound whether missing flows to outside addresses count as a gap
  */
 record FlowQuery(
-    @Nullable String network, long sinceMillis, List<String> labels, boolean thorough) {
+    @Nullable String network,
+    long sinceMillis,
+    List<String> labels,
+    boolean thorough,
+    boolean outbound) {
+  boolean concerns(Host host) {
+    return network == null || host.grant().scope().allowsNetwork(network);
+  }
+
   boolean covers(String name) {
     return network == null || network.equals(name);
   }

@@ -49,7 +49,7 @@ public final class FlowResource {
       @Param(name = "since", description = SINCE, min = 0) long since,
       @Param(name = "labels", description = LABELS) @Nullable String labels) {
     String name = network == null ? null : calls.network(network).name();
-    return cluster.collect(new FlowQuery(name, since, keys(labels), true), Integer.MAX_VALUE);
+    return cluster.collect(new FlowQuery(name, since, keys(labels), true, true), Integer.MAX_VALUE);
   }
 
   @Route(
@@ -62,7 +62,8 @@ public final class FlowResource {
       @Param(name = "labels", description = LABELS) @Nullable String labels,
       @Param(name = "egress", description = "Also restrict outgoing connections.") boolean egress) {
     Network network = calls.network(name);
-    WorkloadFlowsView observed = listWorkloadFlows(name, since, labels);
+    WorkloadFlowsView observed =
+        cluster.collect(new FlowQuery(name, since, keys(labels), true, egress), Integer.MAX_VALUE);
     List<WorkloadView> running =
         calls.look(HostCore::endpoints).values().stream()
             .flatMap(List::stream)
@@ -70,13 +71,13 @@ public final class FlowResource {
             .map(endpoint -> WorkloadView.of(Party.of(endpoint), keys(labels)))
             .distinct()
             .toList();
-    return new PolicySuggester(network, egress)
-        .suggest(observed, running, calls.look(HostCore::policies).in(name).ids().toList());
+    return new PolicySuggester(network, egress, calls.look(HostCore::policies))
+        .suggest(observed, running);
   }
 
   /** A cheaper listing for the dashboard. */
   public WorkloadFlowsView overview(int maxHosts) {
-    return cluster.collect(new FlowQuery(null, 0, List.of(), false), maxHosts);
+    return cluster.collect(new FlowQuery(null, 0, List.of(), false, true), maxHosts);
   }
 
   private static List<String> keys(@Nullable String labels) {

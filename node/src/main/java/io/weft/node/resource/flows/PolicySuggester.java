@@ -7,6 +7,7 @@ import io.weft.overlay.input.InputText;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.PolicyPeer;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.policies.PolicyCommands;
@@ -35,6 +36,7 @@ final class PolicySuggester {
   private static final int MAX_STEM = 50;
 
   private final Network network;
+  private final PolicyIndex existing;
   private final List<IpPrefix> subnets;
   private final List<PolicyDirection> directions;
   private final Set<SortedMap<String, String>> labelSets = new HashSet<>();
@@ -47,16 +49,15 @@ final class PolicySuggester {
 
   private record Subject(String stem, LabelSelector selector, Map<Peers, Set<PortRange>> ports) {}
 
-  PolicySuggester(Network network, boolean egress) {
+  PolicySuggester(Network network, boolean egress, PolicyIndex existing) {
+    this.existing = existing;
     this.network = network;
     subnets =
         Stream.concat(Stream.of(network.subnet()), Stream.ofNullable(network.subnet6())).toList();
     directions = egress ? List.of(PolicyDirection.values()) : List.of(PolicyDirection.INGRESS);
   }
 
-  /** {@code existing} has the IDs of the network's policies. */
-  SuggestionView suggest(
-      WorkloadFlowsView observed, List<WorkloadView> running, List<String> existing) {
+  SuggestionView suggest(WorkloadFlowsView observed, List<WorkloadView> running) {
     List<WorkloadFlowView> flows =
         observed.flows().stream()
             .filter(flow -> flow.passed() && !flow.verdict().equals(WorkloadFlowView.DENIED))
@@ -87,7 +88,7 @@ final class PolicySuggester {
     policies.add(
         closed(
             directions.size() == 1 ? "default-deny-ingress" : "default-deny", LabelSelector.ALL));
-    Set<String> others = new TreeSet<>(existing);
+    Set<String> others = new TreeSet<>(existing.in(network.name()).ids().toList());
     policies.forEach(policy -> others.remove(policy.id()));
     if (!others.isEmpty()) {
       notes.add("other policies may allow more: " + InputText.excerpt(String.join(", ", others)));
@@ -109,18 +110,51 @@ final class PolicySuggester {
       notes.add(what + " gets no rule, because NetworkPolicy can name only TCP, UDP and SCTP");
       return;
     }
-    if (flow.from().equals(WorkloadView.OUTSIDE)) {
-      notes.add(
-          "%s %s is published, so its rule admits every outside address"
-              .formatted(flow.to().name(), flow.port()));
-    }
     PortRange port = PortRange.parse(flow.port());
     if (flow.to().endpoint()) {
-      ports(flow.to(), PolicyDirection.INGRESS, flow.from()).add(port);
+      List<PolicyPeer> clients =
+          flow.from().equals(WorkloadView.OUTSIDE)
+              ? outsideClients(flow, port)
+              : peers(flow.from());
+      if (!clients.isEmpty()) { // a rule without peers admits all
+        ports(flow.to(), PolicyDirection.INGRESS, clients).add(port);
+      }
     }
     if (egress) {
-      ports(flow.from(), PolicyDirection.EGRESS, flow.to()).add(port);
+      ports(flow.from(), PolicyDirection.EGRESS, peers(flow.to())).add(port);
     }
+  }
+
+  /** Policies add up, so a published port keeps the address blocks that admit its clients now. */
+  private List<PolicyPeer> outsideClients(WorkloadFlowView flow, PortRange port) {
+    List<PolicyPeer> anyone = peers(WorkloadView.OUTSIDE);
+    List<Policy> enforced =
+        flow.policies().stream()
+            .flatMap(name -> existing.named(network.name(), name).stream())
+            .filter(policy -> !policy.audit())
+            .toList();
+    List<PolicyPeer> clients =
+        enforced.isEmpty()
+            ? anyone
+            : enforced.stream()
+                .flatMap(policy -> policy.rules(PolicyDirection.INGRESS).stream())
+                .filter(
+                    rule ->
+                        rule.portCount() == 0
+                            || rule.ports().stream().anyMatch(range -> range.contains(port)))
+                .flatMap(rule -> (rule.peers().isEmpty() ? anyone : rule.peers()).stream())
+                .filter(PolicyPeer.Addresses.class::isInstance)
+                .distinct()
+                .toList();
+    notes.add(
+        "%s %s is published, so %s"
+            .formatted(
+                flow.to().name(),
+                flow.port(),
+                clients.equals(anyone)
+                    ? "its rule admits every outside address"
+                    : "keep the policies that admit its outside clients"));
+    return clients;
   }
 
   private boolean isGroupAddress(WorkloadView workload) {
@@ -134,7 +168,7 @@ final class PolicySuggester {
   }
 
   private Set<PortRange> ports(
-      WorkloadView workload, PolicyDirection direction, WorkloadView peer) {
+      WorkloadView workload, PolicyDirection direction, List<PolicyPeer> peers) {
     if (workload.labels().isEmpty()) {
       notes.add(
           workload.name()
@@ -146,7 +180,7 @@ final class PolicySuggester {
             selector -> new Subject(stem(workload), selector, new LinkedHashMap<>()))
         .ports()
         .computeIfAbsent(
-            new Peers(direction, peers(peer)),
+            new Peers(direction, peers),
             _ ->
                 new TreeSet<>(
                     Comparator.comparing(PortRange::protocol).thenComparingInt(PortRange::first)));

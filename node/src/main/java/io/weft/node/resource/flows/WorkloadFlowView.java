@@ -33,10 +33,14 @@ public record WorkloadFlowView(
     policies = List.copyOf(policies);
   }
 
+  List<Object> key() {
+    return List.of(network, from, to, port, verdict);
+  }
+
   /** Merges the reports of several replicas or hosts into this map. */
   void addTo(Map<List<Object>, WorkloadFlowView> flows) {
     flows.merge(
-        List.of(network, from, to, port, verdict),
+        key(),
         this,
         (old, _) ->
             new WorkloadFlowView(

@@ -1,6 +1,7 @@
 package io.weft.node.resource.flows;
 
 import io.weft.linux.ip.IpAddress;
+import io.weft.overlay.labels.LabelServices;
 import io.weft.overlay.policy.Party;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.PolicyLabels;
@@ -52,6 +53,9 @@ public record WorkloadView(
     Map<String, String> all = endpoint == null ? Map.of() : endpoint.labels();
     List<String> keys =
         Stream.concat(KEYS.stream(), moreKeys.stream()).filter(all::containsKey).toList();
+    if (keys.isEmpty() && all.containsKey(LabelServices.NAME)) {
+      keys = List.of(LabelServices.NAME);
+    }
     SortedMap<String, String> labels = new TreeMap<>(all);
     labels.keySet().retainAll(keys);
     return keys.isEmpty()

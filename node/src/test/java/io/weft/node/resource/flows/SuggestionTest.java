@@ -2,6 +2,7 @@ package io.weft.node.resource.flows;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
 import io.weft.node.api.view.PolicyView;
@@ -13,6 +14,7 @@ import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyIndex;
+import io.weft.overlay.registry.Scope;
 import io.weft.overlay.registry.codec.EncodedPolicy;
 import io.weft.overlay.registry.policies.PolicyCommands;
 import io.weft.vxlan.desired.PortRange;
@@ -65,7 +67,8 @@ class SuggestionTest {
   }
 
   private WorkloadFlowsView report(long sinceMillis, PolicyIndex policies) {
-    return history.report(new FlowQuery("blue", sinceMillis, List.of(), false), policies, NOW);
+    return history.report(
+        new FlowQuery("blue", sinceMillis, List.of(), false, false), policies, NOW);
   }
 
   private PolicyIndex suggested(boolean egress, boolean audit, PolicyIndex current) {
@@ -73,8 +76,8 @@ class SuggestionTest {
         running.stream().map(p -> WorkloadView.of(p, List.of())).toList();
     PolicyIndex index = PolicyIndex.EMPTY;
     for (PolicyView view :
-        new PolicySuggester(BLUE, egress)
-            .suggest(report(0, current), workloads, List.of())
+        new PolicySuggester(BLUE, egress, current)
+            .suggest(report(0, current), workloads)
             .policies()) {
       Policy policy = PolicyViews.policy(view).withAudit(audit);
       assertThat(PolicyCommands.defect(policy)).isEmpty();
@@ -139,6 +142,51 @@ class SuggestionTest {
     assertThat(suggested(false, false, closed).all()).isEmpty();
   }
 
+  private static Party outside(int n) {
+    return new Party(IpAddress.parse("198.18.0.0").plus(n), null);
+  }
+
+  @Test
+  void aPublishedPortKeepsItsAllowlist() {
+    Party web = endpoint(Map.of("app", "web"));
+    history.add(
+        new Connection("blue", outside(1), web, 6, PortRange.parse("tcp/80"), true),
+        true,
+        false,
+        NOW);
+    Policy office =
+        new Policy(
+            "office",
+            "blue",
+            LabelSelector.ALL,
+            List.of(Policy.Rule.of(null, IpPrefix.parseSubnet("198.18.0.0/24"), List.of())));
+    PolicyIndex policies =
+        suggested(false, false, PolicyIndex.EMPTY.with(EncodedPolicy.of(office)));
+    assertThat(tcp(outside(2), web, 80).enforced(policies).allowed()).isTrue();
+    assertThat(tcp(outside(256), web, 80).enforced(policies).allowed()).isFalse();
+    assertThat(
+            tcp(outside(256), web, 80)
+                .enforced(suggested(false, false, PolicyIndex.EMPTY))
+                .allowed())
+        .isTrue();
+  }
+
+  @Test
+  void aWorkersReportOpensOnlyWorkloadsInItsScope() {
+    Party job = endpoint(Map.of("app", "job"));
+    Party db = endpoint(Map.of("app", "db"));
+    Party bare = endpoint(Map.of());
+    Stream.of(tcp(db, job, 1), tcp(job, db, 2), tcp(bare, db, 3), tcp(job, bare, 4))
+        .forEach(flow -> history.add(flow, true, false, NOW));
+    MergedFlows merged = new MergedFlows(new FlowQuery(null, 0, List.of(), false, false));
+    merged.add(
+        "worker",
+        new Scope(List.of(), Map.of(), List.of("app=job"), List.of()),
+        report(0, PolicyIndex.EMPTY));
+    assertThat(merged.view().flows()).map(WorkloadFlowView::port).containsExactly("tcp/1");
+    assertThat(merged.view().gaps()).singleElement().asString().contains("outside its scope");
+  }
+
   @Test
   void theHistoryIsBoundedAndReportsWhatItDropped() {
     Party db = endpoint(Map.of("app", "db"));
@@ -146,12 +194,14 @@ class SuggestionTest {
     Party scanner = endpoint(Map.of("app", "scanner"));
     IntStream.rangeClosed(1, 2 * FlowHistory.MAX_DENIED)
         .forEach(port -> history.add(tcp(db, scanner, port), false, false, NOW));
+    IntStream.rangeClosed(0, FlowHistory.MAX_PASSED)
+        .forEach(n -> history.add(tcp(scanner, outside(n), 443), true, false, NOW));
     assertThat(report(0, PolicyIndex.EMPTY).gaps()).isEmpty();
 
     IntStream.rangeClosed(1, FlowHistory.MAX_PASSED)
         .forEach(port -> history.add(tcp(scanner, db, port), true, false, NOW));
     WorkloadFlowsView full = report(0, PolicyIndex.EMPTY);
-    assertThat(full.flows()).hasSize(FlowHistory.MAX_PASSED + FlowHistory.MAX_DENIED);
+    assertThat(full.flows()).hasSize(2 * FlowHistory.MAX_PASSED + FlowHistory.MAX_DENIED);
     assertThat(full.gaps())
         .containsExactly("the history is full and dropped flows last seen 9s ago");
     assertThat(report(8_000, PolicyIndex.EMPTY).gaps()).isEmpty();

@@ -87,7 +87,7 @@ public final class PolicyRules {
             .isPresent()) {
       return new Refused(
           RefusalCode.CONFLICT,
-          "policy '%s' is enforced, and audit mode would lift it; choose another name, or remove it first"
+          "policy '%s' is enforced, and audit mode would lift it; keep it, and audit a copy under another name"
               .formatted(policy.name()));
     }
     return Optional.ofNullable(index.byId().get(policy.id()))
