@@ -59,7 +59,8 @@ final class DeclarativeTest {
     Outcome bad = one.run("sed s/198.51.100/10.50.0/ " + file + " | weft apply -f -");
     assertThat(bad.err()).contains("standard input:19: route", "overlaps network store");
     assertThat(one.sh("weft apply -f " + file.getParent())).endsWith("4 changed, 0 unchanged");
-    assertThat(two.sh("weft apply -f " + file)).isEqualTo("0 changed, 4 unchanged");
+    assertThat(two.sh("yes '# 2 MB' | head -300000 | cat - " + file + " | weft apply -f -"))
+        .isEqualTo("0 changed, 4 unchanged");
     two.sh("ip netns add catalog; weft attach store --netns catalog --name c1 --label app=catalog");
     one.sh("ip netns add client; weft attach store --netns client --name client");
     String routes = SharedHosts.in("client") + "ip route";
@@ -118,6 +119,11 @@ final class DeclarativeTest {
     two.sh(
         "docker run -d --network hello_default -l weft.service.name=rival -l weft.service.ports=80 -l weft.service.publish=8060 busybox");
     untilWarning(two, "'hello' already publishes");
+    two.sh(
+        "docker run -d --network hello_default -l weft.service.name=probed -l weft.service.ports=80 -l weft.service.health=http:/hunter2 busybox");
+    String dashboard = "curl -s 127.0.0.1:7941/dashboard/state";
+    until("its check fails", () -> two.sh(dashboard).contains("http:80/[redacted] failed"));
+    assertThat(two.sh(dashboard)).doesNotContain("hunter2");
     one.sh("weft network update hello_default --no-label-services");
     untilWarning(two, "takes no services from labels");
   }

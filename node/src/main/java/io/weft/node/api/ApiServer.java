@@ -29,7 +29,10 @@ import java.util.function.Function;
  * where there is one.
  */
 public final class ApiServer implements AutoCloseable {
-  public static final int MAX_BODY_BYTES = 16 << 20;
+  public static final int MAX_BODY_BYTES = 1 << 20;
+
+  /** The limit for {@code /v1/manifests} instead. */
+  public static final int MAX_MANIFEST_BYTES = 16 << 20;
 
   /** Further connections are closed. */
   public static final int MAX_CONNECTIONS = 256;
@@ -116,7 +119,7 @@ public final class ApiServer implements AutoCloseable {
         .pipeline()
         .addLast(new IdleStateHandler(IDLE_SECONDS, 0, 0))
         .addLast(new HttpServerCodec())
-        .addLast(new BoundedBody(MAX_BODY_BYTES))
+        .addLast(new BoundedBody())
         .addLast(handlers.apply(workers));
   }
 

@@ -10,6 +10,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.weft.node.api.view.ErrorView;
@@ -17,11 +18,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Aggregates a request body, and rejects an oversized one with a JSON error. */
 final class BoundedBody extends HttpObjectAggregator {
-  private final int maxBytes;
+  /** For the current request's Content-Length. A chunked body has only the larger limit. */
+  private int maxBytes = ApiServer.MAX_BODY_BYTES;
 
-  BoundedBody(int maxBytes) {
-    super(maxBytes);
-    this.maxBytes = maxBytes;
+  BoundedBody() {
+    super(ApiServer.MAX_MANIFEST_BYTES);
+  }
+
+  @Override
+  protected boolean isContentLengthInvalid(HttpMessage start, int maxContentLength) {
+    return super.isContentLengthInvalid(start, maxBytes);
   }
 
   // A failed write closes the connection.
@@ -34,7 +40,12 @@ final class BoundedBody extends HttpObjectAggregator {
   @Override
   protected @Nullable Object newContinueResponse(
       HttpMessage start, int maxContentLength, ChannelPipeline pipeline) {
-    Object usual = super.newContinueResponse(start, maxContentLength, pipeline);
+    // Netty calls this first for every request.
+    maxBytes =
+        start instanceof HttpRequest request && request.uri().equals("/v1/manifests")
+            ? maxContentLength
+            : ApiServer.MAX_BODY_BYTES;
+    Object usual = super.newContinueResponse(start, maxBytes, pipeline);
     boolean refused =
         usual instanceof FullHttpResponse response
             && response.status().equals(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE);

@@ -1,7 +1,9 @@
 package io.weft.node.dashboard;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
+import io.weft.node.api.Json;
 import io.weft.node.api.view.BackendView;
 import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.TunnelView;
@@ -11,6 +13,7 @@ import io.weft.node.dashboard.DashboardState.HostRow;
 import io.weft.node.events.EventLog;
 import io.weft.node.events.FailureEvents;
 import io.weft.node.health.HealthMonitor;
+import io.weft.node.report.Redaction;
 import io.weft.node.resource.policies.PolicyResource;
 import io.weft.node.resource.services.ServiceViews;
 import io.weft.node.resource.status.StatusResource;
@@ -88,7 +91,16 @@ public record Dashboard(
             .filter(service -> service.balancer() != null)
             .sorted(Comparator.comparing(Dashboard::isHealthy))
             .toList();
-    return new DashboardState.Services(all.size(), all.stream().limit(MAX_SERVICES).toList());
+    return new DashboardState.Services(
+        all.size(), all.stream().limit(MAX_SERVICES).map(Dashboard::redacted).toList());
+  }
+
+  /** A health check's path may come from a label, and hold a token. */
+  private static ServiceView redacted(ServiceView service) {
+    ObjectNode json = Json.convert(service, ObjectNode.class);
+    json.withObject("/balancer")
+        .put("health", Redaction.text(json.at("/balancer/health").asText()));
+    return Json.convert(json, ServiceView.class);
   }
 
   private static boolean isHealthy(ServiceView service) {
@@ -114,7 +126,7 @@ public record Dashboard(
                     e.time(),
                     e.type(),
                     e.subject(),
-                    e.user() == null ? e.cause() : "",
+                    e.user() == null ? Redaction.text(e.cause()) : "",
                     FailureEvents.includes(e.type())))
         .toList();
   }

@@ -17,16 +17,17 @@ public final class Redaction {
   private static final Pattern SENSITIVE_VALUE =
       Pattern.compile("://|:\\S+@|[\\w+=]{24}|(" + SENSITIVE_KEY + ")\\w*[\"\\s=:]");
 
-  /** A join token's secret, the password in a URL, or a private key. */
+  /** A join token's secret, the password in a URL, a health check's path, or a private key. */
   private static final Pattern SECRET =
       Pattern.compile(
           "(?<=[a-z2-7]{10}\\.)[a-z2-7]{32}(?=\\.[0-9a-f])"
               + "|(?<=://)[^\\s\"/@]+(?=@)"
+              + "|(?<=http:[0-9]{1,5}/)[^\\s\"\\\\]+"
               + "|-----BEGIN [A-Z ]*PRIVATE KEY-----[^-\"]*");
 
   private Redaction() {}
 
-  static String text(String text) {
+  public static String text(String text) {
     return SECRET.matcher(text).replaceAll(MASK);
   }
 

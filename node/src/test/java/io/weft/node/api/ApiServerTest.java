@@ -276,7 +276,7 @@ final class ApiServerTest {
         .containsIgnoringCase("allow: POST\r\n");
     assertThat(raw("POST /v1/networks/blue", ""))
         .startsWith("HTTP/1.1 405")
-        .containsIgnoringCase("allow: DELETE\r\n");
+        .containsIgnoringCase("allow: DELETE, PATCH\r\n");
     assertThat(raw("PUT /v1/nothing", "")).startsWith("HTTP/1.1 404");
   }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 
 /**
  * The response to Prometheus's HTTP service discovery. A failed host's targets stay, so that {@code
@@ -19,7 +20,8 @@ public record PrometheusTargets(List<Group> groups, List<Labelled.Rejection> rej
   /** A target group, with Prometheus's JSON keys. */
   public record Group(List<String> targets, Map<String, String> labels) {}
 
-  public static PrometheusTargets of(List<Labelled> endpoints) {
+  /** {@code redact} maps a label's key and value to the text to show. */
+  public static PrometheusTargets of(List<Labelled> endpoints, BinaryOperator<String> redact) {
     List<Group> groups = new ArrayList<>();
     List<Labelled.Rejection> rejections = new ArrayList<>();
     for (Labelled source : Labelled.oncePerContainer(endpoints)) {
@@ -28,7 +30,7 @@ public record PrometheusTargets(List<Group> groups, List<Labelled.Rejection> rej
         if (Literals.bool(settings.getOrDefault("scrape", "false"))
             .orElseThrow(
                 () -> new IllegalArgumentException("prometheus.io/scrape must be true or false"))) {
-          groups.add(group(source, settings));
+          groups.add(group(source, settings, redact));
         }
       } catch (IllegalArgumentException e) {
         rejections.add(new Labelled.Rejection(source, String.valueOf(e.getMessage())));
@@ -37,7 +39,8 @@ public record PrometheusTargets(List<Group> groups, List<Labelled.Rejection> rej
     return new PrometheusTargets(groups, rejections);
   }
 
-  private static Group group(Labelled source, Map<String, String> settings) {
+  private static Group group(
+      Labelled source, Map<String, String> settings, BinaryOperator<String> redact) {
     Map<String, String> labels = new TreeMap<>();
     labels.put(META + "endpoint", source.endpoint().name());
     labels.put(META + "host", source.host().name());
@@ -49,7 +52,7 @@ public record PrometheusTargets(List<Group> groups, List<Labelled.Rejection> rej
         .forEach(
             (key, value) -> {
               if (PublicLabels.includes(key)) {
-                labels.put(META + "label_" + key.replaceAll("\\W", "_"), value);
+                labels.put(META + "label_" + key.replaceAll("\\W", "_"), redact.apply(key, value));
               }
             });
     setting(settings, "path", "/[!-~&&[^?#]]*", "a path such as /metrics, without a query")

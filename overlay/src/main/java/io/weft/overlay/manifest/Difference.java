@@ -80,8 +80,8 @@ public record Difference(ResourceId id, @Nullable Resource before, @Nullable Res
   /** What the cluster chose, such as an address, stays if the manifest omits it. */
   private static Resource updated(Resource before, Resource wanted) {
     ResourceId id = wanted.id();
-    if (before instanceof Resource.OfNetwork(CreateNetwork old, _)
-        && wanted instanceof Resource.OfNetwork(CreateNetwork next, boolean labelServices)) {
+    if (before instanceof Resource.OfNetwork(CreateNetwork old, Boolean optedIn)
+        && wanted instanceof Resource.OfNetwork(CreateNetwork next, Boolean labelServices)) {
       fixed(id, "subnet", old.subnet(), next.subnet() == null ? old.subnet() : next.subnet());
       fixed(id, "subnet6", old.subnet6(), next.subnet6());
       fixed(id, "vni", old.vni(), next.vni() == 0 ? old.vni() : next.vni());
@@ -98,7 +98,7 @@ public record Difference(ResourceId id, @Nullable Resource before, @Nullable Res
           "compose-key",
           old.composeKey(),
           next.composeKey().isEmpty() ? old.composeKey() : next.composeKey());
-      return new Resource.OfNetwork(old, labelServices);
+      return new Resource.OfNetwork(old, labelServices == null ? optedIn : labelServices);
     }
     if (before instanceof Resource.OfService(CreateService old)
         && wanted instanceof Resource.OfService(CreateService next)) {

@@ -8,6 +8,7 @@ import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.services.ServiceCommands.CreateService;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A resource as a manifest describes it. */
 public sealed interface Resource {
@@ -16,8 +17,12 @@ public sealed interface Resource {
   /** The name of the network that it is, or is part of. */
   String network();
 
-  /** A network. */
-  record OfNetwork(CreateNetwork settings, boolean labelServices) implements Resource {
+  /** A network; a null {@code labelServices} keeps the setting, which Compose may have made. */
+  record OfNetwork(CreateNetwork settings, @Nullable Boolean labelServices) implements Resource {
+    public boolean optsIn() {
+      return Boolean.TRUE.equals(labelServices);
+    }
+
     static OfNetwork of(Network n) {
       return new OfNetwork(
           new CreateNetwork(

@@ -1,5 +1,6 @@
 package io.weft.overlay.manifest;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.overlay.registry.MalformedRegistryException;
@@ -25,6 +26,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +41,9 @@ public final class Rollout {
     EXPLICIT_VNI,
     EXPLICIT_SUBNET,
     NETWORK,
-    POLICY,
+    NEW_POLICY,
+    NEW_DENIAL,
+    CHANGED_POLICY,
     RELEASE,
     EXPLICIT_ADDRESS,
     SERVICE,
@@ -52,6 +57,7 @@ public final class Rollout {
   private final RegistryState copy;
   private final String owner;
   private final List<Step> steps = new ArrayList<>();
+  private final Set<IpPrefix> explicitSubnets = new TreeSet<>();
   private long trials;
 
   private Rollout(RegistryState copy, String owner) {
@@ -77,6 +83,7 @@ public final class Rollout {
             .flatMap(d -> specOf(d.after()).stream())
             .filter(ServiceSpec::publishes)
             .toList();
+    differences.forEach(difference -> rollout.noteSubnet(difference.after()));
     for (Difference difference : differences) {
       rollout.releasePorts(difference, published);
       rollout.add(difference);
@@ -111,13 +118,12 @@ public final class Rollout {
     boolean exists = difference.before() != null;
     switch (difference.after()) {
       case null -> remove(Objects.requireNonNull(difference.before()));
-      case Resource.OfNetwork(CreateNetwork create, boolean labelServices) -> {
+      case Resource.OfNetwork network -> {
         if (!exists) {
-          Phase explicit = create.vni() == 0 ? Phase.EXPLICIT_SUBNET : Phase.EXPLICIT_VNI;
-          add(create.subnet() == null ? Phase.NETWORK : explicit, id, create);
+          create(id, network.settings());
         }
-        if (exists || labelServices) {
-          add(Phase.NETWORK, id, new NetworkCommands.UpdateNetwork(id.name(), labelServices));
+        if (exists || network.optsIn()) {
+          add(Phase.NETWORK, id, new NetworkCommands.UpdateNetwork(id.name(), network.optsIn()));
         }
       }
       case Resource.OfService(CreateService create) ->
@@ -129,7 +135,10 @@ public final class Rollout {
                       id.name(), Objects.requireNonNull(create.spec()))
                   : create);
       case Resource.OfPolicy(Policy policy) ->
-          add(Phase.POLICY, id, new PolicyCommands.ApplyPolicy(policy));
+          add(
+              exists ? Phase.CHANGED_POLICY : phaseOfNew(policy),
+              id,
+              new PolicyCommands.ApplyPolicy(policy));
       // A route that was advertised by hand is new to the registry, so a batch would own it.
       case Resource.OfRoute(DeclaredRoute route) ->
           steps.add(
@@ -139,6 +148,30 @@ public final class Rollout {
                   new RouteCommands.PutRoute(route),
                   !exists || copy.routes().containsKey(id)));
     }
+  }
+
+  /** If a later batch fails, a default deny must not be left without its exceptions. */
+  private static Phase phaseOfNew(Policy policy) {
+    return policy.rules().findAny().isPresent() ? Phase.NEW_POLICY : Phase.NEW_DENIAL;
+  }
+
+  private void noteSubnet(@Nullable Resource resource) {
+    IpPrefix subnet =
+        resource instanceof Resource.OfNetwork network ? network.settings().subnet() : null;
+    if (subnet != null && subnet.overlaps(RegistryLimits.AUTOMATIC_SUBNETS)) {
+      explicitSubnets.add(
+          IpPrefix.around(
+              subnet.base(), Math.min(subnet.length(), RegistryLimits.AUTOMATIC_SUBNET_LENGTH)));
+    }
+  }
+
+  private void create(ResourceId id, CreateNetwork network) {
+    boolean automatic = network.subnet() == null;
+    Phase bySubnet = automatic ? Phase.NETWORK : Phase.EXPLICIT_SUBNET;
+    add(
+        network.vni() == 0 ? bySubnet : Phase.EXPLICIT_VNI,
+        id,
+        automatic ? network.avoiding(List.copyOf(explicitSubnets)) : network);
   }
 
   private void add(Phase phase, ResourceId id, RegistryCommand command) {

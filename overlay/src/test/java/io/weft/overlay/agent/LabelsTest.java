@@ -71,6 +71,7 @@ final class LabelsTest {
     world.get(1).restart();
     world.run(60_000);
     assertThat(services()).as("its containers may still run").hasSize(1);
+    assertThat(problems(1)).contains("are kept");
     world.get(2).start();
     world.run(20_000);
     stop(2, second);

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 /** The flags of {@code weft apply} and {@code weft diff}. */
 final class ManifestOptions {
   /** Leaves room for JSON's escapes in the request. */
-  private static final int MAX_KIB = ApiServer.MAX_BODY_BYTES / 1024 / 2;
+  private static final int MAX_KIB = ApiServer.MAX_MANIFEST_BYTES / 1024 / 2;
 
   @Option(
       names = {"-f", "--filename"},

@@ -5,6 +5,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.api.Route;
 import io.weft.node.control.CoreClient;
 import io.weft.node.datadir.HostFiles;
+import io.weft.node.report.Redaction;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.labels.LabelIndex;
 import io.weft.overlay.agent.labels.LabelProblems;
@@ -94,7 +95,7 @@ public final class DiscoveryResource {
       calls.put(new LabelProblems.Served(tool, config.rejections()));
       return Optional.of(config.document());
     }
-    PrometheusTargets targets = PrometheusTargets.of(endpoints);
+    PrometheusTargets targets = PrometheusTargets.of(endpoints, Redaction::label);
     calls.put(new LabelProblems.Served(tool, targets.rejections()));
     return Optional.of(targets.groups());
   }

@@ -165,7 +165,7 @@ final class Manifest {
                     "overlay, internal or pool")
                 .orElse(NetworkKind.OVERLAY),
             fields.text("compose-key").orElse("")),
-        flag(fields, "label-services").orElse(false));
+        flag(fields, "label-services").orElse(null));
   }
 
   private static Resource service(YamlNode node) {

@@ -16,7 +16,6 @@ import io.weft.overlay.manifest.ManifestException;
 import io.weft.overlay.manifest.Resource;
 import io.weft.overlay.manifest.Rollout;
 import io.weft.overlay.registry.CommandResult;
-import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.ResourceId;
@@ -24,8 +23,6 @@ import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.overlay.registry.state.Refusals;
 import io.weft.overlay.registry.state.RegistryCommand;
 import java.net.InetAddress;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -62,12 +59,13 @@ public final class ManifestResource {
       throw new ApiException(ErrorKind.USAGE, badOwner.message());
     }
     Manifest manifest = new Manifest(request.files());
+    Inventory cluster = inventory();
     List<Difference> differences;
     List<RegistryCommand> commands;
     try {
       differences =
           Difference.between(
-              inventory(), manifest.resources(), owner, Boolean.TRUE.equals(request.prune()));
+              cluster, manifest.resources(), owner, Boolean.TRUE.equals(request.prune()));
       commands = differences.isEmpty() ? List.of() : plan(owner, differences);
     } catch (ManifestException e) {
       throw new ApiException(
@@ -87,7 +85,7 @@ public final class ManifestResource {
     return new ApplyView(
         differences.stream().map(ManifestResource::view).toList(),
         manifest.resources().size() - changed,
-        warnings(manifest));
+        new Warnings(manifest, cluster, differences).list(owner, hostNames()));
   }
 
   private Inventory inventory() {
@@ -150,21 +148,11 @@ public final class ManifestResource {
     }
   }
 
-  private List<String> warnings(Manifest manifest) {
-    Set<String> named =
-        calls.look(core -> core.registry().hosts()).stream()
-            .filter(host -> host.state() == HostState.ACTIVE)
-            .map(host -> host.name())
-            .collect(Collectors.toCollection(HashSet::new));
-    List<String> warnings = new ArrayList<>();
-    for (Resource resource : manifest.resources()) {
-      if (resource instanceof Resource.OfRoute(DeclaredRoute route) && named.add(route.host())) {
-        warnings.add(
-            "%sthere is no host '%s'; its routes take effect when it joins"
-                .formatted(manifest.prefix(route.id()), route.host()));
-      }
-    }
-    return warnings;
+  private Set<String> hostNames() {
+    return calls.look(core -> core.registry().hosts()).stream()
+        .filter(host -> host.state() == HostState.ACTIVE)
+        .map(host -> host.name())
+        .collect(Collectors.toSet());
   }
 
   private static ApplyView.ResourceChange view(Difference difference) {

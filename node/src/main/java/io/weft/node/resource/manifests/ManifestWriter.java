@@ -44,8 +44,7 @@ final class ManifestWriter {
     ManifestWriter writer = new ManifestWriter();
     switch (resource) {
       case null -> {}
-      case Resource.OfNetwork network ->
-          writer.network(network.settings(), network.labelServices());
+      case Resource.OfNetwork network -> writer.network(network.settings(), network.optsIn());
       case Resource.OfService service -> writer.service(service.settings());
       case Resource.OfPolicy policy -> writer.policy(policy.policy());
       case Resource.OfRoute route -> writer.route(route.route());

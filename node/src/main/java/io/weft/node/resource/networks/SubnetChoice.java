@@ -11,6 +11,7 @@ import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +39,7 @@ final class SubnetChoice {
             .toList();
     LOG.info("event=subnet-range-chosen range={} routed=\"{}\"", range, routed);
     if (range.equals(RegistryLimits.AUTOMATIC_SUBNETS)) {
-      return request.avoiding(routed);
+      return request.avoiding(Stream.concat(request.avoid().stream(), routed.stream()).toList());
     }
     // The registry chooses only within its own range.
     calls.look(core -> core.registry().leases()).forEach(lease -> taken.add(lease.block()));

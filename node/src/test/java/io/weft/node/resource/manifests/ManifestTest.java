@@ -14,8 +14,10 @@ import io.weft.overlay.manifest.Rollout;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServiceSpec;
+import io.weft.overlay.registry.batch.Batch;
 import io.weft.overlay.registry.cluster.ClusterCommands;
 import io.weft.overlay.registry.codec.ResultCodec;
 import io.weft.overlay.registry.machine.RegistryCodec;
@@ -24,11 +26,13 @@ import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.services.ServiceCommands;
 import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.overlay.registry.state.RegistryCommand;
+import io.weft.overlay.service.ServiceOptions;
 import io.weft.security.identity.NodeId;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -176,6 +180,48 @@ final class ManifestTest {
     assertThat(apply(BLUE + services(8001, 8000))).hasSize(1);
     assertThat(apply(BLUE + services(8001, 8000))).isEmpty();
     assertThat(registry.services()).extracting(Service::address).isEqualTo(addresses);
+  }
+
+  @Test
+  void hiddenConsequencesAreAvoidedOrNamed() throws Exception {
+    String policy = "policies: [{name: p, network: blue, select: {}}]\n";
+    apply(
+        "networks: [{name: blue, subnet: 10.1.0.0/16, label-services: true}]\n"
+            + policy
+            + services(8000));
+    submit(
+        new Batch(
+            ResourceId.LABELS,
+            List.of(
+                new ServiceCommands.CreateService(
+                    "web",
+                    "blue",
+                    null,
+                    ServiceOptions.unpublished(registry.services().getFirst().balancing())))));
+    assertThat(apply(BLUE + policy + services(8000))).isEmpty();
+    assertThat(warnings("default", "networks: [{name: blue, label-services: false}]"))
+        .contains("service web comes from labels");
+    assertThat(warnings("other", policy)).contains("policy blue/p belongs to --owner default");
+    assertThat(warnings("default", BLUE + policy.replace("name: p", "name: q, audit: true")))
+        .contains("lifts its enforcement");
+  }
+
+  @Test
+  void explicitValuesAndAllowRulesComeFirst() throws Exception {
+    List<RegistryCommand> commands =
+        apply(
+            "networks: [{name: a, subnet: 10.32.0.0/16}, {name: b, vni: 1000001}]\n"
+                + "policies: [{name: deny, network: a, select: {}}, {name: web, network: a, select: {}, allow: [{}]}]");
+    assertThat(commands.toString()).containsSubsequence("name=web", "name=deny");
+  }
+
+  private String warnings(String owner, String text) {
+    Manifest manifest = new Manifest(List.of(new ManifestFile("f", text)));
+    Inventory cluster = Inventory.of(registry, Map.of());
+    return new Warnings(
+            manifest, cluster, Difference.between(cluster, manifest.resources(), owner, true))
+        .list(owner, Set.of())
+        .toString();
   }
 
   @Test

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -137,17 +138,17 @@ public final class LabelIndex implements Controller {
 
   /** Whether this agent has just started, and still lacks some hosts' endpoints. */
   public boolean isCatchingUp() {
-    return context.now() < startedNanos && !knowsAll(cluster.replica().view()::active);
+    return context.now() < startedNanos && awaited(cluster.replica().view()::active).isPresent();
   }
 
-  /** Whether the records of all such hosts have arrived. */
-  boolean knowsAll(Predicate<NodeId> hosts) {
+  /** The first such host whose records have not all arrived. */
+  Optional<Host> awaited(Predicate<NodeId> hosts) {
     return cluster.replica().view().hosts().stream()
-        .map(Host::id)
-        .filter(hosts)
-        .allMatch(
-            id ->
-                id.equals(context.self)
-                    || (cluster.directory().host(id) != null && cluster.directory().isWhole(id)));
+        .filter(host -> hosts.test(host.id()) && !host.id().equals(context.self))
+        .filter(
+            host ->
+                cluster.directory().host(host.id()) == null
+                    || !cluster.directory().isWhole(host.id()))
+        .findFirst();
   }
 }

@@ -6,6 +6,7 @@ import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.labels.LabelServices;
 import io.weft.overlay.records.LabelGroup;
+import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.batch.Batch;
@@ -41,6 +42,7 @@ public final class LabelServiceController implements Controller {
   private final Set<String> pending = new TreeSet<>();
   private final Map<String, Long> removalNanos = new TreeMap<>();
   private final Map<String, Failure> failures = new TreeMap<>();
+  private @Nullable String awaited;
   private boolean leading;
   private long revision;
   private long dueNanos = Long.MAX_VALUE;
@@ -82,7 +84,11 @@ public final class LabelServiceController implements Controller {
     LabelServices wanted = new LabelServices(registry, index.with(LabelGroup.SERVICE));
     Map<String, RegistryCommand> due = new TreeMap<>(wanted.changes());
     // An admin whose records are missing may still run the containers.
-    Set<String> abandoned = index.knowsAll(registry::isAdmin) ? wanted.abandoned() : Set.of();
+    awaited =
+        wanted.abandoned().isEmpty()
+            ? null
+            : index.awaited(registry::isAdmin).map(Host::name).orElse(null);
+    Set<String> abandoned = awaited == null ? wanted.abandoned() : Set.of();
     removalNanos.keySet().retainAll(abandoned);
     for (String name : abandoned) {
       if (removalNanos.computeIfAbsent(name, _ -> context.inMillis(LINGER_MILLIS))
@@ -130,6 +136,15 @@ public final class LabelServiceController implements Controller {
 
   @Override
   public void problems(Consumer<Problem> report) {
+    if (leading && awaited != null && !index.isCatchingUp()) {
+      report.accept(
+          Problem.warn(
+              "service-labels-kept",
+              "services from labels that seem unused are kept, because the containers of host "
+                  + awaited
+                  + " are unknown",
+              "start or remove that host, or run 'weft service rm'"));
+    }
     failures.entrySet().stream()
         .findFirst()
         .ifPresent(

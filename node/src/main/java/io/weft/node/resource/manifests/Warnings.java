@@ -1,0 +1,66 @@
+package io.weft.node.resource.manifests;
+
+import io.weft.overlay.manifest.Difference;
+import io.weft.overlay.manifest.Inventory;
+import io.weft.overlay.manifest.Resource;
+import io.weft.overlay.registry.DeclaredRoute;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.ResourceId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The consequences of a valid manifest that its differences do not show. */
+record Warnings(Manifest manifest, Inventory cluster, List<Difference> differences) {
+  List<String> list(String owner, Set<String> hostNames) {
+    Set<String> named = new HashSet<>(hostNames);
+    List<String> warnings = new ArrayList<>();
+    for (Resource resource : manifest.resources()) {
+      ResourceId id = resource.id();
+      String current = cluster.owners().getOrDefault(id, owner);
+      if (!current.equals(owner)) {
+        warnings.add(
+            "%s%s belongs to --owner %s, which can prune it; to keep one, declare it under another name"
+                .formatted(manifest.prefix(id), id, current));
+      }
+      if (resource instanceof Resource.OfRoute(DeclaredRoute route) && named.add(route.host())) {
+        warnings.add(
+            "%sthere is no host '%s'; its routes take effect when it joins"
+                .formatted(manifest.prefix(id), route.host()));
+      }
+    }
+    Set<String> audited =
+        manifest.resources().stream()
+            .filter(
+                resource -> resource instanceof Resource.OfPolicy(Policy policy) && policy.audit())
+            .map(Resource::network)
+            .collect(Collectors.toSet());
+    for (Difference difference : differences) {
+      if (difference.after() instanceof Resource.OfNetwork network && !network.optsIn()) {
+        labelServices(network.network())
+            .forEach(
+                id ->
+                    warnings.add(id + " comes from labels, so 'label-services: false' removes it"));
+      } else if (difference.after() == null
+          && difference.before() instanceof Resource.OfPolicy(Policy old)
+          && !old.audit()
+          && audited.contains(old.network())) {
+        warnings.add(
+            "pruning "
+                + difference.id()
+                + " lifts its enforcement; an audited policy denies nothing");
+      }
+    }
+    return warnings;
+  }
+
+  private Stream<ResourceId> labelServices(String network) {
+    return cluster.services().stream()
+        .filter(service -> service.network().equals(network))
+        .map(service -> ResourceId.service(service.name()))
+        .filter(id -> ResourceId.LABELS.equals(cluster.owners().get(id)));
+  }
+}
