@@ -97,9 +97,11 @@ enum KernelTable {
 
   private static Stream<String> devices(ApiClient agent) {
     List<String> networks = networksOf(agent.status().node(), agent.endpoints().endpoints());
+    boolean taps = String.valueOf(agent.status().driverWhy()).contains("; TAP ports");
+    List<String> names = taps ? List.of("wfb%d", "wfx%d", "wfx%dt0") : List.of("wfb%d", "wfx%d");
     return agent.networks().networks().stream()
         .filter(network -> networks.contains(network.name()))
-        .flatMap(network -> Stream.of("wfb" + network.vni(), "wfx" + network.vni()));
+        .flatMap(network -> names.stream().map(name -> name.formatted(network.vni())));
   }
 
   /** Others' endpoints in the networks in which this host has some. */

@@ -75,7 +75,7 @@ final class PlanWait {
     String device = failure.device();
     return device == null
         || device.equals(DeviceNames.bridge(vni))
-        || DeviceNames.tunnelOf(device).equals(DeviceNames.vxlan(vni));
+        || device.equals(DeviceNames.vxlan(vni));
   }
 
   Optional<PlanFailure> failure(int vni) {

@@ -58,7 +58,7 @@ final class ControlLink implements AutoCloseable {
     PORTS,
     /** Followed by a VNI, a queue and an interface index. Responds like APPLY. */
     OPEN_PORT,
-    /** Followed by forwarding entries. Responds like APPLY. */
+    /** Followed by forwarding entries, and 1 if they cover every network. Responds like APPLY. */
     UPDATE_FDB,
     /** Sent by a successor. The encryptor stops, responds and exits. */
     HAND_OVER

@@ -157,10 +157,13 @@ public final class DetachedEncryptor implements Encryptor {
   }
 
   @Override
-  public void update(List<FdbUpdate> updates) {
+  public void update(List<FdbUpdate> updates, boolean complete) {
     command(
         ControlLink.Request.UPDATE_FDB,
-        () -> link.writeUpdates(updates),
+        () -> {
+          link.writeUpdates(updates);
+          link.writeInts(complete ? 1 : 0);
+        },
         DetachedEncryptor::kernelError);
   }
 

@@ -135,7 +135,8 @@ public final class EncryptorMain {
         }
         case UPDATE_FDB -> {
           List<FdbUpdate> updates = agent.readUpdates();
-          agent.writeText(attempt(() -> encryptor.update(updates)));
+          boolean complete = agent.readInt() != 0;
+          agent.writeText(attempt(() -> encryptor.update(updates, complete)));
         }
         case HAND_OVER -> {
           handedOver = true;

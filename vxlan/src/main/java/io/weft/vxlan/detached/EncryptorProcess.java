@@ -26,7 +26,7 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
   private static final String MARK = "-Dweft.encryptor=";
 
   private static final long START_SECONDS = 120;
-  private static final long EXIT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long EXIT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /** This user's encryptors in the calling thread's network namespace. */

@@ -55,8 +55,9 @@ final class FdbSync {
       }
     }
     if (!updates.isEmpty()) {
+      boolean complete = sent.isEmpty();
       sent = new HashMap<>(); // after a failure, send everything again
-      encryptor.update(updates);
+      encryptor.update(updates, complete);
     }
     sent = next;
   }
@@ -69,7 +70,7 @@ final class FdbSync {
     }
     for (int queue = 0; queue < encryptor.ports(); queue++) {
       LinkState tap = actual.links().get(DeviceNames.tap(network.vni(), queue));
-      if (tap == null || !tap.up() || !network.bridgeName().equals(tap.master())) {
+      if (tap == null || !tap.isTap() || !tap.up() || !network.bridgeName().equals(tap.master())) {
         return new Sent(vxlan.index(), NOTHING.fdb());
       }
     }

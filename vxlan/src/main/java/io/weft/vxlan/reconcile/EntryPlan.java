@@ -88,6 +88,9 @@ final class EntryPlan {
       }
     }
     InetAddress peer = network.fdb().get(mac);
+    if (!ports.taps.isEmpty() && !mac.equals(MacAddress.ZERO) && isInherited(mac)) {
+      peer = actual.destinations(mac).getFirst(); // its bridge entry may have gone with a TAP port
+    }
     if (peer != null) {
       BridgeFdbEntry entry = new BridgeFdbEntry(ports.portTo(peer), mac, true);
       if (!entry.equals(ports.entryOf(mac))) {

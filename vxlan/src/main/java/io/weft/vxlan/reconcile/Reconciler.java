@@ -126,11 +126,12 @@ public final class Reconciler {
     for (DesiredNetwork network : desired.networks()) {
       TunnelPorts tunnel = new TunnelPorts(network, taps);
       if (conflict(network.bridgeName(), LinkState.BRIDGE, actual, conflicts)
-          || conflict(network.vxlanName(), LinkState.VXLAN, actual, conflicts)
-          || tunnel.taps.stream()
-              .anyMatch(tap -> conflict(tap, LinkState.TUN, actual, conflicts))) {
+          || conflict(network.vxlanName(), LinkState.VXLAN, actual, conflicts)) {
         unresolved.networks.add(network.vni());
         continue;
+      }
+      if (tunnel.taps.stream().anyMatch(tap -> conflict(tap, LinkState.TUN, actual, conflicts))) {
+        tunnel.taps.clear();
       }
       int before = changes.size();
       bridge(network, actual, changes);

@@ -9,8 +9,12 @@ import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.kernel.LinuxKernel;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 
 /**
  * Owns an encryptor's TAP ports. The agent configures and deletes the devices, and they vanish with
@@ -18,6 +22,8 @@ import java.util.Map;
  */
 final class BridgePorts implements AutoCloseable {
   private record Open(EncryptorLoop loop, TapPort port) {}
+
+  private static final int CLOSING_THREADS = 64;
 
   private final NetworkNamespace host = NetworkNamespace.current();
   private final List<EncryptorQueue> queues;
@@ -45,7 +51,16 @@ final class BridgePorts implements AutoCloseable {
     }
   }
 
-  void update(FdbUpdate update) {
+  void update(List<FdbUpdate> updates, boolean complete) {
+    if (complete) {
+      Set<Integer> gone = new HashSet<>(macs.keySet());
+      updates.forEach(update -> gone.remove(update.vni()));
+      gone.forEach(vni -> update(new FdbUpdate(vni, 0, true, Map.of())));
+    }
+    updates.forEach(this::update);
+  }
+
+  private void update(FdbUpdate update) {
     int vni = update.vni();
     macsOf(vni).apply(update);
     for (int queue = 0; update.replace() && queue < queues.size(); queue++) {
@@ -78,18 +93,17 @@ final class BridgePorts implements AutoCloseable {
    * needs to know nothing about ports, and may be an older release or have other queues.
    */
   void divert() {
-    try (LinuxKernel kernel = LinuxKernel.open(host)) {
-      for (String name : byName.keySet()) {
+    for (String name : byName.keySet()) {
+      try (LinuxKernel kernel = LinuxKernel.open(host)) {
         String vxlan = DeviceNames.tunnelOf(name);
         DeviceEntries entries = kernel.link(name).map(kernel::entriesOf).orElse(DeviceEntries.NONE);
-        var _ =
-            kernel.apply(
-                entries.bridgeFdb().keySet().stream()
-                    .map(mac -> new KernelChange.PutBridgeFdb(vxlan, mac))
-                    .toList());
+        kernel.changeAll(
+            entries.bridgeFdb().keySet().stream()
+                .map(mac -> new KernelChange.PutBridgeFdb(vxlan, mac))
+                .toList());
+      } catch (KernelException | LibcException _) {
+        // The keys must be handed over regardless, and the next plan restores the entries.
       }
-    } catch (KernelException _) {
-      // The keys must be handed over regardless, and the next plan restores the entries.
     }
   }
 
@@ -104,7 +118,13 @@ final class BridgePorts implements AutoCloseable {
   /** Call before closing the queues. */
   @Override
   public void close() {
-    List.copyOf(byName.keySet()).forEach(this::remove);
+    // Each close waits for RCU grace periods, which concurrent ones share.
+    try (ExecutorService closers = Executors.newFixedThreadPool(CLOSING_THREADS)) {
+      for (Open open : byName.values()) {
+        open.loop().remove(open.port());
+        closers.execute(open.port()::close);
+      }
+    }
     host.close();
   }
 }

@@ -59,8 +59,11 @@ public interface Encryptor extends AutoCloseable {
    */
   void openPort(int vni, int queue, int vxlanIndex);
 
-  /** Changes the TAP ports' forwarding entries. Not thread-safe. */
-  void update(List<FdbUpdate> updates);
+  /**
+   * Changes the TAP ports' forwarding entries. If {@code complete}, other networks are gone. Not
+   * thread-safe.
+   */
+  void update(List<FdbUpdate> updates, boolean complete);
 
   /** Thread-safe. */
   Report report();

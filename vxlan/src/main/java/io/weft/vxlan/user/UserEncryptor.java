@@ -198,8 +198,8 @@ public final class UserEncryptor implements Encryptor {
   }
 
   @Override
-  public void update(List<FdbUpdate> updates) {
-    updates.forEach(ports::update);
+  public void update(List<FdbUpdate> updates, boolean complete) {
+    ports.update(updates, complete);
   }
 
   /** See {@link WarmUp}; any thread may call this. */

@@ -7,6 +7,7 @@ import io.weft.linux.ip.MacAddress;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.desired.Settled;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.user.Offloads;
 import io.weft.vxlan.user.Tuning;
@@ -179,6 +180,23 @@ class TapPortTest {
         .singleElement()
         .asString()
         .contains(TAP, "rename or delete it");
+    assertTransfersUse(VXLAN, false);
+  }
+
+  @Test
+  void inheritedEntriesSurviveTheLossOfAPort_INV_NET_4() throws Exception {
+    int mtu = hosts.up(DriverChoice.USER);
+    var network =
+        new DesiredNetwork(TwoHosts.VNI, mtu, List.of(hosts.one.port()), List.of(), List.of());
+    hosts.one.kernel.change(new KernelChange.DeleteLink(TAP));
+    KernelHosts.apply(
+        hosts.one,
+        new DesiredState(
+            hosts.one.vtep(),
+            List.of(network),
+            hosts.desired(hosts.one, mtu).tunnels(),
+            Settled.only(List.of())));
+    assertTransfersUse(TAP, false);
   }
 
   @Test
@@ -213,12 +231,22 @@ class TapPortTest {
   void aSuccessorUsesVxlanUntilItsFirstPlan(@TempDir Path scratch) throws Exception {
     hosts.one.encryptorFolder = scratch.resolve("esp");
     int mtu = hosts.up(DriverChoice.USER);
+    DesiredState desired = hosts.desired(hosts.one, mtu);
+    List<DesiredNetwork> networks = new ArrayList<>(desired.networks());
+    for (int vni = 100; vni < 199; vni++) {
+      networks.add(new DesiredNetwork(vni, mtu, List.of(), List.of(), List.of()));
+    }
+    desired = new DesiredState(hosts.one.vtep(), networks, desired.tunnels());
+    KernelHosts.apply(hosts.one, desired);
     hosts.one.plane().close();
     assertTransfersUse(TAP, false);
     hosts.one.tuning = new Tuning(Tuning.FASTEST, Offloads.UDP, 1);
+    long beganNanos = System.nanoTime();
     hosts.one.open(DriverChoice.USER);
+    System.out.printf(
+        "start and handover with 100 ports: %d ms%n", (System.nanoTime() - beganNanos) / 1_000_000);
     assertTransfersUse(VXLAN, false);
-    KernelHosts.apply(hosts.one, hosts.desired(hosts.one, mtu));
+    KernelHosts.apply(hosts.one, desired);
     assertTransfersUse(TAP, false);
   }
 }
