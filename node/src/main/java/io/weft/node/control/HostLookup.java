@@ -1,5 +1,6 @@
 package io.weft.node.control;
 
+import io.weft.overlay.registry.HostState;
 import io.weft.node.api.ApiException;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.RegistryView;
@@ -16,13 +17,19 @@ public final class HostLookup {
    * @throws ApiException of kind NOT_FOUND_OR_FALSE or USAGE when that is none or several
    */
   public static Host find(RegistryView registry, String text) {
+    // Autoscaled hosts reuse the names of expired ones.
+    boolean reused = registry.hosts().stream().anyMatch(h -> h.name().equals(text) && registry.active(h.id()));
     return NameOrId.find(
         text,
         registry.hosts(),
         Host::id,
-        host -> host.name().equals(text) && isIn(host),
+        host -> host.name().equals(text) && isIn(host) && !(reused && hasExpired(host)),
         "no host '" + text + "' is registered",
         "hosts");
+  }
+
+  private static boolean hasExpired(Host host) {
+    return host.state() == HostState.FENCED && host.grant().isEphemeral();
   }
 
   private static boolean isIn(Host host) {

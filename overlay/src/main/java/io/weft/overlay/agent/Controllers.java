@@ -1,5 +1,6 @@
 package io.weft.overlay.agent;
 
+import io.weft.overlay.agent.scopes.ScopeAudit;
 import io.weft.gossip.core.GossipCore;
 import io.weft.gossip.signing.RecordSigner;
 import io.weft.overlay.agent.control.Controller;
@@ -125,6 +126,7 @@ final class Controllers {
         new OnDemandTunnels(cluster, tunnels),
         tunnels,
         new ScopeController(cluster, gossip, endpoints),
+        new ScopeAudit(cluster),
         new MembershipController(cluster, gossip),
         new UserEventController(
             cluster.context(), () -> gossip.declaredLabels(cluster.context().self)),

@@ -1,5 +1,6 @@
 package io.weft.overlay.policy;
 
+import io.weft.overlay.scope.NetworkScope;
 import io.weft.linux.ip.AddressOrder;
 import io.weft.linux.ip.InvalidAddressException;
 import io.weft.linux.ip.IpAddress;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
  */
 public final class NodeAddresses {
   /** A gateway's label: its host's own addresses, separated by commas. */
-  public static final String LABEL = "weft.node-addresses";
+  public static final String LABEL = NetworkScope.NODE_ADDRESSES_LABEL;
 
   private final Map<InetAddress, List<IpAddress>> gateways = new TreeMap<>(AddressOrder.BY_OCTETS);
   private PersistentMap<InetAddress, PlacedEndpoint> holders =

@@ -1,5 +1,6 @@
 package io.weft.overlay.scope;
 
+import io.weft.linux.ip.InvalidAddressException;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.records.EndpointMac;
@@ -17,6 +18,8 @@ import java.util.stream.Stream;
 
 /** A worker's addresses in one network: its leased blocks, and the approved subnets. */
 public record NetworkScope(Network network, List<IpPrefix> blocks, List<IpPrefix> approved) {
+  public static final String NODE_ADDRESSES_LABEL = "weft.node-addresses";
+
   private static final IpPrefix LINK_LOCAL = IpPrefix.parse("fe80::/10");
 
   /** Includes the unspecified address, with which a sender could fail others' address checks. */
@@ -74,9 +77,21 @@ public record NetworkScope(Network network, List<IpPrefix> blocks, List<IpPrefix
             role.routes().stream()
                 .map(GatewayRole.Advertisement::subnet)
                 .filter(s -> !mayAdvertise(s)),
+            unapprovedNodeAddresses(endpoint),
             endpoint.allowedAddresses().stream().filter(addresses -> !mayUse(addresses)),
             subnets().filter(_ -> forwardsClients).map(subnet -> IpPrefix.around(subnet.base(), 0)))
         .flatMap(prefixes -> prefixes);
+  }
+
+  /** Policies treat a gateway as these addresses, so they need approval like any other source. */
+  Stream<IpPrefix> unapprovedNodeAddresses(EndpointRecord endpoint) {
+    String label = endpoint.labels().get(NODE_ADDRESSES_LABEL);
+    try {
+      List<IpAddress> claimed = label == null ? List.of() : Stream.of(label.split(",", -1)).map(IpAddress::parse).toList();
+      return claimed.stream().map(ip -> new IpPrefix(ip, ip.bits())).filter(ip -> !mayUse(ip));
+    } catch (InvalidAddressException _) {
+      return Stream.empty(); // policies ignore the whole label
+    }
   }
 
   private boolean preservesClients(Service service) {

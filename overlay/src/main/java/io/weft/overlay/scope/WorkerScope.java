@@ -61,6 +61,9 @@ public record WorkerScope(
     labels
         .entrySet()
         .removeIf(label -> !limits.allowsEndpointLabel(label.getKey(), label.getValue()));
+    if (network.unapprovedNodeAddresses(e).findAny().isPresent()) {
+      labels.remove(NetworkScope.NODE_ADDRESSES_LABEL);
+    }
     GatewayRole role = e.gateway();
     EndpointRecord admitted =
         new EndpointRecord(

@@ -1,5 +1,13 @@
 package io.weft.overlay.agent;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import io.weft.overlay.registry.LabelSelector;
+import io.weft.overlay.agent.policy.OwnerConfirmations;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.weft.overlay.agent.plan.PlanController;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.policies.PolicyCommands;
+import io.weft.overlay.policy.NodeAddresses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.Member;
@@ -122,7 +130,8 @@ class ScopesTest {
     assertThat(worker.problems()).contains("out-of-scope");
     admin.crash();
     admin.restart();
-    world.run(10_000);
+    world.run(40_000);
+    assertThat(admin.events).anyMatch(event -> event.cause().contains("MAC outside its scope"));
     assertThat(seen()).isEmpty();
     assertThat(frames()).isEqualTo(FrameScope.NOTHING);
 
@@ -226,8 +235,31 @@ class ScopesTest {
   }
 
   @Test
-  void aWorkerAtAnAdminsAddressDoesNotGetItsTunnel() {
-    SimHost other = world.joined(3, 1);
+  void aNodeAddressLabelNeedsApproval() {
+    regrant(Grant.WORKER);
+    AttachOrder plain = world.order("blue");
+    world.await(world.attaching(2, new AttachOrder(plain.id(), "blue", plain.netns(), "eth0", null, null, new TreeMap<>(Map.of(NodeAddresses.LABEL, "192.168.10.7")))));
+    world.run(2_000);
+    assertThat(seen().getFirst().labels()).isEmpty();
+    approve(pending().getFirst(), false);
+    assertThat(seen().getFirst().labels()).containsKey(NodeAddresses.LABEL);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"blue", "red"})
+  void anEndpointThatIsStrippedOrHiddenIsStillConfirmed(String allowed) {
+    attach("blue", "ci-1", "ci");
+    regrant(Grant.worker(new Scope(List.of(allowed), Map.of(), List.of("app=x"), List.of())));
+    world.submit(1, new PolicyCommands.ApplyPolicy(new Policy("deny", "blue", LabelSelector.ALL, List.of())));
+    world.run(5_000);
+    HostCore core = worker.core();
+    assertThat(core.controller(OwnerConfirmations.class).plan(core.controller(PlanController.class).networks(), false)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aWorkerAtANewerHostsAddressDoesNotGetItsTunnel(boolean ofAdmin) {
+    SimHost other = world.joined(3, 1, ofAdmin ? Grant.ADMIN : Grant.WORKER);
     EndpointRecord behindOther = world.attached(3, "blue").record();
     world.run(5_000);
     worker.crash();
@@ -240,6 +272,6 @@ class ScopesTest {
         .containsEntry(behindOther.mac(), other.address.ip());
     assertThat(admin.plan.tunnels())
         .hasSize(2)
-        .allMatch(t -> (t.scope() == null) == t.peer().equals(other.address.ip()));
+        .allMatch(t -> (t.scope() == null) == (ofAdmin && t.peer().equals(other.address.ip())));
   }
 }

@@ -1,5 +1,7 @@
 package io.weft.overlay.agent.paths;
 
+import io.weft.gossip.Member;
+import java.util.Objects;
 import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
@@ -33,10 +35,14 @@ import java.util.TreeSet;
  * learn of the other claimant late or never (INV-NET-4).
  */
 public final class AliasController implements Controller {
+  /** The order in which claimants keep the real address, before their age counts. */
+  private enum Standing { ADMIN, INCUMBENT, NEWCOMER, REPLACED }
+
   private final Cluster cluster;
   private final HostContext context;
   private final Directory directory;
   private final Set<NodeId> aliased;
+  private Map<InetAddress, List<NodeId>> formerClaims = Map.of();
   private boolean unsaved;
 
   public AliasController(Cluster cluster) {
@@ -69,12 +75,13 @@ public final class AliasController implements Controller {
       if (hosts.size() > 1 && areDistinctMachines(hosts)) {
         hosts.stream()
             .filter(id -> !directory.isAliased(id))
-            .sorted(Comparator.comparing(this::isWorker).thenComparingLong(this::joinedMillis))
+            .sorted(Comparator.comparing(this::standing).thenComparingLong(this::joinedMillis))
             .skip(1)
             .toList()
             .forEach(id -> alias(id, claims.keySet()));
       }
     }
+    formerClaims = claims;
     if (unsaved) {
       aliased.removeIf(this::isGone);
       unsaved = !context.out().saveAliased(List.copyOf(aliased));
@@ -94,7 +101,18 @@ public final class AliasController implements Controller {
 
   /** A worker's claim to an address does not show that the other claimant is gone. */
   private boolean isWorker(NodeId id) {
-    return !id.equals(context.self) && cluster.access().isWorker(id);
+    return !id.equals(context.self) && directory.endpoints().scope(id).isPresent();
+  }
+
+  private Standing standing(NodeId id) {
+    if (!isWorker(id)) {
+      return Standing.ADMIN;
+    }
+    if (!cluster.routing().behindNat(id) && directory.member(id).filter(Member::present).isEmpty()) {
+      return Standing.REPLACED;
+    }
+    InetAddress address = Objects.requireNonNull(directory.host(id)).vtep();
+    return formerClaims.getOrDefault(address, List.of()).contains(id) ? Standing.INCUMBENT : Standing.NEWCOMER;
   }
 
   private int espPort(NodeId id) {

@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.policy;
 
+import io.weft.overlay.agent.state.RemoteEndpoints;
 import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.planner.NetworkEndpoints;
 import io.weft.overlay.planner.PlacedEndpoint;
@@ -36,11 +37,11 @@ final class OwnerClaims {
                     .orElse(String.join(" ", FREE, former.networkId(), ip.getHostAddress())));
   }
 
-  /** Whether a plan agrees with a claim by {@code host}, whose known records are given. */
+  /** Whether a plan agrees with a claim by {@code host}, which describes its unfiltered record. */
   static boolean holds(
       String claim,
       NodeId host,
-      PersistentMap<String, EndpointRecord> records,
+      RemoteEndpoints records,
       List<NetworkEndpoints> plan) {
     String[] words = claim.split(" ", 3);
     if (words.length == 3 && words[0].equals(FREE)) {
@@ -52,16 +53,18 @@ final class OwnerClaims {
         return false;
       }
     }
-    EndpointRecord endpoint = records.get(words[0]);
+    EndpointRecord endpoint = records.claimed(host).get(words[0]);
     if (endpoint == null || !claim.equals(of(endpoint))) {
       return false;
     }
-    PlacedEndpoint owner = new PlacedEndpoint(host, endpoint);
+    // The addresses of a record outside its worker's scope must have no holder.
+    EndpointRecord admitted = records.known().of(host).get(endpoint.id());
+    PlacedEndpoint owner = admitted == null ? null : new PlacedEndpoint(host, admitted);
     return plan.stream()
         .filter(network -> network.id().equals(endpoint.networkId()))
         .allMatch(
             network ->
-                endpoint.ips().stream().allMatch(ip -> owner.equals(network.holders().get(ip))));
+                endpoint.ips().stream().allMatch(ip -> Objects.equals(owner, network.holders().get(ip))));
   }
 
   private static Stream<PlacedEndpoint> holder(

@@ -360,7 +360,7 @@ public final class OwnerConfirmations implements Controller {
 
   private void respond(RpcController.Request request) {
     NodeId peer = request.peer();
-    var records = cluster.directory().endpoints().known().of(peer);
+    var records = cluster.directory().endpoints();
     boolean applied =
         !rulesStale
             && appliedVersion == context.planVersion()

@@ -1,5 +1,6 @@
 package io.weft.simulator.fleet.checks;
 
+import io.weft.overlay.registry.Grant;
 import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.Storage;
@@ -87,8 +88,15 @@ final class AddressMonitor {
   }
 
   private boolean mayMissRemoval(FleetHost host) {
-    return fleet.disruptions().mayMissRemoval(host)
+    return hasExpired(host) || fleet.disruptions().mayMissRemoval(host)
         || (quorum.isExcused() && fleet.disruptions().everLost(host.number));
+  }
+
+  /** An ephemeral host may keep reassigned addresses only while its kernel passes no frames. */
+  private boolean hasExpired(FleetHost host) {
+    return host.disk().identity != null
+        && truth.view().grant(host.identity()).filter(Grant::isEphemeral).isPresent()
+        && (host.kernel().ports().isEmpty() || host.kernel().isExpired(host.wallMillis()));
   }
 
   /** The host's registry index, in memory or else on disk. */
