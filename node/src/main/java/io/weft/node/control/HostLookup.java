@@ -1,8 +1,8 @@
 package io.weft.node.control;
 
-import io.weft.overlay.registry.HostState;
 import io.weft.node.api.ApiException;
 import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
 
@@ -18,7 +18,8 @@ public final class HostLookup {
    */
   public static Host find(RegistryView registry, String text) {
     // Autoscaled hosts reuse the names of expired ones.
-    boolean reused = registry.hosts().stream().anyMatch(h -> h.name().equals(text) && registry.active(h.id()));
+    boolean reused =
+        registry.hosts().stream().anyMatch(h -> h.name().equals(text) && registry.active(h.id()));
     return NameOrId.find(
         text,
         registry.hosts(),

@@ -1,6 +1,5 @@
 package io.weft.overlay.agent;
 
-import io.weft.overlay.agent.scopes.ScopeAudit;
 import io.weft.gossip.core.GossipCore;
 import io.weft.gossip.signing.RecordSigner;
 import io.weft.overlay.agent.control.Controller;
@@ -52,6 +51,7 @@ import io.weft.overlay.agent.replication.UpgradeController;
 import io.weft.overlay.agent.rpc.RpcController;
 import io.weft.overlay.agent.scopes.AbsenceController;
 import io.weft.overlay.agent.scopes.RenewalController;
+import io.weft.overlay.agent.scopes.ScopeAudit;
 import io.weft.overlay.agent.scopes.ScopeController;
 import io.weft.overlay.agent.services.HealthController;
 import io.weft.overlay.agent.services.PublishController;

@@ -1,6 +1,5 @@
 package io.weft.overlay.policy;
 
-import io.weft.overlay.scope.NetworkScope;
 import io.weft.linux.ip.AddressOrder;
 import io.weft.linux.ip.InvalidAddressException;
 import io.weft.linux.ip.IpAddress;
@@ -9,6 +8,7 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.IngressBlocks;
 import io.weft.overlay.registry.Policy;
+import io.weft.overlay.scope.NetworkScope;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.desired.IpBlock;
 import java.net.InetAddress;

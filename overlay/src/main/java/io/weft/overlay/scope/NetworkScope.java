@@ -87,7 +87,10 @@ public record NetworkScope(Network network, List<IpPrefix> blocks, List<IpPrefix
   Stream<IpPrefix> unapprovedNodeAddresses(EndpointRecord endpoint) {
     String label = endpoint.labels().get(NODE_ADDRESSES_LABEL);
     try {
-      List<IpAddress> claimed = label == null ? List.of() : Stream.of(label.split(",", -1)).map(IpAddress::parse).toList();
+      List<IpAddress> claimed =
+          label == null
+              ? List.of()
+              : Stream.of(label.split(",", -1)).map(IpAddress::parse).toList();
       return claimed.stream().map(ip -> new IpPrefix(ip, ip.bits())).filter(ip -> !mayUse(ip));
     } catch (InvalidAddressException _) {
       return Stream.empty(); // policies ignore the whole label

@@ -1,13 +1,5 @@
 package io.weft.overlay.agent;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import io.weft.overlay.registry.LabelSelector;
-import io.weft.overlay.agent.policy.OwnerConfirmations;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.weft.overlay.agent.plan.PlanController;
-import io.weft.overlay.registry.Policy;
-import io.weft.overlay.registry.policies.PolicyCommands;
-import io.weft.overlay.policy.NodeAddresses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.Member;
@@ -16,19 +8,25 @@ import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.plan.PlanController;
+import io.weft.overlay.agent.policy.OwnerConfirmations;
 import io.weft.overlay.agent.scopes.ScopeController;
 import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.policy.NodeAddresses;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.registry.Approval;
 import io.weft.overlay.registry.Grant;
+import io.weft.overlay.registry.LabelSelector;
+import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.Scope;
 import io.weft.overlay.registry.hosts.HostCommands;
 import io.weft.overlay.registry.hosts.WorkerCommands;
 import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.overlay.registry.networks.NetworkCommands;
+import io.weft.overlay.registry.policies.PolicyCommands;
 import io.weft.overlay.scope.WorkerScope;
 import io.weft.vxlan.desired.FrameScope;
 import io.weft.vxlan.desired.PortRange;
@@ -41,6 +39,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an admin makes of a worker's records (INV-SEC-7). */
 class ScopesTest {
@@ -238,7 +238,17 @@ class ScopesTest {
   void aNodeAddressLabelNeedsApproval() {
     regrant(Grant.WORKER);
     AttachOrder plain = world.order("blue");
-    world.await(world.attaching(2, new AttachOrder(plain.id(), "blue", plain.netns(), "eth0", null, null, new TreeMap<>(Map.of(NodeAddresses.LABEL, "192.168.10.7")))));
+    world.await(
+        world.attaching(
+            2,
+            new AttachOrder(
+                plain.id(),
+                "blue",
+                plain.netns(),
+                "eth0",
+                null,
+                null,
+                new TreeMap<>(Map.of(NodeAddresses.LABEL, "192.168.10.7")))));
     world.run(2_000);
     assertThat(seen().getFirst().labels()).isEmpty();
     approve(pending().getFirst(), false);
@@ -250,10 +260,15 @@ class ScopesTest {
   void anEndpointThatIsStrippedOrHiddenIsStillConfirmed(String allowed) {
     attach("blue", "ci-1", "ci");
     regrant(Grant.worker(new Scope(List.of(allowed), Map.of(), List.of("app=x"), List.of())));
-    world.submit(1, new PolicyCommands.ApplyPolicy(new Policy("deny", "blue", LabelSelector.ALL, List.of())));
+    world.submit(
+        1,
+        new PolicyCommands.ApplyPolicy(new Policy("deny", "blue", LabelSelector.ALL, List.of())));
     world.run(5_000);
     HostCore core = worker.core();
-    assertThat(core.controller(OwnerConfirmations.class).plan(core.controller(PlanController.class).networks(), false)).isEmpty();
+    assertThat(
+            core.controller(OwnerConfirmations.class)
+                .plan(core.controller(PlanController.class).networks(), false))
+        .isEmpty();
   }
 
   @ParameterizedTest

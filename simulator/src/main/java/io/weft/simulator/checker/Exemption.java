@@ -21,7 +21,8 @@ public enum Exemption {
   HOST_REMOVED,
   DISK_FULL,
   ADDRESS_HISTORY,
-  QUORUM_LOST;
+  QUORUM_LOST,
+  HOST_EXPIRED;
 
   /** Its name in results and in the docs. */
   public String key() {

@@ -106,7 +106,15 @@ final class PlaceParser {
             path,
             problems,
             List.of(
-                "name", "region", "labels", "clockDrift", "number", "config", "role", "networks"));
+                "name",
+                "region",
+                "labels",
+                "clockDrift",
+                "number",
+                "config",
+                "role",
+                "networks",
+                "ephemeral"));
     int own = fields.value("number", Shape.whole(1, MAX_HOSTS), number);
     SortedMap<String, String> labels = new TreeMap<>();
     fields.flatten("labels", labels, new TreeMap<>());
@@ -127,7 +135,13 @@ final class PlaceParser {
   private static @Nullable WorkerSpec worker(Fields host) {
     String role = host.value("role", Shape.choice(List.of("admin", "worker", "rogue")), "admin");
     if (!role.equals("admin")) {
-      return new WorkerSpec(host.values("networks", Shape.NAME), role.equals("rogue"));
+      return new WorkerSpec(
+          host.values("networks", Shape.NAME),
+          role.equals("rogue"),
+          host.value("ephemeral", Shape.duration(20_000, 86_400_000), 0L));
+    }
+    if (host.has("ephemeral")) {
+      host.wrong("ephemeral", "needs 'role: worker', because an admin never expires");
     }
     if (host.has("networks")) {
       host.wrong("networks", "needs 'role: worker', because an admin has no scope");

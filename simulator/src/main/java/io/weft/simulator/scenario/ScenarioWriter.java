@@ -123,6 +123,9 @@ final class ScenarioWriter {
       WorkerSpec worker = host.worker();
       if (worker != null) {
         parts.add("role: " + (worker.rogue() ? "rogue" : "worker"));
+        if (worker.ephemeralMillis() > 0) {
+          parts.add("ephemeral: " + Shape.millis(worker.ephemeralMillis()));
+        }
         if (!worker.networks().isEmpty()) {
           parts.add("networks: " + worker.networks().stream().map(ScenarioWriter::quoted).toList());
         }

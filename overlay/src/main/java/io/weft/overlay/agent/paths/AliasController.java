@@ -1,7 +1,6 @@
 package io.weft.overlay.agent.paths;
 
 import io.weft.gossip.Member;
-import java.util.Objects;
 import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
@@ -22,6 +21,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -36,7 +36,12 @@ import java.util.TreeSet;
  */
 public final class AliasController implements Controller {
   /** The order in which claimants keep the real address, before their age counts. */
-  private enum Standing { ADMIN, INCUMBENT, NEWCOMER, REPLACED }
+  private enum Standing {
+    ADMIN,
+    INCUMBENT,
+    NEWCOMER,
+    REPLACED
+  }
 
   private final Cluster cluster;
   private final HostContext context;
@@ -108,11 +113,14 @@ public final class AliasController implements Controller {
     if (!isWorker(id)) {
       return Standing.ADMIN;
     }
-    if (!cluster.routing().behindNat(id) && directory.member(id).filter(Member::present).isEmpty()) {
+    if (!cluster.routing().behindNat(id)
+        && directory.member(id).filter(Member::present).isEmpty()) {
       return Standing.REPLACED;
     }
     InetAddress address = Objects.requireNonNull(directory.host(id)).vtep();
-    return formerClaims.getOrDefault(address, List.of()).contains(id) ? Standing.INCUMBENT : Standing.NEWCOMER;
+    return formerClaims.getOrDefault(address, List.of()).contains(id)
+        ? Standing.INCUMBENT
+        : Standing.NEWCOMER;
   }
 
   private int espPort(NodeId id) {

@@ -1,13 +1,12 @@
 package io.weft.overlay.agent.policy;
 
-import io.weft.overlay.agent.state.RemoteEndpoints;
 import io.weft.linux.ip.IpAddress;
+import io.weft.overlay.agent.state.RemoteEndpoints;
 import io.weft.overlay.planner.NetworkEndpoints;
 import io.weft.overlay.planner.PlacedEndpoint;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.security.identity.NodeId;
-import io.weft.vxlan.collect.PersistentMap;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Objects;
@@ -39,10 +38,7 @@ final class OwnerClaims {
 
   /** Whether a plan agrees with a claim by {@code host}, which describes its unfiltered record. */
   static boolean holds(
-      String claim,
-      NodeId host,
-      RemoteEndpoints records,
-      List<NetworkEndpoints> plan) {
+      String claim, NodeId host, RemoteEndpoints records, List<NetworkEndpoints> plan) {
     String[] words = claim.split(" ", 3);
     if (words.length == 3 && words[0].equals(FREE)) {
       try {
@@ -64,7 +60,8 @@ final class OwnerClaims {
         .filter(network -> network.id().equals(endpoint.networkId()))
         .allMatch(
             network ->
-                endpoint.ips().stream().allMatch(ip -> Objects.equals(owner, network.holders().get(ip))));
+                endpoint.ips().stream()
+                    .allMatch(ip -> Objects.equals(owner, network.holders().get(ip))));
   }
 
   private static Stream<PlacedEndpoint> holder(

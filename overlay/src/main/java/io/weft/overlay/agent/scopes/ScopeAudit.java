@@ -1,18 +1,19 @@
 package io.weft.overlay.agent.scopes;
 
-import io.weft.overlay.agent.control.Bus;
-import java.util.Map;
-import java.util.TreeMap;
 import io.weft.gossip.core.GossipEvent;
-import io.weft.security.identity.NodeId;
+import io.weft.overlay.agent.control.Bus;
+import io.weft.overlay.agent.control.Controller;
+import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.state.RemoteEndpoints;
 import io.weft.overlay.records.EndpointReader;
-import io.weft.overlay.agent.replication.Cluster;
-import java.util.TreeSet;
-import io.weft.overlay.agent.control.Signal;
+import io.weft.security.identity.NodeId;
 import java.util.Collections;
-import io.weft.overlay.agent.control.Controller;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
 /** Audits a worker's hidden record at its second check, since its lease may still be on the way. */
 public final class ScopeAudit implements Controller {
   private static final long CHECK_MILLIS = 15_000;
@@ -35,7 +36,9 @@ public final class ScopeAudit implements Controller {
     bus.on(
         Signal.FromGossip.class,
         signal -> {
-          if (signal.event() instanceof GossipEvent.RecordChanged record && EndpointReader.reads(record.key()) && endpoints.scope(record.member().id()).isPresent()) {
+          if (signal.event() instanceof GossipEvent.RecordChanged record
+              && EndpointReader.reads(record.key())
+              && endpoints.scope(record.member().id()).isPresent()) {
             watched.putIfAbsent(record.member().id(), Set.of());
             checkNanos = Math.min(checkNanos, cluster.context().inMillis(CHECK_MILLIS));
           }
@@ -62,7 +65,8 @@ public final class ScopeAudit implements Controller {
       return hidden;
     }
     if (cluster.replica().view().active(worker)) {
-      var _ = cluster.access().refuse(worker, "claiming a network, address or MAC outside its scope");
+      var _ =
+          cluster.access().refuse(worker, "claiming a network, address or MAC outside its scope");
     }
     return Set.of();
   }

@@ -77,6 +77,9 @@ public final class AddressHistory {
       if (monitor.ways().exemptions().mayLoseEndpoints(host)) {
         excuse(each -> each.host() == host && !exists(each));
       }
+      if (!host.spec.isAdmin() && host.kernel().isExpired(host.wallMillis())) {
+        excuse(each -> each.host() == host && !monitor.truth().view().active(host.identity()));
+      }
     }
   }
 

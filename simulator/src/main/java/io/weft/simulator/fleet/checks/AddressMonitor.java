@@ -1,10 +1,10 @@
 package io.weft.simulator.fleet.checks;
 
-import io.weft.overlay.registry.Grant;
 import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.Storage;
 import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.Lease;
 import io.weft.simulator.checker.Exemption;
 import io.weft.simulator.fleet.model.Fleet;
@@ -88,7 +88,8 @@ final class AddressMonitor {
   }
 
   private boolean mayMissRemoval(FleetHost host) {
-    return hasExpired(host) || fleet.disruptions().mayMissRemoval(host)
+    return hasExpired(host)
+        || fleet.disruptions().mayMissRemoval(host)
         || (quorum.isExcused() && fleet.disruptions().everLost(host.number));
   }
 

@@ -8,6 +8,7 @@ import io.weft.simulator.fleet.model.FleetHost;
 import io.weft.simulator.fleet.model.PacketWalk;
 import io.weft.simulator.fleet.model.UnderlayWalk;
 import io.weft.simulator.fleet.model.UnderlayWalk.Leg;
+import io.weft.simulator.scenario.WorkerSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -97,10 +98,23 @@ public final class FrameWatch {
   }
 
   private @Nullable Exemption cause() {
+    if (mayHaveExpired(way.from()) || mayHaveExpired(way.to())) {
+      return Exemption.HOST_EXPIRED;
+    }
     Exemption onRoute = ways.exemptions().of(worked, workedNanos, tried);
     boolean unknown =
         ways.mayNotKnow(way.from(), way.to()) || ways.mayNotKnow(way.to(), way.from());
     return onRoute == null && unknown ? Exemption.PEER_UNKNOWN : onRoute;
+  }
+
+  /** Whether a fault began a whole absence ago, less the second by which a renewal can be late. */
+  private boolean mayHaveExpired(FleetHost host) {
+    WorkerSpec worker = host.spec.worker();
+    if (worker == null || worker.ephemeralMillis() == 0) {
+      return false;
+    }
+    long latestNanos = fleet.world().nowNanos() - (worker.ephemeralMillis() - 1_000) * 1_000_000;
+    return fleet.disruptions().recent(fault -> fault.fromNanos() <= latestNanos);
   }
 
   /** Any further fault may delay the recovery. */

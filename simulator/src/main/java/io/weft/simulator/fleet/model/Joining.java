@@ -55,7 +55,8 @@ final class Joining {
     grant =
         worker == null
             ? Grant.ADMIN
-            : Grant.worker(new Scope(worker.networks(), Map.of(), List.of(), List.of()));
+            : Grant.worker(new Scope(worker.networks(), Map.of(), List.of(), List.of()))
+                .withEphemeralMillis(worker.ephemeralMillis());
     this.random = host.world().random().stream("join-" + life, host.number());
   }
 

@@ -53,6 +53,16 @@ class WorkerScenariosTest {
     assertThat(run(scenario.withHosts(hosts), 1).violations()).isEmpty();
   }
 
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void ephemeralHostsStopBeforeTheirAddressesAreReused(long seed) {
+    RunResult result = run(Scenarios.named("ephemeral-hosts").orElseThrow(), seed);
+
+    assertThat(result.violations()).isEmpty();
+    assertThat(result.sometimes()).containsKeys("host-returned", "endpoint-given-up");
+  }
+
   @Test
   void rolesAreWrittenAndReadBack() {
     Scenario scenario = Scenarios.named("rogue-worker").orElseThrow();
