@@ -79,7 +79,7 @@ public record ClusterSnapshot(Scenario scenario, List<String> warnings) {
             new Expect(DURATION_MILLIS, new TreeSet<>(), List.of()));
     if (scenario.founder().isEmpty()) {
       throw refusal(
-          "every host is behind a NAT, and the simulator needs one outside; set 'advertise' and 'bind' on a host with forwarded ports");
+          "every admin host is behind a NAT, and the simulator needs one outside; set 'advertise' and 'bind' on a host with forwarded ports");
     }
     return new ClusterSnapshot(scenario, warnings);
   }

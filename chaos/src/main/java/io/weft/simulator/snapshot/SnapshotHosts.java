@@ -1,5 +1,6 @@
 package io.weft.simulator.snapshot;
 
+import io.weft.simulator.scenario.WorkerSpec;
 import io.weft.node.resource.members.TopologyHostView;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.simulator.scenario.ScenarioHost;
@@ -50,7 +51,7 @@ final class SnapshotHosts {
               region,
               labels,
               1,
-              new TreeMap<>(host.relay() ? Map.of() : Map.of("relay.enabled", "false"))));
+              new TreeMap<>(host.relay() ? Map.of() : Map.of("relay.enabled", "false")), host.worker() ? WorkerSpec.PLAIN : null));
     }
   }
 

@@ -51,7 +51,7 @@ final class ClusterSnapshotTest {
             nat,
             7942,
             false,
-            List.of()));
+            List.of(), false));
     return id;
   }
 
@@ -150,9 +150,9 @@ final class ClusterSnapshotTest {
     host("a", null, null);
     hosts.add(
         new TopologyHostView(
-            "id2", "b", true, new TreeMap<>(), true, null, 7942, false, List.of("id1")));
+            "id2", "b", true, new TreeMap<>(), true, null, 7942, false, List.of("id1"), false));
     hosts.add(
-        new TopologyHostView("id3", "c", false, new TreeMap<>(), true, null, 0, false, List.of()));
+        new TopologyHostView("id3", "c", false, new TreeMap<>(), true, null, 0, false, List.of(), false));
     List<List<Integer>> pair = List.of(List.of(2), List.of(1));
     assertThat(snapshot().scenario().faults())
         .containsExactly(
@@ -210,10 +210,14 @@ final class ClusterSnapshotTest {
   void whatCannotBeSimulatedIsRefused() {
     assertThatThrownBy(this::snapshot).hasMessageContaining("not received the registry");
     host("a", null, "198.51.100.1");
-    assertThatThrownBy(this::snapshot).hasMessageContaining("every host is behind a NAT");
+    assertThatThrownBy(this::snapshot).hasMessageContaining("every admin host is behind a NAT");
     voters = List.of("id1", host("b", null, null));
     assertThatThrownBy(this::snapshot).hasMessageContaining("voters are changing");
     IntStream.range(0, 999).forEach(i -> host("h" + i, null, null));
     assertThatThrownBy(this::snapshot).hasMessageContaining("1001 hosts");
   }
+
+@Test void aWorkerStaysOneSoThatItCannotReplaceAVoter() { host("a", null, null);
+hosts.add(new TopologyHostView("id2", "b", true, new TreeMap<>(), true, null, 7942, false, List.of(), true));
+assertThat(snapshot().scenario().hosts()).extracting(ScenarioHost::isAdmin).containsExactly(true, false); }
 }

@@ -1,5 +1,9 @@
 package io.weft.overlay.agent;
 
+import io.weft.overlay.agent.paths.proto.PathMessage;
+import io.weft.gossip.testing.CheapSigner;
+import io.weft.overlay.records.HostRecord;
+import io.weft.overlay.records.RecordCodec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -259,4 +263,31 @@ class WorkerPeersTest {
     assertThat(admin.core().reachability(victim.id).behindNat()).isTrue();
     assertThat(admin.registry().wantedVoters()).contains(victim.id);
   }
+
+@Test void anInventedMemberIsNoVoterAndHasASignatureBudget() {
+SimHost victim = world.get(2);
+NodeId id = new NodeId("66".repeat(NodeId.BYTES));
+CheapSigner signer = new CheapSigner(id);
+byte[] leader = RecordCodec.encode(Objects.requireNonNull(victim.core().host(admin.id)));
+var item = new RecordItem(HostRecord.KEY, 1, leader, signer.sign(RecordItem.statement(id, 1, 1, HostRecord.KEY, leader)));
+var delta = new OwnerDelta(id, 1, 0, 1, 0, null, List.of(item), ByteString.copyFrom(signer.own().encoded()));
+var member = new MemberItem(id, "invented", ModelNetwork.address(66), MemberState.ALIVE, 0, 1, null);
+world.network.sendBetween(worker, victim, Channel.GOSSIP, new GossipCodec().encode(new Envelope(null, new Body.News(), List.of(member), List.of(delta))));
+world.until("its record arrives", () -> victim.core().host(id) != null);
+
+assertThat(victim.core().voterRoles()).containsOnlyKeys(admin.id);
+assertThat(victim.core().controller(PeerAccess.class).signatureAllowance(admin.id, id)).isEqualTo(Budget.RECORD_SIGNATURES.burst() - 1); }
+
+
+
+@Test void aProbeInAnotherHostsNameGetsNoResponse() {
+NodeId victim = world.get(2).id;
+var probe = PathMessage.newBuilder();
+probe.getRequestBuilder().addRoute(ByteString.copyFrom(victim.bytes())).addRoute(ByteString.copyFrom(admin.id.bytes()));
+byte[] payload = ByteString.copyFromUtf8("WP").concat(probe.build().toByteString()).toByteArray();
+admin.put(new HostInput.PathProbe(worker.address, new GossipKeyring(Keys.CLUSTER, victim, 99, worker.savedKeys).seal(payload)));
+world.run(100);
+
+assertThat(rejected("PATH_PROBE_REFUSED")).isOne();
+assertThat(world.underlay.probes).isZero(); }
 }

@@ -11,7 +11,8 @@ workload:
   - {at: 10s, traffic: {network: core}}
   - {at: 20s, rotateGossipKey: {}}
 faults:  # the late host has no registry yet when the admins stop
-  - {at: 41700ms, join: {hosts: [late]}}
+  - {at: 41600ms, join: {hosts: [late]}}
+  - {at: 42s, for: 3s, pause: {hosts: [late]}}
   - {at: 42s, for: 8s, crash: {hosts: [a, b, c, d]}}
 expect:
   convergedWithin: 60s

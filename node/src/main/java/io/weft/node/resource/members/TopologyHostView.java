@@ -23,4 +23,4 @@ public record TopologyHostView(
     @Nullable String nat,
     int espPort,
     boolean udpBlocked,
-    List<String> unreachable) {}
+    List<String> unreachable, boolean worker) {}

@@ -70,6 +70,6 @@ public record TopologyResource(CoreClient calls, EffectiveConfig config) {
             .map(members::get)
             .filter(Objects::nonNull)
             .map(peer -> peer.id().hex())
-            .toList());
+            .toList(), host.grant().isWorker());
   }
 }

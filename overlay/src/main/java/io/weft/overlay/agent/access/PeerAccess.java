@@ -94,7 +94,13 @@ public final class PeerAccess implements Controller {
     return !isWorker(host) && (linked.contains(host) || replica.view().host(host).isPresent());
   }
 
-  /** Hosts with current replicas agree on this. */
+  /** Use this for an ID from gossip, where a worker can invent members. */
+public boolean mayBeWorker(NodeId host) { return isWorker(host) || (hasWorkers() && !isAdmin(host)); }
+
+/** Whether neither the registry nor a certificate vouches for a member that could be invented. */
+public boolean isUnverified(NodeId host) { return replica.view().created() && mayBeWorker(host) && !isWorker(host); }
+
+/** Hosts with current replicas agree on this. */
   public boolean hasWorkers() {
     if (scannedIndex != replica.index()) {
       scannedIndex = replica.index();
@@ -165,7 +171,7 @@ public final class PeerAccess implements Controller {
       throttled(account, Budget.FORGED_SIGNATURES);
       return 0;
     }
-    return isWorker(owner) ? budgets.available(owner, Budget.RECORD_SIGNATURES) : Integer.MAX_VALUE;
+    NodeId payer = account(owner); return payer == null ? Integer.MAX_VALUE : budgets.available(payer, Budget.RECORD_SIGNATURES);
   }
 
   /** A forgery is charged to its sender, so that it cannot use up the owner's budget. */
@@ -176,9 +182,9 @@ public final class PeerAccess implements Controller {
     }
   }
 
-  /** Datagrams share one account, kept under this host's ID. */
+  /** Datagrams and unverified members share one account, kept under this host's ID. */
   private @Nullable NodeId account(@Nullable NodeId sender) {
-    if (sender == null) {
+    if (sender == null || isUnverified(sender)) {
       return hasWorkers() ? context.self : null;
     }
     return isWorker(sender) ? sender : null;

@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.keys;
 
+import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.overlay.agent.control.Controller;
@@ -48,7 +49,7 @@ public final class KeyRotationController implements Controller {
    */
   public record Behind(NodeId id, boolean present) {}
 
-  private final HostContext context;
+  private final HostContext context; private final PeerAccess access;
   private final Directory directory;
   private final Voters voters;
   private final RegistryReplica replica;
@@ -61,7 +62,7 @@ public final class KeyRotationController implements Controller {
   private boolean proposing;
 
   public KeyRotationController(Cluster cluster, KeyringController controller) {
-    this.context = cluster.context();
+    this.context = cluster.context(); this.access = cluster.access();
     this.directory = cluster.directory();
     this.voters = cluster.voters();
     this.replica = cluster.replica();
@@ -87,7 +88,7 @@ public final class KeyRotationController implements Controller {
       }
     }
     for (Member member : directory.others()) {
-      if (member.present()) {
+      if (member.present() && !access.isUnverified(member.id())) {
         expected.put(member.id(), true);
       } else if (member.state() == MemberState.LEFT) {
         expected.remove(member.id());

@@ -424,8 +424,7 @@ public final class ReplicationController implements Controller {
       if (!Objects.equals(next, source)) {
         incoming.reset();
       }
-      if (next == null) {
-        voters.dialClaimedVoters();
+      if (next == null || replica.ageMillis(context.now()) > SILENT_MILLIS) { voters.dialClaimedVoter(turns);
       }
       source = next;
       ask();

@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.replication;
 
+import java.util.Map;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.overlay.agent.access.PeerAccess;
@@ -175,7 +176,7 @@ public final class Voters {
         .forEach(
             (id, host) -> {
               if (isVoterRole(host.registryRole())
-                  && !access.isWorker(id)
+                  && !access.mayBeWorker(id)
                   && RecoveryEpoch.of(host.registryIndex()) >= RecoveryEpoch.of(replica.index())) {
                 found.put(id, host);
               }
@@ -183,17 +184,10 @@ public final class Voters {
     return found;
   }
 
-  /** A stale replica may have missed the voters' promotion, which their certificates show. */
-  void dialClaimedVoters() {
-    directory
-        .hosts()
-        .forEach(
-            (id, host) -> {
-              if (isVoterRole(host.registryRole()) && access.isWorker(id)) {
-                topology.demand(id);
-              }
-            });
-  }
+  /** A stale replica may have missed a voter's join or promotion, which its certificate shows. */
+  void dialClaimedVoter(int turn) {
+List<NodeId> claimants = directory.hosts().entrySet().stream().filter(e -> isVoterRole(e.getValue().registryRole()) && access.mayBeWorker(e.getKey())).map(Map.Entry::getKey).toList();
+if (!claimants.isEmpty()) { topology.demand(claimants.get(Math.floorMod(turn, claimants.size()))); } }
 
   /** The voters as this host knows them, by id, with their part. */
   public SortedMap<NodeId, String> roles() {

@@ -59,7 +59,7 @@ final class BrokenPaths {
 
   /** A worker could report, or cause, a broken path to each voter that it wants replaced. */
   private boolean counts(NodeId host) {
-    return !access.hasWorkers() || access.isAdmin(host);
+    return !access.mayBeWorker(host);
   }
 
   /** A host behind NAT ranks last. */

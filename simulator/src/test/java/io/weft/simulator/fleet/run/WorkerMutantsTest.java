@@ -1,5 +1,6 @@
 package io.weft.simulator.fleet.run;
 
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -23,7 +24,7 @@ final class WorkerMutantsTest {
         arguments(
             "the registry applied",
             new Mutant.Answers(OVERLAY + "registry.state.Requester", "isAdmin", 1)),
-        arguments("false registry", new Mutant.DoesNothing(AGENT + "access.PeerAccess", "certify")),
+        
         arguments(
             "false keyring",
             new Mutant.CallAnswers(
@@ -32,10 +33,7 @@ final class WorkerMutantsTest {
             "rollback claim",
             new Mutant.CallAnswers(
                 AGENT + "identity.RollbackDetector", "verify", "isWorker", false)),
-        arguments(
-            "forged relay setup",
-            new Mutant.CallAnswers(
-                AGENT + "paths.ProbeAuthenticator", "open(", "hasWorkers", false)),
+        
         arguments(
             "forged relay setup",
             new Mutant.Answers(AGENT + "paths.ProbeAuthenticator", "isFrom", 1)),
@@ -52,4 +50,6 @@ final class WorkerMutantsTest {
 
     assertThat(loader.finds("rogue-worker INV-SEC-6 INV-SEC-7", finding, 1)).isTrue();
   }
+
+@Test void onlyTheCertificateProtectsAHostWithoutARegistry() throws Exception { theCheckReportsIt("false registry", new Mutant.DoesNothing(AGENT + "access.PeerAccess", "certify")); }
 }

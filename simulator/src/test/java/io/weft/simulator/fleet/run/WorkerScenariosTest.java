@@ -64,6 +64,9 @@ class WorkerScenariosTest {
   }
 
   @Test
+  @Tag("slow") void workersJoinASparseMesh() { scenariosHoldWithWorkersAfterTheThirdHost("sparse-mesh"); }
+
+@Test
   void rolesAreWrittenAndReadBack() {
     Scenario scenario = Scenarios.named("rogue-worker").orElseThrow();
 
