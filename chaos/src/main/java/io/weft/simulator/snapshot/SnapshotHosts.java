@@ -1,10 +1,10 @@
 package io.weft.simulator.snapshot;
 
-import io.weft.simulator.scenario.WorkerSpec;
 import io.weft.node.resource.members.TopologyHostView;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.simulator.scenario.ScenarioHost;
 import io.weft.simulator.scenario.Scenarios;
+import io.weft.simulator.scenario.WorkerSpec;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -51,7 +51,8 @@ final class SnapshotHosts {
               region,
               labels,
               1,
-              new TreeMap<>(host.relay() ? Map.of() : Map.of("relay.enabled", "false")), host.worker() ? WorkerSpec.PLAIN : null));
+              new TreeMap<>(host.relay() ? Map.of() : Map.of("relay.enabled", "false")),
+              host.worker() ? WorkerSpec.PLAIN : null));
     }
   }
 

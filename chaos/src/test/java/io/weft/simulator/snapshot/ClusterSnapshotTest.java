@@ -51,7 +51,8 @@ final class ClusterSnapshotTest {
             nat,
             7942,
             false,
-            List.of(), false));
+            List.of(),
+            false));
     return id;
   }
 
@@ -152,7 +153,8 @@ final class ClusterSnapshotTest {
         new TopologyHostView(
             "id2", "b", true, new TreeMap<>(), true, null, 7942, false, List.of("id1"), false));
     hosts.add(
-        new TopologyHostView("id3", "c", false, new TreeMap<>(), true, null, 0, false, List.of(), false));
+        new TopologyHostView(
+            "id3", "c", false, new TreeMap<>(), true, null, 0, false, List.of(), false));
     List<List<Integer>> pair = List.of(List.of(2), List.of(1));
     assertThat(snapshot().scenario().faults())
         .containsExactly(
@@ -217,7 +219,14 @@ final class ClusterSnapshotTest {
     assertThatThrownBy(this::snapshot).hasMessageContaining("1001 hosts");
   }
 
-@Test void aWorkerStaysOneSoThatItCannotReplaceAVoter() { host("a", null, null);
-hosts.add(new TopologyHostView("id2", "b", true, new TreeMap<>(), true, null, 7942, false, List.of(), true));
-assertThat(snapshot().scenario().hosts()).extracting(ScenarioHost::isAdmin).containsExactly(true, false); }
+  @Test
+  void aWorkerStaysOneSoThatItCannotReplaceAVoter() {
+    host("a", null, null);
+    hosts.add(
+        new TopologyHostView(
+            "id2", "b", true, new TreeMap<>(), true, null, 7942, false, List.of(), true));
+    assertThat(snapshot().scenario().hosts())
+        .extracting(ScenarioHost::isAdmin)
+        .containsExactly(true, false);
+  }
 }

@@ -1,15 +1,12 @@
 package io.weft.overlay.agent;
 
-import io.weft.overlay.agent.paths.proto.PathMessage;
-import io.weft.gossip.testing.CheapSigner;
-import io.weft.overlay.records.HostRecord;
-import io.weft.overlay.records.RecordCodec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.signing.RecordSigner;
+import io.weft.gossip.testing.CheapSigner;
 import io.weft.gossip.transport.Channel;
 import io.weft.gossip.wire.Body;
 import io.weft.gossip.wire.Envelope;
@@ -21,10 +18,13 @@ import io.weft.overlay.agent.access.Budget;
 import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.access.RpcTopic;
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.paths.proto.PathMessage;
 import io.weft.overlay.agent.proto.Hello;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.RelayPacket;
 import io.weft.overlay.agent.rpc.RpcController;
+import io.weft.overlay.records.HostRecord;
+import io.weft.overlay.records.RecordCodec;
 import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.overlay.registry.hosts.HostCommands;
@@ -264,30 +264,53 @@ class WorkerPeersTest {
     assertThat(admin.registry().wantedVoters()).contains(victim.id);
   }
 
-@Test void anInventedMemberIsNoVoterAndHasASignatureBudget() {
-SimHost victim = world.get(2);
-NodeId id = new NodeId("66".repeat(NodeId.BYTES));
-CheapSigner signer = new CheapSigner(id);
-byte[] leader = RecordCodec.encode(Objects.requireNonNull(victim.core().host(admin.id)));
-var item = new RecordItem(HostRecord.KEY, 1, leader, signer.sign(RecordItem.statement(id, 1, 1, HostRecord.KEY, leader)));
-var delta = new OwnerDelta(id, 1, 0, 1, 0, null, List.of(item), ByteString.copyFrom(signer.own().encoded()));
-var member = new MemberItem(id, "invented", ModelNetwork.address(66), MemberState.ALIVE, 0, 1, null);
-world.network.sendBetween(worker, victim, Channel.GOSSIP, new GossipCodec().encode(new Envelope(null, new Body.News(), List.of(member), List.of(delta))));
-world.until("its record arrives", () -> victim.core().host(id) != null);
+  @Test
+  void anInventedMemberIsNoVoterAndHasASignatureBudget() {
+    SimHost victim = world.get(2);
+    NodeId id = new NodeId("66".repeat(NodeId.BYTES));
+    CheapSigner signer = new CheapSigner(id);
+    byte[] leader = RecordCodec.encode(Objects.requireNonNull(victim.core().host(admin.id)));
+    var item =
+        new RecordItem(
+            HostRecord.KEY,
+            1,
+            leader,
+            signer.sign(RecordItem.statement(id, 1, 1, HostRecord.KEY, leader)));
+    var delta =
+        new OwnerDelta(
+            id, 1, 0, 1, 0, null, List.of(item), ByteString.copyFrom(signer.own().encoded()));
+    var member =
+        new MemberItem(id, "invented", ModelNetwork.address(66), MemberState.ALIVE, 0, 1, null);
+    world.network.sendBetween(
+        worker,
+        victim,
+        Channel.GOSSIP,
+        new GossipCodec()
+            .encode(new Envelope(null, new Body.News(), List.of(member), List.of(delta))));
+    world.until("its record arrives", () -> victim.core().host(id) != null);
 
-assertThat(victim.core().voterRoles()).containsOnlyKeys(admin.id);
-assertThat(victim.core().controller(PeerAccess.class).signatureAllowance(admin.id, id)).isEqualTo(Budget.RECORD_SIGNATURES.burst() - 1); }
+    assertThat(victim.core().voterRoles()).containsOnlyKeys(admin.id);
+    assertThat(victim.core().controller(PeerAccess.class).signatureAllowance(admin.id, id))
+        .isEqualTo(Budget.RECORD_SIGNATURES.burst() - 1);
+  }
 
+  @Test
+  void aProbeInAnotherHostsNameGetsNoResponse() {
+    NodeId victim = world.get(2).id;
+    var probe = PathMessage.newBuilder();
+    probe
+        .getRequestBuilder()
+        .addRoute(ByteString.copyFrom(victim.bytes()))
+        .addRoute(ByteString.copyFrom(admin.id.bytes()));
+    byte[] payload =
+        ByteString.copyFromUtf8("WP").concat(probe.build().toByteString()).toByteArray();
+    admin.put(
+        new HostInput.PathProbe(
+            worker.address,
+            new GossipKeyring(Keys.CLUSTER, victim, 99, worker.savedKeys).seal(payload)));
+    world.run(100);
 
-
-@Test void aProbeInAnotherHostsNameGetsNoResponse() {
-NodeId victim = world.get(2).id;
-var probe = PathMessage.newBuilder();
-probe.getRequestBuilder().addRoute(ByteString.copyFrom(victim.bytes())).addRoute(ByteString.copyFrom(admin.id.bytes()));
-byte[] payload = ByteString.copyFromUtf8("WP").concat(probe.build().toByteString()).toByteArray();
-admin.put(new HostInput.PathProbe(worker.address, new GossipKeyring(Keys.CLUSTER, victim, 99, worker.savedKeys).seal(payload)));
-world.run(100);
-
-assertThat(rejected("PATH_PROBE_REFUSED")).isOne();
-assertThat(world.underlay.probes).isZero(); }
+    assertThat(rejected("PATH_PROBE_REFUSED")).isOne();
+    assertThat(world.underlay.probes).isZero();
+  }
 }

@@ -23,4 +23,5 @@ public record TopologyHostView(
     @Nullable String nat,
     int espPort,
     boolean udpBlocked,
-    List<String> unreachable, boolean worker) {}
+    List<String> unreachable,
+    boolean worker) {}

@@ -70,6 +70,7 @@ public record TopologyResource(CoreClient calls, EffectiveConfig config) {
             .map(members::get)
             .filter(Objects::nonNull)
             .map(peer -> peer.id().hex())
-            .toList(), host.grant().isWorker());
+            .toList(),
+        host.grant().isWorker());
   }
 }

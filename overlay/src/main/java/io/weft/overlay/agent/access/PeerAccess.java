@@ -95,12 +95,16 @@ public final class PeerAccess implements Controller {
   }
 
   /** Use this for an ID from gossip, where a worker can invent members. */
-public boolean mayBeWorker(NodeId host) { return isWorker(host) || (hasWorkers() && !isAdmin(host)); }
+  public boolean mayBeWorker(NodeId host) {
+    return isWorker(host) || (hasWorkers() && !isAdmin(host));
+  }
 
-/** Whether neither the registry nor a certificate vouches for a member that could be invented. */
-public boolean isUnverified(NodeId host) { return replica.view().created() && mayBeWorker(host) && !isWorker(host); }
+  /** Whether neither the registry nor a certificate vouches for a member that could be invented. */
+  public boolean isUnverified(NodeId host) {
+    return replica.view().created() && mayBeWorker(host) && !isWorker(host);
+  }
 
-/** Hosts with current replicas agree on this. */
+  /** Hosts with current replicas agree on this. */
   public boolean hasWorkers() {
     if (scannedIndex != replica.index()) {
       scannedIndex = replica.index();
@@ -171,7 +175,8 @@ public boolean isUnverified(NodeId host) { return replica.view().created() && ma
       throttled(account, Budget.FORGED_SIGNATURES);
       return 0;
     }
-    NodeId payer = account(owner); return payer == null ? Integer.MAX_VALUE : budgets.available(payer, Budget.RECORD_SIGNATURES);
+    NodeId payer = account(owner);
+    return payer == null ? Integer.MAX_VALUE : budgets.available(payer, Budget.RECORD_SIGNATURES);
   }
 
   /** A forgery is charged to its sender, so that it cannot use up the owner's budget. */

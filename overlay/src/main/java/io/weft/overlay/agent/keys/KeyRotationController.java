@@ -1,8 +1,8 @@
 package io.weft.overlay.agent.keys;
 
-import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
+import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.replication.Cluster;
@@ -49,7 +49,8 @@ public final class KeyRotationController implements Controller {
    */
   public record Behind(NodeId id, boolean present) {}
 
-  private final HostContext context; private final PeerAccess access;
+  private final HostContext context;
+  private final PeerAccess access;
   private final Directory directory;
   private final Voters voters;
   private final RegistryReplica replica;
@@ -62,7 +63,8 @@ public final class KeyRotationController implements Controller {
   private boolean proposing;
 
   public KeyRotationController(Cluster cluster, KeyringController controller) {
-    this.context = cluster.context(); this.access = cluster.access();
+    this.context = cluster.context();
+    this.access = cluster.access();
     this.directory = cluster.directory();
     this.voters = cluster.voters();
     this.replica = cluster.replica();

@@ -424,7 +424,8 @@ public final class ReplicationController implements Controller {
       if (!Objects.equals(next, source)) {
         incoming.reset();
       }
-      if (next == null || replica.ageMillis(context.now()) > SILENT_MILLIS) { voters.dialClaimedVoter(turns);
+      if (next == null || replica.ageMillis(context.now()) > SILENT_MILLIS) {
+        voters.dialClaimedVoter(turns);
       }
       source = next;
       ask();

@@ -1,6 +1,5 @@
 package io.weft.overlay.agent.replication;
 
-import java.util.Map;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.overlay.agent.access.PeerAccess;
@@ -14,6 +13,7 @@ import io.weft.overlay.registry.cluster.RecoveryEpoch;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -186,8 +186,15 @@ public final class Voters {
 
   /** A stale replica may have missed a voter's join or promotion, which its certificate shows. */
   void dialClaimedVoter(int turn) {
-List<NodeId> claimants = directory.hosts().entrySet().stream().filter(e -> isVoterRole(e.getValue().registryRole()) && access.mayBeWorker(e.getKey())).map(Map.Entry::getKey).toList();
-if (!claimants.isEmpty()) { topology.demand(claimants.get(Math.floorMod(turn, claimants.size()))); } }
+    List<NodeId> claimants =
+        directory.hosts().entrySet().stream()
+            .filter(e -> isVoterRole(e.getValue().registryRole()) && access.mayBeWorker(e.getKey()))
+            .map(Map.Entry::getKey)
+            .toList();
+    if (!claimants.isEmpty()) {
+      topology.demand(claimants.get(Math.floorMod(turn, claimants.size())));
+    }
+  }
 
   /** The voters as this host knows them, by id, with their part. */
   public SortedMap<NodeId, String> roles() {

@@ -6,7 +6,6 @@ import io.weft.vxlan.desired.DesiredForwarding;
 import io.weft.vxlan.desired.DeviceNames;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
 
 /**
@@ -15,8 +14,7 @@ import java.util.function.ObjLongConsumer;
  * @param <F> identifies a flow
  */
 final class WaitingFrames<F> {
-  private static final long HOLD_NANOS =
-      TimeUnit.MILLISECONDS.toNanos(DesiredForwarding.HOLD_MILLIS);
+  private static final long HOLD_NANOS = FleetHost.millis(DesiredForwarding.HOLD_MILLIS);
 
   private record Frames(FleetHost from, FleetHost to, long ports, long sentNanos) {}
 

@@ -120,8 +120,10 @@ final class WorkerMonitor {
     if (host.disk().instance.state() == Instance.State.ROLLED_BACK) {
       fleet.findings().violated(PEERS, host, "stopped on a rollback claim");
     }
-    for (FleetHost rogue : rogues) { if (core.registry().host(rogue.identity()).isEmpty()) { continue; // INV-SEC-7 is relative to the replica
-}
+    for (FleetHost rogue : rogues) {
+      if (core.registry().host(rogue.identity()).isEmpty()) {
+        continue; // INV-SEC-7 is relative to the replica
+      }
       // A reserved address may move to the rogue after it has copied its former owner.
       for (EndpointRecord e : core.liveEndpoints().of(rogue.identity()).values()) {
         if (e.id().startsWith(RogueWorker.ENDPOINT_PREFIX) && !leases(rogue, e, core.registry())) {

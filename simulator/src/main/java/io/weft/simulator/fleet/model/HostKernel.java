@@ -359,9 +359,9 @@ public final class HostKernel {
   }
 
   /** Whether a peer's tunnel may deliver this frame (INV-SEC-7). */
-  boolean admits(InetAddress peer, int vni, PacketWalk.Source source) {
+  boolean admits(InetAddress peer, int vni, MacAddress mac, InetAddress ip) {
     FrameScope scope = scopes.get(peer);
-    return scope == null || scope.admits(vni, source.mac(), source.ip());
+    return scope == null || scope.admits(vni, mac, ip);
   }
 
   /** Whether an ephemeral host's bridges drop all frames at this local time. */

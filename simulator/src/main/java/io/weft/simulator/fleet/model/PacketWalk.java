@@ -212,7 +212,7 @@ public final class PacketWalk {
     if (vni == DesiredNetwork.PROBE_VNI) {
       return new Delivered("", false, packet);
     }
-    if (!kernel.admits(inbound.source(), vni, packet.source())) {
+    if (!kernel.admits(inbound.source(), vni, packet.source().mac(), packet.source().ip())) {
       return new Lost(where + "the frame is outside the sender's scope");
     }
     if (kernel.isExpired(packet.to().wallMillis())) {

@@ -1,6 +1,5 @@
 package io.weft.simulator.fleet.run;
 
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -9,6 +8,7 @@ import io.weft.testing.Mutant;
 import io.weft.vxlan.desired.FrameScope;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -24,7 +24,6 @@ final class WorkerMutantsTest {
         arguments(
             "the registry applied",
             new Mutant.Answers(OVERLAY + "registry.state.Requester", "isAdmin", 1)),
-        
         arguments(
             "false keyring",
             new Mutant.CallAnswers(
@@ -33,7 +32,6 @@ final class WorkerMutantsTest {
             "rollback claim",
             new Mutant.CallAnswers(
                 AGENT + "identity.RollbackDetector", "verify", "isWorker", false)),
-        
         arguments(
             "forged relay setup",
             new Mutant.Answers(AGENT + "paths.ProbeAuthenticator", "isFrom", 1)),
@@ -51,5 +49,9 @@ final class WorkerMutantsTest {
     assertThat(loader.finds("rogue-worker INV-SEC-6 INV-SEC-7", finding, 1)).isTrue();
   }
 
-@Test void onlyTheCertificateProtectsAHostWithoutARegistry() throws Exception { theCheckReportsIt("false registry", new Mutant.DoesNothing(AGENT + "access.PeerAccess", "certify")); }
+  @Test
+  void onlyTheCertificateProtectsAHostWithoutARegistry() throws Exception {
+    theCheckReportsIt(
+        "false registry", new Mutant.DoesNothing(AGENT + "access.PeerAccess", "certify"));
+  }
 }

@@ -64,9 +64,12 @@ class WorkerScenariosTest {
   }
 
   @Test
-  @Tag("slow") void workersJoinASparseMesh() { scenariosHoldWithWorkersAfterTheThirdHost("sparse-mesh"); }
+  @Tag("slow")
+  void workersJoinASparseMesh() {
+    scenariosHoldWithWorkersAfterTheThirdHost("sparse-mesh");
+  }
 
-@Test
+  @Test
   void rolesAreWrittenAndReadBack() {
     Scenario scenario = Scenarios.named("rogue-worker").orElseThrow();
 
