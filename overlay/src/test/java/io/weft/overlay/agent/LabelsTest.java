@@ -68,6 +68,7 @@ final class LabelsTest {
 
     world.get(2).crash();
     world.run(60_000);
+    world.get(3).crash(); // or it would pass on the records of host 2
     world.get(1).restart();
     world.run(60_000);
     assertThat(services()).as("its containers may still run").hasSize(1);
