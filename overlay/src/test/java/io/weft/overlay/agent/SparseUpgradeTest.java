@@ -2,8 +2,10 @@ package io.weft.overlay.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.overlay.agent.replication.UpgradeBlockers;
 import io.weft.overlay.config.TopologyConfig;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,7 +20,17 @@ final class SparseUpgradeTest {
       for (SimHost host : world.live()) {
         world.run(host.number == 7 ? 90_000 : 5_000);
         assertThat(host.registry().featureLevel()).isEqualTo(2);
+        if (host.number == 7) {
+          assertThat(reports(world))
+              .allMatch(report -> report.unreachable().isEmpty())
+              .anyMatch(report -> !report.unlinked().isEmpty());
+          assertThat(world.leader().core().upgradeBlockers(3).outdated()).containsExactly("host-7");
+        }
         host.crash();
+        if (host.number == 7) {
+          world.run(30_000);
+          assertThat(reports(world)).extracting(UpgradeBlockers::unreachable).containsOnly(List.of("host-7"));
+        }
         host.featureLevel = 3;
         host.restart();
       }
@@ -28,5 +40,9 @@ final class SparseUpgradeTest {
     } finally {
       world.close();
     }
+  }
+
+  private static List<UpgradeBlockers> reports(HostWorld world) {
+    return world.live().stream().map(host -> host.core().upgradeBlockers(3)).toList();
   }
 }

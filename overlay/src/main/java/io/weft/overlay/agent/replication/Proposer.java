@@ -233,7 +233,7 @@ public final class Proposer implements Controller {
           "nothing was changed: this host has not received the registry yet; retry shortly");
     }
     UpgradeBlockers blockers =
-        UpgradeBlockers.of(FeatureLevel.requiredBy(command), context, replica.view(), links);
+        UpgradeBlockers.of(FeatureLevel.requiredBy(command), context, replica.view(), links, topology, voters);
     return new Refusal(Refusal.Kind.REFUSED, cause + "; " + blockers.remedy());
   }
 

@@ -89,6 +89,6 @@ public final class UpgradeController implements Controller {
   }
 
   public UpgradeBlockers blockers(int level) {
-    return UpgradeBlockers.of(level, context, replica.view(), links);
+    return UpgradeBlockers.of(level, context, replica.view(), links, topology, voters);
   }
 }
