@@ -29,7 +29,9 @@ final class SparseUpgradeTest {
         host.crash();
         if (host.number == 7) {
           world.run(30_000);
-          assertThat(reports(world)).extracting(UpgradeBlockers::unreachable).containsOnly(List.of("host-7"));
+          assertThat(reports(world))
+              .extracting(UpgradeBlockers::unreachable)
+              .containsOnly(List.of("host-7"));
         }
         host.featureLevel = 3;
         host.restart();

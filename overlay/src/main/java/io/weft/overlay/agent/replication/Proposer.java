@@ -233,7 +233,8 @@ public final class Proposer implements Controller {
           "nothing was changed: this host has not received the registry yet; retry shortly");
     }
     UpgradeBlockers blockers =
-        UpgradeBlockers.of(FeatureLevel.requiredBy(command), context, replica.view(), links, topology, voters);
+        UpgradeBlockers.of(
+            FeatureLevel.requiredBy(command), context, replica.view(), links, topology, voters);
     return new Refusal(Refusal.Kind.REFUSED, cause + "; " + blockers.remedy());
   }
 

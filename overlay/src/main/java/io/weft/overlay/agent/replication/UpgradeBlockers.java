@@ -17,7 +17,8 @@ import java.util.OptionalInt;
  * @param unreachable those that this host cannot link to, which may be running any build
  * @param unlinked live hosts of a sparse mesh whose level is unknown because no link is needed
  */
-public record UpgradeBlockers(List<String> outdated, List<String> unreachable, List<String> unlinked) {
+public record UpgradeBlockers(
+    List<String> outdated, List<String> unreachable, List<String> unlinked) {
   private static final int MAX_NAMED = 16;
 
   /** Sorts and copies the lists. */
@@ -27,7 +28,13 @@ public record UpgradeBlockers(List<String> outdated, List<String> unreachable, L
     unlinked = unlinked.stream().sorted().toList();
   }
 
-  public static UpgradeBlockers of(int level, HostContext context, RegistryView view, Links links, Topology topology, Voters voters) {
+  public static UpgradeBlockers of(
+      int level,
+      HostContext context,
+      RegistryView view,
+      Links links,
+      Topology topology,
+      Voters voters) {
     List<String> outdated = new ArrayList<>();
     List<String> unreachable = new ArrayList<>();
     List<String> unlinked = new ArrayList<>();
@@ -67,7 +74,8 @@ public record UpgradeBlockers(List<String> outdated, List<String> unreachable, L
       steps.add("reconnect or 'weft node remove' the unreachable " + names(unreachable));
     }
     if (!unlinked.isEmpty()) {
-      steps.add("this host knows only its linked peers' levels, so follow 'weft status' on the leader");
+      steps.add(
+          "this host knows only its linked peers' levels, so follow 'weft status' on the leader");
     }
     return isEmpty() ? "all hosts support it, so retry in a few seconds" : String.join("; ", steps);
   }
