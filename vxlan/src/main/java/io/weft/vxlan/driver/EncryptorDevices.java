@@ -1,5 +1,6 @@
 package io.weft.vxlan.driver;
 
+import io.weft.linux.ip.MacAddress;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.kernel.Kernel;
@@ -35,5 +36,7 @@ record EncryptorDevices(
             .orElseThrow(
                 () -> new KernelException(KernelException.Kind.NOT_FOUND, name + " is missing"));
     encryptor.openPort(tap.vni(), tap.queue(), vxlan.index());
+    // udev's MACAddressPolicy replaces a MAC that the kernel generated.
+    host.change(new KernelChange.SetMac(tap.device(), MacAddress.random()));
   }
 }
