@@ -19,7 +19,7 @@ final class FlowRules {
   private static final int BURST = 200;
   private static final int IDLE_MILLIS = 30_000;
   private static final int REPEAT_MILLIS = 1_000;
-  private static final int KNOWN_MILLIS = 60_000;
+  private static final int KNOWN_MILLIS = 30_000;
   private static final int SYN = 0x02;
   private static final int ACK = 0x10;
   private static final int ECHO = 8;
