@@ -123,8 +123,9 @@ final class PlantedFaultsTest {
             Mutant.of(
                 "nothing keeps frames from going round the encryptor",
                 USER_DRIVER,
-                new RunsInstead(
-                    "io.weft.vxlan.driver.UserDataPlane", "createInside", PlantedMethods.class)),
+                // Known unicast would take the TAP ports, and so still be encrypted.
+                new Mutant.Answers("io.weft.vxlan.detached.DetachedEncryptor", "ports(", 0),
+                new RunsInstead("io.weft.vxlan.driver.EncryptorDevices", "create(", PlantedMethods.class)),
             "traffic",
             "none",
             once,

@@ -43,7 +43,7 @@ public final class PlantedMethods {
    * In the host's namespace, where nothing keeps its frames from the wire
    * (docs/internals/data-plane.md).
    */
-  public static void createInside(Kernel host, VxlanSpec spec) {
+  public static void create(Kernel host, VxlanSpec spec) {
     host.createVxlan(spec);
   }
 }
