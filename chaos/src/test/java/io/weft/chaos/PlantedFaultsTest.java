@@ -125,7 +125,8 @@ final class PlantedFaultsTest {
                 USER_DRIVER,
                 // Known unicast would take the TAP ports, and so still be encrypted.
                 new Mutant.Answers("io.weft.vxlan.detached.DetachedEncryptor", "ports(", 0),
-                new RunsInstead("io.weft.vxlan.driver.EncryptorDevices", "create(", PlantedMethods.class)),
+                new RunsInstead(
+                    "io.weft.vxlan.driver.EncryptorDevices", "create(", PlantedMethods.class)),
             "traffic",
             "none",
             once,

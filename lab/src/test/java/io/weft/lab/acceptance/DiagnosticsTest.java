@@ -272,7 +272,15 @@ final class DiagnosticsTest {
     api.call("updateLabels", "{'set':{'rack':'r1'}}");
     api.call("query", "{'name':'ping','timeoutMillis':200}");
     Map<String, String> queries =
-        Map.of("getRtt", "?from=host1", "ping", "?host=host1", "getService", "sql", "suggestPolicies", "?network=blue");
+        Map.of(
+            "getRtt",
+            "?from=host1",
+            "ping",
+            "?host=host1",
+            "getService",
+            "sql",
+            "suggestPolicies",
+            "?network=blue");
     for (String id : api.reads()) {
       if (id.equals("getVerification")) {
         continue; // VerifyTest validates it, on a running test
