@@ -182,28 +182,43 @@ abstract class ScopeContract {
     assertThat(hosts.echo(false, new byte[8], 50)).isTrue();
     Map<String, String> frames = new LinkedHashMap<>(DENIED);
     frames.putAll(ALLOWED);
+    // An endpoint's datagram takes a TAP port, and could overtake these frames.
+    String last = "end marker";
+    frames.put(last, MAC + ipv4(IP));
     Set<String> arrived = new HashSet<>();
     String device = DeviceNames.vxlan(TwoHosts.VNI);
-    try (RawLink from = RawLink.open(hosts.one.namespace, device);
-        RawLink to = RawLink.open(hosts.two.namespace, device)) {
-      frames.forEach(
-          (name, frame) ->
-              from.send(
-                  HexFormat.of()
-                      .parseHex(
-                          "020000007702"
-                              + frame
-                              + HexFormat.of()
-                                  .formatHex(
-                                      ("<" + name + ">").getBytes(StandardCharsets.US_ASCII)))));
-      assertThat(hosts.echo(false, new byte[8], 50)).as("a later datagram").isTrue();
-      for (byte[] frame : to.drain()) {
-        frames.keySet().stream()
-            .filter(name -> UserDriverTest.contains(frame, "<" + name + ">"))
-            .forEach(arrived::add);
+    List<RawLink> ports =
+        hosts.two.kernel.links().stream()
+            .filter(link -> DeviceNames.tunnelOf(link.name()).equals(device))
+            .map(link -> RawLink.open(hosts.two.namespace, link.name()))
+            .toList();
+    try (RawLink from = RawLink.open(hosts.one.namespace, device)) {
+      frames.forEach((name, frame) -> from.send(padded(frame, name)));
+      for (int polls = 0; !arrived.remove(last); polls++) {
+        assertThat(polls).as("polls for the end marker, after %s", arrived).isLessThan(2_000);
+        Thread.sleep(10);
+        arrived.addAll(received(ports, frames.keySet()));
       }
+      assertThat(hosts.echo(false, new byte[8], 50)).as("a later datagram").isTrue();
+      arrived.addAll(received(ports, frames.keySet()));
+    } finally {
+      ports.forEach(RawLink::close);
     }
     return arrived;
+  }
+
+  private static byte[] padded(String frame, String name) {
+    byte[] padding = ("<" + name + ">").getBytes(StandardCharsets.US_ASCII);
+    return HexFormat.of().parseHex("020000007702" + frame + HexFormat.of().formatHex(padding));
+  }
+
+  private static List<String> received(List<RawLink> ports, Set<String> names) {
+    return ports.stream()
+        .flatMap(port -> port.drain().stream())
+        .flatMap(
+            frame ->
+                names.stream().filter(name -> UserDriverTest.contains(frame, "<" + name + ">")))
+        .toList();
   }
 
   private static String ipv4(String source) {
