@@ -58,6 +58,7 @@ final class EncryptorLoop implements AutoCloseable {
   private final Forwarder forwarder;
   private volatile TunnelTable table = TunnelTable.empty();
   private volatile boolean stopping;
+  private TunnelTable lastOutbound = table;
   private long superFrameBytes;
   private int packets;
   private boolean backlog;
@@ -185,7 +186,7 @@ final class EncryptorLoop implements AutoCloseable {
           case VXLAN -> fromVxlan();
           case WAKE -> {
             fromOtherQueues();
-            vxlanReader.releaseHeld(table);
+            vxlanReader.releaseHeld(outboundTable());
           }
           default -> {}
         }
@@ -205,9 +206,21 @@ final class EncryptorLoop implements AutoCloseable {
     }
   }
 
+  /** The latest table. Frames that waited for one of its keys go first, to keep their order. */
+  @SuppressWarnings("ReferenceEquality") // each publication is a new table
+  private TunnelTable outboundTable() {
+    TunnelTable now = table;
+    if (now != lastOutbound) {
+      lastOutbound = now;
+      vxlanReader.releaseHeld(now);
+      fromVxlan(); // the ports passed it their frames without a key
+    }
+    return lastOutbound;
+  }
+
   private void fromVxlan() {
     for (int taken = 0; taken < GsoSender.MAX_SEGMENTS; taken++) {
-      if (!vxlanReader.read(table)) {
+      if (!vxlanReader.read(outboundTable())) {
         return;
       }
       packets++;
@@ -222,7 +235,7 @@ final class EncryptorLoop implements AutoCloseable {
     }
     long limitBytes = superFrameBytes + BURST_BYTES;
     for (int taken = 0; taken < GsoSender.MAX_SEGMENTS && superFrameBytes < limitBytes; taken++) {
-      int result = portReader.read(port, table);
+      int result = portReader.read(port, outboundTable());
       if (result == -Errno.EBADFD) { // the device was deleted
         epoll.remove(port.tap());
         ports.remove(port);
