@@ -44,6 +44,7 @@ public final class GossipCore {
   private final Broadcasts broadcasts = new Broadcasts(schedule);
   private final Disseminator updates;
   private final Members members;
+  private final DeferredLeaves leaves;
   private final Outbox outbox;
   private final CoordinateTracker coordinates;
   private final Prober prober;
@@ -129,10 +130,12 @@ public final class GossipCore {
     this.syncThrottle = new SyncThrottle(config, sync, schedule, random);
     this.users = new UserTraffic(config, members, outbox, broadcasts, schedule);
     this.catchUp = new CatchUp(config, members, outbox, broadcasts, random);
+    this.leaves = new DeferredLeaves(members);
     this.receiver =
         new Receiver(
             codec,
             members,
+            leaves,
             prober,
             reconnector,
             sync,
@@ -440,6 +443,7 @@ public final class GossipCore {
   }
 
   private void eachInterval(Step step) {
+    leaves.retry(step);
     reconnector.tick(step);
     if (schedule.gone) {
       members.forgetDeparted(step);

@@ -40,6 +40,11 @@ public interface GossipEffects {
   default void signaturesChecked(
       @Nullable NodeId linkPeer, NodeId owner, int count, boolean forged) {}
 
+  /** Whether to believe that this member has left only if it says so on its own link. */
+  default boolean disputesLeave(NodeId member) {
+    return false;
+  }
+
   /** Sends over the peer's link. Without one, drops the message; the core retries. */
   void sendLink(NodeId to, byte[] payload);
 

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class Receiver {
   private final GossipCodec codec;
   private final Members members;
+  private final DeferredLeaves leaves;
   private final Prober prober;
   private final Reconnector reconnector;
   private final AntiEntropy sync;
@@ -30,6 +31,7 @@ final class Receiver {
   Receiver(
       GossipCodec codec,
       Members members,
+      DeferredLeaves leaves,
       Prober prober,
       Reconnector reconnector,
       AntiEntropy sync,
@@ -42,6 +44,7 @@ final class Receiver {
       Schedule schedule) {
     this.codec = codec;
     this.members = members;
+    this.leaves = leaves;
     this.prober = prober;
     this.reconnector = reconnector;
     this.sync = sync;
@@ -114,7 +117,7 @@ final class Receiver {
       Envelope envelope,
       boolean leaving) {
     MemberItem item = envelope.sender();
-    if (item != null) {
+    if (item != null && !leaves.defer(step, route, item, sender)) {
       members.merge(step, item, Members.Source.GOSSIP, sender);
     }
     MemberEntry entry = known == null ? members.get(sender) : known;
@@ -124,7 +127,7 @@ final class Receiver {
     Members.Source source =
         isAntiEntropy(envelope.body()) ? Members.Source.ANTI_ENTROPY : Members.Source.GOSSIP;
     for (MemberItem other : envelope.members()) {
-      if (!other.id().equals(sender)) {
+      if (!other.id().equals(sender) && !leaves.defer(step, route, other, sender)) {
         members.merge(step, other, source, sender);
       }
     }

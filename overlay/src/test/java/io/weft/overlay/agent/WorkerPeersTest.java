@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
+import io.weft.gossip.link.PeerLink;
 import io.weft.gossip.signing.RecordSigner;
 import io.weft.gossip.testing.CheapSigner;
 import io.weft.gossip.transport.Channel;
@@ -42,15 +43,19 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A worker's limits as a peer. The simulator's rogue worker covers forged state. */
 class WorkerPeersTest {
+  private static final int DATAGRAM_KIB = 32;
+
   private HostWorld world;
   private SimHost admin;
   private SimHost worker;
@@ -210,34 +215,145 @@ class WorkerPeersTest {
     world.until("the stale host catches up", () -> stale.registry().isAdmin(worker.id));
   }
 
+  private static MemberItem claim(SimHost about, MemberState state) {
+    Member m = about.core().self();
+    return new MemberItem(
+        m.id(), m.name(), m.address(), state, m.incarnation(), m.generation(), null);
+  }
+
+  private static byte[] gossip(@Nullable MemberItem sender, MemberItem... others) {
+    return new GossipCodec()
+        .encode(new Envelope(sender, new Body.News(), List.of(others), List.of()));
+  }
+
+  private MemberState stateOf(SimHost host, SimHost observer) {
+    return observer.core().members().stream()
+        .filter(m -> m.id().equals(host.id))
+        .findAny()
+        .orElseThrow()
+        .state();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LEFT", "FAILED"})
+  void falseClaimsCloseNoLinkOrTunnel(MemberState state) {
+    world.joined(4, 1);
+    world.until("three admins vote", () -> world.voters().size() == 3);
+    world.run(5_000);
+    List<SimHost> voters = List.of(admin, world.get(2), world.get(4));
+    List<GossipKeyring> impostors =
+        voters.stream()
+            .map(v -> new GossipKeyring(Keys.CLUSTER, v.id, 99, worker.savedKeys))
+            .toList();
+
+    for (int i = 0; i < 150; i++) {
+      MemberItem claim = claim(voters.get(i % 3), state);
+      for (SimHost to : voters) {
+        world.network.sendBetween(worker, to, Channel.GOSSIP, gossip(null, claim));
+        world.network.datagram(worker, to.address, impostors.get(i % 3).seal(gossip(claim)));
+      }
+      for (int millis = 0; millis < 100; millis += 2) {
+        world.run(2);
+        voters.forEach(WorkerPeersTest::assertConnected);
+      }
+    }
+
+    assertThat(voters).noneMatch(host -> host.saw("member-left") || host.saw("member-failed"));
+    assertThat(world.leader()).isSameAs(admin);
+  }
+
+  private static void assertConnected(SimHost host) {
+    assertThat(host.core().links()).hasSize(3).allMatch(PeerLink::up);
+    assertThat(Objects.requireNonNull(host.plan).tunnels())
+        .hasSize(3)
+        .allMatch(tunnel -> tunnel.outbound() != null);
+  }
+
   @Test
-  void aFalseDepartureMovesNoVoter() {
+  void aLeaveOnTheHostsOwnLinkNeedsNoRegistry() {
+    SimHost leaver = world.joined(4, 1, Grant.WORKER);
+    world.run(2_000);
+    world.network.filter = (_, to, channel, _) -> to != 3 || channel != Channel.REGISTRY;
+
+    world.await(world.leaving(4));
+
+    assertThat(worker.registry().active(leaver.id)).isTrue();
+    assertThat(stateOf(leaver, worker)).isEqualTo(MemberState.LEFT);
+  }
+
+  @Test
+  void aReportedLeaveCountsOnceTheRegistryConfirmsIt() {
+    byte[] report = gossip(null, claim(worker, MemberState.LEFT));
+    worker.crash();
+    world.network.sendBetween(world.get(2), admin, Channel.GOSSIP, report);
+    world.run(100);
+    assertThat(stateOf(worker, admin)).isNotEqualTo(MemberState.LEFT);
+
+    world.submit(1, new HostCommands.ReleaseHost(worker.id));
+    world.run(admin.options().gossip().probeIntervalMillis());
+
+    assertThat(stateOf(worker, admin)).isEqualTo(MemberState.LEFT);
+  }
+
+  @Test
+  void aCrashIsDetectedDespiteAFalseLeave() {
+    SimHost victim = world.get(2);
+    world.network.sendBetween(
+        worker, admin, Channel.GOSSIP, gossip(null, claim(victim, MemberState.LEFT)));
+    victim.crash();
+    world.run(10_000);
+
+    assertThat(stateOf(victim, admin)).isEqualTo(MemberState.FAILED);
+  }
+
+  @Test
+  void aDepartureThatTheRegistryLacksMovesNoVoter() {
     world.joined(4, 1);
     world.until("three admins vote", () -> world.voters().size() == 3);
     world.joined(5, 1);
     world.run(2_000);
     List<NodeId> voters = admin.registry().wantedVoters();
-    for (int i = 0; i < 500; i++) {
-      Member victim = world.get(2).core().self();
-      var left =
-          new MemberItem(
-              victim.id(),
-              victim.name(),
-              victim.address(),
-              MemberState.LEFT,
-              victim.incarnation(),
-              victim.generation(),
-              null);
-      world.network.sendBetween(
-          worker,
-          admin,
-          Channel.GOSSIP,
-          new GossipCodec().encode(new Envelope(null, new Body.News(), List.of(left), List.of())));
-      world.run(10);
-    }
+    SimHost voter = world.get(2);
 
-    assertThat(admin.saw("member-left")).isTrue();
+    world.network.sendBetween(voter, admin, Channel.GOSSIP, gossip(claim(voter, MemberState.LEFT)));
+    world.until("the leader believes it", () -> admin.saw("member-left"));
+    voter.crash();
+    world.run(5_000);
+
+    assertThat(stateOf(voter, admin)).isEqualTo(MemberState.LEFT);
     assertThat(admin.registry().wantedVoters()).isEqualTo(voters);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aWorkerCannotUseUpAnotherHostsRelayBudget(boolean inItsName) {
+    SimHost other = world.get(2);
+    AtomicInteger forwarded = new AtomicInteger();
+    world.network.filter =
+        (from, _, channel, _) ->
+            from != 1 || channel != Channel.RELAY || forwarded.incrementAndGet() < 0;
+    int allowed = Budget.RELAYED_DATAGRAMS.burst() / DATAGRAM_KIB;
+
+    relayDatagrams(worker, inItsName ? other : worker, inItsName ? worker : other, allowed + 5);
+    relayDatagrams(other, other, worker, 3);
+    world.run(10);
+
+    assertThat(rejected("RATE_LIMITED")).isEqualTo(5);
+    assertThat(forwarded).hasValue(allowed + 3);
+  }
+
+  private void relayDatagrams(SimHost from, SimHost as, SimHost to, int count) {
+    var packet =
+        RelayPacket.newBuilder()
+            .setType(RelayPacket.PacketType.GOSSIP)
+            .addAllPath(List.of(as.id.prefix(), admin.id.prefix(), to.id.prefix()))
+            .setPayload(ByteString.copyFrom(new byte[DATAGRAM_KIB * 1024 - 100]));
+    byte[] payload =
+        ByteString.copyFromUtf8("WR").concat(packet.build().toByteString()).toByteArray();
+    var keyring = new GossipKeyring(Keys.CLUSTER, as.id, 99 + from.number, from.savedKeys);
+    for (int i = 0; i < count; i++) {
+      admin.put(new HostInput.Datagram(from.address, keyring.seal(payload)));
+    }
   }
 
   @Test

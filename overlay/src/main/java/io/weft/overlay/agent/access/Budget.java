@@ -13,6 +13,8 @@ public enum Budget {
   FORGED_SIGNATURES(10, 50),
   /** Control traffic. The burst holds the largest registry snapshot. */
   RELAYED_KIB(2_048, 81_920),
+  /** Also kept for admins, since a source address can be spoofed. */
+  RELAYED_DATAGRAMS(2_048, 8_192),
   RELAYED_PROBES(500, 5_000),
   AUDIT_ENTRIES(1.0 / 60, 32);
 

@@ -151,12 +151,8 @@ public final class PeerAccess implements Controller {
     return budget == null || spend(peer, budget, 1) ? null : exceeded(budget);
   }
 
-  /**
-   * Charges a worker; returns false if it is over the limit. Admins have none.
-   *
-   * @param sender null for a gossip datagram, which any worker could have sealed
-   */
-  public boolean spend(@Nullable NodeId sender, Budget budget, int tokens) {
+  /** Charges a worker; returns false if it is over the limit. Admins have none. */
+  public boolean spend(NodeId sender, Budget budget, int tokens) {
     NodeId account = account(sender);
     if (account == null || budgets.take(account, budget, tokens)) {
       return true;
@@ -166,8 +162,26 @@ public final class PeerAccess implements Controller {
   }
 
   /**
-   * How many of an owner's record signatures may be checked now; the sender is as in {@link
-   * #spend}.
+   * Charges for relaying a datagram; returns false if that is over the limit.
+   *
+   * @param fromItsAddress whether the source address is the claimed sender's
+   */
+  public boolean spendOnDatagram(NodeId sender, boolean fromItsAddress, int kib) {
+    if (!hasWorkers()) {
+      return true;
+    }
+    NodeId account = fromItsAddress && replica.view().active(sender) ? sender : context.self;
+    if (budgets.take(account, Budget.RELAYED_DATAGRAMS, kib)) {
+      return true;
+    }
+    throttled(isWorker(account) ? account : context.self, Budget.RELAYED_DATAGRAMS);
+    return false;
+  }
+
+  /**
+   * How many of an owner's record signatures may be checked now.
+   *
+   * @param sender null for a gossip datagram, which any worker could have sealed
    */
   public int signatureAllowance(@Nullable NodeId sender, NodeId owner) {
     NodeId account = account(sender);

@@ -90,6 +90,12 @@ public final class GossipController implements Controller {
         }
 
         @Override
+        public boolean disputesLeave(NodeId member) {
+          // A worker can forge the report, but a real leave or removal commits first.
+          return access.hasWorkers() && replica.view().active(member);
+        }
+
+        @Override
         public void sendLink(NodeId to, byte[] payload) {
           links.send(to, Channel.GOSSIP, payload);
         }

@@ -18,6 +18,7 @@ import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeyring;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -51,11 +52,16 @@ public final class Forwarder implements Controller {
 
   @Override
   public void subscribe(Bus bus) {
-    bus.onChannel(Channel.RELAY, (peer, bytes) -> receive(peer, ByteString.copyFrom(bytes), true));
+    bus.onChannel(Channel.RELAY, (peer, bytes) -> receive(peer, ByteString.copyFrom(bytes), null));
   }
 
-  /** Any member can seal a datagram in another's name, so only links may carry streams. */
-  void receive(NodeId peer, ByteString bytes, boolean byLink) {
+  /**
+   * Any member can seal a datagram in another's name, so only links may carry streams.
+   *
+   * @param source a datagram's source address; null on a link
+   */
+  void receive(NodeId peer, ByteString bytes, @Nullable InetAddress source) {
+    boolean byLink = source == null;
     RelayPacket packet;
     try {
       packet = RelayPacket.parseFrom(bytes);
@@ -73,7 +79,7 @@ public final class Forwarder implements Controller {
         || (!byLink && !isDatagram(packet))) {
       context.reject("MALFORMED_RELAY_PACKET");
     } else if (at < packet.getPathCount() - 1) {
-      forward(byLink ? peer : null, packet, route);
+      forward(peer, source, packet, route);
     } else if (packet.getType() == PacketType.ECHO_REQUEST) {
       send(route.reversed().packet(PacketType.ECHO_REPLY, packet.getId()));
     } else if (routing.enabled()) {
@@ -89,11 +95,14 @@ public final class Forwarder implements Controller {
     }
   }
 
-  private void forward(@Nullable NodeId linkPeer, RelayPacket packet, SourceRoute route) {
+  private void forward(
+      NodeId peer, @Nullable InetAddress source, RelayPacket packet, SourceRoute route) {
     int kib = Math.ceilDiv(packet.getSerializedSize(), 1024);
     boolean sent =
         routing.willRelay(context.self)
-            && access.spend(linkPeer, Budget.RELAYED_KIB, kib)
+            && (source == null
+                ? access.spend(peer, Budget.RELAYED_KIB, kib)
+                : access.spendOnDatagram(peer, directory.isAt(peer, source), kib))
             && send(packet);
     if (!sent && (packet.getType() == PacketType.OPEN || packet.getType() == PacketType.DATA)) {
       send(route.reversed().packet(PacketType.RESET, packet.getId()));

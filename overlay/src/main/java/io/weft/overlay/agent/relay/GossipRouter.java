@@ -105,7 +105,8 @@ public final class GossipRouter {
       }
       ByteString payload = UnsafeByteOperations.unsafeWrap(datagram.payload());
       if (payload.startsWith(Forwarder.DATAGRAM_MAGIC)) {
-        forwarder.receive(sender, payload.substring(Forwarder.DATAGRAM_MAGIC.size()), false);
+        forwarder.receive(
+            sender, payload.substring(Forwarder.DATAGRAM_MAGIC.size()), datagram.from().ip());
         return;
       }
     }
