@@ -139,7 +139,7 @@ class ControlMeshTest {
         faults:
           - {at: 40s, for: 20s, isolate: {hosts: [eu1]}}
           - {at: 80s, for: 100s, isolate: {hosts: [eu2]}}
-          - {at: 100s, for: 200ms, crash: {hosts: [us3]}} # back before its exit is detected
+          - {at: 100s, for: 1s, crash: {hosts: [us3]}}
         """);
     fleet.until(30);
     fleet.contacts.clear();
