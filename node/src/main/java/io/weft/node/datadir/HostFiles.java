@@ -108,12 +108,14 @@ public final class HostFiles {
 
   private final Path directory;
   private final EndpointJournal journal;
+  private final RegistryTailFile tailFile;
   private final PendingWrites pending;
   private volatile long savedSnapshotIndex = -1;
 
   public HostFiles(Path directory) {
     this.directory = directory;
     this.journal = new EndpointJournal(endpoints());
+    this.tailFile = new RegistryTailFile(registryTail());
     this.pending = new PendingWrites(directory);
   }
 
@@ -170,7 +172,6 @@ public final class HostFiles {
     return directory.resolve("endpoints.json");
   }
 
-  /** The log entries after the snapshot in {@link #registry}, under that snapshot's index. */
   private Path registryTail() {
     return directory.resolve("registry.tail");
   }
@@ -331,8 +332,7 @@ public final class HostFiles {
     }
     SavedRegistry base = readIndexed(registry());
     try {
-      SavedRegistry tail = readIndexed(registryTail());
-      return tail.index() == base.index() ? new RegistryTail(base, tail.state()).replay() : base;
+      return RegistryTailFile.replay(base, readBounded(registryTail(), MAX_STATE_BYTES));
     } catch (NoSuchFileException _) {
       return base;
     } catch (IllegalArgumentException e) {
@@ -379,7 +379,7 @@ public final class HostFiles {
     if (savedSnapshotIndex != index || !Files.exists(registry())) {
       saveRegistry(index, tail.base().state().toByteArray());
     }
-    writeIndexed(registryTail(), index, tail.entries().toByteArray());
+    tailFile.save(index, tail.entries().toByteArray());
   }
 
   private static void writeIndexed(Path file, long index, byte[] state) throws IOException {

@@ -59,12 +59,11 @@ public final class SecretFiles {
       Files.move(
           temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
+      Files.deleteIfExists(temporary);
       // A failed write(2) reports only its errno.
       throw e instanceof FileSystemException
           ? e
           : new FileSystemException(target.toString(), null, e.getMessage());
-    } finally {
-      Files.deleteIfExists(temporary);
     }
     force(directory);
   }
