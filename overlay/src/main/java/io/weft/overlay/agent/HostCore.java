@@ -47,7 +47,9 @@ import io.weft.security.tunnel.KeyExchange;
 import io.weft.security.tunnel.TunnelKeyStatus;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -67,6 +69,7 @@ public final class HostCore {
   private final GossipCore gossip;
   private final Cluster cluster;
   private final List<Controller> controllers;
+  private final Map<Class<?>, Controller> byType = new LinkedHashMap<>();
   private final Scheduler scheduler;
 
   /**
@@ -113,6 +116,7 @@ public final class HostCore {
     cluster = Cluster.of(context, gossip);
     controllers = new ArrayList<>(Controllers.of(cluster, gossip, keyring, exchange, signer));
     controllers.addAll(extra.apply(cluster));
+    controllers.forEach(controller -> byType.putIfAbsent(controller.getClass(), controller));
     scheduler = new Scheduler(context, controllers);
     context.bus.on(HostInput.Start.class, _ -> controllers.forEach(Controller::start));
     context.bus.on(HostInput.Timer.class, _ -> {});
@@ -143,12 +147,11 @@ public final class HostCore {
 
   /** One feature's controller, for reading its state. Changes must go through {@link #step}. */
   public <T extends Controller> T controller(Class<T> type) {
-    for (Controller controller : controllers) {
-      if (type.isInstance(controller)) {
-        return type.cast(controller);
-      }
+    Controller controller = byType.get(type);
+    if (controller == null) {
+      throw new IllegalArgumentException(type.getName() + " is not in the list of controllers");
     }
-    throw new IllegalArgumentException(type.getName() + " is not in the list of controllers");
+    return type.cast(controller);
   }
 
   /** What a host has published about its NAT and links. */

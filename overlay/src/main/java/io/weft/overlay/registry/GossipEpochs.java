@@ -49,10 +49,12 @@ public record GossipEpochs(long revision, SortedMap<Integer, Blob> accepted, int
 
   /** The accepted epoch that does not encrypt. */
   public OptionalInt other() {
-    return accepted.keySet().stream()
-        .mapToInt(Integer::intValue)
-        .filter(e -> e != used)
-        .findFirst();
+    for (int epoch : accepted.keySet()) {
+      if (epoch != used) {
+        return OptionalInt.of(epoch);
+      }
+    }
+    return OptionalInt.empty();
   }
 
   /** The error for starting a second rotation. */

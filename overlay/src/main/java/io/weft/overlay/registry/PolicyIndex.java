@@ -1,7 +1,6 @@
 package io.weft.overlay.registry;
 
 import io.weft.vxlan.collect.PersistentMap;
-import io.weft.vxlan.desired.PolicyDirection;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -10,48 +9,25 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An immutable set of policies, compared by identity. Neither a change nor a lookup scans them.
- *
- * <p>Selectors are indexed on first use: once for a burst of changes, and never for the Raft
- * engine's copy of the registry.
- */
+/** An immutable set of policies, compared by identity. Neither a change nor a lookup scans them. */
 public final class PolicyIndex {
   public static final PolicyIndex EMPTY =
-      new PolicyIndex(
-          PersistentMap.empty(), 0, new Selectors(PersistentMap.empty(), PersistentMap.empty(), 0));
-
-  private record Selectors(
-      PersistentMap<String, StoredPolicy> source,
-      PersistentMap<String, NetworkPolicies> byNetwork,
-      int withEgress) {
-    Selectors update(StoredPolicy stored, int delta) {
-      Policy policy = stored.policy();
-      NetworkPolicies network =
-          byNetwork
-              .getOrDefault(policy.network(), NetworkPolicies.NONE)
-              .update(stored.id(), policy, delta > 0 ? stored : null);
-      boolean egress = !policy.audit() && policy.directions().containsKey(PolicyDirection.EGRESS);
-      return new Selectors(
-          source,
-          byNetwork.with(
-              policy.network(), network.isEmpty() && network.audited().isEmpty() ? null : network),
-          withEgress + (egress ? delta : 0));
-    }
-  }
+      new PolicyIndex(PersistentMap.empty(), PersistentMap.empty(), 0, 0);
 
   private final PersistentMap<String, StoredPolicy> byId;
+  private final PersistentMap<String, LazyNetworkPolicies> byNetwork;
   private final long bytes;
+  private final int withEgress;
 
-  /** An earlier version's until {@link #indexed}. */
-  private Selectors selectors;
-
-  private boolean indexed;
-
-  private PolicyIndex(PersistentMap<String, StoredPolicy> byId, long bytes, Selectors earlier) {
+  private PolicyIndex(
+      PersistentMap<String, StoredPolicy> byId,
+      PersistentMap<String, LazyNetworkPolicies> byNetwork,
+      long bytes,
+      int withEgress) {
     this.byId = byId;
+    this.byNetwork = byNetwork;
     this.bytes = bytes;
-    this.selectors = earlier;
+    this.withEgress = withEgress;
   }
 
   /** Adds or replaces a policy. Returns this index if nothing changes. */
@@ -63,30 +39,32 @@ public final class PolicyIndex {
     return update(id, null);
   }
 
-  private synchronized PolicyIndex update(String id, @Nullable StoredPolicy stored) {
+  private PolicyIndex update(String id, @Nullable StoredPolicy stored) {
     StoredPolicy former = byId.get(id);
-    return Objects.equals(stored, former)
-        ? this
-        : new PolicyIndex(
-            byId.with(id, stored), bytes + sizeOf(stored) - sizeOf(former), selectors);
+    if (Objects.equals(stored, former)) {
+      return this;
+    }
+    String network = Objects.requireNonNull(stored != null ? stored : former).network();
+    if (former != null && !former.network().equals(network)) {
+      return without(id).update(id, stored);
+    }
+    return new PolicyIndex(
+        byId.with(id, stored),
+        byNetwork.with(network, lazy(network).with(id, stored)),
+        bytes + sizeOf(stored) - sizeOf(former),
+        withEgress + egressOf(stored) - egressOf(former));
   }
 
   private static int sizeOf(@Nullable StoredPolicy stored) {
     return stored == null ? 0 : stored.bytes().size();
   }
 
-  private synchronized Selectors selectors() {
-    if (!indexed) {
-      byId.diff(
-          selectors.source(),
-          (_, former, stored) -> {
-            selectors = former == null ? selectors : selectors.update(former, -1);
-            selectors = stored == null ? selectors : selectors.update(stored, 1);
-          });
-      selectors = new Selectors(byId, selectors.byNetwork(), selectors.withEgress());
-      indexed = true;
-    }
-    return selectors;
+  private static int egressOf(@Nullable StoredPolicy stored) {
+    return stored != null && stored.egress() && !stored.audit() ? 1 : 0;
+  }
+
+  private LazyNetworkPolicies lazy(String network) {
+    return byNetwork.getOrDefault(network, LazyNetworkPolicies.EMPTY);
   }
 
   /** By {@link Policy#id}. */
@@ -113,17 +91,17 @@ public final class PolicyIndex {
   /** The names of the networks that have enforced policies. */
   public Set<String> networks() {
     return networksWithAudited().stream()
-        .filter(name -> !in(name).isEmpty())
+        .filter(name -> lazy(name).hasEnforced())
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** The names of the networks that have policies in either mode. */
   public Set<String> networksWithAudited() {
-    return selectors().byNetwork().keySet();
+    return byNetwork.keySet();
   }
 
   public NetworkPolicies in(String network) {
-    return selectors().byNetwork().getOrDefault(network, NetworkPolicies.NONE);
+    return lazy(network).get();
   }
 
   public int size() {
@@ -136,6 +114,6 @@ public final class PolicyIndex {
   }
 
   public boolean hasEgress() {
-    return selectors().withEgress() > 0;
+    return withEgress > 0;
   }
 }

@@ -9,6 +9,11 @@ public interface StoredPolicy {
 
   String network();
 
+  boolean audit();
+
+  /** Whether it isolates its endpoints for egress. */
+  boolean egress();
+
   /** Decodes it on each call. */
   Policy policy();
 

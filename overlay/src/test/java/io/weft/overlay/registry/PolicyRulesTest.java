@@ -74,6 +74,27 @@ class PolicyRulesTest {
   }
 
   @Test
+  void eachVersionOfTheIndexKeepsItsOwnNetworks() {
+    PolicyIndex blue = PolicyIndex.EMPTY.with(EncodedPolicy.of(closed("a", "blue").policy()));
+    assertThat(blue.in("blue").ids()).containsExactly("a");
+    PolicyIndex both =
+        blue.with(
+            EncodedPolicy.of(
+                new Policy("b", "blue", ALL, Map.of(PolicyDirection.EGRESS, List.of()), true)));
+    PolicyIndex moved = both.with(EncodedPolicy.of(closed("a", "red").policy()));
+    PolicyIndex red = moved.without("blue/b");
+
+    assertThat(red.networksWithAudited()).containsExactly("red");
+    assertThat(red.hasEgress()).isFalse();
+    assertThat(moved.hasEgress()).isTrue();
+    assertThat(moved.networks()).containsExactly("blue", "red");
+    assertThat(moved.in("blue").ids()).containsExactly("blue/b");
+    assertThat(moved.in("red").ids()).containsExactly("a");
+    assertThat(both.in("blue").ids()).containsExactly("a", "blue/b");
+    assertThat(red.with(EncodedPolicy.of(DB)).in("blue").ids()).containsExactly("db");
+  }
+
+  @Test
   void anAuditedPolicyIsNeverPlannedAndCannotLiftAnEnforcedOne() throws Exception {
     Policy draft =
         new Policy(

@@ -54,9 +54,10 @@ public record PortRange(Protocol protocol, int first, int last) {
     if (text.equalsIgnoreCase("icmp")) {
       return new PortRange(Protocol.ICMP, 0, 0);
     }
-    Matcher parts =
-        TEXT.matcher(PROTOCOL_LAST.matcher(text.toLowerCase(Locale.ROOT)).replaceFirst("$2/$1"));
-    if (!parts.matches()) {
+    String lower = text.toLowerCase(Locale.ROOT);
+    Matcher parts = TEXT.matcher(lower);
+    if (!parts.matches()
+        && !parts.reset(PROTOCOL_LAST.matcher(lower).replaceFirst("$2/$1")).matches()) {
       throw new IllegalArgumentException(
           "'"
               + text

@@ -60,6 +60,8 @@ public interface Signal {
   /** The replica applied an entry or a snapshot. */
   record RegistryUpdated(RegistryUpdate update) implements Signal {}
 
-  /** Like {@link RegistryUpdated}, but rate-limited, and also in the first step. */
+  /**
+   * Like {@link RegistryUpdated}, but rate-limited, also in the first step, and not for policies.
+   */
   record RegistryChanged() implements Signal {}
 }

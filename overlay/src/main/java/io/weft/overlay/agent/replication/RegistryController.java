@@ -62,13 +62,15 @@ public final class RegistryController implements Controller {
   }
 
   private void updated(RegistryUpdate update) {
+    if (!update.changes().isEmpty()
+        && update.changes().stream().allMatch(RegistryController::isPolicy)) {
+      policies.request(false); // any earlier plan, such as a new endpoint's, includes them too
+      return;
+    }
     changes.request(
         update.reset() || update.changes().stream().anyMatch(RegistryController::isDeparture));
     if (update.reset()) {
       context.planIsStale();
-    } else if (!update.changes().isEmpty()
-        && update.changes().stream().allMatch(RegistryController::isPolicy)) {
-      policies.request(false); // any earlier plan, such as a new endpoint's, includes them too
     } else if (update.isOfAddresses()) {
       context.endpointsChanged();
     }

@@ -105,8 +105,11 @@ public final class RegistryReplica {
       recent.removeFirst();
     }
     index = entryIndex;
+    RegistryCodec.Envelope envelope = state.lastCommand();
+    if (envelope == null) {
+      return Optional.empty();
+    }
     try {
-      RegistryCodec.Envelope envelope = RegistryCodec.decode(command);
       return Optional.of(
           new Applied(
               envelope.key(),

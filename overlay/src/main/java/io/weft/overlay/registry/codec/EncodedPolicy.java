@@ -6,12 +6,19 @@ import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.StoredPolicy;
 import io.weft.overlay.registry.proto.NetworkPolicy;
+import io.weft.vxlan.desired.PolicyDirection;
 
 /** A policy as its protobuf message, which snapshots include unchanged. */
-public record EncodedPolicy(String id, String network, ByteString bytes) implements StoredPolicy {
+public record EncodedPolicy(
+    String id, String network, boolean audit, boolean egress, ByteString bytes)
+    implements StoredPolicy {
   public static EncodedPolicy of(Policy policy) {
     return new EncodedPolicy(
-        policy.id(), policy.network().intern(), PolicyCodec.encode(policy).toByteString());
+        policy.id(),
+        policy.network().intern(),
+        policy.audit(),
+        policy.directions().containsKey(PolicyDirection.EGRESS),
+        PolicyCodec.encode(policy).toByteString());
   }
 
   /** Validates the bytes. */

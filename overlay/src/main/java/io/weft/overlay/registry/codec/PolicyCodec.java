@@ -48,8 +48,13 @@ public final class PolicyCodec {
     }
     for (Policy.Rule rule : policy.rules(PolicyDirection.INGRESS)) {
       NetworkPolicy.Rule.Builder allow = ports(rule);
-      rule.selectors().forEach(from -> allow.setFrom(from.encode()));
-      rule.blocks().forEach(block -> allow.setCidr(ProtoValues.block(block.cidr())));
+      for (PolicyPeer peer : rule.peers()) {
+        switch (peer) {
+          case PolicyPeer.Endpoints from -> allow.setFrom(from.selector().encode());
+          case PolicyPeer.Addresses(IpBlock block) ->
+              allow.setCidr(ProtoValues.block(block.cidr()));
+        }
+      }
       proto.addAllow(allow);
     }
     return proto.build();
@@ -139,7 +144,11 @@ public final class PolicyCodec {
   }
 
   private static List<PortRange> ranges(NetworkPolicy.Rule rule) {
-    return rule.getPortsList().stream().map(PortRange::parse).toList();
+    List<PortRange> ranges = new ArrayList<>();
+    for (String port : rule.getPortsList()) {
+      ranges.add(PortRange.parse(port));
+    }
+    return ranges;
   }
 
   private static PolicyPeer peer(NetworkPolicy.Peer proto) throws MalformedRegistryException {
@@ -155,16 +164,15 @@ public final class PolicyCodec {
 
   static LabelSelector selector(NetworkPolicy.Labels proto) {
     SortedMap<String, String> labels = new TreeMap<>();
-    proto.getLabelsList().forEach(label -> labels.put(label.getKey(), label.getValue()));
-    return new LabelSelector(
-        labels,
-        proto.getExpressionsList().stream()
-            .map(
-                e ->
-                    new LabelSelector.Expression(
-                        e.getKey(),
-                        LabelSelector.Operator.parse(e.getOperator()),
-                        e.getValuesList()))
-            .toList());
+    for (var label : proto.getLabelsList()) {
+      labels.put(label.getKey(), label.getValue());
+    }
+    List<LabelSelector.Expression> expressions = new ArrayList<>();
+    for (var e : proto.getExpressionsList()) {
+      expressions.add(
+          new LabelSelector.Expression(
+              e.getKey(), LabelSelector.Operator.parse(e.getOperator()), e.getValuesList()));
+    }
+    return new LabelSelector(labels, expressions);
   }
 }

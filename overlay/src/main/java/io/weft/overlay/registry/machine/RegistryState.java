@@ -43,10 +43,12 @@ import io.weft.security.identity.NodeId;
 import io.weft.vxlan.collect.PersistentMap;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The registry's state machine: a function of the log's commands and times. Not thread-safe. */
 public final class RegistryState implements RegistryView {
   private RegistryData data;
+  private RegistryCodec.@Nullable Envelope lastCommand;
 
   public RegistryState() {
     this(new RegistryData());
@@ -64,6 +66,7 @@ public final class RegistryState implements RegistryView {
    * @throws ReplicaHaltedException if the entry needs a newer build
    */
   public byte[] apply(long index, long timeMillis, byte[] command) {
+    lastCommand = null;
     RegistryCodec.Envelope envelope;
     try {
       envelope = RegistryCodec.decode(command);
@@ -75,6 +78,7 @@ public final class RegistryState implements RegistryView {
       data.advance(index, timeMillis);
       return ResultCodec.encode(Refusals.invalid(String.valueOf(e.getMessage())));
     }
+    lastCommand = envelope;
     data.advance(index, timeMillis);
     String gated = FeatureLevel.refusal(envelope.command(), data.featureLevel);
     if (gated != null) {
@@ -142,6 +146,11 @@ public final class RegistryState implements RegistryView {
       }
     }
     return new Done(new Nothing());
+  }
+
+  /** The last entry's command; null if it was malformed. */
+  public RegistryCodec.@Nullable Envelope lastCommand() {
+    return lastCommand;
   }
 
   /** The last entry's changes. After a recovery, use {@link RegistryChange#all} instead. */

@@ -5,12 +5,14 @@ import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.registry.codec.EncodedPolicy;
 import io.weft.overlay.registry.codec.PolicyCodec;
 import io.weft.overlay.registry.proto.Command;
 import io.weft.overlay.registry.state.CommandOutcome;
 import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.registry.state.RegistryData;
 import io.weft.overlay.registry.state.Requester;
+import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +25,8 @@ public final class PolicyCommands {
 
   /** Why any registry would refuse the policy: its name or its size. */
   public static Optional<String> defect(Policy policy) {
-    return Optional.ofNullable(PolicyRules.check(policy)).map(CommandResult.Refused::message);
+    return Optional.ofNullable(PolicyRules.check(policy, EncodedPolicy.of(policy)))
+        .map(CommandResult.Refused::message);
   }
 
   /** Creates a policy, or replaces the one with its name. */
@@ -36,12 +39,14 @@ public final class PolicyCommands {
       if (policy.kubernetes()) {
         return Capability.KUBERNETES_POLICIES;
       }
-      boolean sctp =
-          policy
-              .rules()
-              .flatMap(rule -> rule.ports().stream())
-              .anyMatch(port -> port.protocol() == PortRange.Protocol.SCTP);
-      return sctp ? Capability.SCTP_PORTS : Capability.BASIC;
+      for (Policy.Rule rule : policy.rules(PolicyDirection.INGRESS)) {
+        for (PortRange port : rule.ports()) {
+          if (port.protocol() == PortRange.Protocol.SCTP) {
+            return Capability.SCTP_PORTS;
+          }
+        }
+      }
+      return Capability.BASIC;
     }
 
     @Override

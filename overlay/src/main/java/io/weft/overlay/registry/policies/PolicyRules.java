@@ -14,7 +14,6 @@ import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.StoredPolicy;
 import io.weft.overlay.registry.codec.EncodedPolicy;
-import io.weft.overlay.registry.codec.PolicyCodec;
 import io.weft.overlay.registry.state.Refusals;
 import io.weft.overlay.registry.state.RegistryData;
 import java.util.ArrayList;
@@ -34,7 +33,8 @@ public final class PolicyRules {
   static CommandResult apply(RegistryData data, List<Policy> policies) {
     PolicyIndex next = data.policies;
     for (Policy policy : policies) {
-      Refused bad = check(policy);
+      StoredPolicy stored = EncodedPolicy.of(policy);
+      Refused bad = check(policy, stored);
       if (bad != null) {
         return bad;
       }
@@ -45,7 +45,7 @@ public final class PolicyRules {
       if (bad != null) {
         return bad;
       }
-      next = put(next, policy);
+      next = put(next, policy, stored);
     }
     Refused full = checkTotals(next, policies, data.featureLevel);
     if (full != null) {
@@ -60,7 +60,7 @@ public final class PolicyRules {
       List<Policy> existing, List<List<Policy>> batches, int featureLevel) {
     PolicyIndex next = PolicyIndex.EMPTY;
     for (Policy policy : existing) {
-      next = put(next, policy);
+      next = put(next, policy, EncodedPolicy.of(policy));
     }
     for (List<Policy> batch : batches) {
       for (Policy policy : batch) {
@@ -68,7 +68,7 @@ public final class PolicyRules {
         if (bad != null) {
           return Optional.of(bad.message());
         }
-        next = put(next, policy);
+        next = put(next, policy, EncodedPolicy.of(policy));
       }
       Refused full = checkTotals(next, batch, featureLevel);
       if (full != null) {
@@ -103,15 +103,15 @@ public final class PolicyRules {
   }
 
   /** The same name in the same network is the same policy, whatever its format. */
-  private static PolicyIndex put(PolicyIndex index, Policy policy) {
+  private static PolicyIndex put(PolicyIndex index, Policy policy, StoredPolicy stored) {
     if (index.byId().containsKey(policy.id())) {
-      return index.with(EncodedPolicy.of(policy));
+      return index.with(stored);
     }
     return index
         .named(policy.network(), policy.name())
         .map(former -> index.without(former.id()))
         .orElse(index)
-        .with(EncodedPolicy.of(policy));
+        .with(stored);
   }
 
   private static @Nullable Refused checkTotals(
@@ -145,13 +145,13 @@ public final class PolicyRules {
   }
 
   /** What is wrong with the policy itself, or null. */
-  static @Nullable Refused check(Policy policy) {
+  static @Nullable Refused check(Policy policy, StoredPolicy stored) {
     Refused bad =
         policy.kubernetes() && KUBERNETES_NAME.matcher(policy.name()).matches()
             ? null
             : Refusals.label("policy", policy.name());
     bad = bad != null ? bad : Refusals.label("network", policy.network());
-    return bad != null ? bad : checkSize(policy);
+    return bad != null ? bad : checkSize(policy, stored);
   }
 
   /** A rule for all ports, and each further peer, costs the kernel as much as one port. */
@@ -162,12 +162,14 @@ public final class PolicyRules {
         .sum();
   }
 
-  private static @Nullable Refused checkSize(Policy policy) {
-    boolean fits =
-        policy.directions().values().stream()
-                .allMatch(rules -> rules.size() <= RegistryLimits.MAX_POLICY_RULES)
-            && policy.rules().allMatch(r -> r.portCount() <= RegistryLimits.MAX_RULE_PORTS)
-            && PolicyCodec.encode(policy).getSerializedSize() <= RegistryLimits.MAX_POLICY_BYTES;
+  private static @Nullable Refused checkSize(Policy policy, StoredPolicy stored) {
+    boolean fits = stored.bytes().size() <= RegistryLimits.MAX_POLICY_BYTES;
+    for (List<Policy.Rule> rules : policy.directions().values()) {
+      fits &= rules.size() <= RegistryLimits.MAX_POLICY_RULES;
+      for (Policy.Rule rule : rules) {
+        fits &= rule.portCount() <= RegistryLimits.MAX_RULE_PORTS;
+      }
+    }
     return fits
         ? null
         : Refusals.invalid(
