@@ -95,12 +95,8 @@ public final class TakeoverController implements Controller {
    * (INV-POL-2).
    */
   public boolean awaits(NodeId id) {
-    if (!context.options.ranBefore() || isGone(id)) {
-      return false;
-    }
-    InetAddress handle = directory.tunnelHandle(id);
     boolean retained = topology.isSparse() && retainUntilNanos != Long.MAX_VALUE;
-    return handle != null && (retained || !settled.contains(handle));
+    return !isGone(id) && (retained || mayHaveFormerKeys(id));
   }
 
   /** Whether the data plane may still have the previous agent's keys for a peer. */
