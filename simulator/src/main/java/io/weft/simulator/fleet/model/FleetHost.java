@@ -46,6 +46,7 @@ public final class FleetHost implements Machine {
 
   private final Environment environment;
   private final Collection<FleetHost> peers;
+  private final boolean hasWorkers;
   public final int number;
   public final ScenarioHost spec;
   private final HostClock clock;
@@ -83,6 +84,7 @@ public final class FleetHost implements Machine {
       WeftConfig config) {
     this.environment = environment;
     this.peers = peers;
+    this.hasWorkers = !environment.scenario().hosts().stream().allMatch(ScenarioHost::isAdmin);
     this.number = spec.number();
     this.spec = spec;
     this.turns =
@@ -358,10 +360,18 @@ public final class FleetHost implements Machine {
   }
 
   public InetAddress vtepOf(NodeId peer, InetAddress at) {
-    // Only NATs call for aliases; elsewhere the checks need not trust the agent.
-    InetAddress handle =
-        core == null || environment.scenario().nats().isEmpty() ? null : core.tunnelHandle(peer);
+    InetAddress handle = core != null && mayNeedAlias(at) ? core.tunnelHandle(peer) : null;
     return handle == null ? at : handle;
+  }
+
+  /**
+   * Aliases arise behind NATs, and when a reinstalled host may be a worker and so cannot displace
+   * its former identity. Elsewhere the checks need not trust the agent.
+   */
+  private boolean mayNeedAlias(InetAddress at) {
+    return !environment.scenario().nats().isEmpty()
+        || (hasWorkers
+            && peers.stream().anyMatch(h -> h.wasInstalledAnew() && h.addressesHeld.contains(at)));
   }
 
   List<InetAddress> addressesHeld() {
