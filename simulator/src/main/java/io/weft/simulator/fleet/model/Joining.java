@@ -17,6 +17,7 @@ import io.weft.overlay.registry.Scope;
 import io.weft.overlay.registry.hosts.TokenCommands;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
+import io.weft.overlay.scope.WorkerScope;
 import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.KeyringFile;
 import io.weft.security.token.JoinToken;
@@ -52,10 +53,15 @@ final class Joining {
     this.life = life;
     this.made = made;
     WorkerSpec worker = host.spec().worker();
+    // A token's labels need no approval, so a scenario's gateway is one whatever its role.
+    Map<String, String> labels =
+        host.spec().labels().containsKey(WorkerScope.GATEWAY_LABEL)
+            ? host.spec().allLabels()
+            : Map.of();
     grant =
         worker == null
             ? Grant.ADMIN
-            : Grant.worker(new Scope(worker.networks(), Map.of(), List.of(), List.of()))
+            : Grant.worker(new Scope(worker.networks(), labels, List.of(), List.of()))
                 .withEphemeralMillis(worker.ephemeralMillis());
     this.random = host.world().random().stream("join-" + life, host.number());
   }
