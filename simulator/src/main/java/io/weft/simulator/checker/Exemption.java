@@ -22,7 +22,8 @@ public enum Exemption {
   DISK_FULL,
   ADDRESS_HISTORY,
   QUORUM_LOST,
-  HOST_EXPIRED;
+  HOST_EXPIRED,
+  SCOPE_UNSAVED;
 
   /** Its name in results and in the docs. */
   public String key() {

@@ -102,9 +102,15 @@ public final class FrameWatch {
       return Exemption.HOST_EXPIRED;
     }
     Exemption onRoute = ways.exemptions().of(worked, workedNanos, tried);
+    if (onRoute != null) {
+      return onRoute;
+    }
+    if (ways.mayLackScope(way.from(), way.to()) || ways.mayLackScope(way.to(), way.from())) {
+      return Exemption.SCOPE_UNSAVED;
+    }
     boolean unknown =
         ways.mayNotKnow(way.from(), way.to()) || ways.mayNotKnow(way.to(), way.from());
-    return onRoute == null && unknown ? Exemption.PEER_UNKNOWN : onRoute;
+    return unknown ? Exemption.PEER_UNKNOWN : null;
   }
 
   /** Whether a fault began a whole absence ago, less the second by which a renewal can be late. */

@@ -98,6 +98,36 @@ public final class FrameWays {
                         || (fault.is(FaultKind.FULL_DISK) && fault.names(host.number))));
   }
 
+  /**
+   * Whether a full disk may have kept the peer's leases or role from a restarted host's replica.
+   * INV-SEC-7 then requires the host to drop its frames.
+   */
+  boolean mayLackScope(FleetHost host, FleetHost peer) {
+    long restarted = restartedNanos(host);
+    long now = fleet.world().nowNanos();
+    Disruptions faults = fleet.disruptions();
+    return restarted >= Math.max(0, now - SETTLED_NANOS)
+        && restarted <= now
+        && mayBeScoped(peer)
+        && faults.since(
+            restarted - faults.recoveryNanos(),
+            fault ->
+                fault.is(FaultKind.FULL_DISK)
+                    && fault.names(host.number)
+                    && fault.fromNanos() <= restarted);
+  }
+
+  /** In a cluster with workers, an admin that the replica lacks has an empty scope too. */
+  private boolean mayBeScoped(FleetHost peer) {
+    return !peer.spec.isAdmin()
+        || (fleet.hosts().stream().anyMatch(host -> !host.spec.isAdmin())
+            && fleet
+                .disruptions()
+                .since(
+                    0,
+                    fault -> fault.is(FaultKind.JOIN, FaultKind.WIPE) && fault.names(peer.number)));
+  }
+
   /** As {@link #between}, if both endpoints exist and their tunnel is in use. */
   Optional<Way> inUse(FleetHost from, FleetHost to) {
     return from.tunnelIsIdle(to) || to.tunnelIsIdle(from)
