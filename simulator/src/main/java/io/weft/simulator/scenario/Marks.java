@@ -20,6 +20,7 @@ public final class Marks {
           "endpoint-attached",
           "endpoint-given-up",
           "esp-fallback",
+          "exit-detected",
           "feature-level-raised",
           "flow-denied",
           "frame-multi-hop",
@@ -33,6 +34,7 @@ public final class Marks {
           "host-rejoined",
           "host-removed",
           "host-returned",
+          "idle-leader-replaced",
           "leader-changed",
           "link-direct",
           "link-relayed",
@@ -46,6 +48,7 @@ public final class Marks {
           "peer-refused",
           "policy-inherited",
           "stale-frame-held",
+          "raft-idle",
           "raft-log-failed",
           "refutation-withheld",
           "region-outlived",
@@ -61,7 +64,9 @@ public final class Marks {
           "traffic-healed",
           "tunnel-idle",
           "tunnel-rekeyed",
-          "tunnel-up");
+          "tunnel-up",
+          "worker-attached",
+          "worker-forbidden");
 
   /** The marks that every sweep of generated scenarios must reach. */
   public static final List<String> OF_EVERY_SWEEP =
@@ -71,6 +76,7 @@ public final class Marks {
           "delta-truncated",
           "disk-write-failed",
           "endpoint-attached",
+          "exit-detected",
           "gossip-key-rotated",
           "host-failed",
           "host-rejoined",
@@ -78,6 +84,7 @@ public final class Marks {
           "link-relayed",
           "minority-refused",
           "path-changed",
+          "raft-idle",
           "raft-log-failed",
           "standby-appointed",
           "started-offline",

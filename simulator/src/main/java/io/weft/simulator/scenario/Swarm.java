@@ -58,9 +58,9 @@ final class Swarm {
   }
 
   static Scenario of(long seed) {
-    return SwarmFeatures.addTo(
-        SwarmTopology.addTo(
-            withOneLossOnly(SwarmOutages.addTo(Expansion.of(new Swarm(seed).scenario(), seed)))));
+    Scenario flat =
+        withOneLossOnly(SwarmOutages.addTo(Expansion.of(new Swarm(seed).scenario(), seed)));
+    return SwarmWorkers.addTo(SwarmFeatures.addTo(SwarmTopology.addTo(flat)));
   }
 
   /**

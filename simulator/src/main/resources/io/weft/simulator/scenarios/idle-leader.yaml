@@ -16,4 +16,4 @@ faults:
 expect:
   convergedWithin: 30s
   invariants: all
-  sometimes: [leader-changed]
+  sometimes: [leader-changed, raft-idle, idle-leader-replaced, exit-detected]

@@ -22,3 +22,4 @@ faults:
 expect:
   convergedWithin: 90s
   invariants: all
+  sometimes: [worker-attached]

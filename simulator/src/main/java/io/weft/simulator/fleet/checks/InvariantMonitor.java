@@ -43,6 +43,7 @@ public final class InvariantMonitor implements HostMonitor {
   private final Findings findings;
   private final Measures measures;
   private final OutageMarks outages;
+  private final IdleRaftMarks idleRaft;
   private final AddressMonitor addresses;
   private final TunnelMonitor tunnels;
   private final MemberMonitor members;
@@ -69,6 +70,7 @@ public final class InvariantMonitor implements HostMonitor {
     this.fleet = fleet;
     this.findings = fleet.findings();
     this.outages = new OutageMarks(fleet);
+    this.idleRaft = new IdleRaftMarks(findings);
     this.measures = new Measures(fleet);
     this.truth =
         new RaftTruth(
@@ -225,6 +227,9 @@ public final class InvariantMonitor implements HostMonitor {
     switch (event.type()) {
       case "member-failed" -> {
         findings.mark("host-failed");
+        if (event.cause().equals(Member.EXITED_CAUSE)) {
+          findings.mark("exit-detected");
+        }
         measures.failed(host, event.subject());
       }
       case "member-rejoined" -> findings.mark("host-rejoined");
@@ -261,6 +266,8 @@ public final class InvariantMonitor implements HostMonitor {
     event("refused", fleet.host(number), refusal.kind() + " " + refusal.message());
     if (refusal.kind() == Refusal.Kind.NO_QUORUM) {
       findings.mark("minority-refused");
+    } else if (refusal.kind() == Refusal.Kind.FORBIDDEN) {
+      findings.mark("worker-forbidden");
     }
   }
 
@@ -270,6 +277,9 @@ public final class InvariantMonitor implements HostMonitor {
         host,
         String.join(", ", endpoint.record().ips().stream().map(IpText::of).toList()));
     findings.mark("endpoint-attached");
+    if (!host.spec.isAdmin()) {
+      findings.mark("worker-attached");
+    }
     features.containers().confirmed(endpoint.record().id());
     outages.attached(host);
     if (!fleet.isLarge()) {
@@ -363,6 +373,11 @@ public final class InvariantMonitor implements HostMonitor {
                 String.join(",", status.voterIds().stream().map(NodeId::shortForm).toList())));
     fleet.world().trace().add(status.role().name());
     currentHost = null;
+  }
+
+  @Override
+  public void raftSent(byte[] message) {
+    idleRaft.sent(message);
   }
 
   /** Records a detach request, or its refusal. */

@@ -23,6 +23,7 @@ final class EngineListener implements ConsensusListener {
   public void send(NodeId to, byte[] message) {
     if (isCurrent()) {
       VoteMonitor.sends(host, to, message);
+      host.environment().monitor().raftSent(message);
     }
     host.put(life, new HostInput.EngineSends(to, message));
   }
