@@ -21,15 +21,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedHosts.class)
 final class PodmanTest {
   private static final Prerequisite DOCKER = new Prerequisite("docker");
-  private static final String RUN =
+  static final String RUN =
       " run -d --stop-signal KILL --cgroup-parent $(</run/cgroup-parent) -v /run/www:/www ";
-  private static final String SERVER = " localhost/busybox httpd -f -h /www";
+  static final String SERVER = " localhost/busybox httpd -f -h /www";
 
   @Test
   void allRuntimesReachEachOtherByName(DockerHosts hosts) throws Exception {
-    DOCKER.program("podman");
-    String root = System.getenv().getOrDefault("PODMAN5_ROOT", "");
-    DOCKER.require(!root.isEmpty(), "run testing/podman/fetch DIR and set PODMAN5_ROOT=DIR");
+    String root = podman5Root();
     String podman5 = root + "/usr/bin/podman";
     Host one = hosts.host(1);
     Host two = hosts.host(2);
@@ -90,6 +88,14 @@ final class PodmanTest {
                 .noneMatch(e -> e.name().matches("four|five")));
   }
 
+  /** Skips the test unless both versions are installed. */
+  static String podman5Root() {
+    DOCKER.program("podman");
+    String root = System.getenv().getOrDefault("PODMAN5_ROOT", "");
+    DOCKER.require(!root.isEmpty(), "run testing/podman/fetch DIR and set PODMAN5_ROOT=DIR");
+    return root;
+  }
+
   private static void assertOwnDnsIsUsed(Host host, String podman) {
     String flags = " --rm --cgroup-parent $(</run/cgroup-parent) ";
     String show = " localhost/busybox sh -c 'grep nameserver /etc/resolv.conf'";
@@ -119,8 +125,7 @@ final class PodmanTest {
     host.sh(podman + " rm -f kept other");
   }
 
-  private static void configure(Host host, String podman, String backend, String root)
-      throws IOException {
+  static void configure(Host host, String podman, String backend, String root) throws IOException {
     Files.writeString(
         host.path("/etc/containers/containers.conf"),
         """
