@@ -115,7 +115,8 @@ class PeerRulesTest {
           .extracting(event -> event.subject() + ": " + event.cause())
           .singleElement()
           .asString()
-          .matches("host-3: sending '.+' requires the admin role");
+          .startsWith("host-3 (" + world.get(3).id.shortForm() + "): ")
+          .matches(".+: sending '.+' requires the admin role");
     }
   }
 

@@ -7,7 +7,6 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.registry.Capability;
-import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Role;
 import io.weft.security.identity.CertifiedRole;
@@ -238,7 +237,9 @@ public final class PeerAccess implements Controller {
     Refused refusal = new Refused(peer, cause);
     if (!audited.containsKey(refusal) && budgets.take(peer, Budget.AUDIT_ENTRIES, 1)) {
       audited.put(refusal, context.inMillis(REPEAT_MILLIS));
-      String name = replica.view().host(peer).map(Host::name).orElse(peer.shortForm());
+      // Workers can share a name.
+      String id = peer.shortForm();
+      String name = replica.view().host(peer).map(h -> h.name() + " (" + id + ")").orElse(id);
       context.event("peer-refused", peer.equals(context.self) ? "gossip datagrams" : name, cause);
     }
   }
