@@ -39,6 +39,13 @@ public record Difference(ResourceId id, @Nullable Resource before, @Nullable Res
       if (current.equals(ResourceId.LABELS) || (differs && !current.equals(owner))) {
         throw new ManifestException(id, "it " + Batch.describeOwner(current));
       }
+      // The registry records one owner, whose prune would lift the policy for both.
+      if (wanted instanceof Resource.OfPolicy && !current.equals(owner)) {
+        throw new ManifestException(
+            id,
+            "it belongs to --owner %s, which can prune it; omit it, or use another name"
+                .formatted(current));
+      }
       if (differs) {
         differences.add(new Difference(id, before, after));
       }

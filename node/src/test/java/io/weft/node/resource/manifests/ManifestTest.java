@@ -174,6 +174,21 @@ final class ManifestTest {
   }
 
   @Test
+  void noOwnerReliesOnAPolicyThatAnotherCanPrune() throws Exception {
+    String deny = "policies: [{name: deny, network: blue, select: {}}]\n";
+    apply(BLUE);
+    List<RegistryCommand> racing = plan("other", deny);
+    apply(BLUE + deny);
+    assertThat(submit(racing.getFirst())).isInstanceOf(CommandResult.Refused.class);
+    assertThatThrownBy(() -> plan("other", deny))
+        .hasMessageContainingAll("policy blue/deny", "--owner default", "another name");
+
+    submit(plan("other", deny.replace("deny", "deny-too")).getFirst());
+    apply(BLUE);
+    assertThat(registry.policies()).extracting(policy -> policy.name()).containsExactly("deny-too");
+  }
+
+  @Test
   void servicesExchangePortsAndKeepTheirAddresses() throws Exception {
     apply(BLUE + services(8000, 8001));
     List<IpAddress> addresses = registry.services().stream().map(Service::address).toList();
@@ -201,7 +216,7 @@ final class ManifestTest {
     assertThat(apply(BLUE + policy + services(8000))).isEmpty();
     assertThat(warnings("default", "networks: [{name: blue, label-services: false}]"))
         .contains("service web comes from labels");
-    assertThat(warnings("other", policy)).contains("policy blue/p belongs to --owner default");
+    assertThat(warnings("other", BLUE)).contains("network blue belongs to --owner default");
     assertThat(warnings("default", BLUE + policy.replace("name: p", "name: q, audit: true")))
         .contains("lifts its enforcement");
   }
