@@ -229,6 +229,8 @@ final class DirectionRules {
       Consumer<RuleWriter> finish = match -> match.protocol(port.protocol().number()).jump(allow);
       if (ingress) {
         finish.accept(rules.rule(chain).in(withPort(SetNames.localPort(port.name()), device)));
+        // No set has the named ports of a remote link-local address; its host checks the number.
+        finish.accept(rules.rule(chain).outByName(DeviceNames.VXLAN).to(SourceRules.LINK_LOCAL));
       }
       matchAddress(
           chain,

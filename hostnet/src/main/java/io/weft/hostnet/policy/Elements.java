@@ -161,13 +161,11 @@ final class Elements {
       InetAddress ip,
       FilterNetwork.@Nullable Identity old,
       FilterNetwork.@Nullable Identity owner) {
-    if (owner != null && owner.localId() != null) {
-      remotes(before.vni()).countLocal(ip, owner, 1);
-    }
-    if (old != null && old.localId() != null) {
-      remotes(before.vni()).countLocal(ip, old, -1);
+    if (owner != null) {
+      remotes(before.vni()).countAddress(ip, owner, 1);
     }
     if (old != null) {
+      remotes(before.vni()).countAddress(ip, old, -1);
       ofAddress(before.vni(), ip, old, this::remove);
       if (before.hasPolicies()
           && old.localId() != null
@@ -177,7 +175,8 @@ final class Elements {
     }
     if (owner != null) {
       ofAddress(before.vni(), ip, owner, this::add);
-      for (byte[] key : List.of(ip.getAddress(), owner.mac().octets())) {
+      for (byte[] key :
+          List.of(ip.getAddress(), owner.mac().octets(), owner.mac().linkLocal().getAddress())) {
         Optional.ofNullable(inherited.remove(SetElement.of("", key).key()))
             .ifPresent(stale -> stale.forEach(this::remove));
       }
@@ -206,7 +205,8 @@ final class Elements {
                       (set, key) -> out.accept(SetElement.of(set, key, id)));
                 });
       }
-      if (!owner.allowed().isEmpty()) { // VRRP for IPv6 sends from it
+      // VRRP for IPv6 sends from it, and the MAC's former owner may have been such a router.
+      if (!owner.allowed().isEmpty() || group.equals(FilterNetwork.UNCONFIRMED)) {
         out.accept(SetElement.of(family(peers, linkLocal), linkLocal.getAddress()));
       }
     }

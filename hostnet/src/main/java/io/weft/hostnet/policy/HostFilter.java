@@ -122,7 +122,7 @@ public final class HostFilter {
   private boolean reconcile(DesiredState state) {
     DesiredPolicy desired = state.policy();
     boolean settled = state.settled().byDefault();
-    SetContents contents = sets.update(desired, settled);
+    SetContents contents = sets.update(desired, state.settled());
     KernelSupport kernel = support.get();
     Layout layout =
         new Layout(

@@ -55,7 +55,7 @@ record Layout(
           policies.stream().map(change).toList(),
           gateway,
           new RemoteChecks.Summary(
-              remote.checks().stream().map(change).toList(), remote.defaultDeny()));
+              remote.checks().stream().map(change).toList(), remote.allIsolated()));
     }
 
     boolean routed() {

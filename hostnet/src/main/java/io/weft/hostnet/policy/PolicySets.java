@@ -4,6 +4,7 @@ import io.weft.linux.nftables.SetContents;
 import io.weft.linux.nftables.SetElement;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.desired.Settled;
 import java.util.Collection;
 import java.util.List;
 
@@ -25,21 +26,23 @@ final class PolicySets {
     return !started && previous.isAheadOf(desired);
   }
 
-  /** {@code settled} says whether every host has reported its endpoints since the agent started. */
-  SetContents update(DesiredPolicy desired, boolean settled) {
+  /** {@code settled} names the hosts that have reported their endpoints since the agent started. */
+  SetContents update(DesiredPolicy desired, Settled settled) {
     if (!started) {
       confirmations.find(desired, previous, elements);
     }
     started = true;
     elements.update(confirmations.applyTo(desired));
-    if (settled) {
+    if (settled.byDefault()) {
       // A host that has not reported may still forward, and its policies still apply here.
       boolean needed =
           !desired.restored().isEmpty()
               || desired.networks().stream().anyMatch(this::hasUnconfirmed);
       elements.dropInherited(set -> !needed || !SetNames.describesRemotes(set));
     }
-    desired.networks().forEach(n -> elements.remotes(n.vni()).update(n.catalog()));
+    desired
+        .networks()
+        .forEach(n -> elements.remotes(n.vni()).update(n.catalog(), settled.equals(Settled.ALL)));
     elements.replace("revision", List.of(PreviousRun.revision(desired.revision())));
     elements.replace(
         "unknown networks",

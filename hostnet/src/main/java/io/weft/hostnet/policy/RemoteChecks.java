@@ -41,9 +41,9 @@ final class RemoteChecks {
   /**
    * What the rules depend on.
    *
-   * @param defaultDeny whether every endpoint, known or not, is isolated for ingress
+   * @param allIsolated whether every remote endpoint is isolated for ingress
    */
-  record Summary(List<FilterPolicy> checks, boolean defaultDeny) {
+  record Summary(List<FilterPolicy> checks, boolean allIsolated) {
     static final Summary NONE = new Summary(List.of(), false);
   }
 
@@ -51,6 +51,7 @@ final class RemoteChecks {
   private static final class Group {
     final Map<RemoteMember, Integer> members = new HashMap<>();
     List<FilterPolicy> checks = List.of();
+    boolean isolatesIngress;
     boolean defaultDeny;
 
     /** The checks whose sets hold the members. */
@@ -64,6 +65,9 @@ final class RemoteChecks {
   private final Set<String> outdated = new HashSet<>();
   private final Map<String, Integer> localGroups = new HashMap<>();
 
+  /** The distinct combinations of groups among the planned remote endpoints. */
+  private final Map<List<String>, Integer> receivers = new HashMap<>();
+
   /** Cover the local addresses coarsely, so that they rarely change. */
   private final Map<IpPrefix, Integer> localRanges = new HashMap<>();
 
@@ -71,6 +75,8 @@ final class RemoteChecks {
   private PersistentMap<String, PolicyGroup> catalog = PersistentMap.empty();
   private Summary summary = Summary.NONE;
   private boolean dirty;
+  private boolean receiversChanged;
+  private boolean complete;
 
   RemoteChecks(SetContents contents) {
     this.contents = contents;
@@ -88,28 +94,49 @@ final class RemoteChecks {
     }
   }
 
-  /** The same for a local address. */
-  void countLocal(InetAddress ip, FilterNetwork.Identity owner, int delta) {
+  /** The same for a planned address. */
+  void countAddress(InetAddress ip, FilterNetwork.Identity owner, int delta) {
+    if (owner.localId() == null) {
+      receiversChanged |= count(receivers, owner.groups(), delta);
+      return;
+    }
     for (String group : owner.groups()) {
       dirty |= !group.equals(FilterNetwork.UNCONFIRMED) && count(localGroups, group, delta);
     }
     dirty |= count(localRanges, range(ip), delta);
+    dirty |= count(localRanges, range(owner.mac().linkLocal()), delta);
     for (IpPrefix prefix : owner.allowed()) {
       dirty |= count(localRanges, prefix, delta);
-      dirty |= count(localRanges, range(owner.mac().linkLocal()), delta);
     }
   }
 
-  /** Brings the checks' sets up to date. */
-  void update(PersistentMap<String, PolicyGroup> next) {
+  /**
+   * Brings the checks' sets up to date.
+   *
+   * @param nowComplete whether the plan has the endpoints of every host that frames can reach
+   */
+  void update(PersistentMap<String, PolicyGroup> next, boolean nowComplete) {
     next.diff(catalog, (id, _, _) -> outdated.add(id));
     catalog = next;
     outdated.forEach(this::compile);
     outdated.clear();
-    if (dirty) {
+    if (dirty || receiversChanged || complete != nowComplete) {
+      complete = nowComplete;
+      summary = new Summary(dirty ? activate() : summary.checks(), allIsolated());
       dirty = false;
-      summary = new Summary(activate(), groups.values().stream().anyMatch(g -> g.defaultDeny));
+      receiversChanged = false;
     }
+  }
+
+  private boolean allIsolated() {
+    return groups.values().stream().anyMatch(g -> g.defaultDeny)
+        || (complete
+            && !receivers.isEmpty()
+            && receivers.keySet().stream().allMatch(this::isolatesIngress));
+  }
+
+  private boolean isolatesIngress(List<String> ids) {
+    return ids.stream().map(groups::get).anyMatch(g -> g != null && g.isolatesIngress);
   }
 
   Summary summary() {
@@ -143,10 +170,8 @@ final class RemoteChecks {
           .forEach(c -> checks.putIfAbsent(c.group(), c));
     }
     group.checks = List.copyOf(checks.values());
-    group.defaultDeny =
-        source != null
-            && source.selectsAll()
-            && checks.containsKey(SetNames.isolated(PolicyDirection.INGRESS));
+    group.isolatesIngress = checks.containsKey(SetNames.isolated(PolicyDirection.INGRESS));
+    group.defaultDeny = source != null && source.selectsAll() && group.isolatesIngress;
   }
 
   private List<FilterPolicy> activate() {

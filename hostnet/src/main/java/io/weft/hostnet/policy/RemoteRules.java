@@ -68,7 +68,7 @@ final class RemoteRules {
           .jump(byAddress);
     }
     if (ingress) {
-      if (network.remote().defaultDeny()) {
+      if (network.remote().allIsolated()) {
         String flooded = flooded();
         toGroupMac(chain).jump(flooded);
       }

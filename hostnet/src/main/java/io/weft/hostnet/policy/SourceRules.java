@@ -17,7 +17,7 @@ final class SourceRules {
 
   private static final NamedSet OWN_MAC = NamedSet.of(SetNames.OWN_MAC, IIFNAME, Field.SOURCE_MAC);
   private static final NamedSet FLOATING = NamedSet.of(SetNames.FLOATING, IIFNAME);
-  private static final IpPrefix LINK_LOCAL = IpPrefix.parse("fe80::/10");
+  static final IpPrefix LINK_LOCAL = IpPrefix.parse("fe80::/10");
   private static final IpPrefix UNSPECIFIED_V4 = IpPrefix.parse("0.0.0.0/32");
   static final IpPrefix UNSPECIFIED_V6 = IpPrefix.parse("::/128");
 

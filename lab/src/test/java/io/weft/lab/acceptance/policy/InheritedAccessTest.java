@@ -9,6 +9,7 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.desired.Settled;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -22,7 +23,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** INV-POL-1 for frames that do not carry the remote endpoint's own MAC. */
+/** INV-POL-1 for frames that do not carry the remote endpoint's own MAC or address. */
 class InheritedAccessTest {
   private static final String DB =
       """
@@ -67,6 +68,66 @@ class InheritedAccessTest {
   }
 
   @Test
+  void broadcastAndMulticastWhenEveryReceiverIsIsolated() throws IOException {
+    rig.enforce(DB);
+    web.sh("ip route add 224.0.0.0/4 dev eth0");
+    assertNotInherited(
+        new Flow(web, db, "10.32.255.255"),
+        new Flow(web, db, "224.0.0.1"),
+        new Flow(web, db, "ff02::1"));
+  }
+
+  @Test
+  void broadcastStillReachesAnOpenReceiver() throws IOException { // INV-POL-2
+    Pod open = rig.attach(rig.one, Map.of());
+    Flow broadcast = new Flow(web, open, "10.32.255.255");
+    rig.two.unconfirmed = true;
+    rig.enforce(DB.replace("app: web", "app: admin"));
+    assertDelivery("it is known", true, broadcast);
+    assertFlows("it has left", web, false, broadcast);
+    rig.sync();
+    assertDelivery("it has returned", true, broadcast);
+
+    rig.two.restart();
+    rig.two.apply(
+        rig.two.plan(List.of(db, web)), Settled.allBut(List.of(InetAddress.getLoopbackAddress())));
+    assertDelivery("its host has not reported", true, broadcast);
+  }
+
+  /** Selectors match the link-local address of an endpoint with a grant. */
+  @Test
+  void theLinkLocalAddressOfAFormerRouter() throws IOException {
+    Pod router = rig.attach(rig.two, Map.of("app", "web"), "10.32.9.8/32");
+    rig.enforce(DB);
+    assertNotInherited(router, linkLocal(router, db), linkLocal(db, router));
+  }
+
+  @Test
+  void aRestartedHostForgetsAFormerRoutersLinkLocalAddress() throws IOException {
+    Pod router = rig.attach(rig.two, Map.of("app", "web"), "10.32.9.8/32");
+    rig.enforce(DB);
+    assertDelivery("the router is admitted", true, linkLocal(router, db));
+    rig.one.restart();
+    rig.one.apply(rig.one.plan(List.of(db, heirOf(router))), false);
+    assertDelivery("its heir is not", false, linkLocal(router, db));
+  }
+
+  @Test
+  void allowedLinkLocalTrafficDoesNotWait() throws IOException { // INV-POL-2
+    Pod server = rig.attach(rig.one, Map.of("weft.port.echo", "udp/" + (port + 1)));
+    rig.two.unconfirmed = true;
+    rig.enforce("{ingress: [{ports: [{protocol: UDP, port: echo}]}]}");
+    assertDelivery("a named port", true, linkLocal(web, server));
+    assertDelivery("another port", false, linkLocal(web, server));
+    rig.enforce("{ingress: [{from: [{ipBlock: {cidr: 'fe80::/10'}}]}]}");
+    assertDelivery("a block", true, linkLocal(web, server));
+  }
+
+  private static Flow linkLocal(Pod from, Pod to) {
+    return new Flow(from, to, to.record().mac().linkLocal().getHostAddress());
+  }
+
+  @Test
   void throughTheRemoteGateway() throws IOException {
     rig.store(DB);
     DesiredPolicy plan = rig.one.plan(rig.pods);
@@ -96,34 +157,41 @@ class InheritedAccessTest {
     }
   }
 
-  /** The first host gets no further plan. */
+  private static Pod heirOf(Pod former) {
+    EndpointRecord r = former.record();
+    return new Pod(
+        former.node(),
+        former.namespace(),
+        new EndpointRecord(
+            r.id(), "heir", r.networkId(), r.vni(), r.ips(), r.mac(), new TreeMap<>(), r.fence()));
+  }
+
   private void assertNotInherited(Flow... flows) throws IOException {
-    EndpointRecord r = web.record();
-    Pod heir =
-        new Pod(
-            rig.two,
-            web.namespace(),
-            new EndpointRecord(
-                r.id(),
-                "heir",
-                r.networkId(),
-                r.vni(),
-                r.ips(),
-                r.mac(),
-                new TreeMap<>(),
-                r.fence()));
+    assertNotInherited(web, flows);
+  }
+
+  /** The first host gets no further plan. */
+  private void assertNotInherited(Pod former, Flow... flows) throws IOException {
+    Pod heir = heirOf(former);
     assertFlows("the stale host admits the heir", heir, true, flows);
     rig.two.unconfirmed = true;
-    assertFlows("an allowed owner does not wait", web, true, flows);
+    assertFlows("an allowed owner does not wait", former, true, flows);
     assertFlows("the heir's host drops it", heir, false, flows);
   }
 
   private void assertFlows(String claim, Pod owner, boolean expected, Flow... flows)
       throws IOException {
     rig.two.apply(rig.two.plan(List.of(db, owner)), true);
+    assertDelivery(claim, expected, flows);
+  }
+
+  private void assertDelivery(String claim, boolean expected, Flow... flows) throws IOException {
     for (Flow flow : flows) {
       InetAddress destination = InetAddress.ofLiteral(flow.destination());
-      InetAddress source = destination instanceof Inet6Address ? flow.from().ip(true) : null;
+      InetAddress source =
+          destination instanceof Inet6Address && !destination.isLinkLocalAddress()
+              ? flow.from().ip(true)
+              : null;
       port++;
       try (DatagramSocket sender =
               flow.from().namespace().call(() -> new DatagramSocket(port, source));

@@ -144,10 +144,14 @@ final class PolicyRig implements AutoCloseable {
     }
 
     ApplyReport apply(DesiredPolicy desired, boolean settled) {
+      return apply(desired, settled ? Settled.ALL : Settled.only(List.of()));
+    }
+
+    ApplyReport apply(DesiredPolicy desired, Settled settled) {
       DesiredState state =
           DesiredState.empty(InetAddress.getLoopbackAddress())
               .filtered(desired)
-              .settled(settled ? Settled.ALL : Settled.only(List.of()))
+              .settled(settled)
               .withServices(Optional.ofNullable(services));
       ApplyReport report =
           namespace.call(() -> enforcer.apply(state, scope).and(balancer.apply(state, scope)));
