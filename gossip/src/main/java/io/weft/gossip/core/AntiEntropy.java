@@ -347,11 +347,19 @@ final class AntiEntropy {
 
   private OwnerRecords.Changes changeEmitter(
       Step step, MemberEntry entry, List<String> changed, String cause) {
-    return (key, value) -> {
-      changed.add(key);
-      if (key.charAt(0) != '@') {
-        byte[] copy = value == null ? null : value.clone();
-        step.out().emit(new GossipEvent.RecordChanged(members.view(entry), key, copy, cause));
+    return new OwnerRecords.Changes() {
+      @Override
+      public void changed(String key, byte @Nullable [] value) {
+        changed.add(key);
+        if (key.charAt(0) != '@') {
+          byte[] copy = value == null ? null : value.clone();
+          step.out().emit(new GossipEvent.RecordChanged(members.view(entry), key, copy, cause));
+        }
+      }
+
+      @Override
+      public boolean retains(String key) {
+        return key.equals(Labels.KEY) ? step.out().distrustsPeers() : step.out().isPermanent(key);
       }
     };
   }

@@ -118,7 +118,17 @@ public final class GossipCore {
     FlapDamper damper =
         new FlapDamper(config.detector().restraint() ? config.refutationHoldMillis() : 0);
     this.members =
-        new Members(config, item, store, buckets, updates, health, damper, hints, schedule);
+        new Members(
+            config,
+            item,
+            store,
+            buckets,
+            updates,
+            health,
+            damper,
+            hints,
+            schedule,
+            new IdentityProofs(signer, random));
     this.outbox = new Outbox(config, codec, members, updates, schedule);
     this.coordinates = new CoordinateTracker(members, random);
     this.prober =

@@ -45,6 +45,20 @@ public interface GossipEffects {
     return false;
   }
 
+  /**
+   * Whether members may lie about each other. If so, this node yields its identity only to a holder
+   * of its key, outbids claims at a limited rate, and keeps a member's labels until they are
+   * replaced.
+   */
+  default boolean distrustsPeers() {
+    return false;
+  }
+
+  /** Whether every generation writes this key, so that a stale value need not expire. */
+  default boolean isPermanent(String key) {
+    return false;
+  }
+
   /** Sends over the peer's link. Without one, drops the message; the core retries. */
   void sendLink(NodeId to, byte[] payload);
 

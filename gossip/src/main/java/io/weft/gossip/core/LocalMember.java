@@ -6,6 +6,7 @@ import io.weft.gossip.PeerAddress;
 import io.weft.gossip.wire.MemberItem;
 import io.weft.security.identity.NodeId;
 import java.util.Locale;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * RefutationPolicy} and {@link FlapDamper} decide.
  */
 final class LocalMember {
+  /** Distrusted claims start this many generations at once, and then one a second. */
+  static final int OUTBID_BURST = 8;
+
   private final IdTable<MemberEntry> table;
   private final MemberIndex index;
   private final RecordStore store;
@@ -21,9 +25,13 @@ final class LocalMember {
   private final LocalHealth health;
   private final FlapDamper damper;
   private final MemberViews views;
+  private final IdentityProofs proofs;
   private final RefutationPolicy policy = new RefutationPolicy();
   private MemberItem self;
   private long withheld;
+
+  /** When the whole burst is available again. */
+  private long burstFullNanos = Long.MIN_VALUE / 2;
 
   LocalMember(
       MemberItem self,
@@ -34,7 +42,8 @@ final class LocalMember {
       Disseminator updates,
       LocalHealth health,
       FlapDamper damper,
-      MemberViews views) {
+      MemberViews views,
+      IdentityProofs proofs) {
     this.self = self;
     this.table = table;
     this.index = index;
@@ -44,6 +53,7 @@ final class LocalMember {
     this.health = health;
     this.damper = damper;
     this.views = views;
+    this.proofs = proofs;
     buckets.add(self.id(), Buckets.hash(self));
     store.ensureGeneration(self.id(), self.generation(), Long.MAX_VALUE);
   }
@@ -67,14 +77,12 @@ final class LocalMember {
 
   /** Handles gossip about this node. */
   void onClaim(Step step, MemberItem item, NodeId sender) {
-    switch (policy.decide(item, self)) {
+    BooleanSupplier authentic =
+        () -> !step.out().distrustsPeers() || (mayOutbid(step) && proofs.proves(item, self));
+    switch (policy.decide(item, self, authentic)) {
       case IGNORE -> {}
       case REFUTE -> refute(step, item, sender);
-      case NEW_GENERATION ->
-          startGeneration(
-              step,
-              Math.max(self.generation(), item.generation()) + 1,
-              "peers knew a later generation of this node; advanced past it");
+      case NEW_GENERATION -> outbid(step, item);
       case YIELD ->
           emitUpdated(
               step,
@@ -82,6 +90,23 @@ final class LocalMember {
                   + item.address()
                   + ", so this one yields; give each a unique identity");
     }
+  }
+
+  private void outbid(Step step, MemberItem claim) {
+    MemberItem next = self.alive(Math.max(self.generation(), claim.generation()) + 1, 0);
+    if (step.out().distrustsPeers()) {
+      if (!mayOutbid(step)) {
+        return; // a peer that holds the claim repeats it
+      }
+      burstFullNanos = Math.max(burstFullNanos, step.nowNanos()) + Step.NANOS_PER_SECOND;
+      next = proofs.sign(next, claim);
+    }
+    startGeneration(step, next, "peers knew a later generation of this node; advanced past it");
+  }
+
+  /** Each generation signs all records again, so a flood of claims could stall this thread. */
+  private boolean mayOutbid(Step step) {
+    return burstFullNanos - step.nowNanos() < OUTBID_BURST * Step.NANOS_PER_SECOND;
   }
 
   private void refute(Step step, MemberItem item, NodeId sender) {
@@ -132,10 +157,14 @@ final class LocalMember {
   }
 
   private void startGeneration(Step step, long generation, String cause) {
-    publish(self.alive(generation, 0));
+    startGeneration(step, self.alive(generation, 0), cause);
+  }
+
+  private void startGeneration(Step step, MemberItem item, String cause) {
+    publish(item);
     OwnerRecords records = store.get(self.id());
     if (records != null) {
-      records.republish(step.nowNanos(), generation);
+      records.republish(step.nowNanos(), item.generation());
     }
     updates.forgetRecords(self.id());
     updates.records(self.id(), 0);

@@ -55,7 +55,8 @@ final class Members {
       LocalHealth health,
       FlapDamper damper,
       ProbeHints hints,
-      Schedule schedule) {
+      Schedule schedule,
+      IdentityProofs proofs) {
     this.config = config;
     this.times = new SuspicionTimes(config);
     this.counterLimits = new CounterLimits(item.generation());
@@ -66,7 +67,7 @@ final class Members {
     this.damper = damper;
     this.views = new MemberViews(store);
     this.local =
-        new LocalMember(item, table, index, store, buckets, updates, health, damper, views);
+        new LocalMember(item, table, index, store, buckets, updates, health, damper, views, proofs);
   }
 
   LocalMember local() {
@@ -363,6 +364,7 @@ final class Members {
   private boolean makeRoom(Step step, MemberItem item) {
     if (table.size() >= MAX_MEMBERS && item.state() == MemberState.ALIVE) {
       index.gone().stream()
+          .filter(e -> !step.out().disputesLeave(e.id()))
           .min(Comparator.comparingLong(e -> e.absence().sinceNanos))
           .ifPresent(
               e ->

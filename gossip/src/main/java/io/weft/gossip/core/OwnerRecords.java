@@ -61,6 +61,11 @@ final class OwnerRecords {
   /** Receives each visible change; the value is null for a deletion. */
   interface Changes {
     void changed(String key, byte @Nullable [] value);
+
+    /** Whether the key's stale value stays until it is replaced. */
+    default boolean retains(String key) {
+      return false;
+    }
   }
 
   final NodeId owner;
@@ -387,7 +392,7 @@ final class OwnerRecords {
     if (stale.deadlineNanos() == Long.MAX_VALUE) {
       return;
     }
-    List<String> keys = stale.clear();
+    List<String> keys = stale.expire(changes::retains);
     changed();
     for (String key : keys) {
       if (history.get(key) == null) {

@@ -3,6 +3,7 @@ package io.weft.gossip.core;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.wire.MemberItem;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,8 @@ final class RefutationPolicy {
     return yielded ? rivalAddress : null;
   }
 
-  Action decide(MemberItem claim, MemberItem self) {
+  /** Yields only to a claim that is {@code authentic}, which is costly to evaluate. */
+  Action decide(MemberItem claim, MemberItem self, BooleanSupplier authentic) {
     if (self.state() == MemberState.LEFT || claim.generation() < self.generation()) {
       return Action.IGNORE;
     }
@@ -45,7 +47,7 @@ final class RefutationPolicy {
     if (present
         && !claim.address().equals(self.address())
         && (later || claim.incarnation() >= self.incarnation())) {
-      return resolveConflict(claim, self);
+      return resolveConflict(claim, self, authentic);
     }
     if (later) {
       yielded = false;
@@ -67,7 +69,7 @@ final class RefutationPolicy {
   }
 
   /** Handles a claim that this identity is at another address. */
-  private Action resolveConflict(MemberItem claim, MemberItem self) {
+  private Action resolveConflict(MemberItem claim, MemberItem self, BooleanSupplier authentic) {
     boolean known = claim.address().equals(rivalAddress);
     if (known && yielded) {
       return Action.IGNORE;
@@ -77,7 +79,8 @@ final class RefutationPolicy {
             && self.generation() == outbidGeneration
             && claim.generation() == self.generation() + 1;
     rivalAddress = claim.address();
-    yielded = countered && self.address().compareTo(claim.address()) > 0;
+    yielded =
+        countered && self.address().compareTo(claim.address()) > 0 && authentic.getAsBoolean();
     outbidGeneration = claim.generation() + 1;
     return yielded ? Action.YIELD : Action.NEW_GENERATION;
   }

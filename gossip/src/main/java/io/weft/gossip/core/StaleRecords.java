@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,11 +102,20 @@ final class StaleRecords {
   }
 
   /** Returns the removed keys. */
-  List<String> clear() {
-    List<String> keys = List.copyOf(items.keySet());
+  List<String> expire(Predicate<String> retained) {
+    List<String> removed = items.keySet().stream().filter(retained.negate()).toList();
+    List<RecordItem> kept =
+        items.values().stream().filter(item -> retained.test(item.key())).toList();
+    clear();
+    if (!kept.isEmpty()) {
+      add(kept);
+    }
+    return removed;
+  }
+
+  void clear() {
     items = Collections.emptySortedMap();
     deadlineNanos = Long.MAX_VALUE;
     fromPreviousGeneration = false;
-    return keys;
   }
 }

@@ -172,7 +172,9 @@ final class FromProto {
           case 4 -> MemberState.LEFT;
           default -> throw new BadFieldException();
         };
-    if (m.getIncarnation() > MemberItem.MAX_INCARNATION) {
+    boolean signed = !m.getSignature().isEmpty();
+    if (m.getIncarnation() > MemberItem.MAX_INCARNATION
+        || (signed && m.getSignature().size() != RecordSigner.SIGNATURE_BYTES)) {
       throw new BadFieldException();
     }
     return new MemberItem(
@@ -182,7 +184,8 @@ final class FromProto {
         state,
         counter(m.getIncarnation()),
         counter(m.getGeneration()),
-        optionalId(m.getAccuser()));
+        optionalId(m.getAccuser()),
+        signed ? new MemberItem.Proof(m.getNonce(), m.getSignature()) : null);
   }
 
   private static Sweep sweep(io.weft.gossip.wire.proto.Sweep m) {

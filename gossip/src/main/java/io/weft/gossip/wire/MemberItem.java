@@ -1,5 +1,6 @@
 package io.weft.gossip.wire;
 
+import com.google.protobuf.ByteString;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.PeerAddress;
 import io.weft.security.identity.NodeId;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * wins, so merging is commutative, associative and idempotent (INV-MEM-4).
  *
  * @param accuser the member that reported the suspicion or failure, or null; ignored in ordering
+ * @param proof null unless this generation outbid a distrusted claim; ignored in ordering
  */
 public record MemberItem(
     NodeId id,
@@ -18,13 +20,28 @@ public record MemberItem(
     MemberState state,
     long incarnation,
     long generation,
-    @Nullable NodeId accuser) {
+    @Nullable NodeId accuser,
+    @Nullable Proof proof) {
+  /** A challenge and a response for another process with this identity. Peers only forward it. */
+  public record Proof(long nonce, ByteString signature) {}
 
   /** Maximum name size in UTF-8. */
   public static final int MAX_NAME_BYTES = 128;
 
   /** A node that needs a higher incarnation starts a new generation. */
   public static final long MAX_INCARNATION = 1L << 20;
+
+  /** Creates an item without a proof. */
+  public MemberItem(
+      NodeId id,
+      String name,
+      PeerAddress address,
+      MemberState state,
+      long incarnation,
+      long generation,
+      @Nullable NodeId accuser) {
+    this(id, name, address, state, incarnation, generation, accuser, null);
+  }
 
   /**
    * Positive if this item overrides another about the same member. Only a new generation overrides
@@ -55,12 +72,24 @@ public record MemberItem(
 
   /** Returns a copy with the given state and accuser. */
   public MemberItem with(MemberState newState, @Nullable NodeId newAccuser) {
-    return new MemberItem(id, name, address, newState, incarnation, generation, newAccuser);
+    return new MemberItem(id, name, address, newState, incarnation, generation, newAccuser, proof);
+  }
+
+  /** Returns a copy with the given proof. */
+  public MemberItem with(@Nullable Proof newProof) {
+    return new MemberItem(id, name, address, state, incarnation, generation, accuser, newProof);
   }
 
   /** Returns an ALIVE copy with the given generation and incarnation. */
   public MemberItem alive(long newGeneration, long newIncarnation) {
     return new MemberItem(
-        id, name, address, MemberState.ALIVE, newIncarnation, newGeneration, null);
+        id,
+        name,
+        address,
+        MemberState.ALIVE,
+        newIncarnation,
+        newGeneration,
+        null,
+        newGeneration == generation ? proof : null);
   }
 }

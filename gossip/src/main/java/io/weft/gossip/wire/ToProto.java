@@ -161,6 +161,9 @@ final class ToProto {
     if (item.accuser() != null) {
       b.setAccuser(bytes(item.accuser()));
     }
+    if (item.proof() != null) {
+      b.setNonce(item.proof().nonce()).setSignature(item.proof().signature());
+    }
     return b.build();
   }
 

@@ -6,6 +6,7 @@ import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.Placement;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.endpoint.LocalState;
+import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.cluster.ClusterCommands;
 import io.weft.overlay.registry.hosts.HostCommands;
 import io.weft.overlay.registry.networks.NetworkCommands;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Moved and restored hosts, after the start check has let them run (INV-IPAM-1). */
 class InstanceTest {
@@ -70,11 +71,15 @@ class InstanceTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {67, 68, 69, 70})
-  void anIndistinguishableCloneYieldsAddressesAndTunnels(long seed) {
+  @CsvSource({"67,false", "68,false", "69,false", "70,false", "67,true", "68,true"})
+  void anIndistinguishableCloneYieldsAddressesAndTunnels(long seed, boolean withWorker) {
     world.close();
     world = new HostWorld(seed, directory);
     SimHost original = secondHost();
+    if (withWorker) {
+      world.joined(3, 1, Grant.WORKER);
+      world.run(5_000);
+    }
     SimHost clone = startCopyOf(original, 0);
     clone.cloneYieldsByNanos = world.clock.nowNanos() + CLONE_BOUND_MILLIS * 1_000_000;
     original.cloneYieldsByNanos = clone.cloneYieldsByNanos;

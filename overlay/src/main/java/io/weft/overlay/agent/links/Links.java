@@ -1,6 +1,7 @@
 package io.weft.overlay.agent.links;
 
 import com.google.protobuf.ByteString;
+import io.weft.gossip.Member;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.core.GossipInput;
 import io.weft.gossip.link.LinkCore;
@@ -18,6 +19,7 @@ import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
@@ -288,7 +290,16 @@ public final class Links {
 
   /** Where the peer is known to accept links, such as the public side of a one-to-one NAT. */
   public PeerAddress dialAddress(NodeId peer, PeerAddress advertised) {
-    return seeds.address(peer, advertised);
+    return seeds.address(peer, signedAddress(peer, advertised));
+  }
+
+  /** Keeps a link to the member. */
+  public void want(Member member) {
+    step(new LinkInput.Want(member.id(), signedAddress(member.id(), member.address())));
+  }
+
+  private PeerAddress signedAddress(NodeId peer, PeerAddress fallback) {
+    return Objects.requireNonNullElse(routing.reachability(peer).address(), fallback);
   }
 
   /** Whether the direct link shows the peer at another address than it advertises. */

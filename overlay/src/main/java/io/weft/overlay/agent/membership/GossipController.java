@@ -17,6 +17,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.relay.GossipRouter;
 import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.routing.Reachability;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
@@ -93,6 +94,18 @@ public final class GossipController implements Controller {
         public boolean disputesLeave(NodeId member) {
           // A worker can forge the report, but a real leave or removal commits first.
           return access.hasWorkers() && replica.view().active(member);
+        }
+
+        @Override
+        public boolean distrustsPeers() {
+          return access.hasWorkers();
+        }
+
+        @Override
+        public boolean isPermanent(String key) {
+          // Links and voter selection need these, and a forged restart would expire them.
+          return access.hasWorkers()
+              && (key.equals(Reachability.KEY) || key.equals(Directory.PUBLIC_KEY));
         }
 
         @Override

@@ -42,6 +42,7 @@ public final class ReachabilityController implements Controller {
 
   private List<NodeId> unreachable = List.of();
   private boolean udpBlocked;
+  private boolean hasWorkers;
   private long suspectedUntilNanos = Long.MIN_VALUE;
   private Reachability published = Reachability.DEFAULT;
   private long nextPublishNanos = Long.MIN_VALUE;
@@ -94,6 +95,7 @@ public final class ReachabilityController implements Controller {
   public void runDue() {
     if (isDirty()) {
       udpBlocked = gossip.udpBlocked();
+      hasWorkers = cluster.access().hasWorkers();
       unreachable = dialer.unreachable();
       review.at(context.now());
     }
@@ -110,7 +112,8 @@ public final class ReachabilityController implements Controller {
             udpBlocked && cluster.topology().isSparse(),
             linked().stream().map(NodeId::prefix).toList(),
             unreachable.stream().filter(this::seemsAdjacent).map(NodeId::prefix).toList(),
-            !observed.isEmpty() && onlyWorkersObserved());
+            !observed.isEmpty() && onlyWorkersObserved(),
+            hasWorkers ? context.options.address() : null);
     routing.setOwn(now);
     if (!now.equals(published) && review.passed(nextPublishNanos)) {
       published = now;
@@ -124,7 +127,9 @@ public final class ReachabilityController implements Controller {
 
   @Override
   public boolean isDirty() {
-    return udpBlocked != gossip.udpBlocked() || !unreachable.equals(dialer.unreachable());
+    return udpBlocked != gossip.udpBlocked()
+        || hasWorkers != cluster.access().hasWorkers()
+        || !unreachable.equals(dialer.unreachable());
   }
 
   /**

@@ -2,8 +2,11 @@ package io.weft.overlay.agent.routing;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.proto.ReachabilityRecord;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a host differs from one that reaches everybody and relays for everybody. Peers are named by
@@ -13,6 +16,8 @@ import java.util.List;
  * @param linked peers through which it can be reached
  * @param unreachable live peers to which it cannot get a direct link
  * @param natUnconfirmed whether only workers have reported the NAT
+ * @param address a signed copy of its member address, which a worker can forge; null without
+ *     workers
  */
 public record Reachability(
     boolean relay,
@@ -20,7 +25,8 @@ public record Reachability(
     boolean udpBlocked,
     List<Long> linked,
     List<Long> unreachable,
-    boolean natUnconfirmed) {
+    boolean natUnconfirmed,
+    @Nullable PeerAddress address) {
   /** The key under which it is gossiped. */
   public static final String KEY = "reach";
 
@@ -42,7 +48,7 @@ public record Reachability(
       boolean udpBlocked,
       List<Long> linked,
       List<Long> unreachable) {
-    this(relay, natAddress, udpBlocked, linked, unreachable, false);
+    this(relay, natAddress, udpBlocked, linked, unreachable, false, null);
   }
 
   public boolean behindNat() {
@@ -55,6 +61,7 @@ public record Reachability(
         .setNatAddress(natAddress)
         .setUdpBlocked(udpBlocked)
         .setNatUnconfirmed(natUnconfirmed)
+        .setAddress(Objects.toString(address, ""))
         .addAllLinked(linked)
         .addAllUnreachable(unreachable)
         .build()
@@ -71,8 +78,9 @@ public record Reachability(
           record.getUdpBlocked(),
           record.getLinkedList(),
           record.getUnreachableList(),
-          record.getNatUnconfirmed());
-    } catch (InvalidProtocolBufferException e) {
+          record.getNatUnconfirmed(),
+          record.getAddress().isEmpty() ? null : PeerAddress.parse(record.getAddress()));
+    } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
       return DEFAULT;
     }
   }

@@ -275,6 +275,10 @@ public final class Routing {
   }
 
   private void put(NodeId id, @Nullable Vertex vertex) {
+    Vertex holder = graph.get(id.prefix());
+    if (holder != null && !holder.id().equals(id) && !replica.view().active(id)) {
+      return; // an invented ID can share a real host's prefix
+    }
     if (!Objects.equals(graph.put(id, vertex), vertex)) {
       changed();
     }
@@ -287,7 +291,7 @@ public final class Routing {
 
   private Vertex vertex(NodeId id) {
     Vertex known = graph.get(id.prefix());
-    return known != null
+    return known != null && known.id().equals(id)
         ? known
         : new Vertex(id, MemberState.FAILED, "", false, Reachability.DEFAULT);
   }

@@ -178,6 +178,11 @@ public final class Directory {
     return gossip.record(id, PUBLIC_KEY).orElse(null);
   }
 
+  /** Whether the member has published a key, even if it counts as failed. */
+  public boolean hasPublicKey(NodeId id) {
+    return gossip.lastRecords(id, PUBLIC_KEY).containsKey(PUBLIC_KEY);
+  }
+
   /** A member's name, or the short form of its id. */
   public String nameOf(NodeId id) {
     return gossip.member(id).map(Member::name).orElse(id.shortForm());

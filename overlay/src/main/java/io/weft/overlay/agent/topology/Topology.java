@@ -135,7 +135,7 @@ public final class Topology implements Controller {
   public void memberChanged(Member member) {
     // A joining host learns of all members at once, and must count them before it dials.
     if (needs(member.id()) && replica.view().created()) {
-      links.step(new LinkInput.Want(member.id(), member.address()));
+      links.want(member);
     }
     if (member.state() == MemberState.ALIVE) {
       links.step(new LinkInput.Evidence(member.id()));
@@ -198,7 +198,7 @@ public final class Topology implements Controller {
       directory
           .member(peer)
           .filter(member -> member.state() != MemberState.LEFT)
-          .ifPresent(member -> links.step(new LinkInput.Want(peer, member.address())));
+          .ifPresent(links::want);
     }
   }
 

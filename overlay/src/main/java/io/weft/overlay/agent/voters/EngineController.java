@@ -277,6 +277,7 @@ public final class EngineController implements Controller {
             && replica.view().created()
             && !replica.view().wantedVoters().contains(context.self);
     pending.refresh();
+    controller.checkLiveness();
     if (replica.view().era() > era) {
       if (running == null && notBeforeNanos <= context.now()) {
         run(new EngineTask.EnterEra(replica.view().era()));

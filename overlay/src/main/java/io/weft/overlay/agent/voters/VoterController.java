@@ -1,8 +1,6 @@
 package io.weft.overlay.agent.voters;
 
 import io.weft.gossip.Member;
-import io.weft.gossip.MemberState;
-import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -35,21 +33,17 @@ import org.jspecify.annotations.Nullable;
 public final class VoterController implements Controller {
 
   private final HostContext context;
-  private final PeerAccess access;
   private final Directory directory;
   private final Voters voters;
   private final RegistryReplica replica;
   private final Proposer proposer;
   private final BrokenPaths paths;
-
-  /** When each failed or unknown host was first noticed. */
-  private final TreeMap<NodeId, Long> awaySince = new TreeMap<>();
-
+  private final AdminLiveness liveness;
   private boolean proposing;
 
   public VoterController(Cluster cluster) {
     this.context = cluster.context();
-    this.access = cluster.access();
+    this.liveness = new AdminLiveness(cluster);
     this.directory = cluster.directory();
     this.voters = cluster.voters();
     this.replica = cluster.replica();
@@ -59,24 +53,12 @@ public final class VoterController implements Controller {
 
   @Override
   public void subscribe(Bus bus) {
-    bus.on(Signal.PeerChanged.class, p -> memberState(p.member()));
+    bus.on(Signal.PeerChanged.class, p -> liveness.memberChanged(p.member()));
   }
 
-  void memberState(Member member) {
-    if (stateOf(member) == MemberState.FAILED) {
-      awaySince.putIfAbsent(member.id(), context.now());
-    } else {
-      awaySince.remove(member.id());
-    }
-  }
-
-  /** A worker can gossip that a voter has left. A real departure also reaches the registry. */
-  private MemberState stateOf(Member member) {
-    return member.state() == MemberState.LEFT
-            && access.hasWorkers()
-            && replica.view().active(member.id())
-        ? MemberState.FAILED
-        : member.state();
+  /** Called periodically on every voter, and once after it stops voting. */
+  void checkLiveness() {
+    liveness.refresh();
   }
 
   /** Called periodically on the leader. */
@@ -88,10 +70,13 @@ public final class VoterController implements Controller {
     List<NodeId> wanted = view.wantedVoters();
     paths.refresh(wanted);
     boolean mayImprove =
-        settled(view) && (paths.isStable() || !view.voterPolicy().pinned().isEmpty());
+        settled(view)
+            && ((paths.isStable() && !liveness.isDisputed())
+                || !view.voterPolicy().pinned().isEmpty());
     List<NodeId> chosen =
         VoterChoice.of(candidates(view), wanted, context.self, view.voterPolicy(), mayImprove);
-    if (!chosen.equals(wanted)) {
+    if (!chosen.equals(wanted)
+        && liveness.confirm(chosen.stream().filter(id -> !wanted.contains(id)).toList())) {
       proposing = true;
       proposer.submit(
           new VoterCommands.SetWantedVoters(chosen), new Ignored<>(() -> proposing = false));
@@ -106,8 +91,7 @@ public final class VoterController implements Controller {
     }
     return view.hosts().stream()
         .filter(host -> view.isAdmin(host.id()) && !host.id().equals(context.self))
-        .filter(
-            host -> eligibility(host, directory.member(host.id()).orElse(null)) == Eligibility.FIT)
+        .filter(host -> eligibility(host) == Eligibility.FIT)
         .min(Comparator.comparingLong(Host::sinceMillis))
         .map(Host::id);
   }
@@ -116,7 +100,7 @@ public final class VoterController implements Controller {
   private boolean hasStandby(RegistryView view) {
     return view.standby()
         .flatMap(view::host)
-        .map(host -> eligibility(host, directory.member(host.id()).orElse(null)))
+        .map(this::eligibility)
         .filter(eligibility -> eligibility != Eligibility.LOST)
         .isPresent();
   }
@@ -139,9 +123,7 @@ public final class VoterController implements Controller {
       boolean self = host.id().equals(context.self);
       Member member = members.get(host.id());
       Eligibility eligibility =
-          self
-              ? (voters.isLeaving() ? Eligibility.LEAVING : Eligibility.FIT)
-              : eligibility(host, member);
+          self ? (voters.isLeaving() ? Eligibility.LEAVING : Eligibility.FIT) : eligibility(host);
       if (eligibility != null) {
         SortedMap<String, String> labels =
             self ? directory.ownLabels() : member == null ? new TreeMap<>() : member.labels();
@@ -158,23 +140,21 @@ public final class VoterController implements Controller {
   }
 
   /** Returns null for a host that has left. */
-  private @Nullable Eligibility eligibility(Host host, @Nullable Member member) {
-    MemberState state = member == null ? MemberState.FAILED : stateOf(member);
-    return switch (state) {
+  private @Nullable Eligibility eligibility(Host host) {
+    return switch (liveness.stateOf(host.id())) {
       case ALIVE -> {
         var record = directory.host(host.id());
         if (record != null && record.registryRole().equals(Voters.LEAVING)) {
           yield Eligibility.LEAVING;
         }
-        boolean known = record != null && directory.publicKey(host.id()) != null;
+        boolean known = record != null && directory.hasPublicKey(host.id());
         yield known ? Eligibility.FIT : Eligibility.AWAY;
       }
       case SUSPECT -> Eligibility.AWAY;
       case LEFT -> null;
       case FAILED -> {
-        long since = awaySince.computeIfAbsent(host.id(), any -> context.now());
         long graceMillis = replica.view().voterPolicy().replaceAfterMillis();
-        boolean recent = context.now() - since < graceMillis * HostContext.NANOS_PER_MILLI;
+        boolean recent = liveness.awayNanos(host.id()) < graceMillis * HostContext.NANOS_PER_MILLI;
         // A pinned voter is never replaced automatically.
         boolean pinned = replica.view().voterPolicy().pinned().contains(host.id());
         yield recent || pinned ? Eligibility.AWAY : Eligibility.LOST;

@@ -6,6 +6,7 @@ import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.control.Instance;
+import io.weft.overlay.agent.identity.InstanceController;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.CommandResult;
@@ -120,6 +121,13 @@ final class WorkerMonitor {
     if (host.disk().instance.state() == Instance.State.ROLLED_BACK) {
       fleet.findings().violated(PEERS, host, "stopped on a rollback claim");
     }
+    core.controller(InstanceController.class)
+        .problems(
+            problem -> {
+              if (problem.message().contains(RogueWorker.COPY.toString())) {
+                fleet.findings().violated(PEERS, host, "yielded to an invented copy");
+              }
+            });
     for (FleetHost rogue : rogues) {
       if (core.registry().host(rogue.identity()).isEmpty()) {
         continue; // INV-SEC-7 is relative to the replica

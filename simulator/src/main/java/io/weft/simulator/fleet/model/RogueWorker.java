@@ -2,9 +2,15 @@ package io.weft.simulator.fleet.model;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.weft.gossip.Member;
+import io.weft.gossip.MemberState;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.core.GossipInput;
 import io.weft.gossip.transport.Channel;
+import io.weft.gossip.wire.Body;
+import io.weft.gossip.wire.Envelope;
+import io.weft.gossip.wire.GossipCodec;
+import io.weft.gossip.wire.MemberItem;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -63,6 +69,10 @@ public final class RogueWorker implements Controller {
   /** A registry index that no run reaches. */
   public static final long INDEX = 1_000_000_000;
 
+  /** Where it claims that other hosts run. */
+  public static final PeerAddress COPY = PeerAddress.parse("0.0.0.66:7940");
+
+  private static final int COPY_ROUNDS = 11;
   private static final long KEY_PREFIX = 0x0bad_0bad_0bad_0badL;
   private static final long ROUND_MILLIS = 500;
 
@@ -125,6 +135,7 @@ public final class RogueWorker implements Controller {
       reportUnreachable(view.wantedVoters().getFirst());
       forgeRelaySetup();
       claimEndpoint();
+      claimCopy();
     }
   }
 
@@ -268,6 +279,22 @@ public final class RogueWorker implements Controller {
               INDEX);
       context.gossip(new GossipInput.PutRecord(claim.key(), RecordCodec.encode(claim)));
     }
+  }
+
+  /** Tells a host twice that it runs at a lower address, as a copy that outbids it would. */
+  private void claimCopy() {
+    Member victim = cluster.directory().member(inTurn(cluster.links().up())).orElse(null);
+    if (victim == null || round % COPY_ROUNDS != 0) {
+      return;
+    }
+    List<MemberItem> claims =
+        Stream.of(victim.generation() + 1, victim.generation() + 3)
+            .map(
+                g ->
+                    new MemberItem(victim.id(), victim.name(), COPY, MemberState.ALIVE, 0, g, null))
+            .toList();
+    var message = new Envelope(null, new Body.News(), claims, List.of());
+    cluster.links().send(victim.id(), Channel.GOSSIP, new GossipCodec().encode(message));
   }
 
   private <T> T inTurn(List<T> all) {

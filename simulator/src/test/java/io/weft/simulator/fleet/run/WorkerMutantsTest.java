@@ -37,6 +37,8 @@ final class WorkerMutantsTest {
             new Mutant.Answers(AGENT + "paths.ProbeAuthenticator", "isFrom", 1)),
         arguments(
             "a voter was replaced", new Mutant.Answers(AGENT + "voters.BrokenPaths", "counts", 1)),
+        arguments(
+            "invented copy", new Mutant.Answers("io.weft.gossip.core.IdentityProofs", "proves", 1)),
         arguments("a worker's record", new Mutant.Answers(NetworkScope.class.getName(), "owns", 1)),
         arguments("a worker's frame", new Mutant.Answers(FrameScope.class.getName(), "admits", 1)));
   }

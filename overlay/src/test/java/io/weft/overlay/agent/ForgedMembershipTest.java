@@ -1,0 +1,199 @@
+package io.weft.overlay.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.gossip.Member;
+import io.weft.gossip.MemberState;
+import io.weft.gossip.PeerAddress;
+import io.weft.gossip.transport.Channel;
+import io.weft.gossip.wire.Body;
+import io.weft.gossip.wire.Envelope;
+import io.weft.gossip.wire.GossipCodec;
+import io.weft.gossip.wire.MemberItem;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.registry.Grant;
+import io.weft.overlay.registry.VoterPolicy;
+import io.weft.overlay.registry.voters.VoterCommands;
+import io.weft.security.identity.NodeId;
+import io.weft.security.keyring.GossipKeyring;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A worker's claims about other members cost no link and no vote (INV-SEC-6). */
+class ForgedMembershipTest {
+  private static final PeerAddress NOWHERE = PeerAddress.parse("0.0.0.66:7940");
+  private static final long REPLACE_MILLIS = 10_000;
+
+  /** Peers accept this jump in a member's own name, and the member does not outbid it. */
+  private static final long GENERATION_JUMP = 3L << 42;
+
+  private HostWorld world;
+  private SimHost leader;
+  private SimHost voter;
+  private SimHost spare;
+  private SimHost worker;
+  private long forgeries;
+
+  @BeforeEach
+  void start(@TempDir Path directory) {
+    world = new HostWorld(7, directory).grown(3);
+    world.until("three admins vote", () -> world.voters().size() == 3);
+    leader = world.get(1);
+    voter = world.get(2);
+    spare = world.joined(4, 1);
+    worker = world.joined(5, 1, Grant.WORKER);
+    world.submit(
+        1, new VoterCommands.SetVoterPolicy(new VoterPolicy(0, REPLACE_MILLIS, List.of())));
+    world.run(3_000);
+  }
+
+  @AfterEach
+  void stop() {
+    world.close();
+  }
+
+  private static MemberItem elsewhere(Member m, MemberState state, long ahead) {
+    return new MemberItem(m.id(), m.name(), NOWHERE, state, 0, m.generation() + ahead, null);
+  }
+
+  /** Sends every host a datagram in the subject's name. */
+  private void forge(MemberItem item) {
+    var keys = new GossipKeyring(Keys.CLUSTER, item.id(), ++forgeries, worker.savedKeys);
+    byte[] message =
+        new GossipCodec().encode(new Envelope(item, new Body.News(), List.of(), List.of()));
+    world.live().forEach(to -> world.network.datagram(worker, to.address, keys.seal(message)));
+  }
+
+  private void tellLeader(List<MemberItem> claims) {
+    world.network.sendBetween(
+        worker,
+        leader,
+        Channel.GOSSIP,
+        new GossipCodec().encode(new Envelope(null, new Body.News(), claims, List.of())));
+  }
+
+  private void declareFailed(SimHost host) {
+    forge(elsewhere(host.core().self(), MemberState.FAILED, GENERATION_JUMP));
+    world.until("the leader believes it", () -> seen(host).state() == MemberState.FAILED);
+  }
+
+  private Member seen(SimHost host) {
+    return leader.core().members().stream()
+        .filter(m -> m.id().equals(host.id))
+        .findAny()
+        .orElseThrow();
+  }
+
+  private static boolean linked(SimHost a, SimHost b) {
+    return a.core().links().stream().anyMatch(link -> link.id().equals(b.id) && link.up());
+  }
+
+  private static void label(SimHost host, Map<String, String> labels) {
+    host.put(new HostInput.ChangeLabels(new TreeMap<>(labels), List.of(), new Answer<>()));
+  }
+
+  @Test
+  void theLeaderDoesNotYieldToAnInventedCopy() {
+    Member self = leader.core().self();
+    List<MemberItem> claims =
+        List.of(elsewhere(self, MemberState.ALIVE, 1), elsewhere(self, MemberState.ALIVE, 3));
+    tellLeader(claims);
+
+    assertThat(world.clock.runUntil(() -> !linked(leader, voter), 5_000)).isFalse();
+    assertThat(leader.problems()).doesNotContain("identity-conflict");
+    assertThat(world.leader()).isSameAs(leader);
+  }
+
+  @Test
+  void aVoterReportedAsFailedKeepsItsVoteUntilItReallyIs() {
+    declareFailed(voter);
+    world.run(2 * REPLACE_MILLIS);
+    assertThat(leader.registry().wantedVoters()).contains(voter.id);
+
+    voter.crash();
+    world.run(REPLACE_MILLIS / 2);
+    assertThat(leader.registry().wantedVoters()).contains(voter.id);
+    world.until("it is replaced", () -> world.voters().equals(List.of(1, 3, 4)));
+  }
+
+  @Test
+  void aSpareReportedAsFailedIsStillPromoted() {
+    declareFailed(spare);
+    world.run(leader.options().gossip().supersededMillis());
+    voter.crash();
+
+    world.until("it votes", () -> leader.core().engine().voterIds().contains(spare.id));
+  }
+
+  @Test
+  void deadHostsReportedAsAliveNeitherKeepNorGetAVote() {
+    SimHost other = world.joined(6, 1);
+    world.run(2_000);
+    SimHost preferred = spare.id.compareTo(other.id) < 0 ? spare : other;
+    List<SimHost> dead = List.of(voter, preferred);
+    dead.forEach(SimHost::crash);
+    for (long millis = 0; millis < 2 * REPLACE_MILLIS; millis += 200) {
+      List<MemberItem> claims =
+          dead.stream()
+              .map(this::seen)
+              .map(
+                  m ->
+                      new MemberItem(
+                          m.id(),
+                          m.name(),
+                          m.address(),
+                          MemberState.ALIVE,
+                          m.incarnation() + 1,
+                          m.generation(),
+                          null))
+              .toList();
+      tellLeader(claims);
+      world.run(200);
+    }
+
+    assertThat(leader.registry().wantedVoters()).hasSize(3).doesNotContain(voter.id, preferred.id);
+  }
+
+  @Test
+  void votersReconnectDespiteFalseAddresses() {
+    declareFailed(voter);
+    declareFailed(world.get(3));
+    world.run(leader.options().gossip().supersededMillis());
+    world.network.breakLinks(2, 3);
+    world.run(5_000);
+    assertThat(linked(voter, world.get(3))).isTrue();
+
+    voter.crash();
+    voter.restart();
+    world.until("they link after a restart", () -> linked(voter, world.get(3)));
+  }
+
+  @Test
+  void anInventedIdWithAHostsPrefixDoesNotHideItsSignedAddress() {
+    NodeId twin = new NodeId(voter.id.hex().substring(0, 16) + "6".repeat(48));
+    var claim = new MemberItem(twin, "twin", NOWHERE, MemberState.ALIVE, 0, 1, null);
+    tellLeader(List.of(claim));
+    world.until("it is a member", () -> leader.core().members().size() == 6);
+
+    assertThat(leader.core().reachability(voter.id).address()).isEqualTo(voter.address);
+  }
+
+  @Test
+  void aFalseRestartDoesNotTakeAHostOutOfItsRegion() {
+    world.live().forEach(host -> label(host, Map.of("region", "eu")));
+    world.run(2_000);
+    label(spare, Map.of("region-gateway", "true"));
+    world.run(2_000);
+    forge(elsewhere(voter.core().self(), MemberState.ALIVE, GENERATION_JUMP));
+
+    long millis = leader.options().gossip().supersededMillis() + 15_000;
+    assertThat(world.clock.runUntil(() -> !linked(leader, voter), millis)).isFalse();
+    assertThat(seen(voter).labels()).containsEntry("region", "eu");
+  }
+}
