@@ -15,6 +15,9 @@ final class Forwarding {
   private final Kernel host;
   private final ForwardingState state;
 
+  /** The global switches that were off when the owned ones were claimed. */
+  private List<Sysctl> assumedOff = List.of();
+
   Forwarding(Kernel host, ForwardingState state) {
     this.host = host;
     this.state = state;
@@ -61,7 +64,13 @@ final class Forwarding {
     if (!next.equals(saved)) {
       state.save(next);
     }
+    assumedOff = owned.stream().map(s -> global(s.ipv6())).distinct().toList();
     return owned;
+  }
+
+  /** Whether another program has enabled global forwarding since the last {@link #claim}. */
+  boolean superseded() {
+    return assumedOff.stream().anyMatch(this::isOn);
   }
 
   /** These switches go with their devices, so they are not recorded. */

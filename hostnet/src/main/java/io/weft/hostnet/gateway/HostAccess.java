@@ -66,7 +66,9 @@ public final class HostAccess implements Manager {
     List<GatewayRules> before = gateways;
     gateways = gatewaysOf(desired);
     idle &= gateways.isEmpty();
-    return scope == Scope.CHANGES && gateways.equals(before) ? ApplyReport.UNCHANGED : reconcile();
+    // The uplink guard drops the traffic of whoever enabled forwarding, so that cannot wait.
+    boolean current = scope == Scope.CHANGES && gateways.equals(before) && !forwarding.superseded();
+    return current ? ApplyReport.UNCHANGED : reconcile();
   }
 
   /** The gateways whose rules are in force. Only their bridges may be opened to the host. */

@@ -98,6 +98,20 @@ class LinuxHostNetworkingTest extends HostNetworkingContract {
     assertThat(sh(outer, "cat /proc/sys/net/ipv4/conf/wfb7/forwarding")).startsWith("1");
   }
 
+  @Test
+  void anyPassLiftsTheUplinkGuardOnceAnotherProgramEnablesForwarding() throws Exception {
+    sh(outer, "ip link add lan up type veth peer name far; ip a add 198.51.100.1/24 dev lan");
+    String rules = "nft list chain inet weft-access forward";
+    String guard = "iif \"lan\" meta nfproto ipv4 .*drop";
+    routing = ROUTED;
+    apply(Scope.CHANGES);
+    assertThat(sh(outer, rules)).containsPattern(guard);
+    sh(outer, "echo 1 > /proc/sys/net/ipv4/ip_forward");
+    apply(Scope.CHANGES);
+    assertThat(sh(outer, rules)).doesNotContainPattern(guard);
+    assertThat(sh(outer, "cat /proc/sys/net/ipv4/conf/lan/forwarding")).startsWith("1");
+  }
+
   /** 0.1.0 left no rules, as on eth2. 0.2.0 left them without a protocol, as on eth1. */
   @Test
   void aTwiceAttachedNamespaceOfEitherReleaseIsAdoptedWithoutAGap() throws Exception {

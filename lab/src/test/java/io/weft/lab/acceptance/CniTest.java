@@ -1,6 +1,7 @@
 package io.weft.lab.acceptance;
 
 import static io.weft.lab.acceptance.AcceptanceLab.until;
+import static io.weft.lab.acceptance.SharedHosts.assertSeenBy;
 import static io.weft.lab.acceptance.SharedHosts.in;
 import static io.weft.lab.acceptance.SharedHosts.seenBy;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -49,9 +50,9 @@ final class CniTest {
     assertThat(b.path("routes").findValuesAsText("dst")).containsExactly("0.0.0.0/0", "::/0");
     until("a reaches b", () -> seenBy(ip(b, 0), one, in("a")).equals(ip(a, 0)));
     until("over IPv6", () -> seenBy("[" + ip(b, 1) + "]", one, in("a")).equals(ip(a, 1)));
-    assertThat(seenBy(ip(b, 0), one, "")).isEqualTo(a.at("/ips/0/gateway").asText());
-    assertThat(seenBy(ROUTER, one, in("a"))).isEqualTo("192.0.2.1");
-    assertThat(seenBy(ROUTER, two, in("b"))).isEqualTo("192.0.2.2");
+    assertSeenBy(ip(b, 0), one, "").isEqualTo(a.at("/ips/0/gateway").asText());
+    assertSeenBy(ROUTER, one, in("a")).isEqualTo("192.0.2.1");
+    assertSeenBy(ROUTER, two, in("b")).isEqualTo("192.0.2.2");
     until(
         "IPv6 is masqueraded", () -> seenBy("[2001:db8::254]", two, in("b")).equals("2001:db8::2"));
     two.sh(in("b") + "ping -c1 -W5 192.0.2.2");
@@ -82,9 +83,9 @@ final class CniTest {
       }
       String published = "192.0.2." + (host.equals(one) ? 1 : 2) + ":8070";
       String gateway = result.at("/ips/0/gateway").asText();
-      assertThat(seenBy(published, router, "")).isEqualTo(ROUTER);
-      assertThat(seenBy("127.0.0.1:8070", host, "")).isEqualTo(gateway);
-      assertThat(seenBy(published, host, in("web"))).as("hairpin").isEqualTo(gateway);
+      assertSeenBy(published, router, "").isEqualTo(ROUTER);
+      assertSeenBy("127.0.0.1:8070", host, "").isEqualTo(gateway);
+      assertSeenBy(published, host, in("web")).as("hairpin").isEqualTo(gateway);
       assertThat(host.sh("tc qdisc show dev " + result.at("/interfaces/0/name").asText()))
           .contains("tbf", "8Mbit");
       succeeded(call(host, "CHECK", "web", config));
@@ -101,8 +102,8 @@ final class CniTest {
     config.withArray("/args/cni/labels").addObject().put("key", "app").put("value", "db");
     String db = ip(add(two, "db", config), 0);
     two.sh("iptables -t nat -A PREROUTING -p tcp --dport 8071 -j DNAT --to " + db + ":80");
-    assertThat(seenBy(ROUTER, two, in("db"))).isEqualTo("192.0.2.2");
-    assertThat(seenBy(db, two, "")).as("a health probe").isNotEmpty();
+    assertSeenBy(ROUTER, two, in("db")).isEqualTo("192.0.2.2");
+    assertSeenBy(db, two, "").as("a health probe").isNotEmpty();
     assertThat(seenBy("192.0.2.2:8071", router, "")).isEmpty();
     assertThat(two.succeeds(in("db") + "ping -c1 -W0.5 192.0.2.1")).isFalse();
     two.client().removePolicy("pods");
@@ -116,9 +117,9 @@ final class CniTest {
     String exposed = JSON.readTree(two.sh("weft expose pods -o json")).path("ip").asText();
     until("the host uses it", () -> seenBy(peer, two, "").equals(exposed));
     two.sh(in("peer") + "ping -c1 -W5 " + exposed);
-    assertThat(seenBy(ROUTER, two, in("peer"))).isEqualTo("192.0.2.2");
+    assertSeenBy(ROUTER, two, in("peer")).isEqualTo("192.0.2.2");
     two.client().unexpose("pods");
-    assertThat(seenBy(peer, two, "")).isNotEmpty().isNotEqualTo(exposed);
+    assertSeenBy(peer, two, "").isNotEmpty().isNotEqualTo(exposed);
   }
 
   @Test
@@ -174,14 +175,14 @@ final class CniTest {
               two,
               environment("DEL", "queued") + " CNI_NETNS= " + PluginExecutable.path(),
               config()));
-      assertThat(seenBy(ROUTER, two, in("running"))).isEqualTo("192.0.2.2");
+      assertSeenBy(ROUTER, two, in("running")).isEqualTo("192.0.2.2");
     } finally {
       two.startAgent();
     }
     until("the queued removal is done", () -> !two.sh("ip -n queued link").contains("eth0"));
-    assertThat(names()).contains("running").doesNotContain("deleted", "queued");
+    DockerChecks.eventually(() -> assertThat(names()).contains("running").doesNotContain("deleted", "queued"));
     succeeded(call(two, "STATUS", "", config()));
-    assertThat(seenBy(ROUTER, two, in("running"))).isEqualTo("192.0.2.2");
+    assertSeenBy(ROUTER, two, in("running")).isEqualTo("192.0.2.2");
   }
 
   @Test
@@ -235,7 +236,7 @@ final class CniTest {
     String bare =
         " unshare --mount sh -c 'mount --rbind /run /var/lib/bare/run && chroot /var/lib/bare /weft'";
     succeeded(run(two, environment("ADD", "bare") + bare, config()));
-    assertThat(seenBy(ROUTER, two, in("bare"))).isEqualTo("192.0.2.2");
+    assertSeenBy(ROUTER, two, in("bare")).isEqualTo("192.0.2.2");
     succeeded(
         run(two, environment("DEL", "bare") + bare, config().put("socket", "/run/down.sock")));
     assertThat(two.sh("ip -n bare link")).doesNotContain("eth0");
@@ -259,6 +260,7 @@ final class CniTest {
   @Test
   void aSecondaryInterfaceLeavesThePrimaryAlone() throws Exception {
     String peer = ip(add(one, "storage", config()), 0);
+    add(two, "earlier", config());
     two.sh("ip netns add multi");
     succeeded(
         run(
@@ -273,9 +275,11 @@ final class CniTest {
       ObjectNode config = config().put("defaultRoute", defaultRoute).put("resolver", false);
       JsonNode result =
           JSON.readTree(succeeded(run(two, environment("ADD", "multi") + net1, config)));
+      // ptp has only just enabled forwarding, so Weft must have lifted its uplink guard.
+      assertSeenBy(ROUTER, two, in("multi")).isEqualTo("192.0.2.2");
       until("net1 reaches the peer", () -> seenBy(peer, two, in("multi")).equals(ip(result, 0)));
       assertThat(two.sh("ip -n multi route get " + ROUTER)).contains("dev eth0");
-      assertThat(seenBy(ROUTER, two, in("multi"))).isEqualTo("192.0.2.2");
+      assertSeenBy(ROUTER, two, in("multi")).isEqualTo("192.0.2.2");
       config.set("prevResult", result);
       succeeded(run(two, environment("CHECK", "multi") + net1, config));
       succeeded(run(two, environment("DEL", "multi") + net1, config));

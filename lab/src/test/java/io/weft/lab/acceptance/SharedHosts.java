@@ -1,9 +1,12 @@
 package io.weft.lab.acceptance;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.node.api.view.CreateNetworkRequest;
 import java.io.IOException;
 import java.util.Objects;
+import org.assertj.core.api.AbstractStringAssert;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -68,15 +71,34 @@ final class SharedHosts implements BeforeAllCallback, ParameterResolver {
     host.sh(prefix + "busybox httpd -h /run/www");
   }
 
-  /** The address that such a server sees, or "" if it is unreachable. */
+  /** The address that such a server sees, or "" after a short wait. For polling and denials. */
   static String seenBy(String server, Host host, String prefix) {
-    return host.run(
-            prefix
-                + "curl -sgf -m 10 --connect-timeout 0.5 http://"
-                + server
-                + "/cgi-bin/index.cgi")
-        .out()
-        .replaceAll("[\\[\\]\\s]|::ffff:", "");
+    return address(host.run(request(server, prefix) + " --connect-timeout 0.5").out());
+  }
+
+  /**
+   * Asserts on the address that such a server sees. A lost SYN fails by the kernel's counter, since
+   * a short timeout would also fail a client that merely waits for the CPU.
+   */
+  static AbstractStringAssert<?> assertSeenBy(String server, Host host, String prefix) {
+    String script =
+        """
+        retransmits() { %snstat -asz TcpExtTCPSynRetrans | awk '/^Tcp/ {print $2}'; }
+        before=$(retransmits)
+        trap 'nft list counters >&2' EXIT
+        %s
+        [ "$(retransmits)" -eq "$before" ] || { echo 'the first SYN got no response' >&2; exit 1; }
+        trap - EXIT
+        """;
+    return assertThat(address(host.sh(script.formatted(prefix, request(server, prefix)))));
+  }
+
+  private static String request(String server, String prefix) {
+    return prefix + "curl -sSgf -m 10 http://" + server + "/cgi-bin/index.cgi";
+  }
+
+  private static String address(String response) {
+    return response.replaceAll("[\\[\\]\\s]|::ffff:", "");
   }
 
   static void applyPolicy(Host host, String network, String spec) {

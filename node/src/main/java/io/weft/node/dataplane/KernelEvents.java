@@ -22,7 +22,7 @@ public final class KernelEvents implements AutoCloseable {
 
   public KernelEvents(DriverKind driver, Consumer<Scope> listener) {
     this.listener = listener;
-    watch(Netlink.PROTOCOL_ROUTE, NetlinkWatch.LINKS | NetlinkWatch.NEIGHBOURS, Scope.CHANGES);
+    watch(Netlink.PROTOCOL_ROUTE, NetlinkWatch.LINKS | NetlinkWatch.NEIGHBOURS | NetlinkWatch.NETCONF, Scope.CHANGES);
     watch(
         Netlink.PROTOCOL_ROUTE,
         NetlinkWatch.LINKS | NetlinkWatch.ADDRESSES | NetlinkWatch.ROUTING | NetlinkWatch.NETCONF,
