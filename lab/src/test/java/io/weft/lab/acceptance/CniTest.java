@@ -180,7 +180,8 @@ final class CniTest {
       two.startAgent();
     }
     until("the queued removal is done", () -> !two.sh("ip -n queued link").contains("eth0"));
-    DockerChecks.eventually(() -> assertThat(names()).contains("running").doesNotContain("deleted", "queued"));
+    DockerChecks.eventually(
+        () -> assertThat(names()).contains("running").doesNotContain("deleted", "queued"));
     succeeded(call(two, "STATUS", "", config()));
     assertSeenBy(ROUTER, two, in("running")).isEqualTo("192.0.2.2");
   }

@@ -236,9 +236,11 @@ final class DiagnosticsTest {
 
   @Test
   void pingMeasuresTheTunnel() {
-    assertThat(weft(0, "ping host2 -c 2 -i 0.01 -s 1200"))
+    assertThat(weft(0, "ping host2 -c 2 -W 20 -i 0.01 -s 1200"))
         .contains("reply from host2", "1200 bytes", "2 received");
-    assertThat(weft(0, "ping 10.99.0.1 -c 1 -o json")).hasLineCount(1).contains("\"ok\":true");
+    assertThat(weft(0, "ping 10.99.0.1 -c 1 -W 20 -o json"))
+        .hasLineCount(1)
+        .contains("\"ok\":true");
     assertThat(weft(1, "ping nobody")).contains("no member");
     assertThat(weft(2, "ping host2 -s 9000")).contains("tunnel MTU");
   }

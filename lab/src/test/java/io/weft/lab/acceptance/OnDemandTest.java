@@ -50,7 +50,7 @@ final class OnDemandTest {
       assertThat(lab.client(1).tunnels().tunnels()).hasSize(1);
 
       assertThat(lab.client(2).tunnels().tunnels()).isEmpty();
-      var ping = lab.weft(2, "ping", "-c", "1", lab.client(3).status().name());
+      var ping = lab.weft(2, "ping", "-c", "1", "-W", "15", lab.client(3).status().name());
       assertThat(ping.code()).as(ping.toString()).isZero();
       var explain =
           lab.weft(3, "explain", lab.client(2).status().name(), lab.client(4).status().name());

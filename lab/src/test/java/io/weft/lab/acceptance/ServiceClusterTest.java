@@ -87,6 +87,7 @@ final class ServiceClusterTest {
       untilRound(backend, ip, 80, "b1", "b2", "b3");
       assertThat(ask(client, ip, 81)).isEqualTo("ConnectException");
       try (DatagramSocket flow = flow(client, ip, 80)) {
+        flow.setSoTimeout(15_000);
         assertThat(ask(flow)).startsWith("b");
       }
     }

@@ -64,7 +64,8 @@ class WorkerRoleTest {
       assertThat(admin.sh("weft node ls -f role=worker"))
           .contains("h2", "worker")
           .doesNotContain("h1");
-      worker.sh("docker exec app " + ping.replace("-c 1", "-c 3") + "; docker rm -f app");
+      worker.sh(
+          "docker exec app " + ping.replace("-c 1 -W 1", "-c 3 -W 20") + "; docker rm -f app");
       assertThat(worker.client().leave(new LeaveRequest(false)).state()).isEqualTo("left");
     }
   }

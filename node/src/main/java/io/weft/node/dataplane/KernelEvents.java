@@ -22,7 +22,10 @@ public final class KernelEvents implements AutoCloseable {
 
   public KernelEvents(DriverKind driver, Consumer<Scope> listener) {
     this.listener = listener;
-    watch(Netlink.PROTOCOL_ROUTE, NetlinkWatch.LINKS | NetlinkWatch.NEIGHBOURS | NetlinkWatch.NETCONF, Scope.CHANGES);
+    watch(
+        Netlink.PROTOCOL_ROUTE,
+        NetlinkWatch.LINKS | NetlinkWatch.NEIGHBOURS | NetlinkWatch.NETCONF,
+        Scope.CHANGES);
     watch(
         Netlink.PROTOCOL_ROUTE,
         NetlinkWatch.LINKS | NetlinkWatch.ADDRESSES | NetlinkWatch.ROUTING | NetlinkWatch.NETCONF,
