@@ -89,8 +89,9 @@ final class SharedHosts implements BeforeAllCallback, ParameterResolver {
         %s
         [ "$(retransmits)" -eq "$before" ] || { echo 'the first SYN got no response' >&2; exit 1; }
         trap - EXIT
-        """;
-    return assertThat(address(host.sh(script.formatted(prefix, request(server, prefix)))));
+        """
+            .formatted(prefix, request(server, prefix));
+    return assertThat(address(host.sh(script)));
   }
 
   private static String request(String server, String prefix) {
