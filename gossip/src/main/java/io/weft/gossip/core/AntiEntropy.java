@@ -69,7 +69,12 @@ final class AntiEntropy {
       return;
     }
     Body sums = new Body.Summary(buckets.sums());
-    outbox.sendDraft(step, peer.id(), peer.item.address(), outbox.draft(peer.id(), sums), sums);
+    MessageBuilder draft = outbox.draft(peer.id(), sums);
+    if (draft.overflows()) {
+      outbox.sendAlone(step, peer, sums); // a small datagram has no room for a signed item too
+    } else {
+      outbox.sendDraft(step, peer.id(), peer.item.address(), draft, sums);
+    }
   }
 
   /** Responds and returns true if the hashes differ. */
@@ -103,7 +108,8 @@ final class AntiEntropy {
         continue;
       }
       OwnerRecords records = store.get(item.id());
-      if (!draft.add(item) || (records != null && !draft.add(records.digest()))) {
+      boolean advertised = position == others.size() || UnverifiedMembers.mayAdvertise(step, item);
+      if ((advertised && !draft.add(item)) || (records != null && !draft.add(records.digest()))) {
         complete = false;
         break;
       }
@@ -123,9 +129,14 @@ final class AntiEntropy {
     resolveConflicts(step, peer, digest.owners());
     Body frame = new Body.Delta(List.of());
     MessageBuilder draft = outbox.draft(peer, frame);
-    addMembers(draft, sender, received, digest);
+    addMembers(step, draft, sender, received, digest);
     IdTable<OwnerDigest> theirs = new IdTable<>();
-    digest.owners().forEach(d -> theirs.put(d.owner(), d));
+    for (OwnerDigest other : digest.owners()) {
+      // Invented IDs can all collide, which would make filling the table quadratic.
+      if (!step.out().distrustsPeers() || store.get(other.owner()) != null) {
+        theirs.put(other.owner(), other);
+      }
+    }
     List<OwnerDigest> lacking = new ArrayList<>();
     for (OwnerDigest other : Shuffle.rotated(theirs.values(), random)) {
       OwnerRecords mine = store.get(other.owner());
@@ -186,7 +197,11 @@ final class AntiEntropy {
   }
 
   private void addMembers(
-      MessageBuilder draft, MemberItem sender, List<MemberItem> items, Body.Digest digest) {
+      Step step,
+      MessageBuilder draft,
+      MemberItem sender,
+      List<MemberItem> items,
+      Body.Digest digest) {
     MemberEntry requester = members.get(sender.id());
     if (requester != null && requester.item.precedence(sender) > 0) {
       draft.add(requester.item); // first, so that the sender can refute it
@@ -195,13 +210,15 @@ final class AntiEntropy {
     received.put(sender.id(), sender);
     for (MemberItem item : Shuffle.rotated(items, random)) {
       MemberEntry mine = members.get(item.id());
-      if (received.put(item.id(), item) && mine != null && mine.item.precedence(item) > 0) {
+      if (mine != null && received.put(item.id(), item) && mine.item.precedence(item) > 0) {
         draft.add(mine.item);
       }
     }
     if (digest.complete()) {
       for (MemberEntry mine : Shuffle.rotated(members.others(), random)) {
-        if (unknown(digest, mine.id()) && received.get(mine.id()) == null) {
+        if (unknown(digest, mine.id())
+            && received.get(mine.id()) == null
+            && UnverifiedMembers.mayAdvertise(step, mine.item)) {
           draft.add(mine.item);
         }
       }

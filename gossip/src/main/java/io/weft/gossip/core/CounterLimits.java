@@ -11,6 +11,15 @@ final class CounterLimits {
   /** Generations approximate wall-clock milliseconds; this is 139 years after this node's start. */
   static final long MAX_GENERATION_LEAD = 1L << 42;
 
+  /**
+   * Among distrusted peers, a higher generation needs its member's signature. The limit (the year
+   * 2109) is absolute and ignores the sender, so all nodes accept the same claims.
+   */
+  static final long MAX_UNSIGNED = MAX_GENERATION_LEAD;
+
+  /** Far above what a peer accepts while it still trusts, and far below the wire format's limit. */
+  private static final long MAX_OUTBID = 1L << 50;
+
   /** An increase this small over the known generation is always accepted. */
   private static final long MAX_GENERATION_STEP = 1L << 10;
 
@@ -47,7 +56,19 @@ final class CounterLimits {
     return refused;
   }
 
-  boolean admits(MemberItem item, @Nullable MemberItem known, Origin origin) {
+  /** The item's signature, if any, must have been verified. */
+  boolean admits(Step step, MemberItem item, @Nullable MemberItem known, Origin origin) {
+    if (item.signed() != null) {
+      return true;
+    }
+    if (step.out().distrustsPeers() || (known != null && known.signed() != null)) {
+      // Any incarnation is safe, since a new generation overrides it.
+      return counted(
+          item.generation() <= (origin == Origin.ABOUT_SELF ? MAX_OUTBID : MAX_UNSIGNED)
+              || (known != null
+                  && known.signed() == null
+                  && item.generation() == known.generation()));
+    }
     if (known != null && item.generation() == known.generation()) {
       return counted(origin != Origin.SECOND_HAND || !jumpsTooFar(item, known));
     }

@@ -128,7 +128,8 @@ public final class GossipCore {
             damper,
             hints,
             schedule,
-            new IdentityProofs(signer, random));
+            new IdentityProofs(signer, random),
+            new SignedGenerations(signer, verifier));
     this.outbox = new Outbox(config, codec, members, updates, schedule);
     this.coordinates = new CoordinateTracker(members, random);
     this.prober =
@@ -454,6 +455,8 @@ public final class GossipCore {
 
   private void eachInterval(Step step) {
     leaves.retry(step);
+    members.local().ensureSigned(step);
+    members.expireUnverified(step);
     reconnector.tick(step);
     if (schedule.gone) {
       members.forgetDeparted(step);

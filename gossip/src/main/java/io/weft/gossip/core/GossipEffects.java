@@ -47,11 +47,21 @@ public interface GossipEffects {
 
   /**
    * Whether members may lie about each other. If so, this node yields its identity only to a holder
-   * of its key, outbids claims at a limited rate, and keeps a member's labels until they are
-   * replaced.
+   * of its key, outbids claims at a limited rate, requires a signature on very high generations,
+   * and keeps a member's labels until they are replaced.
    */
   default boolean distrustsPeers() {
     return false;
+  }
+
+  /** Whether a {@linkplain #distrustsPeers distrusted} peer may have invented this member. */
+  default boolean isUnverified(NodeId member) {
+    return false;
+  }
+
+  /** How many {@linkplain #isUnverified unverified} members to hold before ignoring new ones. */
+  default int maxUnverified() {
+    return Integer.MAX_VALUE;
   }
 
   /** Whether every generation writes this key, so that a stale value need not expire. */

@@ -26,6 +26,7 @@ final class LocalMember {
   private final FlapDamper damper;
   private final MemberViews views;
   private final IdentityProofs proofs;
+  private final SignedGenerations generations;
   private final RefutationPolicy policy = new RefutationPolicy();
   private MemberItem self;
   private long withheld;
@@ -43,7 +44,8 @@ final class LocalMember {
       LocalHealth health,
       FlapDamper damper,
       MemberViews views,
-      IdentityProofs proofs) {
+      IdentityProofs proofs,
+      SignedGenerations generations) {
     this.self = self;
     this.table = table;
     this.index = index;
@@ -54,6 +56,7 @@ final class LocalMember {
     this.damper = damper;
     this.views = views;
     this.proofs = proofs;
+    this.generations = generations;
     buckets.add(self.id(), Buckets.hash(self));
     store.ensureGeneration(self.id(), self.generation(), Long.MAX_VALUE);
   }
@@ -100,6 +103,9 @@ final class LocalMember {
       }
       burstFullNanos = Math.max(burstFullNanos, step.nowNanos()) + Step.NANOS_PER_SECOND;
       next = proofs.sign(next, claim);
+    }
+    if (claim.signed() != null) {
+      next = generations.sign(next);
     }
     startGeneration(step, next, "peers knew a later generation of this node; advanced past it");
   }
@@ -156,12 +162,21 @@ final class LocalMember {
     }
   }
 
+  /** Replaces a very high generation that began before this node distrusted its peers. */
+  void ensureSigned(Step step) {
+    if (SignedGenerations.lacksSignature(self)
+        && step.out().distrustsPeers()
+        && yieldedTo() == null) {
+      startGeneration(step, self.generation() + 1, "this node's generation needed a signature");
+    }
+  }
+
   private void startGeneration(Step step, long generation, String cause) {
     startGeneration(step, self.alive(generation, 0), cause);
   }
 
   private void startGeneration(Step step, MemberItem item, String cause) {
-    publish(item);
+    publish(step.out().distrustsPeers() || self.signed() != null ? generations.sign(item) : item);
     OwnerRecords records = store.get(self.id());
     if (records != null) {
       records.republish(step.nowNanos(), item.generation());
@@ -210,7 +225,9 @@ final class LocalMember {
               self.state(),
               self.incarnation() + 1,
               self.generation(),
-              null));
+              null,
+              null,
+              self.signed()));
       emitUpdated(step, "this node's address changed");
     }
   }

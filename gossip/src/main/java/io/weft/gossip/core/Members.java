@@ -44,6 +44,8 @@ final class Members {
   private final FlapDamper damper;
   final MemberViews views;
   private final LocalMember local;
+  private final SignedGenerations generations;
+  private final UnverifiedMembers unverified;
   private long droppedWhenFull;
 
   Members(
@@ -56,7 +58,8 @@ final class Members {
       FlapDamper damper,
       ProbeHints hints,
       Schedule schedule,
-      IdentityProofs proofs) {
+      IdentityProofs proofs,
+      SignedGenerations generations) {
     this.config = config;
     this.times = new SuspicionTimes(config);
     this.counterLimits = new CounterLimits(item.generation());
@@ -67,7 +70,20 @@ final class Members {
     this.damper = damper;
     this.views = new MemberViews(store);
     this.local =
-        new LocalMember(item, table, index, store, buckets, updates, health, damper, views, proofs);
+        new LocalMember(
+            item,
+            table,
+            index,
+            store,
+            buckets,
+            updates,
+            health,
+            damper,
+            views,
+            proofs,
+            generations);
+    this.generations = generations;
+    this.unverified = new UnverifiedMembers(config, table, updates);
   }
 
   LocalMember local() {
@@ -113,16 +129,26 @@ final class Members {
     return droppedWhenFull;
   }
 
+  /** Checks a received item's signature, if any. Returns what to {@link #merge}, or null. */
+  @Nullable MemberItem verify(Step step, Route route, MemberItem item) {
+    if (item.signed() == null) {
+      return item;
+    }
+    MemberEntry entry = table.get(item.id());
+    MemberItem known = entry == null ? departed.finalItem(item.id()) : entry.item;
+    return generations.verify(step, route, item, item.id().equals(self().id()) ? self() : known);
+  }
+
   void merge(Step step, MemberItem item, Source source, NodeId sender) {
     if (item.id().equals(self().id())) {
-      if (counterLimits.admits(item, self(), Origin.ABOUT_SELF)) {
+      if (counterLimits.admits(step, item, self(), Origin.ABOUT_SELF)) {
         local.onClaim(step, item, sender);
       }
       return;
     }
     MemberEntry entry = table.get(item.id());
     Origin origin = item.id().equals(sender) ? Origin.FIRST_HAND : Origin.SECOND_HAND;
-    if (!counterLimits.admits(item, entry == null ? null : entry.item, origin)) {
+    if (!counterLimits.admits(step, item, entry == null ? null : entry.item, origin)) {
       return;
     }
     // An accusation learned through anti-entropy may be old, so its accuser does not count.
@@ -190,14 +216,22 @@ final class Members {
   }
 
   private void add(Step step, MemberItem item, NodeId sender) {
-    if (!makeRoom(step, item)) {
+    boolean capped = step.out().isUnverified(item.id());
+    if (capped && item.state() != MemberState.ALIVE) {
+      return;
+    }
+    if ((capped && unverified.isFull(step)) || !makeRoom(step, item)) {
       droppedWhenFull++;
       return;
     }
     departed.remove(item.id());
     MemberEntry entry = new MemberEntry(item);
     table.put(item.id(), entry);
-    updates.member(item);
+    if (capped) {
+      unverified.add(entry);
+    } else {
+      updates.member(item);
+    }
     index.update(entry, null);
     if (item.state() == MemberState.LEFT) {
       entry.absence().sinceNanos = step.nowNanos();
@@ -246,7 +280,9 @@ final class Members {
     } else {
       store.ensureGeneration(item.id(), item.generation(), step.nowNanos());
     }
-    updates.member(item);
+    if (UnverifiedMembers.mayAdvertise(step, item)) {
+      updates.member(item);
+    }
     if (entry.present() && (old.state() == MemberState.LEFT || old.state() == MemberState.FAILED)) {
       hints.arrived(entry);
     }
@@ -360,6 +396,15 @@ final class Members {
     }
   }
 
+  void expireUnverified(Step step) {
+    for (MemberEntry e : unverified.review(step)) {
+      forget(step, e, "gone, and not known to be a real member");
+      if (e.item.state() == MemberState.FAILED) {
+        departed.remove(e.id()); // it may be real, and has not left
+      }
+    }
+  }
+
   /** If the table is full, a live member evicts the one that failed or left longest ago. */
   private boolean makeRoom(Step step, MemberItem item) {
     if (table.size() >= MAX_MEMBERS && item.state() == MemberState.ALIVE) {
@@ -376,6 +421,7 @@ final class Members {
 
   private void forget(Step step, MemberEntry entry, String cause) {
     table.remove(entry.id());
+    unverified.remove(entry.id());
     index.forget(entry);
     store.remove(entry.id());
     updates.forgetMember(entry.id());

@@ -48,6 +48,11 @@ final class MessageBuilder {
     return budgetBytes - bytes;
   }
 
+  /** Whether the sender's item and the body alone exceed the budget. */
+  boolean overflows() {
+    return codec.sizeOf(sender, frame) > budgetBytes;
+  }
+
   boolean add(MemberItem item) {
     ByteString encoded = codec.encode(item);
     if (!reserve(GossipCodec.sizeOf(encoded))) {

@@ -97,11 +97,19 @@ final class Receiver {
   private void handleNonMember(Step step, Route route, NodeId from, Envelope envelope) {
     for (MemberItem item : envelope.members()) {
       if (item.id().equals(members.self().id())) {
-        members.merge(step, item, Members.Source.GOSSIP, from);
+        merge(step, route, item, Members.Source.GOSSIP, from);
       }
     }
     if (envelope.body() instanceof Body.Ping ping) {
       prober.onNonMemberPing(step, route, from, ping);
+    }
+  }
+
+  private void merge(
+      Step step, Route route, MemberItem received, Members.Source source, NodeId sender) {
+    MemberItem item = members.verify(step, route, received);
+    if (item != null && !leaves.defer(step, route, item, sender)) {
+      members.merge(step, item, source, sender);
     }
   }
 
@@ -117,8 +125,8 @@ final class Receiver {
       Envelope envelope,
       boolean leaving) {
     MemberItem item = envelope.sender();
-    if (item != null && !leaves.defer(step, route, item, sender)) {
-      members.merge(step, item, Members.Source.GOSSIP, sender);
+    if (item != null) {
+      merge(step, route, item, Members.Source.GOSSIP, sender);
     }
     MemberEntry entry = known == null ? members.get(sender) : known;
     if (entry != null) {
@@ -127,8 +135,8 @@ final class Receiver {
     Members.Source source =
         isAntiEntropy(envelope.body()) ? Members.Source.ANTI_ENTROPY : Members.Source.GOSSIP;
     for (MemberItem other : envelope.members()) {
-      if (!other.id().equals(sender) && !leaves.defer(step, route, other, sender)) {
-        members.merge(step, other, source, sender);
+      if (!other.id().equals(sender)) {
+        merge(step, route, other, source, sender);
       }
     }
     List<NodeId> advanced = sync.applyDeltas(step, route, sender, envelope.deltas());

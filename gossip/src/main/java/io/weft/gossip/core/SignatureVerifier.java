@@ -48,7 +48,7 @@ final class SignatureVerifier {
    */
   record Result(Verdict verdict, OwnerDelta delta, @Nullable OwnerKey key, int checked) {}
 
-  /** Number of deltas rejected as forged. */
+  /** Number of deltas and generations rejected as forged. */
   long forged() {
     return forged;
   }
@@ -86,10 +86,14 @@ final class SignatureVerifier {
         verdict = signed ? Verdict.VALID : Verdict.FORGED;
       }
     }
-    fullNanos = Math.max(fullNanos, nowNanos) + checked * NANOS_PER_TOKEN;
-    forged += verdict == Verdict.FORGED ? 1 : 0;
+    charge(nowNanos, checked, verdict == Verdict.FORGED);
     return new Result(
         verdict, verdict == Verdict.THROTTLED ? delta.first(good) : delta, key, checked);
+  }
+
+  void charge(long nowNanos, int checked, boolean foundForgery) {
+    fullNanos = Math.max(fullNanos, nowNanos) + checked * NANOS_PER_TOKEN;
+    forged += foundForgery ? 1 : 0;
   }
 
   private @Nullable OwnerKey keyOf(OwnerRecords held, OwnerDelta delta) {

@@ -185,7 +185,20 @@ final class FromProto {
         counter(m.getIncarnation()),
         counter(m.getGeneration()),
         optionalId(m.getAccuser()),
-        signed ? new MemberItem.Proof(m.getNonce(), m.getSignature()) : null);
+        signed ? new MemberItem.Proof(m.getNonce(), m.getSignature()) : null,
+        generationSignature(m));
+  }
+
+  private static MemberItem.@Nullable GenerationSignature generationSignature(
+      io.weft.gossip.wire.proto.MemberItem m) throws BadFieldException {
+    if (m.getGenerationSignature().isEmpty()) {
+      return null;
+    }
+    if (m.getGenerationSignature().size() != RecordSigner.SIGNATURE_BYTES
+        || m.getOwnerKey().size() > MAX_PUBLIC_KEY_BYTES) {
+      throw new BadFieldException();
+    }
+    return new MemberItem.GenerationSignature(m.getOwnerKey(), m.getGenerationSignature());
   }
 
   private static Sweep sweep(io.weft.gossip.wire.proto.Sweep m) {

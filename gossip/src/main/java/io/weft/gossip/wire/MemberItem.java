@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param accuser the member that reported the suspicion or failure, or null; ignored in ordering
  * @param proof null unless this generation outbid a distrusted claim; ignored in ordering
+ * @param signed null unless the generation is too high to accept unsigned; ignored in ordering
  */
 public record MemberItem(
     NodeId id,
@@ -21,15 +22,32 @@ public record MemberItem(
     long incarnation,
     long generation,
     @Nullable NodeId accuser,
-    @Nullable Proof proof) {
+    @Nullable Proof proof,
+    @Nullable GenerationSignature signed) {
   /** A challenge and a response for another process with this identity. Peers only forward it. */
   public record Proof(long nonce, ByteString signature) {}
+
+  /** The member's public key, and its signature of the generation. */
+  public record GenerationSignature(ByteString key, ByteString signature) {}
 
   /** Maximum name size in UTF-8. */
   public static final int MAX_NAME_BYTES = 128;
 
   /** A node that needs a higher incarnation starts a new generation. */
   public static final long MAX_INCARNATION = 1L << 20;
+
+  /** Creates an item with an unsigned generation. */
+  public MemberItem(
+      NodeId id,
+      String name,
+      PeerAddress address,
+      MemberState state,
+      long incarnation,
+      long generation,
+      @Nullable NodeId accuser,
+      @Nullable Proof proof) {
+    this(id, name, address, state, incarnation, generation, accuser, proof, null);
+  }
 
   /** Creates an item without a proof. */
   public MemberItem(
@@ -72,12 +90,20 @@ public record MemberItem(
 
   /** Returns a copy with the given state and accuser. */
   public MemberItem with(MemberState newState, @Nullable NodeId newAccuser) {
-    return new MemberItem(id, name, address, newState, incarnation, generation, newAccuser, proof);
+    return new MemberItem(
+        id, name, address, newState, incarnation, generation, newAccuser, proof, signed);
   }
 
   /** Returns a copy with the given proof. */
   public MemberItem with(@Nullable Proof newProof) {
-    return new MemberItem(id, name, address, state, incarnation, generation, accuser, newProof);
+    return new MemberItem(
+        id, name, address, state, incarnation, generation, accuser, newProof, signed);
+  }
+
+  /** Returns a copy with the given signature of its generation. */
+  public MemberItem withSigned(@Nullable GenerationSignature newSigned) {
+    return new MemberItem(
+        id, name, address, state, incarnation, generation, accuser, proof, newSigned);
   }
 
   /** Returns an ALIVE copy with the given generation and incarnation. */
@@ -90,6 +116,7 @@ public record MemberItem(
         newIncarnation,
         newGeneration,
         null,
-        newGeneration == generation ? proof : null);
+        newGeneration == generation ? proof : null,
+        newGeneration == generation ? signed : null);
   }
 }

@@ -11,6 +11,8 @@ import io.weft.gossip.wire.Envelope;
 import io.weft.gossip.wire.GossipCodec;
 import io.weft.gossip.wire.MemberItem;
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.topology.Topology;
+import io.weft.overlay.config.TopologyConfig;
 import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.overlay.registry.voters.VoterCommands;
@@ -20,18 +22,24 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A worker's claims about other members cost no link and no vote (INV-SEC-6). */
 class ForgedMembershipTest {
   private static final PeerAddress NOWHERE = PeerAddress.parse("0.0.0.66:7940");
   private static final long REPLACE_MILLIS = 10_000;
+  private static final int BUSY_SECONDS = 120;
 
-  /** Peers accept this jump in a member's own name, and the member does not outbid it. */
-  private static final long GENERATION_JUMP = 3L << 42;
+  /** The highest generation that needs no signature. */
+  private static final long MAX_UNSIGNED = 1L << 42;
+
+  private static final long GENERATION_JUMP = 1L << 40;
 
   private HostWorld world;
   private SimHost leader;
@@ -78,7 +86,29 @@ class ForgedMembershipTest {
         new GossipCodec().encode(new Envelope(null, new Body.News(), claims, List.of())));
   }
 
+  /** Uses up each new generation that the host's rate limit allows, so that it refutes nothing. */
+  private void keepBusy(SimHost host) {
+    var keys = new GossipKeyring(Keys.CLUSTER, worker.id, ++forgeries, worker.savedKeys);
+    Runnable claim =
+        () -> {
+          if (host.isRunning()) {
+            var claims =
+                IntStream.range(0, 8)
+                    .mapToObj(i -> elsewhere(host.core().self(), MemberState.LEFT, i))
+                    .toList();
+            byte[] message =
+                new GossipCodec().encode(new Envelope(null, new Body.News(), claims, List.of()));
+            host.put(new HostInput.Datagram(worker.address, keys.seal(message)));
+          }
+        };
+    claim.run();
+    for (long second = 0; second < BUSY_SECONDS; second++) {
+      world.clock.at(world.clock.nowNanos() + second * 1_000_000_000 + 1, claim);
+    }
+  }
+
   private void declareFailed(SimHost host) {
+    keepBusy(host);
     forge(elsewhere(host.core().self(), MemberState.FAILED, GENERATION_JUMP));
     world.until("the leader believes it", () -> seen(host).state() == MemberState.FAILED);
   }
@@ -98,6 +128,90 @@ class ForgedMembershipTest {
     host.put(new HostInput.ChangeLabels(new TreeMap<>(labels), List.of(), new Answer<>()));
   }
 
+  /** All of these IDs have the same hash code. */
+  private static List<MemberItem> invented(int count) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> new NodeId("%016x".formatted(i).repeat(4)))
+        .map(
+            id ->
+                new MemberItem(id, id.hex().substring(60), NOWHERE, MemberState.ALIVE, 0, 1, null))
+        .toList();
+  }
+
+  private boolean allAgreeOn(SimHost host) {
+    Member self = host.core().self();
+    return world.live().stream()
+        .allMatch(
+            peer ->
+                peer.core().members().stream()
+                    .anyMatch(
+                        m ->
+                            m.id().equals(host.id)
+                                && m.state() == MemberState.ALIVE
+                                && m.generation() == self.generation()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, true", "3, false"})
+  void noForgedGenerationKeepsAHostFailed(int multiple, boolean sparse) {
+    if (sparse) {
+      world.topology = new TopologyConfig(2, 10_000);
+      for (SimHost host : world.live()) {
+        host.topology = world.topology;
+        host.restart();
+      }
+      world.run(40_000);
+    }
+    long generation = multiple * MAX_UNSIGNED;
+    Member self = voter.core().self();
+    forge(elsewhere(self, MemberState.FAILED, generation - self.generation()));
+    world.run(1_000);
+    world.until("it is alive", () -> allAgreeOn(voter));
+    var higher = List.of(elsewhere(self, MemberState.FAILED, generation + GENERATION_JUMP));
+    byte[] message =
+        new GossipCodec().encode(new Envelope(null, new Body.News(), higher, List.of()));
+    var keys = new GossipKeyring(Keys.CLUSTER, worker.id, ++forgeries, worker.savedKeys);
+    world.network.datagram(worker, voter.address, keys.seal(message));
+    world.until(
+        "it outbids that", () -> voter.core().self().generation() > higher.getFirst().generation());
+
+    world.joined(6, 1);
+    world.until("a new host agrees", () -> allAgreeOn(voter));
+    voter.crash();
+    voter.restart();
+    world.until("it is alive after a restart", () -> allAgreeOn(voter));
+  }
+
+  @Test
+  void inventedMembersAreCappedAndForgottenWhileARealHostJoins() {
+    tellLeader(invented(16_384));
+    world.run(2_000);
+    assertThat(leader.core().members().size()).isEqualTo(5 + 64);
+    assertThat(leader.core().controller(Topology.class).isSparse()).isFalse();
+
+    world.joined(6, 1, Grant.WORKER);
+    world.until(
+        "they are forgotten",
+        () -> {
+          assertThat(voter.core().members()).hasSize(6);
+          return leader.core().members().size() == 6;
+        });
+    assertThat(world.clock.runUntil(() -> leader.core().members().size() > 6, 30_000)).isFalse();
+  }
+
+  @Test
+  void aHostWithoutAQuorumHasRoomForTheJoinsThatItMissed() {
+    voter.crash();
+    world.get(3).crash();
+    world.until("the quorum is lost", () -> !leader.core().registryInReach());
+    world.run(2_000);
+
+    tellLeader(invented(1_100));
+    world.run(100);
+
+    assertThat(leader.core().members().size()).isEqualTo(5 + 1_024);
+  }
+
   @Test
   void theLeaderDoesNotYieldToAnInventedCopy() {
     Member self = leader.core().self();
@@ -114,6 +228,7 @@ class ForgedMembershipTest {
   void aVoterReportedAsFailedKeepsItsVoteUntilItReallyIs() {
     declareFailed(voter);
     world.run(2 * REPLACE_MILLIS);
+    assertThat(seen(voter).state()).isEqualTo(MemberState.FAILED);
     assertThat(leader.registry().wantedVoters()).contains(voter.id);
 
     voter.crash();
@@ -190,10 +305,12 @@ class ForgedMembershipTest {
     world.run(2_000);
     label(spare, Map.of("region-gateway", "true"));
     world.run(2_000);
+    keepBusy(voter);
     forge(elsewhere(voter.core().self(), MemberState.ALIVE, GENERATION_JUMP));
 
     long millis = leader.options().gossip().supersededMillis() + 15_000;
     assertThat(world.clock.runUntil(() -> !linked(leader, voter), millis)).isFalse();
+    assertThat(seen(voter).address()).isEqualTo(NOWHERE);
     assertThat(seen(voter).labels()).containsEntry("region", "eu");
   }
 }

@@ -17,6 +17,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.relay.GossipRouter;
 import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.Voters;
 import io.weft.overlay.agent.routing.Reachability;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.state.Directory;
@@ -42,6 +43,12 @@ public final class GossipController implements Controller {
   /** In probe intervals; about what a silent host's suspicion lasts. */
   private static final int RESTART_GRACE_INTERVALS = 5;
 
+  /** A join commits before the host starts, so a current replica lacks few real members. */
+  private static final int MAX_UNVERIFIED = 64;
+
+  /** A stale host may have to find the voters among all those that joined in its absence. */
+  private static final int MAX_UNVERIFIED_WITHOUT_QUORUM = 1_024;
+
   private final HostContext context;
   private final PeerAccess access;
   private final GossipKeyring keyring;
@@ -52,6 +59,7 @@ public final class GossipController implements Controller {
   private final Routing routing;
   private final Directory directory;
   private final RegistryReplica replica;
+  private final Voters voters;
   private final Deque<GossipInput> inputs = new ArrayDeque<>();
   private final Deque<GossipEvent> events = new ArrayDeque<>();
   private final TreeMap<String, Long> rejected = new TreeMap<>();
@@ -102,6 +110,16 @@ public final class GossipController implements Controller {
         }
 
         @Override
+        public boolean isUnverified(NodeId member) {
+          return access.hasWorkers() && access.isUnverified(member);
+        }
+
+        @Override
+        public int maxUnverified() {
+          return voters.quorumInReach() ? MAX_UNVERIFIED : MAX_UNVERIFIED_WITHOUT_QUORUM;
+        }
+
+        @Override
         public boolean isPermanent(String key) {
           // Links and voter selection need these, and a forged restart would expire them.
           return access.hasWorkers()
@@ -140,6 +158,7 @@ public final class GossipController implements Controller {
     this.sources = sources;
     this.directory = cluster.directory();
     this.replica = cluster.replica();
+    this.voters = cluster.voters();
   }
 
   @Override

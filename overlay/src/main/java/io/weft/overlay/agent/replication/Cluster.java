@@ -36,7 +36,7 @@ public record Cluster(
     Routing routing = new Routing(context, gossip, replica, directory.grace());
     PeerAccess access = new PeerAccess(context, replica);
     Links links = new Links(context, replica, routing);
-    Topology topology = new Topology(context, directory, replica, links);
+    Topology topology = new Topology(context, directory, replica, links, access);
     Voters voters = new Voters(context.self, directory, links, topology, replica, access);
     return new Cluster(
         context,

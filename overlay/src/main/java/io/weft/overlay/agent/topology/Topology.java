@@ -4,6 +4,7 @@ import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.link.LinkInput;
 import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -55,6 +56,7 @@ public final class Topology implements Controller {
   private final Directory directory;
   private final RegistryReplica replica;
   private final Links links;
+  private final PeerAccess access;
   private final Map<String, SortedSet<NodeId>> kept = new TreeMap<>();
 
   /** When each demand expires, earliest first. */
@@ -64,12 +66,19 @@ public final class Topology implements Controller {
   private long members;
   private long registered;
   private boolean sparse;
+  private boolean anyUnverified;
 
-  public Topology(HostContext context, Directory directory, RegistryReplica replica, Links links) {
+  public Topology(
+      HostContext context,
+      Directory directory,
+      RegistryReplica replica,
+      Links links,
+      PeerAccess access) {
     this.context = context;
     this.directory = directory;
     this.replica = replica;
     this.links = links;
+    this.access = access;
   }
 
   @Override
@@ -143,10 +152,12 @@ public final class Topology implements Controller {
   }
 
   private void registryChanged() {
-    boolean first = registered == 0;
+    long before = registered;
     registered = replica.view().hosts().stream().filter(h -> h.state() == HostState.ACTIVE).count();
-    if (first || sparse != exceedsLimit()) {
+    if (before == 0 || sparse != exceedsLimit()) {
       reconcile(true);
+    } else if (anyUnverified && registered != before) {
+      reconcile(false);
     }
   }
 
@@ -166,14 +177,27 @@ public final class Topology implements Controller {
 
   private void reconcile(boolean everyLink) {
     List<Member> others = directory.others();
-    members = 1 + others.stream().filter(m -> m.state() != MemberState.LEFT).count();
+    List<Member> verified =
+        access.hasWorkers()
+            ? others.stream().filter(m -> !access.isUnverified(m.id())).toList()
+            : others;
+    anyUnverified = verified.size() < others.size();
+    members = 1 + verified.stream().filter(m -> m.state() != MemberState.LEFT).count();
     boolean switched = sparse != exceedsLimit();
     sparse = exceedsLimit();
     int rings =
         Math.clamp(context.options.topology().fullMeshLimit() / HOSTS_PER_RING, 1, MAX_RINGS);
     // A host with a raised limit still takes its place on the rings, for the registry feed.
     boolean onRings = sparse || exceeds(TopologyConfig.DEFAULTS.fullMeshLimit());
-    keep(NEIGHBOURS, onRings ? Rings.neighbours(directory.self(), others, rings) : Set.of());
+    Set<NodeId> neighbours = new TreeSet<>();
+    if (onRings) {
+      neighbours.addAll(Rings.neighbours(directory.self(), verified, rings));
+      if (anyUnverified) {
+        // A stale host may need these, but invented members must not displace real neighbours.
+        neighbours.addAll(Rings.neighbours(directory.self(), others, rings));
+      }
+    }
+    keep(NEIGHBOURS, neighbours);
     if (switched) {
       links.up().forEach(this::demand);
       context.planIsStale();
