@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.weft.overlay.scope.NetworkScope;
+import io.weft.simulator.fleet.model.RogueWorker;
 import io.weft.testing.Mutant;
 import io.weft.vxlan.desired.FrameScope;
 import java.util.stream.Stream;
@@ -46,14 +47,20 @@ final class WorkerMutantsTest {
   @ParameterizedTest
   @MethodSource("mutants")
   void theCheckReportsIt(String finding, Mutant.Edit edit) throws Exception {
-    var loader = new MutantLoader(Mutant.of(finding, edit));
-
-    assertThat(loader.finds("rogue-worker INV-SEC-6 INV-SEC-7", finding, 1)).isTrue();
+    assertFinds(finding, edit);
   }
 
   @Test
   void onlyTheCertificateProtectsAHostWithoutARegistry() throws Exception {
-    theCheckReportsIt(
-        "false registry", new Mutant.DoesNothing(AGENT + "access.PeerAccess", "certify"));
+    var certificate = new Mutant.DoesNothing(AGENT + "access.PeerAccess", "certify");
+    // A run reports its first violation, and the invented copy also gets past this mutant.
+    var noCopy = new Mutant.DoesNothing(RogueWorker.class.getName(), "claimCopy");
+    assertFinds("false registry", certificate, noCopy);
+  }
+
+  private static void assertFinds(String finding, Mutant.Edit... edits) throws Exception {
+    var loader = new MutantLoader(Mutant.of(finding, edits));
+
+    assertThat(loader.finds("rogue-worker INV-SEC-6 INV-SEC-7", finding, 1)).isTrue();
   }
 }
