@@ -36,20 +36,7 @@ public record MemberItem(
   /** A node that needs a higher incarnation starts a new generation. */
   public static final long MAX_INCARNATION = 1L << 20;
 
-  /** Creates an item with an unsigned generation. */
-  public MemberItem(
-      NodeId id,
-      String name,
-      PeerAddress address,
-      MemberState state,
-      long incarnation,
-      long generation,
-      @Nullable NodeId accuser,
-      @Nullable Proof proof) {
-    this(id, name, address, state, incarnation, generation, accuser, proof, null);
-  }
-
-  /** Creates an item without a proof. */
+  /** Creates an item without a proof or a signature. */
   public MemberItem(
       NodeId id,
       String name,
@@ -58,7 +45,7 @@ public record MemberItem(
       long incarnation,
       long generation,
       @Nullable NodeId accuser) {
-    this(id, name, address, state, incarnation, generation, accuser, null);
+    this(id, name, address, state, incarnation, generation, accuser, null, null);
   }
 
   /**
