@@ -23,7 +23,6 @@ import org.slf4j.LoggerFactory;
 /** {@code weft agent}: runs until a signal, or until the host has left its cluster. */
 public final class AgentMain implements AgentLauncher {
   private final List<AgentExtension> extensions;
-  private final OnlineRecovery recovery = new OnlineRecovery();
 
   public AgentMain() {
     extensions = List.of();
@@ -48,6 +47,7 @@ public final class AgentMain implements AgentLauncher {
             });
     WeftConfig settings = effective.config();
     LogLevels.set(settings.log().level());
+    OnlineRecovery recovery = new OnlineRecovery();
     AtomicReference<@Nullable AgentProcess> running = new AtomicReference<>();
     // SIGTERM and SIGINT are a restart, not a leave: close what is open and say nothing to the
     // peers.
@@ -65,7 +65,7 @@ public final class AgentMain implements AgentLauncher {
     AgentProcess.End end;
     boolean restart = false;
     do {
-      process = start(effective, restart);
+      process = start(effective, recovery, restart);
       running.set(process);
       SystemdNotify.ready();
       end = process.await();
@@ -115,7 +115,8 @@ public final class AgentMain implements AgentLauncher {
   }
 
   /** A network that has just changed may do so again: what ran before is not given up for that. */
-  private AgentProcess start(EffectiveConfig settings, boolean again) throws InterruptedException {
+  private AgentProcess start(EffectiveConfig settings, OnlineRecovery recovery, boolean again)
+      throws InterruptedException {
     for (int left = again ? STARTS : 1; ; left--) {
       try {
         return AgentProcess.start(settings, extensions, recovery);
