@@ -68,7 +68,9 @@ final class RelayMutantsTest {
   @MethodSource("lossesOnDetours")
   void noExemptionHidesALossOnADetour(String scenario, String invariant, Mutant mutant)
       throws Exception {
-    assertThat(new MutantLoader(mutant).finds(scenario + " " + invariant, "are lost", 1)).isTrue();
+    long seed = ScenarioFiles.read(scenario).seed();
+    assertThat(new MutantLoader(mutant).finds(scenario + " " + invariant, "are lost", seed))
+        .isTrue();
   }
 
   @ParameterizedTest
