@@ -98,11 +98,11 @@ final class PolicyLoop implements AutoCloseable {
     }
   }
 
-  /** A host that gossip does not know, such as one that is joining, changes nothing. */
+  /** A host whose records have not arrived, such as one that is joining, changes nothing. */
   private static boolean needsCopies(HostCore core, boolean copied) {
     Map<NodeId, Boolean> outside =
         core.members().stream()
-            .filter(Member::present)
+            .filter(member -> member.present() && member.version() > 0)
             .collect(
                 Collectors.toMap(Member::id, m -> !m.labels().containsKey(ClusterState.WATCHING)));
     return !core.registry().supports(Capability.WATCHED_POLICIES)

@@ -9,7 +9,6 @@ import io.weft.overlay.agent.policy.PolicyController;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.codec.EncodedPolicy;
-import io.weft.overlay.request.Reply;
 import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.collect.PersistentMap;
 import io.weft.vxlan.kernel.Kernel;
@@ -18,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,10 +80,13 @@ final class PolicySource implements AgentExtension, AutoCloseable {
     overflow =
         files.loadLocal().endpoints().stream()
             .anyMatch(e -> e.record().labels().containsKey(PodMetadata.OVERFLOW));
-    // Without the label, the coordinator would copy the policies for this host.
-    var label = new TreeMap<>(Map.of(ClusterState.WATCHING, "false"));
-    return List.of(
-        input(), new HostInput.ChangeLabels(label, List.of(), Reply.of(_ -> {}, _ -> {})));
+    return List.of(input());
+  }
+
+  /** Without the label, the coordinator would copy the policies for this host. */
+  @Override
+  public Map<String, String> labels() {
+    return Map.of(ClusterState.WATCHING, "false");
   }
 
   @Override

@@ -82,6 +82,23 @@ class KubernetesSmokeTest {
   }
 
   @Test
+  @Tag("slow")
+  void aRestartedAgentIsNotMistakenForAnOutsideHost() {
+    cluster.apply(policy("default", "unused", "{podSelector: {matchLabels: {app: none}}}"));
+    // The founder is the coordinator, which would make the copies.
+    String log = cluster.host(1).sh("cat /var/log/containers/weft-*");
+    String pod =
+        "pod -n kube-system -l app.kubernetes.io/name=weft --field-selector spec.nodeName="
+            + (log.contains("kubernetes-cluster-founded") ? "h2" : "h1");
+    cluster.sh("kubectl delete " + pod);
+    cluster.await("kubectl get " + pod + " | grep weft-");
+    cluster.awaitWeft();
+    assertThat(cluster.sh("kubectl -n kube-system logs --tail -1 -l app.kubernetes.io/name=weft"))
+        .contains("k8s_pending")
+        .doesNotContain("k8s_default_unused");
+  }
+
+  @Test
   void everyServicePathWorks() {
     cluster.assertEveryPathReachesWeb();
   }

@@ -7,6 +7,7 @@ import io.weft.node.runtime.PodHook;
 import io.weft.overlay.agent.control.HostInput;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** Code from another module that runs inside the agent, such as the Kubernetes mode. */
@@ -25,6 +26,11 @@ public interface AgentExtension {
       Consumer<OnlineRecovery.Repair> restartAfter,
       Runnable discardOnLeave,
       Runnable abandon) {}
+
+  /** Labels that the host has from its first datagram on. */
+  default Map<String, String> labels() {
+    return Map.of();
+  }
 
   /** Inputs that the core must have before its first plan. Called before {@link #start}. */
   default List<HostInput> firstInputs() throws IOException {

@@ -229,7 +229,8 @@ final class AgentProcess implements AutoCloseable {
     Kernel kernel = opened(CachedKernel.openForLinks());
     PortWiring wiring = new PortWiring(kernel);
     HostOptions options =
-        start.options(underlay, plane, underlayMtu, engine, seeds, start.stillAttached(wiring));
+        start.options(
+            underlay, plane, underlayMtu, engine, seeds, start.stillAttached(wiring), extensions);
     HostCore core = AgentStart.core(options);
 
     EventLog events = new EventLog();

@@ -41,6 +41,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
@@ -94,7 +95,8 @@ public final class AgentStart {
       int underlayMtu,
       ConsensusEngine engine,
       Seeds seeds,
-      LocalState local)
+      LocalState local,
+      List<AgentExtension> extensions)
       throws IOException {
     Copy copy = registry();
     if (copy != null) {
@@ -120,11 +122,13 @@ public final class AgentStart {
       throw new ApiException(ErrorKind.REFUSED, String.valueOf(e.getMessage()), e);
     }
     boolean ranBefore = files.ranBefore();
+    var labels = new TreeMap<>(settings.labels());
+    extensions.forEach(extension -> labels.putAll(extension.labels()));
     return HostOptions.of(
         settings,
         new HostOptions.Platform(
             new PeerAddress(underlay.advertised(), settings.gossip().port()),
-            settings.labels(),
+            labels,
             underlay.behindNat(),
             seeds.configured(),
             DriverKind.of(plane.kind().label()).orElseThrow(),

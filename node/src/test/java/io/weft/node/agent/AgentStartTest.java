@@ -44,6 +44,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -203,6 +204,23 @@ class AgentStartTest {
   }
 
   @Test
+  void anExtensionsLabelsAreSetBeforeGossipStarts() throws IOException {
+    var extension =
+        new AgentExtension() {
+          @Override
+          public Map<String, String> labels() {
+            return Map.of("runtime", "yes");
+          }
+
+          @Override
+          public AutoCloseable start(Agent agent) {
+            return () -> {};
+          }
+        };
+    assertThat(options(overrides(), extension).labels()).containsEntry("runtime", "yes");
+  }
+
+  @Test
   void behindANatItAsksForEspInUdpByItself() throws Exception {
     SortedMap<String, String> overrides = overrides();
     overrides.put("bind", LOCAL.getHostAddress());
@@ -218,7 +236,8 @@ class AgentStartTest {
     assertThatThrownBy(() -> started(overrides)).hasMessageContaining("set 'bind'");
   }
 
-  private HostOptions options(SortedMap<String, String> overrides) throws IOException {
+  private HostOptions options(SortedMap<String, String> overrides, AgentExtension... extensions)
+      throws IOException {
     WeftConfig settings = Settings.load(null, overrides);
     AgentStart start = new AgentStart(settings, files(), files().loadIdentity());
     try (var engine = start.engine(new Inbox(_ -> {}))) {
@@ -228,7 +247,8 @@ class AgentStartTest {
           MTU,
           engine,
           Seeds.of(settings, files()),
-          LocalState.NONE);
+          LocalState.NONE,
+          List.of(extensions));
     }
   }
 
