@@ -220,7 +220,9 @@ public final class Rollout {
     int batchBytes = 0;
     for (Step step : steps) {
       RegistryCommand command =
-          step.command() instanceof CreateNetwork create ? complete.apply(create) : step.command();
+          step.command() instanceof CreateNetwork create
+              ? complete.apply(create).forLevel(copy.featureLevel())
+              : step.command();
       int bytes =
           tryOnCopy(step.id(), step.batched() ? new Batch(owner, List.of(command)) : command);
       if (!batch.isEmpty()

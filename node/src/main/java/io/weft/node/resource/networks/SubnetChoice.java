@@ -50,6 +50,7 @@ final class SubnetChoice {
                 : SubnetPool.hostBlock(subnet))
         .reserving(request.reserved())
         .withComposeKey(request.composeKey())
+        .withDockerInterfaces(request.dockerInterfaces())
         .ofKind(request.kind());
   }
 }

@@ -7,6 +7,7 @@ import io.weft.overlay.input.InputException;
 import io.weft.overlay.input.Literals;
 import io.weft.overlay.input.YamlNode;
 import io.weft.overlay.registry.DeclaredRoute;
+import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.Policy;
@@ -142,7 +143,8 @@ public final class Manifest {
             "reserve",
             "kind",
             "compose-key",
-            "label-services");
+            "label-services",
+            "docker-interfaces");
     return new Resource.OfNetwork(
         new CreateNetwork(
             Fields.text(fields.require("name")),
@@ -166,7 +168,13 @@ public final class Manifest {
                     text -> NetworkKind.of(text.toLowerCase(Locale.ROOT)),
                     "overlay, internal or pool")
                 .orElse(NetworkKind.OVERLAY),
-            fields.text("compose-key").orElse("")),
+            fields.text("compose-key").orElse(""),
+            literal(
+                    fields,
+                    "docker-interfaces",
+                    text -> DockerInterfaces.of(text.toLowerCase(Locale.ROOT)),
+                    "two, auto or one")
+                .orElse(null)),
         flag(fields, "label-services").orElse(null));
   }
 

@@ -35,7 +35,8 @@ public sealed interface Resource {
               List.of(),
               n.reserved(),
               n.kind(),
-              n.composeKey()),
+              n.composeKey(),
+              n.dockerInterfaces()),
           n.labelServices());
     }
 

@@ -44,7 +44,10 @@ public enum Capability {
   NETWORK_USE(4, "asking hosts whether they use a network"),
   EGRESS_RULES(4, "egress in Weft's policy format"),
   DOMAIN_RULES(4, "a domain rule"),
-  AUTHENTICATED_GOSSIP(4, "authenticating gossip per sender");
+  AUTHENTICATED_GOSSIP(4, "authenticating gossip per sender"),
+
+  DOCKER_INTERFACES(5, "setting docker-interfaces"),
+  KIND_UPDATES(5, "changing whether a network is internal");
 
   private final int level;
   private final String description;

@@ -31,7 +31,8 @@ public record Network(
     @Nullable IpPrefix reserved,
     NetworkKind kind,
     String composeKey,
-    boolean labelServices) {
+    boolean labelServices,
+    DockerInterfaces dockerInterfaces) {
 
   /** A network that Compose did not create. */
   public Network(
@@ -57,7 +58,8 @@ public record Network(
         reserved,
         kind,
         "",
-        false);
+        false,
+        DockerInterfaces.TWO);
   }
 
   /** An overlay network. */
@@ -83,10 +85,12 @@ public record Network(
         reserved,
         NetworkKind.OVERLAY,
         "",
-        false);
+        false,
+        DockerInterfaces.TWO);
   }
 
-  public Network withLabelServices(boolean wanted) {
+  /** This network with new values for the settings that can change. */
+  public Network with(NetworkKind newKind, boolean newLabelServices, DockerInterfaces interfaces) {
     return new Network(
         name,
         id,
@@ -97,9 +101,10 @@ public record Network(
         hostBlockLength,
         hostBlockLength6,
         reserved,
-        kind,
+        newKind,
         composeKey,
-        wanted);
+        newLabelServices,
+        interfaces);
   }
 
   /** Whether all of the block lies in the reserved part. */

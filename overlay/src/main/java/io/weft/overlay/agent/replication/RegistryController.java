@@ -49,7 +49,8 @@ public final class RegistryController implements Controller {
   private RegistryCommand completed(RegistryCommand command) {
     return command instanceof NetworkCommands.CreateNetwork network
         ? HostAddresses.avoid(
-            network, cluster.directory().addresses(context.options.address().ip()))
+            network.forLevel(cluster.replica().view().featureLevel()),
+            cluster.directory().addresses(context.options.address().ip()))
         : command;
   }
 

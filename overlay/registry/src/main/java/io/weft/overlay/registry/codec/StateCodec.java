@@ -2,6 +2,7 @@ package io.weft.overlay.registry.codec;
 
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CaRotation;
+import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.Lease;
@@ -35,6 +36,7 @@ public final class StateCodec {
             .setKind(kind(n.kind()))
             .setComposeKey(n.composeKey())
             .setLabelServices(n.labelServices())
+            .setDockerInterfaces(dockerInterfaces(n.dockerInterfaces()))
             .setHostBlockLength(n.hostBlockLength())
             .setHostBlockLength6(n.hostBlockLength6());
     if (n.subnet6() != null) {
@@ -60,7 +62,29 @@ public final class StateCodec {
         n.hasReserved() ? ProtoValues.block(n.getReserved()) : null,
         kind(n.getKind()),
         n.getComposeKey(),
-        n.getLabelServices());
+        n.getLabelServices(),
+        dockerInterfaces(n.getDockerInterfaces()));
+  }
+
+  public static io.weft.overlay.registry.proto.DockerInterfaces dockerInterfaces(
+      DockerInterfaces interfaces) {
+    return switch (interfaces) {
+      case TWO -> io.weft.overlay.registry.proto.DockerInterfaces.DOCKER_INTERFACES_TWO;
+      case AUTO -> io.weft.overlay.registry.proto.DockerInterfaces.DOCKER_INTERFACES_AUTO;
+      case ONE -> io.weft.overlay.registry.proto.DockerInterfaces.DOCKER_INTERFACES_ONE;
+    };
+  }
+
+  public static DockerInterfaces dockerInterfaces(
+      io.weft.overlay.registry.proto.DockerInterfaces interfaces)
+      throws MalformedRegistryException {
+    return switch (interfaces) {
+      case DOCKER_INTERFACES_TWO -> DockerInterfaces.TWO;
+      case DOCKER_INTERFACES_AUTO -> DockerInterfaces.AUTO;
+      case DOCKER_INTERFACES_ONE -> DockerInterfaces.ONE;
+      case UNRECOGNIZED ->
+          throw MalformedRegistryException.unsupported("unknown docker-interfaces setting");
+    };
   }
 
   public static io.weft.overlay.registry.proto.NetworkKind kind(NetworkKind kind) {

@@ -3,6 +3,7 @@ package io.weft.overlay.registry.networks;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
@@ -15,6 +16,7 @@ import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.registry.state.RegistryData;
 import io.weft.overlay.registry.state.Requester;
 import java.util.List;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /** The commands for networks. */
@@ -31,6 +33,7 @@ public final class NetworkCommands {
    * @param hostBlockLength 0 for /24 where it fits
    * @param avoid the underlay ranges known to the requester, which no subnet may overlap
    * @param reserved see {@link Network#reserved}
+   * @param dockerInterfaces null for the default at the cluster's feature level
    */
   public record CreateNetwork(
       String name,
@@ -42,7 +45,8 @@ public final class NetworkCommands {
       List<IpPrefix> avoid,
       @Nullable IpPrefix reserved,
       NetworkKind kind,
-      String composeKey)
+      String composeKey,
+      @Nullable DockerInterfaces dockerInterfaces)
       implements RegistryCommand {
 
     public CreateNetwork {
@@ -69,7 +73,8 @@ public final class NetworkCommands {
           avoid,
           reserved,
           NetworkKind.OVERLAY,
-          "");
+          "",
+          null);
     }
 
     /** With nothing to avoid, and nothing reserved. */
@@ -85,23 +90,86 @@ public final class NetworkCommands {
 
     public CreateNetwork avoiding(List<IpPrefix> blocks) {
       return new CreateNetwork(
-          name, subnet, subnet6, vni, mtu, hostBlockLength, blocks, reserved, kind, composeKey);
+          name,
+          subnet,
+          subnet6,
+          vni,
+          mtu,
+          hostBlockLength,
+          blocks,
+          reserved,
+          kind,
+          composeKey,
+          dockerInterfaces);
     }
 
     public CreateNetwork reserving(@Nullable IpPrefix part) {
       return new CreateNetwork(
-          name, subnet, subnet6, vni, mtu, hostBlockLength, avoid, part, kind, composeKey);
+          name,
+          subnet,
+          subnet6,
+          vni,
+          mtu,
+          hostBlockLength,
+          avoid,
+          part,
+          kind,
+          composeKey,
+          dockerInterfaces);
     }
 
     public CreateNetwork ofKind(NetworkKind other) {
       return new CreateNetwork(
-          name, subnet, subnet6, vni, mtu, hostBlockLength, avoid, reserved, other, composeKey);
+          name,
+          subnet,
+          subnet6,
+          vni,
+          mtu,
+          hostBlockLength,
+          avoid,
+          reserved,
+          other,
+          composeKey,
+          dockerInterfaces);
     }
 
     /** The same with a {@link Network#composeKey}. */
     public CreateNetwork withComposeKey(String key) {
       return new CreateNetwork(
-          name, subnet, subnet6, vni, mtu, hostBlockLength, avoid, reserved, kind, key);
+          name,
+          subnet,
+          subnet6,
+          vni,
+          mtu,
+          hostBlockLength,
+          avoid,
+          reserved,
+          kind,
+          key,
+          dockerInterfaces);
+    }
+
+    public CreateNetwork withDockerInterfaces(@Nullable DockerInterfaces interfaces) {
+      return new CreateNetwork(
+          name,
+          subnet,
+          subnet6,
+          vni,
+          mtu,
+          hostBlockLength,
+          avoid,
+          reserved,
+          kind,
+          composeKey,
+          interfaces);
+    }
+
+    /** Omits an explicit {@code TWO} where it is the only behaviour and replicas lack the field. */
+    public CreateNetwork forLevel(int featureLevel) {
+      return dockerInterfaces == DockerInterfaces.TWO
+              && !Capability.DOCKER_INTERFACES.availableAt(featureLevel)
+          ? withDockerInterfaces(null)
+          : this;
     }
 
     /** Whether the registry accepts this key. */
@@ -116,6 +184,9 @@ public final class NetworkCommands {
 
     @Override
     public Capability requirement() {
+      if (dockerInterfaces != null) {
+        return Capability.DOCKER_INTERFACES;
+      }
       if (!composeKey.isEmpty()) {
         return Capability.COMPOSE_KEYS;
       }
@@ -152,11 +223,30 @@ public final class NetworkCommands {
     }
   }
 
-  /** Sets {@link Network#labelServices}. */
-  public record UpdateNetwork(String name, boolean labelServices) implements RegistryCommand {
+  /** Changes the settings of a network that are not null. */
+  public record UpdateNetwork(
+      String name,
+      @Nullable Boolean labelServices,
+      @Nullable DockerInterfaces dockerInterfaces,
+      @Nullable NetworkKind kind)
+      implements RegistryCommand {
+    public UpdateNetwork(String name, boolean labelServices) {
+      this(name, labelServices, null, null);
+    }
+
+    public UpdateNetwork(String name, DockerInterfaces dockerInterfaces) {
+      this(name, null, dockerInterfaces, null);
+    }
+
     @Override
     public Capability requirement() {
-      return Capability.LABEL_GROUPS;
+      if (kind != null) {
+        return Capability.KIND_UPDATES;
+      }
+      // Older builds read an omitted labelServices as false.
+      return dockerInterfaces != null || labelServices == null
+          ? Capability.DOCKER_INTERFACES
+          : Capability.LABEL_GROUPS;
     }
 
     @Override
@@ -171,13 +261,33 @@ public final class NetworkCommands {
 
     @Override
     public void encode(Command.Builder envelope) {
-      envelope.getUpdateNetworkBuilder().setName(name).setLabelServices(labelServices);
+      var update =
+          envelope
+              .getUpdateNetworkBuilder()
+              .setName(name)
+              .setLabelServices(Boolean.TRUE.equals(labelServices))
+              .setKeepLabelServices(labelServices == null);
+      if (dockerInterfaces != null) {
+        update.setDockerInterfaces(StateCodec.dockerInterfaces(dockerInterfaces));
+      }
+      if (kind != null) {
+        update.setKind(StateCodec.kind(kind));
+      }
     }
 
     @Override
     public void announce(CommandOutcome outcome) {
-      outcome.event(
-          "network-updated", name, "label services are " + (labelServices ? "on" : "off"));
+      StringJoiner changes = new StringJoiner(", ");
+      if (labelServices != null) {
+        changes.add("label services are " + (labelServices ? "on" : "off"));
+      }
+      if (dockerInterfaces != null) {
+        changes.add("docker-interfaces is " + dockerInterfaces.text());
+      }
+      if (kind != null) {
+        changes.add("kind is " + kind.text());
+      }
+      outcome.event("network-updated", name, changes.toString());
     }
   }
 
@@ -214,10 +324,7 @@ public final class NetworkCommands {
       throws MalformedRegistryException {
     return switch (envelope.getBodyCase()) {
       case CREATE_NETWORK -> createNetwork(envelope.getCreateNetwork());
-      case UPDATE_NETWORK ->
-          new UpdateNetwork(
-              envelope.getUpdateNetwork().getName(),
-              envelope.getUpdateNetwork().getLabelServices());
+      case UPDATE_NETWORK -> updateNetwork(envelope.getUpdateNetwork());
       case REMOVE_NETWORK -> new RemoveNetwork(envelope.getRemoveNetwork().getName());
       default -> null;
     };
@@ -242,6 +349,9 @@ public final class NetworkCommands {
     if (c.reserved() != null) {
       network.setReserved(ProtoValues.block(c.reserved()));
     }
+    if (c.dockerInterfaces() != null) {
+      network.setDockerInterfaces(StateCodec.dockerInterfaces(c.dockerInterfaces()));
+    }
     return network.build();
   }
 
@@ -257,6 +367,16 @@ public final class NetworkCommands {
         ProtoValues.blocks(c.getAvoidList()),
         c.hasReserved() ? ProtoValues.block(c.getReserved()) : null,
         StateCodec.kind(c.getKind()),
-        c.getComposeKey());
+        c.getComposeKey(),
+        c.hasDockerInterfaces() ? StateCodec.dockerInterfaces(c.getDockerInterfaces()) : null);
+  }
+
+  private static UpdateNetwork updateNetwork(io.weft.overlay.registry.proto.UpdateNetwork c)
+      throws MalformedRegistryException {
+    return new UpdateNetwork(
+        c.getName(),
+        c.getKeepLabelServices() ? null : c.getLabelServices(),
+        c.hasDockerInterfaces() ? StateCodec.dockerInterfaces(c.getDockerInterfaces()) : null,
+        c.hasKind() ? StateCodec.kind(c.getKind()) : null);
   }
 }

@@ -7,6 +7,7 @@ import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.NetworkAnswer;
 import io.weft.overlay.registry.CommandResult.Refused;
+import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.Network;
@@ -25,6 +26,7 @@ import io.weft.overlay.registry.state.NetworkTable.Retired;
 import io.weft.overlay.registry.state.Refusals;
 import io.weft.overlay.registry.state.RegistryData;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +72,7 @@ final class NetworkRules {
     bad = bad != null || c.subnet6() == null ? bad : checkSubnet(data, c, c.subnet6(), true);
     bad = bad != null ? bad : checkVni(data, c.vni());
     bad = bad != null ? bad : checkMtu(c);
+    bad = bad != null ? bad : checkInterfaces(c.kind(), dockerInterfaces(data, c));
     if (bad != null) {
       return bad;
     }
@@ -104,9 +107,26 @@ final class NetworkRules {
             reserved,
             c.kind(),
             c.composeKey(),
-            false);
+            false,
+            dockerInterfaces(data, c));
     data.networks.add(network);
     return new Done(new NetworkAnswer(network));
+  }
+
+  private static DockerInterfaces dockerInterfaces(RegistryData data, CreateNetwork c) {
+    if (c.dockerInterfaces() != null) {
+      return c.dockerInterfaces();
+    }
+    return c.kind() != NetworkKind.POOL
+            && Capability.DOCKER_INTERFACES.availableAt(data.featureLevel)
+        ? DockerInterfaces.AUTO
+        : DockerInterfaces.TWO;
+  }
+
+  private static @Nullable Refused checkInterfaces(NetworkKind kind, DockerInterfaces interfaces) {
+    return kind == NetworkKind.POOL && interfaces != DockerInterfaces.TWO
+        ? Refusals.invalid("a pool provides no interfaces; omit docker-interfaces")
+        : null;
   }
 
   private static int hostBlock(CreateNetwork c, IpPrefix subnet) {
@@ -213,10 +233,23 @@ final class NetworkRules {
     if (old == null) {
       return Refusals.noNetwork(c.name());
     }
-    if (c.labelServices() && old.kind() == NetworkKind.POOL) {
+    Network network =
+        old.with(
+            Objects.requireNonNullElse(c.kind(), old.kind()),
+            Objects.requireNonNullElse(c.labelServices(), old.labelServices()),
+            Objects.requireNonNullElse(c.dockerInterfaces(), old.dockerInterfaces()));
+    if ((old.kind() == NetworkKind.POOL) != (network.kind() == NetworkKind.POOL)) {
+      return Refusals.invalid(
+          "kind cannot change from %s to %s; remove the network and create it again"
+              .formatted(old.kind().text(), network.kind().text()));
+    }
+    if (network.labelServices() && old.kind() == NetworkKind.POOL) {
       return Refusals.invalid("a pool cannot have services; use an overlay network");
     }
-    Network network = old.withLabelServices(c.labelServices());
+    Refused bad = checkInterfaces(network.kind(), network.dockerInterfaces());
+    if (bad != null) {
+      return bad;
+    }
     data.networks.replace(network);
     return new Done(new NetworkAnswer(network));
   }

@@ -1,0 +1,25 @@
+package io.weft.overlay.registry;
+
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Optional;
+
+/** How many interfaces a network gives a Docker container when it starts. */
+public enum DockerInterfaces {
+  /** A second interface, on {@code docker_gwbridge}, has the default route and published ports. */
+  TWO,
+  /** Two interfaces for a container that publishes ports, and one for any other. */
+  AUTO,
+  /** One interface, with a default route through Weft's gateway. Weft publishes the ports. */
+  ONE;
+
+  /** The name in the API and on the command line. */
+  public String text() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** The setting with this {@link #text}. */
+  public static Optional<DockerInterfaces> of(String text) {
+    return Arrays.stream(values()).filter(value -> value.text().equals(text)).findFirst();
+  }
+}
