@@ -19,6 +19,7 @@ const (
 	codeInvalidConfig       = 7
 	codeTryAgain            = 11
 	codeNotAvailable        = 50
+	codeCheckFailed         = 100 // Weft's own
 )
 
 type failure struct {
@@ -54,7 +55,7 @@ func main() {
 	os.Exit(1)
 }
 
-// forward prints the agent's response and returns the exit status. A removal succeeds without an agent.
+// forward prints the agent's response and returns the exit status. Removals and checks need no agent.
 func forward(c *call) (int, *failure) {
 	socket := c.socket()
 	response, err := post(socket, c.encode())
@@ -67,6 +68,9 @@ func forward(c *call) (int, *failure) {
 		if response, err = post(socket, c.encode()); err != nil {
 			return 0, nil
 		}
+	}
+	if err != nil && c.command == "CHECK" {
+		return 0, checkWithoutAgent(c)
 	}
 	unavailable := codeTryAgain
 	if c.command == "STATUS" {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"net/netip"
 	"os"
 	"runtime"
 	"syscall"
@@ -19,8 +20,9 @@ const (
 )
 
 type link struct {
-	name string
-	peer int32
+	name                string
+	index, peer, master int32
+	up                  bool
 }
 
 func inNamespace(path string, action func() error) error {
@@ -41,39 +43,60 @@ func inNamespace(path string, action func() error) error {
 	return <-done
 }
 
-// listLinks returns this thread's interfaces by index.
-func listLinks() (map[int32]link, error) {
-	dump, err := syscall.NetlinkRIB(syscall.RTM_GETLINK, syscall.AF_UNSPEC)
+// dump visits each message of one kind in a routing dump, with its attributes by type.
+func dump(request int, kind uint16, visit func(header []byte, attributes map[uint16][]byte)) error {
+	response, err := syscall.NetlinkRIB(request, syscall.AF_UNSPEC)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	messages, err := syscall.ParseNetlinkMessage(dump)
+	messages, err := syscall.ParseNetlinkMessage(response)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	links := map[int32]link{}
 	for i := range messages {
-		if messages[i].Header.Type != syscall.RTM_NEWLINK {
+		if messages[i].Header.Type != kind {
 			continue
 		}
 		attributes, err := syscall.ParseNetlinkRouteAttr(&messages[i])
 		if err != nil {
-			return nil, err
+			return err
 		}
-		var found link
+		byType := map[uint16][]byte{}
 		for _, attribute := range attributes {
-			switch attribute.Attr.Type {
-			case syscall.IFLA_IFNAME:
-				found.name = string(bytes.TrimRight(attribute.Value, "\x00"))
-			case syscall.IFLA_LINK:
-				copy(bytesOf(&found.peer), attribute.Value)
-			}
+			byType[attribute.Attr.Type] = attribute.Value
 		}
-		var info syscall.IfInfomsg
-		copy(bytesOf(&info), messages[i].Data)
-		links[info.Index] = found
+		visit(messages[i].Data, byType)
 	}
-	return links, nil
+	return nil
+}
+
+// listLinks returns this thread's interfaces by index.
+func listLinks() (map[int32]link, error) {
+	links := map[int32]link{}
+	return links, dump(syscall.RTM_GETLINK, syscall.RTM_NEWLINK, func(header []byte, attributes map[uint16][]byte) {
+		var info syscall.IfInfomsg
+		copy(bytesOf(&info), header)
+		found := link{
+			name:  string(bytes.TrimRight(attributes[syscall.IFLA_IFNAME], "\x00")),
+			index: info.Index,
+			up:    info.Flags&syscall.IFF_UP != 0,
+		}
+		copy(bytesOf(&found.peer), attributes[syscall.IFLA_LINK])
+		copy(bytesOf(&found.master), attributes[syscall.IFLA_MASTER])
+		links[info.Index] = found
+	})
+}
+
+// listAddresses returns the addresses of one of this thread's interfaces.
+func listAddresses(index int32) (map[netip.Prefix]bool, error) {
+	addresses := map[netip.Prefix]bool{}
+	return addresses, dump(syscall.RTM_GETADDR, syscall.RTM_NEWADDR, func(header []byte, attributes map[uint16][]byte) {
+		var info syscall.IfAddrmsg
+		copy(bytesOf(&info), header)
+		if ip, ok := netip.AddrFromSlice(attributes[syscall.IFA_ADDRESS]); ok && int32(info.Index) == index {
+			addresses[netip.PrefixFrom(ip, int(info.Prefixlen))] = true
+		}
+	})
 }
 
 func deleteLink(index int32) error {

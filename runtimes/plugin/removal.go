@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"strings"
 )
@@ -13,32 +14,35 @@ const (
 
 // removeWithoutAgent is best effort: the agent also releases every endpoint whose namespace is gone.
 func removeWithoutAgent(c *call) {
-	if port, err := deleteInterface(c.netns, c.ifName); err == nil && c.protocol == netavark {
-		_ = deleteInetTable(portsTablePrefix + port)
+	var portName string
+	err := withInterface(c.netns, c.ifName, func(inner, port link) error {
+		portName = port.name
+		return deleteLink(inner.index)
+	})
+	if err == nil && c.protocol == netavark {
+		_ = deleteInetTable(portsTablePrefix + portName)
 	}
 	_ = queueRemoval(c)
 }
 
-// deleteInterface deletes an interface only if its peer is a port of Weft, and returns that port.
-func deleteInterface(netns, name string) (port string, err error) {
+// withInterface runs an action in the namespace, only if the interface's peer is a port of Weft.
+func withInterface(netns, name string, action func(inner, port link) error) error {
 	outside, err := listLinks()
 	if err != nil {
-		return "", err
+		return err
 	}
-	err = inNamespace(netns, func() error {
+	return inNamespace(netns, func() error {
 		inside, err := listLinks()
 		if err != nil {
 			return err
 		}
 		for index, link := range inside {
 			if peer := outside[link.peer]; link.name == name && peer.peer == index && isPort(peer.name) {
-				port = peer.name
-				return deleteLink(index)
+				return action(link, peer)
 			}
 		}
-		return os.ErrNotExist
+		return fmt.Errorf("%s is missing or not attached to Weft", name)
 	})
-	return port, err
 }
 
 func isPort(name string) bool {

@@ -40,6 +40,8 @@ record CniList(String network, Path socket, Predicate<String> installed) {
   ObjectNode mergeInto(ObjectNode found) {
     // containerd 1.6 rejects results of version 1.1.0.
     ObjectNode list = found.deepCopy().put("cniVersion", "1.0.0").put("name", network);
+    // When CRI-O restarts, a failed CHECK of any plugin in the list gets a running pod replaced.
+    list.putIfAbsent("disableCheck", list.booleanNode(true));
     entry(list, "weft").put("socket", socket.toString()).put("resolver", false);
     chain(list, "bandwidth", "bandwidth");
     chain(list, "portmap", "portMappings");

@@ -92,6 +92,23 @@ final class CniFilesTest {
   }
 
   @Test
+  void checkIsDisabledInNewAndInstalledListsUnlessTheOperatorEnablesIt() throws IOException {
+    agent().install();
+    assertThat(read().path("disableCheck").asBoolean()).isTrue();
+
+    installMeshes();
+    ObjectNode disabled = read();
+    Files.writeString(list, read().without("disableCheck").toString());
+    agent().install();
+    assertThat(read()).isEqualTo(disabled);
+
+    String enabled = read().put("disableCheck", false).toString();
+    Files.writeString(list, enabled);
+    agent().install();
+    assertThat(list).hasContent(enabled);
+  }
+
+  @Test
   void anEntryWithoutItsPluginIsReportedUntilItsOwnerRemovesIt() throws IOException {
     CniFiles agent = agent();
     installMeshes();
