@@ -186,6 +186,42 @@ final class CniTest {
     assertSeenBy(ROUTER, two, in("running")).isEqualTo("192.0.2.2");
   }
 
+  /** CRI-O checks each pod when it restarts, with the list that it cached when the pod started. */
+  @Test
+  void checkNeedsNoAgent() throws Exception {
+    ObjectNode config = config();
+    config.set("prevResult", add(two, "alone", config));
+    config.put("socket", "/run/weft/stopped.sock");
+    assertThat(code(call(two, "STATUS", "", config))).isEqualTo(50);
+    assertThat(succeeded(call(two, "CHECK", "alone", config))).isEmpty();
+    assertThat(code(call(two, "CHECK", "alone", config.deepCopy().put("prevResult", 1))))
+        .isEqualTo(6);
+    two.sh("ip -n alone -6 address flush eth0");
+    assertThat(call(two, "CHECK", "alone", config).out()).contains("lacks the address fd70:");
+    two.sh("ip -n alone link set eth0 down");
+    assertThat(call(two, "CHECK", "alone", config).out()).contains("eth0 is down");
+    succeeded(call(two, "DEL", "alone", config()));
+    assertThat(code(call(two, "CHECK", "alone", config))).isEqualTo(100);
+  }
+
+  @Test
+  void anUnusedNetworkBecomesInternalAndBack() throws Exception {
+    SharedHosts.createNetwork(two, "switched", "10.171.0.0/16", null);
+    ObjectNode config = config().put("name", "switched");
+    String apply = "echo 'networks: [{name: switched, kind: overlay}]' | weft apply -f -";
+    add(two, "open", config);
+    DockerChecks.assertRefused(two, "weft network update switched --internal", "has 1 endpoints");
+    succeeded(call(two, "DEL", "open", config));
+    assertThat(two.sh("weft network update switched --internal")).contains("is internal");
+    assertThat(add(two, "closed", config).path("routes")).isEmpty();
+    until("the gateway is gone", () -> !two.sh("ip address").contains("10.171."));
+    DockerChecks.assertRefused(two, apply, "has 1 endpoints");
+    succeeded(call(two, "DEL", "closed", config));
+    two.sh("weft network update switched --internal=false");
+    add(two, "reopened", config);
+    assertSeenBy(ROUTER, two, in("reopened")).isEqualTo("192.0.2.2");
+  }
+
   @Test
   void badInputGetsTheSpecifiedCode() throws Exception {
     two.sh("ip netns add bad");

@@ -18,6 +18,10 @@ import org.junit.jupiter.api.Test;
  * a policy, over a tunnel that host 3 relays.
  */
 final class WorkloadUpgradeTest {
+  private static final String SWITCH = "weft network update blue --docker-interfaces auto";
+  private static final String COUNT_INTERFACES =
+      "docker run --rm --network blue busybox grep -c eth /proc/net/dev";
+
   private String released;
   private Host client;
   private Host server;
@@ -27,7 +31,13 @@ final class WorkloadUpgradeTest {
   @Test
   @Tag("ci")
   void fromTheLastRelease() throws Exception {
-    assertConnectionAndPolicySurviveUpgradeAndRollback("WEFT_RELEASED", 3);
+    assertConnectionAndPolicySurviveUpgradeAndRollback("WEFT_RELEASED", 4);
+  }
+
+  @Test
+  @Tag("slow")
+  void fromTheThirdRelease() throws Exception {
+    assertConnectionAndPolicySurviveUpgradeAndRollback("WEFT_THIRD_RELEASE", 3);
   }
 
   @Test
@@ -57,18 +67,39 @@ final class WorkloadUpgradeTest {
       restart(server, "weft");
       restart(relay, "weft");
       assertThat(relay.client().status().featureLevel()).isEqualTo(level);
+      assertOnlyTwoInterfacesAreAvailable();
       restart(client, "weft");
       awaitCurrentLevel();
+      assertOldNetworkSwitchesOnlyOnRequest();
 
       relay.stopAgent();
       DockerChecks.assertRefused(relay, released + " agent", "upgrade");
       relay.sh("weft registry restore /var/lib/released.backup --yes");
       start(relay, "weft");
       awaitCurrentLevel();
+      assertThat(relay.sh("weft network inspect blue")).contains("dockerInterfaces: two");
       for (Host host : all) {
         assertThat(host.log("agent")).doesNotContain("registry-diverged", "registry-copy-damaged");
       }
     }
+  }
+
+  private void assertOnlyTwoInterfacesAreAvailable() {
+    DockerChecks.assertRefused(relay, SWITCH, "requires feature level 5");
+    relay.sh("weft network create held --docker-interfaces two");
+    awaitOutput(client, "docker network inspect -f '{{.Driver}}' held", "weft");
+    assertThat(relay.sh("weft export")).contains("held").doesNotContain("docker-interfaces");
+  }
+
+  private void assertOldNetworkSwitchesOnlyOnRequest() {
+    relay.sh("weft network create fresh");
+    assertThat(relay.sh("weft networks -q -f dockerInterfaces=two").lines())
+        .containsExactly("blue", "held");
+    assertThat(server.sh(COUNT_INTERFACES)).isEqualTo("2");
+    assertThat(relay.sh(SWITCH)).contains("when it next starts");
+    assertThat(server.sh("weft networks -q -f dockerInterfaces=auto").lines())
+        .containsExactly("blue", "fresh");
+    assertWorkloadRuns();
   }
 
   private void startReleasedCluster() throws Exception {

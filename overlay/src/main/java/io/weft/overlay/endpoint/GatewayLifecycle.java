@@ -135,13 +135,20 @@ final class GatewayLifecycle {
   }
 
   void registryChanged() {
-    if (networkIds.stream().anyMatch(this::isRemoved)) {
+    if (networkIds.stream().anyMatch(id -> isRemoved(id) || isInternal(id))) {
       sweepNanos = host.now();
     }
   }
 
   private boolean isRemoved(String networkId) {
     return host.registry().created() && host.registry().networkById(networkId).isEmpty();
+  }
+
+  private boolean isInternal(String networkId) {
+    return host.registry()
+        .networkById(networkId)
+        .filter(network -> network.kind() == NetworkKind.INTERNAL)
+        .isPresent();
   }
 
   void runDue() {
@@ -154,6 +161,8 @@ final class GatewayLifecycle {
       GatewayRole role = gateway == null ? null : gateway.record().gateway();
       if (gateway == null || role == null) {
         networkIds.remove(id);
+      } else if (isInternal(id)) {
+        store(gateway, GatewayRole.UNUSED); // even under an endpoint that raced with the change
       } else if (table.all().stream()
           .noneMatch(e -> e.owner().isPlugin() && e.record().networkId().equals(id))) {
         store(gateway, isRemoved(id) ? GatewayRole.UNUSED : role.withDefaultRoute(false));

@@ -2,6 +2,7 @@ package io.weft.overlay.manifest;
 
 import io.weft.overlay.format.ManifestException;
 import io.weft.overlay.format.Resource;
+import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.batch.Batch;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,15 @@ public record Difference(
   /** False if only its owner changes. */
   public boolean changesContent() {
     return !Objects.equals(before, after);
+  }
+
+  /** The new value of an existing network's setting, or null if it does not change. */
+  public <T> @Nullable T changed(Function<CreateNetwork, @Nullable T> setting) {
+    if (before instanceof Resource.OfNetwork old && after instanceof Resource.OfNetwork next) {
+      T value = setting.apply(next.settings());
+      return Objects.equals(value, setting.apply(old.settings())) ? null : value;
+    }
+    return null;
   }
 
   /**
@@ -105,8 +116,10 @@ public record Difference(
   /** What the cluster chose, such as an address, stays if the manifest omits it. */
   private static Resource updated(Resource before, Resource wanted) {
     ResourceId id = wanted.id();
-    if (before instanceof Resource.OfNetwork(CreateNetwork old, Boolean optedIn)
-        && wanted instanceof Resource.OfNetwork(CreateNetwork next, Boolean labelServices)) {
+    if (before instanceof Resource.OfNetwork(CreateNetwork old, Boolean optedIn, _)
+        && wanted
+            instanceof
+            Resource.OfNetwork(CreateNetwork next, Boolean labelServices, boolean statesKind)) {
       fixed(id, "subnet", old.subnet(), next.subnet() == null ? old.subnet() : next.subnet());
       fixed(id, "subnet6", old.subnet6(), next.subnet6());
       fixed(id, "vni", old.vni(), next.vni() == 0 ? old.vni() : next.vni());
@@ -117,13 +130,24 @@ public record Difference(
           old.hostBlockLength(),
           next.hostBlockLength() == 0 ? old.hostBlockLength() : next.hostBlockLength());
       fixed(id, "reserve", old.reserved(), next.reserved());
-      fixed(id, "kind", old.kind().text(), next.kind().text());
+      if (old.kind() == NetworkKind.POOL || next.kind() == NetworkKind.POOL) {
+        fixed(id, "kind", old.kind().text(), next.kind().text());
+      } else if (old.kind() != next.kind() && !statesKind) {
+        throw new ManifestException(
+            id, "it is internal; add 'kind: internal', or 'kind: overlay' to give it a route out");
+      }
       fixed(
           id,
           "compose-key",
           old.composeKey(),
           next.composeKey().isEmpty() ? old.composeKey() : next.composeKey());
-      return new Resource.OfNetwork(old, labelServices == null ? optedIn : labelServices);
+      return new Resource.OfNetwork(
+          old.ofKind(next.kind())
+              .withDockerInterfaces(
+                  next.dockerInterfaces() == null
+                      ? old.dockerInterfaces()
+                      : next.dockerInterfaces()),
+          labelServices == null ? optedIn : labelServices);
     }
     if (before instanceof Resource.OfService(CreateService old)
         && wanted instanceof Resource.OfService(CreateService next)) {

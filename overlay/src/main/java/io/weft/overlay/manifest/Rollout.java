@@ -146,7 +146,14 @@ public final class Rollout {
           create(id, network.settings());
         }
         if (exists || network.optsIn()) {
-          add(Phase.NETWORK, id, new NetworkCommands.UpdateNetwork(id.name(), network.optsIn()));
+          add(
+              Phase.NETWORK,
+              id,
+              new NetworkCommands.UpdateNetwork(
+                  id.name(),
+                  network.optsIn(),
+                  difference.changed(CreateNetwork::dockerInterfaces),
+                  difference.changed(CreateNetwork::kind)));
         }
       }
       case Resource.OfService(CreateService create) ->

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.endpoints.NetworkUseController.Purpose;
+import io.weft.overlay.agent.endpoints.NetworkUseController.RequireUnused;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.vxlan.desired.DesiredRouting;
 import java.math.BigInteger;
@@ -56,6 +59,19 @@ final class GatewayTest {
     world.run(60_000);
     assertThat(world.get(1).core().allocations()).isEmpty();
     assertThat(world.get(2).core().allocations()).containsExactly(pinned);
+  }
+
+  @Test
+  void aConfiguredGatewayBlocksAChangeOfKindAndNeverOutlivesOne() {
+    advertise(2, 100);
+    world.run(5_000);
+    Answer<String> unused = new Answer<>();
+    world.get(1).put(new RequireUnused("blue", Purpose.KIND_CHANGE, unused));
+    assertThat(world.await(unused).refusal().message()).contains("withdraw the routes");
+
+    world.submit(1, new NetworkCommands.UpdateNetwork("blue", null, null, NetworkKind.INTERNAL));
+    world.run(5_000);
+    assertThat(world.get(2).core().allocations()).isEmpty();
   }
 
   @Test

@@ -30,6 +30,7 @@ import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.machine.RegistryState;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.state.Refusals;
 import io.weft.overlay.registry.state.RegistryCommand;
 import java.net.InetAddress;
@@ -54,7 +55,18 @@ public final class ManifestResource {
       summary = "Export networks, services, policies and routes",
       description = "As one YAML manifest, confirmed by a quorum.")
   public ManifestFile exportManifest() {
-    return new ManifestFile("weft.yaml", ManifestWriter.file(inventory().exported()));
+    List<Resource> resources = inventory().exported();
+    int level = calls.registry(RegistryView::featureLevel);
+    return new ManifestFile(
+        "weft.yaml",
+        ManifestWriter.file(resources.stream().map(each -> forLevel(each, level)).toList()));
+  }
+
+  /** Keeps an export readable by every build that the cluster's level allows. */
+  private static Resource forLevel(Resource resource, int level) {
+    return resource instanceof Resource.OfNetwork network
+        ? new Resource.OfNetwork(network.settings().forLevel(level), network.labelServices())
+        : resource;
   }
 
   @Route(
@@ -91,6 +103,9 @@ public final class ManifestResource {
     if (!Boolean.TRUE.equals(request.dryRun())) {
       submit(commands);
       differences.stream()
+          .filter(d -> d.changed(CreateNetwork::kind) != null)
+          .forEach(d -> networks.afterKindChange(d.id().name()));
+      differences.stream()
           .filter(d -> d.before() == null && d.after() instanceof Resource.OfNetwork)
           .map(d -> d.id().name())
           .findFirst()
@@ -121,6 +136,12 @@ public final class ManifestResource {
                       new NetworkUseController.RequireUnused(difference.id().name(), false, reply));
         } catch (ApiException e) {
           throw new ManifestException(difference.id(), "cannot be pruned: " + e.line());
+        }
+      } else if (difference.changed(CreateNetwork::kind) != null) {
+        try {
+          networks.beforeKindChange(difference.id().name());
+        } catch (ApiException e) {
+          throw new ManifestException(difference.id(), "kind cannot change: " + e.line());
         }
       }
     }

@@ -7,6 +7,7 @@ import io.weft.overlay.manifest.Inventory;
 import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.ResourceId;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -52,6 +53,10 @@ record Warnings(Manifest manifest, Inventory cluster, List<Difference> differenc
             .map(Resource::network)
             .collect(Collectors.toSet());
     for (Difference difference : differences) {
+      if (difference.changed(CreateNetwork::dockerInterfaces) != null) {
+        warnings.add(
+            difference.id() + ": docker-interfaces applies to each container when it next starts");
+      }
       if (difference.after() instanceof Resource.OfNetwork network && !network.optsIn()) {
         labelServices(network.network())
             .forEach(

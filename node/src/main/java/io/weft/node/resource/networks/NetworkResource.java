@@ -3,20 +3,23 @@ package io.weft.node.resource.networks;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.api.internal.NetworkCreation;
+import io.weft.node.api.internal.NetworkDetails;
+import io.weft.node.api.internal.NetworkList;
 import io.weft.node.api.internal.NetworkUpdate;
-import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.FreshnessView;
 import io.weft.node.api.view.NetworkView;
-import io.weft.node.api.view.NetworksView;
 import io.weft.node.config.HostNetwork;
 import io.weft.node.control.CoreClient;
 import io.weft.node.http.Param;
 import io.weft.node.http.Route;
 import io.weft.node.runtime.RuntimeAdapter;
+import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.endpoints.NetworkUseController;
 import io.weft.overlay.agent.query.PeerQueries;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.RegistryView;
@@ -40,13 +43,14 @@ public final class NetworkResource {
   }
 
   @Route(value = "GET /v1/networks", summary = "List networks", description = "Ordered by name.")
-  public NetworksView listNetworks(
-      @Param(name = "local", description = Param.LOCAL) boolean local) {
+  public NetworkList listNetworks(@Param(name = "local", description = Param.LOCAL) boolean local) {
     FreshnessView freshness = calls.freshness(local);
-    return new NetworksView(
+    return new NetworkList(
         calls.peers(
             core ->
-                core.registry().networks().stream().map(network -> view(core, network)).toList()),
+                core.registry().networks().stream()
+                    .map(network -> details(core, network))
+                    .toList()),
         freshness.stale(),
         freshness.ageSeconds());
   }
@@ -55,7 +59,7 @@ public final class NetworkResource {
       value = "POST /v1/networks",
       summary = "Create a network",
       description = "Idempotent: the same request returns the existing network.")
-  public CompletableFuture<NetworkView> createNetwork(CreateNetworkRequest request) {
+  public CompletableFuture<NetworkDetails> createNetwork(NetworkCreation request) {
     NetworkCommands.CreateNetwork command =
         new NetworkCommands.CreateNetwork(
                 request.name(),
@@ -65,8 +69,12 @@ public final class NetworkResource {
                 orZero(request.mtu()),
                 orZero(request.hostBlock()))
             .reserving(block("reserved", request.reserved()))
+            .withDockerInterfaces(dockerInterfaces(request.dockerInterfaces()))
             .ofKind(kind(request.kind()));
-    return mirrored(calls.submit(prepare(command, null)).thenApply(this::networkOf));
+    return calls
+        .submit(prepare(command, null))
+        .thenApply(this::detailsOf)
+        .thenCompose(created -> mirrored(created.view()).thenApply(_ -> created));
   }
 
   /**
@@ -102,8 +110,8 @@ public final class NetworkResource {
     return calls.registry(registry -> SubnetChoice.complete(request, registry, routes));
   }
 
-  private CompletableFuture<NetworkView> mirrored(CompletableFuture<NetworkView> network) {
-    var created = network;
+  private CompletableFuture<NetworkView> mirrored(NetworkView network) {
+    var created = CompletableFuture.completedFuture(network);
     for (RuntimeAdapter runtime : runtimes) {
       created = created.thenCompose(runtime::mirrored);
     }
@@ -114,19 +122,76 @@ public final class NetworkResource {
   public void awaitMirror(String name) {
     calls
         .peers(core -> core.registry().network(name).map(network -> view(core, network)))
-        .ifPresent(network -> mirrored(CompletableFuture.completedFuture(network)).join());
+        .ifPresent(network -> mirrored(network).join());
   }
 
   @Route(
       value = "PATCH /v1/networks/{network}",
       summary = "Change a network",
-      description = "Needs feature level 3.")
-  public CompletableFuture<NetworkView> updateNetwork(
+      description =
+          "Omitted settings stay. dockerInterfaces (two, auto or one) applies to each container when it next starts."
+              + " kind (overlay or internal) changes only while the network has no endpoints."
+              + " Both need feature level 5; labelServices needs level 3.")
+  public NetworkDetails updateNetwork(
       @Param(name = "network", description = "The network name.") String name,
       NetworkUpdate request) {
-    return calls
-        .submit(new NetworkCommands.UpdateNetwork(name, request.labelServices()))
-        .thenApply(this::networkOf);
+    if (request.setsNothing()) {
+      throw new ApiException(
+          ErrorKind.USAGE, "nothing to change: set labelServices, dockerInterfaces or kind");
+    }
+    DockerInterfaces interfaces = dockerInterfaces(request.dockerInterfaces());
+    NetworkKind kind = request.kind() == null ? null : kind(request.kind());
+    if (interfaces != null || kind != null) {
+      // Repeating the current value needs neither the feature level nor an unused network.
+      var _ = calls.<Long>await(HostInput.Confirm::new);
+      Network current = calls.network(name);
+      interfaces = interfaces == current.dockerInterfaces() ? null : interfaces;
+      kind = kind == current.kind() ? null : kind;
+      if (interfaces == null && kind == null && request.labelServices() == null) {
+        return details(current);
+      }
+    }
+    if (kind != null) {
+      beforeKindChange(name);
+    }
+    var update = new NetworkCommands.UpdateNetwork(name, request.labelServices(), interfaces, kind);
+    CommandResult.Answer answer = calls.await(reply -> new HostInput.Submit(update, reply));
+    if (kind != null) {
+      afterKindChange(name);
+    }
+    return detailsOf(answer);
+  }
+
+  /** Throws if the network is in use, because endpoints keep the routes that they started with. */
+  public void beforeKindChange(String name) {
+    var _ =
+        calls.<String>await(
+            reply ->
+                new NetworkUseController.RequireUnused(
+                    name, NetworkUseController.Purpose.KIND_CHANGE, reply));
+  }
+
+  /** Throws if an endpoint may have started between the first check and the change. */
+  public void afterKindChange(String name) {
+    try {
+      beforeKindChange(name);
+    } catch (ApiException e) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "network %s was changed, but a container that started meanwhile may have the old routes; restart those in 'weft endpoints -f network=%<s'"
+              .formatted(name),
+          e);
+    }
+  }
+
+  private static @Nullable DockerInterfaces dockerInterfaces(@Nullable String text) {
+    return text == null
+        ? null
+        : DockerInterfaces.of(text)
+            .orElseThrow(
+                () ->
+                    new ApiException(
+                        ErrorKind.USAGE, "docker-interfaces must be two, auto or one"));
   }
 
   private static NetworkKind kind(@Nullable String text) {
@@ -152,11 +217,21 @@ public final class NetworkResource {
     }
   }
 
-  private NetworkView networkOf(CommandResult.Answer answer) {
+  private NetworkDetails detailsOf(CommandResult.Answer answer) {
     if (answer instanceof CommandResult.NetworkAnswer network) {
-      return calls.peers(core -> view(core, network.network()));
+      return details(network.network());
     }
     throw new IllegalStateException("unexpected registry response: expected a network");
+  }
+
+  private NetworkDetails details(Network network) {
+    return calls.peers(core -> details(core, network));
+  }
+
+  private static NetworkDetails details(PeerQueries core, Network network) {
+    return NetworkDetails.of(
+        view(core, network),
+        network.kind() == NetworkKind.POOL ? null : network.dockerInterfaces().text());
   }
 
   private static NetworkView view(PeerQueries core, Network network) {
@@ -190,6 +265,6 @@ public final class NetworkResource {
     return calls
         .<String>ask(reply -> new NetworkUseController.RequireUnused(network, force, reply))
         .thenCompose(name -> calls.submit(new NetworkCommands.RemoveNetwork(name)))
-        .thenApply(this::networkOf);
+        .thenApply(answer -> detailsOf(answer).view());
   }
 }

@@ -50,7 +50,7 @@ final class ManifestTest {
       networks:
         - {name: automatic}
         - {name: blue, subnet: 10.32.0.0/16, subnet6: "fd00:1::/64", vni: 7, mtu: 1300, host-block: /26,
-           reserve: 10.32.255.0/24, compose-key: default, label-services: yes}
+           reserve: 10.32.255.0/24, compose-key: default, label-services: yes, docker-interfaces: two}
         - {name: closed, kind: internal}
       services:
         - {name: address, network: blue}
@@ -100,6 +100,32 @@ final class ManifestTest {
     apply("networks: []");
     assertThat(Inventory.of(registry, Map.of()).resources()).isEmpty();
     assertThat(registry.owners()).isEmpty();
+  }
+
+  @Test
+  void onlyAStatedKeySwitchesANetwork() throws Exception {
+    apply(BLUE);
+    assertThat(export()).contains("docker-interfaces: auto");
+    String two = "networks: [{name: blue, docker-interfaces: two}]";
+    assertThat(warnings("default", two)).contains("when it next starts");
+    apply(two);
+    assertThat(apply(BLUE)).isEmpty();
+
+    apply("networks: [{name: blue, kind: internal}]");
+    assertThat(export()).contains("kind: internal", "docker-interfaces: two");
+    assertThatThrownBy(() -> apply(BLUE)).hasMessageContaining("add 'kind: internal'");
+    apply("networks: [{name: blue, kind: overlay}]");
+    assertThat(export()).doesNotContain("internal");
+  }
+
+  @Test
+  void aRoutedNetworkCannotBecomeInternal() throws Exception {
+    for (String use :
+        List.of(services(8000), "routes: [{network: blue, subnet: 192.168.1.0/24, host: h}]")) {
+      apply(BLUE + use);
+      assertThatThrownBy(() -> apply("networks: [{name: blue, kind: internal}]\n" + use))
+          .hasMessageContaining("has routes or published services");
+    }
   }
 
   @Test

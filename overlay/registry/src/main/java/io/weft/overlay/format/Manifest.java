@@ -175,7 +175,8 @@ public final class Manifest {
                     text -> DockerInterfaces.of(text.toLowerCase(Locale.ROOT)),
                     "two, auto or one")
                 .orElse(null)),
-        flag(fields, "label-services").orElse(null));
+        flag(fields, "label-services").orElse(null),
+        value(fields, "kind", text -> text).isPresent());
   }
 
   private static Resource service(YamlNode node) {

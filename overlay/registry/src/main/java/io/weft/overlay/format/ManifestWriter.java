@@ -58,6 +58,9 @@ public final class ManifestWriter {
     put("kind", network.kind().text(), NetworkKind.OVERLAY.text());
     put("compose-key", network.composeKey(), "");
     put("label-services", labelServices, false);
+    if (network.dockerInterfaces() != null && network.kind() != NetworkKind.POOL) {
+      put("docker-interfaces", network.dockerInterfaces().text());
+    }
   }
 
   private void service(CreateService service) {

@@ -17,8 +17,19 @@ public sealed interface Resource {
   /** The name of the network that it is, or is part of. */
   String network();
 
-  /** A network; a null {@code labelServices} keeps the setting, which Compose may have made. */
-  record OfNetwork(CreateNetwork settings, @Nullable Boolean labelServices) implements Resource {
+  /**
+   * A network.
+   *
+   * @param labelServices null keeps the setting, which Compose may have made
+   * @param statesKind false if the kind is only the default, which must not open an internal
+   *     network
+   */
+  record OfNetwork(CreateNetwork settings, @Nullable Boolean labelServices, boolean statesKind)
+      implements Resource {
+    public OfNetwork(CreateNetwork settings, @Nullable Boolean labelServices) {
+      this(settings, labelServices, true);
+    }
+
     public boolean optsIn() {
       return Boolean.TRUE.equals(labelServices);
     }

@@ -18,6 +18,7 @@ import io.weft.overlay.registry.machine.RegistryCodec;
 import io.weft.overlay.registry.machine.RegistryMachine;
 import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
+import io.weft.overlay.registry.networks.NetworkCommands.UpdateNetwork;
 import io.weft.overlay.registry.proto.Command;
 import io.weft.overlay.registry.proto.Snapshot;
 import io.weft.overlay.registry.state.FeatureLevel;
@@ -48,7 +49,41 @@ class FeatureLevelTest {
   void releasedLevelsAreFrozen() {
     assertThat(Stream.of(Capability.values()).collect(groupingBy(Capability::level, counting())))
         .as("capabilities by level; a new one belongs to level %d", FeatureLevel.SUPPORTED)
-        .containsAllEntriesOf(Map.of(1, 1L, 2, 16L, 3, 15L));
+        .containsAllEntriesOf(Map.of(1, 1L, 2, 16L, 3, 15L, 4, 8L));
+  }
+
+  @Test
+  void aNetworkKeepsTwoInterfacesUntilItIsSwitched() throws Exception {
+    commands.done(RaiseFeatureLevel.to(4, commands.state));
+    CreateNetwork old = CreateNetwork.named("old");
+    RegistryCommand toOne = new UpdateNetwork("old", DockerInterfaces.ONE);
+    for (RegistryCommand gated :
+        List.of(
+            toOne,
+            old.withDockerInterfaces(DockerInterfaces.AUTO).forLevel(4),
+            new UpdateNetwork("old", true, null, NetworkKind.INTERNAL))) {
+      assertThat(commands.refused(gated).message()).contains("requires feature level 5");
+    }
+    commands.done(old.withDockerInterfaces(DockerInterfaces.TWO).forLevel(4));
+
+    commands.done(RaiseFeatureLevel.to(5, commands.state));
+    commands.done(CreateNetwork.named("new"));
+    commands.done(new UpdateNetwork("old", true));
+    assertThat(restored("new").dockerInterfaces()).isEqualTo(DockerInterfaces.AUTO);
+    assertThat(restored("old").dockerInterfaces()).isEqualTo(DockerInterfaces.TWO);
+    commands.done(toOne);
+    assertThat(restored("old").dockerInterfaces()).isEqualTo(DockerInterfaces.ONE);
+    assertThat(restored("old").labelServices()).isTrue();
+
+    commands.done(POOL);
+    assertThat(commands.refused(new UpdateNetwork("a", DockerInterfaces.ONE)).message())
+        .contains("a pool provides no interfaces");
+    assertThat(commands.refused(new UpdateNetwork("a", null, null, NetworkKind.OVERLAY)).message())
+        .contains("cannot change from pool");
+  }
+
+  private Network restored(String name) throws Exception {
+    return RegistryState.restore(commands.state.snapshot()).network(name).orElseThrow();
   }
 
   @Test
@@ -132,7 +167,7 @@ class FeatureLevelTest {
     int values = schema.getEnumTypes().stream().mapToInt(type -> type.getValues().size()).sum();
     assertThat(fields(schema.getMessageTypes()) + values)
         .as("registry.proto changed: override RegistryCommand.requirement, then update this count")
-        .isEqualTo(329);
+        .isEqualTo(337);
   }
 
   private static int fields(List<Descriptor> types) {

@@ -10,6 +10,7 @@ import io.weft.overlay.agent.replication.Cluster;
 import io.weft.overlay.agent.rpc.RpcController;
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.Network;
@@ -25,23 +26,36 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Establishes that a network is unused before it is removed. Gossip cannot: it lags, omits the
- * addresses of pools, and has nothing current about a stopped agent, whose endpoints keep working
- * (INV-NET-4). So every host with a lease in the network is asked.
+ * Establishes that a network is unused before it is removed or changes its kind. Gossip cannot: it
+ * lags, omits the addresses of pools, and has nothing current about a stopped agent, whose
+ * endpoints keep working (INV-NET-4). So every host with a lease in the network is asked.
  */
 public final class NetworkUseController implements Controller {
   private static final int MAX_IN_FLIGHT = 32;
   private static final byte[] UNUSED = {0};
   private static final byte[] USED = {1};
 
+  /** Why the network must be unused. */
+  public enum Purpose {
+    REMOVAL,
+    /** A host that cannot be asked counts as not using the network. */
+    FORCED_REMOVAL,
+    /** A gateway that an operator or Kubernetes configured also counts as a use. */
+    KIND_CHANGE
+  }
+
   /**
    * Responds with the network's name if it is unused or does not exist.
    *
    * @param network a name or ID
-   * @param force counts a host that cannot be asked as not using it
    */
-  public record RequireUnused(String network, boolean force, Reply<String> reply)
-      implements HostInput {}
+  public record RequireUnused(String network, Purpose purpose, Reply<String> reply)
+      implements HostInput {
+    /** For a removal. */
+    public RequireUnused(String network, boolean force, Reply<String> reply) {
+      this(network, force ? Purpose.FORCED_REMOVAL : Purpose.REMOVAL, reply);
+    }
+  }
 
   private final Cluster cluster;
   private final EndpointController local;
@@ -83,6 +97,11 @@ public final class NetworkUseController implements Controller {
     return endpoint.gateway() == null && endpoint.networkId().equals(networkId);
   }
 
+  private static boolean isConfiguredGateway(EndpointRecord endpoint) {
+    GatewayRole role = endpoint.gateway();
+    return role != null && (role.pinned() || !role.routes().isEmpty() || role.exportTable() != 0);
+  }
+
   private void check(RequireUnused request) {
     RegistryView view = cluster.replica().view();
     view.networkById(request.network())
@@ -107,7 +126,7 @@ public final class NetworkUseController implements Controller {
 
     void begin() {
       NodeId self = cluster.context().self;
-      long endpoints =
+      List<EndpointRecord> known =
           cluster
               .directory()
               .endpoints()
@@ -117,14 +136,20 @@ public final class NetworkUseController implements Controller {
               .values()
               .stream()
               .flatMap(records -> records.values().stream())
-              .filter(endpoint -> uses(endpoint, network.id()))
-              .count();
+              .filter(endpoint -> endpoint.networkId().equals(network.id()))
+              .toList();
+      long endpoints = known.stream().filter(endpoint -> uses(endpoint, network.id())).count();
       if (endpoints > 0) {
         finish(
             "network %s has %d endpoints; detach them first ('weft endpoints')"
                 .formatted(network.name(), endpoints));
       } else if (isUsedHere(network.id())) {
         used("this host");
+      } else if (request.purpose() == Purpose.KIND_CHANGE
+          && known.stream().anyMatch(NetworkUseController::isConfiguredGateway)) {
+        finish(
+            "network %s has advertised or exported routes, or carries Kubernetes pods; withdraw the routes first ('weft route ls'), or use another network"
+                .formatted(network.name()));
       }
       RegistryView view = cluster.replica().view();
       boolean canAsk = view.supports(Capability.NETWORK_USE) && view.isAdmin(self);
@@ -192,7 +217,11 @@ public final class NetworkUseController implements Controller {
     }
 
     private void unknown(Host host, String cause) {
-      if (!request.force()) {
+      if (request.purpose() == Purpose.KIND_CHANGE) {
+        finish(
+            "network %1$s may be in use on %2$s: %3$s; retry when that host can respond, or run 'weft node remove %2$s' if it is permanently gone"
+                .formatted(network.name(), host.name(), cause));
+      } else if (request.purpose() == Purpose.REMOVAL) {
         finish(
             "network %1$s may be in use on %2$s: %3$s; retry when that host can respond, run 'weft node remove %2$s' if it is permanently gone, or ignore it with 'weft network rm --force %1$s'"
                 .formatted(network.name(), host.name(), cause));

@@ -1,8 +1,19 @@
 package io.weft.node.api.internal;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import org.jspecify.annotations.Nullable;
+
 /**
- * The settings of a network that can change.
+ * The settings of a network that can change; null keeps the current value.
  *
  * @param labelServices whether its endpoints' labels may define services
+ * @param dockerInterfaces "two", "auto" or "one"
+ * @param kind "overlay" or "internal"
  */
-public record NetworkUpdate(boolean labelServices) {}
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record NetworkUpdate(
+    @Nullable Boolean labelServices, @Nullable String dockerInterfaces, @Nullable String kind) {
+  public boolean setsNothing() {
+    return labelServices == null && dockerInterfaces == null && kind == null;
+  }
+}

@@ -13,6 +13,10 @@ public abstract class RegistryCall<T extends RegistryRead> extends AgentCall<T> 
 
   protected abstract T read(ApiClient client);
 
+  protected final boolean isLocal() {
+    return local;
+  }
+
   @Override
   protected final T ask(ApiClient client) {
     return read(local ? client.local() : client);

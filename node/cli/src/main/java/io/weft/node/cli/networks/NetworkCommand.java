@@ -3,6 +3,8 @@ package io.weft.node.cli.networks;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.api.internal.NetworkCreation;
+import io.weft.node.api.internal.NetworkDetails;
 import io.weft.node.api.internal.NetworkUpdate;
 import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.NetworkView;
@@ -27,11 +29,14 @@ import picocli.CommandLine.Parameters;
     },
     footer = {"", "Example:", "  weft network create blue --subnet 10.32.0.0/16"})
 public final class NetworkCommand extends CommandGroup {
+  private static final String DOCKER_INTERFACES_HELP =
+      "Interfaces per Docker container: two, one, or auto (two only if it publishes ports).";
+
   @Command(
       name = "create",
       description = "Create a network; omitted settings are chosen automatically.",
       footer = {"", "Example:", "  weft network create blue --subnet 10.32.0.0/16 --host-block 24"})
-  static final class Create extends AgentCall<NetworkView> {
+  static final class Create extends AgentCall<NetworkDetails> {
     @Parameters(paramLabel = "NAME", description = "Network name.")
     private String name = "";
 
@@ -71,6 +76,12 @@ public final class NetworkCommand extends CommandGroup {
         description = "Let weft.service.* labels of its containers define services.")
     private boolean labelServices;
 
+    @Option(
+        names = "--docker-interfaces",
+        paramLabel = "MODE",
+        description = DOCKER_INTERFACES_HELP + " Default: auto.")
+    private @Nullable String dockerInterfaces;
+
     @Option(names = "--internal", description = "Give endpoints no route out of the network.")
     private boolean internal;
 
@@ -88,7 +99,7 @@ public final class NetworkCommand extends CommandGroup {
     private @Nullable Path flannel;
 
     @Override
-    protected NetworkView ask(ApiClient client) {
+    protected NetworkDetails ask(ApiClient client) {
       if (internal && pool) {
         throw new ApiException(ErrorKind.USAGE, "--internal and --pool are mutually exclusive");
       }
@@ -101,50 +112,81 @@ public final class NetworkCommand extends CommandGroup {
             ErrorKind.REFUSED,
             "--label-services requires feature level 3 and a network that is not a pool");
       }
-      NetworkView created =
-          client.createNetwork(
-              flannel == null ? request : FlannelFile.read(flannel, request, this::note));
-      return labelServices ? update(client, name, true) : created;
+      NetworkCreation creation =
+          NetworkCreation.of(
+              flannel == null ? request : FlannelFile.read(flannel, request, this::note),
+              dockerInterfaces);
+      NetworkDetails created = client.call("POST", "/v1/networks", creation, NetworkDetails.class);
+      return labelServices ? update(client, name, new NetworkUpdate(true, null, null)) : created;
     }
 
     @Override
-    protected String text(NetworkView network) {
-      return NetworksCommand.table(List.of(network));
+    protected String text(NetworkDetails network) {
+      return NetworksCommand.table(List.of(network.view()));
     }
   }
 
-  private static NetworkView update(ApiClient client, String name, boolean labelServices) {
+  private static NetworkDetails update(ApiClient client, String name, NetworkUpdate update) {
     return client.call(
-        "PATCH",
-        "/v1/networks/" + ApiClient.encoded(name),
-        new NetworkUpdate(labelServices),
-        NetworkView.class);
+        "PATCH", "/v1/networks/" + ApiClient.encoded(name), update, NetworkDetails.class);
   }
 
   @Command(
       name = "update",
-      description = "Turn a network's services from labels on or off.",
-      footer = {"", "Example:", "  weft network update blue --label-services"})
-  static final class Update extends AgentCall<NetworkView> {
+      description = "Change a network; omitted settings stay as they are.",
+      footer = {"", "Example:", "  weft network update blue --docker-interfaces auto"})
+  static final class Update extends AgentCall<NetworkDetails> {
     @Parameters(paramLabel = "NAME", description = "Network name.")
     private String name = "";
 
     @Option(
         names = "--label-services",
         negatable = true,
-        required = true,
         description = "Let weft.service.* labels of its containers define services.")
-    private boolean labelServices;
+    private @Nullable Boolean labelServices;
+
+    @Option(
+        names = "--docker-interfaces",
+        paramLabel = "MODE",
+        description = DOCKER_INTERFACES_HELP + " Applies to each container when it next starts.")
+    private @Nullable String dockerInterfaces;
+
+    @Option(
+        names = "--internal",
+        description =
+            "Give endpoints no route out; --internal=false undoes it. The network must have no endpoints.")
+    private @Nullable Boolean internal;
 
     @Override
-    protected NetworkView ask(ApiClient client) {
-      return update(client, name, labelServices);
+    protected NetworkDetails ask(ApiClient client) {
+      String kind = internal == null ? null : internal ? "internal" : "overlay";
+      NetworkUpdate update = new NetworkUpdate(labelServices, dockerInterfaces, kind);
+      if (update.setsNothing()) {
+        throw new ApiException(
+            ErrorKind.USAGE,
+            "nothing to change: pass --docker-interfaces, --internal or --[no-]label-services");
+      }
+      return update(client, name, update);
     }
 
     @Override
-    protected String text(NetworkView network) {
-      return "label services are %s in network %s\n"
-          .formatted(network.labelServices() ? "on" : "off", network.name());
+    protected String text(NetworkDetails network) {
+      StringBuilder text = new StringBuilder();
+      if (labelServices != null) {
+        text.append(
+            "label services are %s in network %s\n"
+                .formatted(network.labelServices() ? "on" : "off", network.name()));
+      }
+      if (dockerInterfaces != null) {
+        text.append(
+            "docker-interfaces is %s in network %s; it applies to each container when it next starts\n"
+                .formatted(dockerInterfaces, network.name()));
+      }
+      if (internal != null) {
+        text.append(
+            "network %s is %s\n".formatted(network.name(), internal ? "internal" : "not internal"));
+      }
+      return text.toString();
     }
   }
 

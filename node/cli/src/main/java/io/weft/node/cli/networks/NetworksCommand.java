@@ -1,8 +1,9 @@
 package io.weft.node.cli.networks;
 
 import io.weft.node.api.ApiClient;
+import io.weft.node.api.internal.NetworkDetails;
+import io.weft.node.api.internal.NetworkList;
 import io.weft.node.api.view.NetworkView;
-import io.weft.node.api.view.NetworksView;
 import io.weft.node.cli.common.ListOptions;
 import io.weft.node.cli.common.RegistryCall;
 import io.weft.node.cli.common.ResourceType;
@@ -15,17 +16,17 @@ import picocli.CommandLine.Mixin;
     name = "networks",
     description = "Show the overlay networks.",
     footer = {"", "Example:", "  weft networks"})
-public final class NetworksCommand extends RegistryCall<NetworksView> {
+public final class NetworksCommand extends RegistryCall<NetworkList> {
   @Mixin final ListOptions list = new ListOptions(ResourceType.NETWORK);
 
   @Override
-  protected NetworksView read(ApiClient client) {
-    return client.networks();
+  protected NetworkList read(ApiClient client) {
+    return client.get("/v1/networks" + (isLocal() ? "?local=true" : ""), NetworkList.class);
   }
 
   @Override
-  protected String text(NetworksView answer) {
-    return table(answer.networks());
+  protected String text(NetworkList answer) {
+    return table(answer.networks().stream().map(NetworkDetails::view).toList());
   }
 
   public static String table(List<NetworkView> networks) {

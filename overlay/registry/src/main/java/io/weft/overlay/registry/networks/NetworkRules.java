@@ -243,6 +243,12 @@ final class NetworkRules {
           "kind cannot change from %s to %s; remove the network and create it again"
               .formatted(old.kind().text(), network.kind().text()));
     }
+    if (c.kind() == NetworkKind.INTERNAL && isRouted(data, c.name())) {
+      return new Refused(
+          RefusalCode.CONFLICT,
+          "network '%s' has routes or published services, so it cannot be internal; remove them first"
+              .formatted(c.name()));
+    }
     if (network.labelServices() && old.kind() == NetworkKind.POOL) {
       return Refusals.invalid("a pool cannot have services; use an overlay network");
     }
@@ -252,6 +258,12 @@ final class NetworkRules {
     }
     data.networks.replace(network);
     return new Done(new NetworkAnswer(network));
+  }
+
+  private static boolean isRouted(RegistryData data, String network) {
+    return data.routes.values().stream().anyMatch(route -> route.network().equals(network))
+        || data.services.values().stream()
+            .anyMatch(s -> s.network().equals(network) && s.spec() != null && s.spec().publishes());
   }
 
   static CommandResult remove(RegistryData data, RemoveNetwork c) {
