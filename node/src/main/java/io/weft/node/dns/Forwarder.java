@@ -91,7 +91,7 @@ final class Forwarder {
         .addListener(
             _ ->
                 channel
-                    .writeAndFlush(query.message())
+                    .writeAndFlush(query.forwarded())
                     .addListener(ChannelFutureListener.CLOSE_ON_FAILURE));
   }
 

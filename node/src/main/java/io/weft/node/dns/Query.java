@@ -26,6 +26,11 @@ final class Query {
   private static final int CLASSIC_UDP_BYTES = 512;
   private static final int MAX_NAME_BYTES = 255;
   private static final int UNFRAGMENTED_UDP_BYTES = 1232;
+  private static final int OPTION_COOKIE = 10;
+  private static final int OPTION_TCP_KEEPALIVE = 11;
+
+  /** From the start of an OPT record to the length of its options. */
+  private static final int OPT_LENGTH_OFFSET = 9;
 
   private final byte[] message;
   private final DnsResponseCode status;
@@ -36,9 +41,11 @@ final class Query {
   private int udpPayloadSize = CLASSIC_UDP_BYTES;
   private boolean edns;
   private int ednsFlags;
+  private byte[] forwarded;
 
   private Query(byte[] message) {
     this.message = message;
+    this.forwarded = message;
     this.status = decode(Unpooled.wrappedBuffer(message));
   }
 
@@ -63,7 +70,7 @@ final class Query {
     }
     try {
       decodeQuestion(in);
-      return records == 0 ? DnsResponseCode.NOERROR : decodeEdns(in);
+      return records == 0 ? DnsResponseCode.NOERROR : decodeEdns(in, records == 1);
     } catch (Exception e) { // Netty's decoder declares Exception.
       return DnsResponseCode.FORMERR;
     }
@@ -90,7 +97,7 @@ final class Query {
   }
 
   /** OPT is the first record of an ordinary query. Others, such as TSIG, are left to upstream. */
-  private DnsResponseCode decodeEdns(ByteBuf in) throws Exception {
+  private DnsResponseCode decodeEdns(ByteBuf in, boolean onlyRecord) throws Exception {
     // The root name, then the type.
     if (in.getUnsignedMedium(in.readerIndex()) != DnsRecordType.OPT.intValue()) {
       return DnsResponseCode.NOERROR;
@@ -103,8 +110,35 @@ final class Query {
     ednsFlags = (int) opt.timeToLive();
     udpPayloadSize = Math.max(CLASSIC_UDP_BYTES, opt.dnsClass());
     ReferenceCountUtil.release(opt);
+    if (onlyRecord) { // a further record may be a signature, which covers the options
+      forwarded = withoutHopOptions();
+    }
     int version = (ednsFlags >> 16) & 0xff;
     return version == 0 ? DnsResponseCode.NOERROR : DnsResponseCode.BADVERS_OR_BADSIG;
+  }
+
+  private byte[] withoutHopOptions() {
+    int lengthOffset = questionEnd + OPT_LENGTH_OFFSET;
+    int start = lengthOffset + Short.BYTES;
+    ByteBuf options = message().slice(start, message().getUnsignedShort(lengthOffset));
+    ByteBuf out = Unpooled.buffer(message.length).writeBytes(message, 0, start);
+    while (options.isReadable()) {
+      int code = options.readUnsignedShort();
+      ByteBuf value = options.readSlice(options.readUnsignedShort());
+      if (code != OPTION_COOKIE && code != OPTION_TCP_KEEPALIVE) {
+        out.writeShort(code).writeShort(value.readableBytes()).writeBytes(value);
+      }
+    }
+    return ByteBufUtil.getBytes(out.setShort(lengthOffset, out.writerIndex() - start));
+  }
+
+  /**
+   * The message for an upstream server, without the EDNS options that apply to a single hop. The
+   * client would take that server's cookie or idle timeout for this resolver's, and after one
+   * cookie c-ares discards every response that has none (RFC 7873, section 5.3).
+   */
+  ByteBuf forwarded() {
+    return Unpooled.wrappedBuffer(forwarded);
   }
 
   ByteBuf message() {
