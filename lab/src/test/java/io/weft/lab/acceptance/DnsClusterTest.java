@@ -61,7 +61,8 @@ final class DnsClusterTest {
 
     Attached three = attach(1, "blue", "three", "web");
     awaitReplicas(two, one, two, three);
-    assertThat(dig(two, "+short -x " + three.view().ip())).isEqualTo("three.blue.weft.");
+    assertThat(dig(two, "+short -x " + three.view().ip()))
+        .isEqualTo("three.blue.\nthree.blue.weft.");
     lab.client(1).detach("three");
     awaitReplicas(two, one, two);
     until("its resolver closes", () -> dig(three, "weft.").contains("connection refused"));

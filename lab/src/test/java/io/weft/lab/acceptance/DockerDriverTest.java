@@ -66,7 +66,7 @@ class DockerDriverTest {
     }
     String dig = "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' app) dig @127.0.0.11 +short ";
     assertThat(one.sh(dig + "+tcp db")).isEqualTo(address(two, "db"));
-    assertThat(one.sh(dig + "-x " + address(two, "db"))).isEqualTo("db.blue.weft.");
+    assertThat(one.sh(dig + "-x " + address(two, "db"))).isEqualTo("db.blue.\ndb.blue.weft.");
     assertThat(one.sh(dig + "SRV db.blue.weft")).contains(" 80 ");
   }
 

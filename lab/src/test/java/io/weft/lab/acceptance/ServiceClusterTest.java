@@ -81,7 +81,8 @@ final class ServiceClusterTest {
     assertThat(
             Dig.query(client, "+short lb-web A lb-web AAAA _http._tcp.lb-web SRV -x " + web.ip()))
         .contains(web.ip(), ip6, " 80 lb-web.balanced.weft.")
-        .hasLineCount(4);
+        .endsWith("lb-web.balanced.\nlb-web.balanced.weft.")
+        .hasLineCount(5);
     Path backend = rig.endpoints.get(1).netns();
     for (String ip : List.of(web.ip(), ip6)) {
       untilRound(client, ip, 80, "b1", "b2", "b3");

@@ -1,14 +1,12 @@
 package io.weft.node.dns;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.handler.codec.dns.DnsRawRecord;
 import io.netty.handler.codec.dns.DnsRecord;
 import io.netty.handler.codec.dns.DnsRecordDecoder;
 import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.util.ReferenceCountUtil;
 import java.net.InetAddress;
-import java.util.Optional;
+import java.util.List;
 
 /** Reads a response of Docker's resolver. */
 final class EngineResponse {
@@ -17,19 +15,23 @@ final class EngineResponse {
 
   private EngineResponse() {}
 
-  /** The first address in the response, if it is a container's. */
-  static Optional<InetAddress> containerAddress(Query query, ByteBuf response) {
+  /** The addresses in the response, if they are containers'. */
+  static List<InetAddress> containerAddresses(Query query, ByteBuf response) {
+    Answer answer = isOwn(query, response) ? Answer.parse(query, response) : null;
+    return answer == null ? List.of() : answer.addresses();
+  }
+
+  /** Whether the response starts with a container's address or reverse name. */
+  static boolean isOwn(Query query, ByteBuf response) {
     DnsRecord first = null;
     try {
       first =
           DnsRecordDecoder.DEFAULT.decodeRecord(response.slice().skipBytes(query.questionEnd()));
-      return first instanceof DnsRawRecord raw
-              && (raw.type().equals(DnsRecordType.A) || raw.type().equals(DnsRecordType.AAAA))
-              && raw.timeToLive() == CONTAINER_TTL_SECONDS
-          ? Optional.of(InetAddress.getByAddress(ByteBufUtil.getBytes(raw.content())))
-          : Optional.empty();
+      return first != null
+          && List.of(DnsRecordType.A, DnsRecordType.AAAA, DnsRecordType.PTR).contains(first.type())
+          && first.timeToLive() == CONTAINER_TTL_SECONDS;
     } catch (Exception _) { // Netty's decoder declares Exception.
-      return Optional.empty();
+      return false;
     } finally {
       ReferenceCountUtil.release(first);
     }

@@ -7,11 +7,13 @@ import io.weft.overlay.dns.EgressRules;
 import io.weft.overlay.dns.Lookup;
 import io.weft.overlay.dns.Zone;
 import io.weft.overlay.dns.ZoneRecord;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Responds to one namespace's queries from its zone, and forwards the rest. */
@@ -134,15 +136,23 @@ final class Responder {
         engine,
         response -> {
           if (timeout.cancel(false)) {
-            var address = EngineResponse.containerAddress(request.query(), response);
-            if (address.isPresent() && !zone.contains(address.get())) {
-              outside.relay(request, response.retain());
-            } else {
-              answer(request, records);
-            }
+            combine(request, zone, records, response);
           }
           response.release();
         });
+  }
+
+  /** Only Docker knows the names of the containers that it starts before it serves its API. */
+  private void combine(Request request, Zone zone, List<ZoneRecord> records, ByteBuf fromEngine) {
+    Query query = request.query();
+    List<InetAddress> containers = EngineResponse.containerAddresses(query, fromEngine);
+    if ((!containers.isEmpty() && !zone.contains(containers.getFirst()))
+        || (zone.isReverseOfUnnamed(query.name()) && EngineResponse.isOwn(query, fromEngine))) {
+      outside.relay(request, fromEngine.retain());
+    } else {
+      var unnamed = containers.stream().filter(zone::isUnnamed).map(ZoneRecord.Address::new);
+      answer(request, Stream.concat(records.stream(), unnamed).distinct().toList());
+    }
   }
 
   private void answer(Request request, List<ZoneRecord> records) {

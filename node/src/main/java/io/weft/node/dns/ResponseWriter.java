@@ -54,14 +54,12 @@ final class ResponseWriter extends DefaultDnsRecordEncoder {
         (out.getUnsignedShort(FLAGS_OFFSET) & echoed) | Query.FLAG_RESPONSE | RECURSION_AVAILABLE;
   }
 
-  /** Adds as many of the records as fit, in random order. */
+  /** Adds as many of the records as fit. */
   ResponseWriter answer(List<ZoneRecord> records, boolean tcp) {
     int size = tcp ? MAX_TCP_BYTES : Math.min(query.udpPayloadSize(), Query.MAX_BYTES);
     int limit = size - (query.edns() ? OPT_BYTES : 0);
-    List<ZoneRecord> shuffled = new ArrayList<>(records);
-    Collections.shuffle(shuffled, ThreadLocalRandom.current());
     Map<InetAddress, Integer> glue = new LinkedHashMap<>();
-    for (ZoneRecord record : shuffled) {
+    for (ZoneRecord record : arrange(records)) {
       int target = out.writerIndex() + SRV_TARGET_OFFSET;
       if (!append(Query.HEADER_BYTES, record, limit)) {
         flags |= tcp ? 0 : TRUNCATED;
@@ -79,6 +77,20 @@ final class ResponseWriter extends DefaultDnsRecordEncoder {
           }
         });
     return this;
+  }
+
+  /**
+   * Shuffles replicas to spread the load. Of an address's names, the first is the preferred one.
+   */
+  private List<ZoneRecord> arrange(List<ZoneRecord> records) {
+    List<ZoneRecord> arranged = new ArrayList<>(records);
+    if (records.size() < 2 || !(records.getFirst() instanceof ZoneRecord.Ptr)) {
+      Collections.shuffle(arranged, ThreadLocalRandom.current());
+    } else if (!query.edns()) {
+      // glibc's getnameinfo returns the first record. musl's returns the last, and never uses EDNS.
+      arranged.add(records.getFirst());
+    }
+    return arranged;
   }
 
   /** Makes the client retry over TCP. */

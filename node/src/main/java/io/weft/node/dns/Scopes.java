@@ -92,7 +92,8 @@ final class Scopes {
   /** One network's names. Forwarding could loop, and would open an internal network. */
   Supplier<Scope> authoritative(String networkId) {
     return () ->
-        new Scope(zone.restrictTo(Set.of(networkId)), null, EngineNames.KNOWN, List.of(), null);
+        new Scope(
+            zone.restrictTo(Set.of(networkId)).forHost(), null, EngineNames.KNOWN, List.of(), null);
   }
 
   private Scope derive(List<Client> clients) {
@@ -113,7 +114,8 @@ final class Scopes {
     DockerUpstreams choice = upstreamsOf(docker.getFirst().netns(), clients);
     List<Attachment> attachments = choice.sandbox().attachments();
     EngineNames names = EngineNames.KNOWN;
-    if (!visible.restrictTo(networksOf(docker)).isCoveredBy(attachments)) {
+    if (!visible.restrictTo(networksOf(docker)).isCoveredBy(attachments)
+        || attachments.stream().map(Attachment::address).anyMatch(visible::isUnnamed)) {
       names = EngineNames.PENDING;
     } else if (attachments.stream().anyMatch(Attachment::swarm)) {
       names = EngineNames.PARTIAL;

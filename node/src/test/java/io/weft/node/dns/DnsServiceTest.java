@@ -65,10 +65,15 @@ final class DnsServiceTest {
           .containsExactly(
               "10.1.0.1",
               "fd01::1",
+              "db.blue.",
               "db.blue.weft.",
+              "db.blue.",
               "db.blue.weft.",
               "0 1 80 000000000001.blue.weft.");
     }
+    assertThat(client.dig("+noedns +short -x 10.1.0.1").lines())
+        .as("glibc takes the first name, and musl the last")
+        .containsExactly("db.blue.", "db.blue.weft.", "db.blue.");
     assertThat(client.dig("_http._tcp.db SRV"))
         .containsPattern("000000000001.blue.weft.\\s+5\\s+IN\\s+A\\s+10.1.0.1");
     assertThat(client.dig("+dnssec Db.bLUE.weft"))

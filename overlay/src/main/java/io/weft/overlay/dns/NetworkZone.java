@@ -2,6 +2,7 @@ package io.weft.overlay.dns;
 
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.Service;
@@ -131,7 +132,12 @@ record NetworkZone(Network network, EndpointIndex index, Preferences preferences
         .anyMatch(r -> r.protocol() == protocol && r.first() <= port && port <= r.last());
   }
 
-  Lookup reverse(InetAddress address, QueryType type) {
+  /**
+   * Names an address as {@code NAME.NETWORK}, like Docker, and then as {@code NAME.NETWORK.weft}.
+   *
+   * @param knownAs the client's name for this network; empty if it resolves only the second form
+   */
+  Lookup reverse(InetAddress address, QueryType type, Optional<String> knownAs) {
     Optional<String> name =
         index
             .at(address)
@@ -142,7 +148,20 @@ record NetworkZone(Network network, EndpointIndex index, Preferences preferences
       return Lookup.Miss.NXDOMAIN;
     }
     boolean wanted = type == QueryType.PTR || type == QueryType.ANY;
-    return new Lookup.Found(wanted ? List.of(new ZoneRecord.Ptr(qualify(name.get()))) : List.of());
+    List<ZoneRecord> records = new ArrayList<>();
+    knownAs
+        .map(suffix -> name.get() + "." + suffix)
+        .filter(DomainNames::isValid)
+        .ifPresent(target -> records.add(new ZoneRecord.Ptr(target)));
+    records.add(new ZoneRecord.Ptr(qualify(name.get())));
+    return new Lookup.Found(wanted ? records : List.of());
+  }
+
+  boolean isUnnamed(InetAddress address) {
+    return index
+        .at(address)
+        .filter(e -> e.aliases().isEmpty() && e.name().equals(Metadata.anonymous(e.id()).name()))
+        .isPresent();
   }
 
   private Optional<String> serviceAt(IpAddress address) {

@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +65,14 @@ record SearchOrder(List<Entry> entries) {
       }
     }
     return new SearchOrder(entries);
+  }
+
+  /** The client's name for the Weft network that contains the address. */
+  Optional<String> networkOf(InetAddress address) {
+    return entries.stream()
+        .filter(entry -> entry.zone() != null && entry.zone().contains(address))
+        .map(Entry::network)
+        .findFirst();
   }
 
   /** Names a container on one of the engine's own networks. */

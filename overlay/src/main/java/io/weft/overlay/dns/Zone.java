@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -27,12 +28,15 @@ public final class Zone {
 
   private final ClusterEndpoints endpoints;
   private final SearchOrder order;
+  private final boolean forHost;
 
   private Zone(List<NetworkZone> networks, ClusterEndpoints endpoints) {
-    this(networks, endpoints, SearchOrder.of(List.of(), networks, true));
+    this(networks, endpoints, SearchOrder.of(List.of(), networks, true), false);
   }
 
-  private Zone(List<NetworkZone> networks, ClusterEndpoints endpoints, SearchOrder order) {
+  private Zone(
+      List<NetworkZone> networks, ClusterEndpoints endpoints, SearchOrder order, boolean forHost) {
+    this.forHost = forHost;
     this.order = order;
     this.endpoints = endpoints;
     this.networks = networks;
@@ -96,12 +100,28 @@ public final class Zone {
 
   /** This zone for a container whose engine searches these networks, in this order. */
   public Zone searchedAs(List<Attachment> attachments) {
-    return new Zone(networks, endpoints, SearchOrder.of(attachments, networks, true));
+    return new Zone(networks, endpoints, SearchOrder.of(attachments, networks, true), false);
   }
 
   /** The same, with the records of the engine's containers, in place of the engine's resolver. */
   public Zone replacingEngine(List<Attachment> attachments) {
-    return new Zone(networks, endpoints, SearchOrder.of(attachments, networks, false));
+    return new Zone(networks, endpoints, SearchOrder.of(attachments, networks, false), false);
+  }
+
+  /** This zone with only the reverse names under {@code .weft}, as a host resolves no others. */
+  public Zone forHost() {
+    return new Zone(networks, endpoints, order, true);
+  }
+
+  /** Whether the address belongs to an endpoint whose runtime has not revealed its names yet. */
+  public boolean isUnnamed(InetAddress address) {
+    return networks.stream().anyMatch(zone -> zone.isUnnamed(address));
+  }
+
+  /** Whether this is the reverse name of such an address. */
+  public boolean isReverseOfUnnamed(String queryName) {
+    InetAddress address = DomainNames.reverseAddress(DomainNames.normalize(queryName));
+    return address != null && isUnnamed(address);
   }
 
   /** Whether each network is among the attachments. */
@@ -163,7 +183,10 @@ public final class Zone {
       return networks.stream()
           .filter(zone -> zone.contains(address))
           .findFirst()
-          .map(zone -> zone.reverse(address, type))
+          .map(
+              zone ->
+                  zone.reverse(
+                      address, type, forHost ? Optional.empty() : order.networkOf(address)))
           .orElseGet(() -> order.reverse(address, type));
     }
     // No alias can take over NAME.NETWORK.weft, so that one form is always unambiguous.
