@@ -26,10 +26,11 @@ final class Containers {
   /**
    * A container's metadata from the engine.
    *
-   * @param complete whether aliases and ports are included, as they are once it has started
+   * @param complete whether it comes from an inspection, which is possible once it has started
    */
-  record Description(Metadata metadata, boolean complete) {}
+  record Description(String containerId, Metadata metadata, boolean complete) {}
 
+  private static final int SHORT_ID_DIGITS = 12;
   private static final int JOIN_MILLIS = 3_000;
 
   /** A booting engine starts containers before it serves its API. */
@@ -46,15 +47,17 @@ final class Containers {
     this.engineReady = engineReady;
   }
 
-  /** Caches a joining container's name and labels, and returns its ID, if the engine responds. */
+  /** Caches a joining container's names and labels, and returns its ID, if the engine responds. */
   Optional<String> identify(Owner owner) {
     int timeout = engineReady.getAsBoolean() ? JOIN_MILLIS : BOOT_MILLIS;
     try {
-      for (JsonNode endpoint : engine.endpoints(owner.slot(), timeout)) {
+      JsonNode network = engine.network(owner.slot(), timeout);
+      for (JsonNode endpoint : network.path("Containers")) {
         if (endpoint.path("EndpointID").asText().equals(owner.id())) {
           String name = endpoint.path("Name").asText();
           Optional<JsonNode> found = engine.container(name, timeout);
-          found.ifPresent(summary -> remember(owner, partial(name, summary)));
+          found.ifPresent(
+              summary -> remember(owner, partial(name, summary, storedAliases(summary, network))));
           return found.map(summary -> summary.path("Id").asText());
         }
       }
@@ -62,6 +65,35 @@ final class Containers {
       // The controller retries.
     }
     return Optional.empty();
+  }
+
+  /**
+   * The aliases that inspecting will show. The container's first lookup of a name that it shares
+   * with its replicas must already include its own address.
+   */
+  private List<String> storedAliases(JsonNode summary, JsonNode network) {
+    String id = summary.path("Id").asText();
+    try {
+      JsonNode stored = engine.stored(id);
+      JsonNode networks = stored.at("/NetworkSettings/Networks");
+      // Until the first start, the key is what the user typed: a name, or a prefix of the ID.
+      String key = network.path("Name").asText();
+      if (!networks.has(key)) {
+        key =
+            networks
+                .propertyStream()
+                .map(Map.Entry::getKey)
+                .filter(network.path("Id").asText()::startsWith)
+                .findFirst()
+                .orElse(key);
+      }
+      return Stream.concat(
+              networks.path(key).path("Aliases").valueStream().map(JsonNode::asText),
+              Stream.of(id.substring(0, SHORT_ID_DIGITS), stored.at("/Config/Hostname").asText()))
+          .toList();
+    } catch (IOException | ApiException _) {
+      return List.of(); // they follow once it runs
+    }
   }
 
   /** Rereads what can change while a container runs. Returns false if that is still to do. */
@@ -79,7 +111,8 @@ final class Containers {
     if (summary == null) {
       return null;
     }
-    Description partial = partial(name, summary);
+    Description partial =
+        partial(name, summary, cached == null ? List.of() : cached.metadata().aliases());
     if (settings(summary, owner).isMissingNode()) {
       return remember(owner, partial); // inspecting would block until it has started
     }
@@ -93,6 +126,7 @@ final class Containers {
     return remember(
         owner,
         new Description(
+            partial.containerId(),
             new Metadata(name, partial.metadata().labels(), aliases, ports(details)),
             !settings.isMissingNode()));
   }
@@ -119,8 +153,11 @@ final class Containers {
         .orElse(Engine.JSON.missingNode());
   }
 
-  private static Description partial(String name, JsonNode summary) {
-    return new Description(new Metadata(name, labels(summary), List.of(), List.of()), false);
+  private static Description partial(String name, JsonNode summary, List<String> aliases) {
+    return new Description(
+        summary.path("Id").asText(),
+        new Metadata(name, labels(summary), aliases, List.of()),
+        false);
   }
 
   static SortedMap<String, String> labels(JsonNode summary) {

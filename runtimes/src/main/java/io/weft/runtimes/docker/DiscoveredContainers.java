@@ -61,6 +61,7 @@ final class DiscoveredContainers {
     SortedMap<String, String> labels = new TreeMap<>(metadata.labels());
     labels.putAll(listed == null ? Map.of(DiscoveryLabels.STATE, STARTING) : listed);
     return new Containers.Description(
+        plain.containerId(),
         new Metadata(metadata.name(), labels, metadata.aliases(), metadata.ports()),
         plain.complete() && listed != null);
   }

@@ -41,6 +41,7 @@ public final class DockerService implements AutoCloseable {
   private final ContainerController containers;
   private final ContainerHealth health;
   private final ContainerNames names;
+  private final HostsFiles hostsFiles;
   private final DiscoveredContainers discovered;
   private final GatewayBridge gateway;
   private final ApiServer server;
@@ -73,13 +74,15 @@ public final class DockerService implements AutoCloseable {
             bindings,
             subnets,
             new ReturningContainers(control, engine, claims, () -> events != null));
+    hostsFiles = new HostsFiles(control, engine, descriptions);
     names = new ContainerNames(engine, dns::describe);
     sandboxes = new Sandboxes(control, descriptions, names, dns);
     containers = new ContainerController(control, engine, bindings, descriptions, sandboxes);
     health = new ContainerHealth(control, engine);
     gateway = new GatewayBridge(engine, () -> events != null);
     NetworkDriver driver =
-        new NetworkDriver(control, releases, networks, bindings, ipam, sandboxes, gateway);
+        new NetworkDriver(
+            control, releases, networks, bindings, ipam, sandboxes, hostsFiles, gateway);
     try {
       server =
           ApiServer.serve(
@@ -120,6 +123,7 @@ public final class DockerService implements AutoCloseable {
 
   void problems(Consumer<Problem> report) {
     containers.problems(report);
+    hostsFiles.problem().ifPresent(report);
     gateway.problem().filter(_ -> events != null).ifPresent(report);
     String failure = lastFailure;
     if (events != null && !failure.isEmpty()) {

@@ -34,6 +34,7 @@ final class Engine {
 
   private final Path socket;
   private volatile String version = "";
+  private volatile String release = "";
   private volatile String dataRoot = "";
   private volatile @Nullable List<InetAddress> nameServers;
 
@@ -69,13 +70,20 @@ final class Engine {
   void reset() {
     nameServers = null;
     version = "";
+    release = "";
     dataRoot = "";
+  }
+
+  /** The engine's version, such as 28.5.2; empty until its API has responded. */
+  String release() {
+    return release;
   }
 
   /** Negotiates the API version and opens the event stream, one event per line. */
   HttpExchange subscribe() throws IOException {
     reset();
     JsonNode supported = get("/version", TIMEOUT_MILLIS);
+    release = supported.path("Version").asText();
     version =
         "/v1."
             + Math.min(
@@ -132,7 +140,11 @@ final class Engine {
   }
 
   JsonNode network(String name) throws IOException {
-    return get("/networks/" + name, TIMEOUT_MILLIS);
+    return network(name, TIMEOUT_MILLIS);
+  }
+
+  JsonNode network(String name, int timeoutMillis) throws IOException {
+    return get("/networks/" + name, timeoutMillis);
   }
 
   void createNetwork(JsonNode spec) throws IOException {
@@ -173,13 +185,32 @@ final class Engine {
    * A container's configuration file, which unlike {@link #inspect} is readable while it starts.
    */
   JsonNode stored(String containerId) throws IOException {
-    if (dataRoot.isEmpty()) {
-      dataRoot = get("/info", TIMEOUT_MILLIS).required("DockerRootDir").asText();
-    }
-    Path directory = Path.of(dataRoot, "containers", containerId);
+    Path directory = directory(containerId);
     ObjectNode config =
         JSON.readValue(directory.resolve("config.v2.json").toFile(), ObjectNode.class);
     return config.set("HostConfig", JSON.readTree(directory.resolve("hostconfig.json").toFile()));
+  }
+
+  /** Where the engine keeps a container's configuration and its hosts file. */
+  Path directory(String containerId) throws IOException {
+    String relative = "/containers/" + containerId;
+    try {
+      EngineProcess process = EngineProcess.of(socket.resolveSibling("docker.pid"));
+      String root = process.setting("data-root").findFirst().orElse("/var/lib/docker");
+      Path directory = process.path(root + relative);
+      if (Files.isDirectory(directory)) {
+        return directory;
+      }
+    } catch (IOException _) {
+      // The engine has another PID file or PID namespace, so only its API knows the directory.
+    }
+    if (release.isEmpty()) {
+      throw new IOException("cannot find Docker's data directory");
+    }
+    if (dataRoot.isEmpty()) {
+      dataRoot = get("/info", TIMEOUT_MILLIS).path("DockerRootDir").asText();
+    }
+    return Path.of(dataRoot + relative);
   }
 
   /** The servers of containers without {@code --dns}; empty for the host's. */

@@ -40,6 +40,7 @@ final class NetworkDriver {
   private final Bindings bindings;
   private final IpamDriver ipam;
   private final Sandboxes sandboxes;
+  private final HostsFiles hostsFiles;
   private final GatewayBridge gateway;
 
   NetworkDriver(
@@ -49,6 +50,7 @@ final class NetworkDriver {
       Bindings bindings,
       IpamDriver ipam,
       Sandboxes sandboxes,
+      HostsFiles hostsFiles,
       GatewayBridge gateway) {
     this.control = control;
     this.releases = releases;
@@ -56,6 +58,7 @@ final class NetworkDriver {
     this.bindings = bindings;
     this.ipam = ipam;
     this.sandboxes = sandboxes;
+    this.hostsFiles = hostsFiles;
     this.gateway = gateway;
   }
 
@@ -194,10 +197,16 @@ final class NetworkDriver {
             .put("RouteType", CONNECTED_ROUTE);
       }
     }
+    hostsFiles.joined(joined.owner());
     return response;
   }
 
+  void endpointInfo(JsonNode request) {
+    hostsFiles.correct(owner(request));
+  }
+
   void leave(JsonNode request) {
+    hostsFiles.leaving(owner(request));
     sandboxes.leave(owner(request));
   }
 

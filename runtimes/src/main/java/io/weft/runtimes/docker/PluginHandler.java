@@ -92,7 +92,6 @@ final class PluginHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
               .put("LocalDefaultAddressSpace", EngineNetwork.DRIVER)
               .put("GlobalDefaultAddressSpace", EngineNetwork.DRIVER);
       case "/IpamDriver.GetCapabilities",
-          "/NetworkDriver.EndpointOperInfo",
           "/NetworkDriver.DiscoverNew",
           "/NetworkDriver.DiscoverDelete" -> {}
       default -> {
@@ -110,6 +109,7 @@ final class PluginHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       case "/NetworkDriver.DeleteNetwork" -> network.deleteNetwork(request);
       case "/NetworkDriver.CreateEndpoint" -> result = network.createEndpoint(request);
       case "/NetworkDriver.Join" -> result = network.join(request);
+      case "/NetworkDriver.EndpointOperInfo" -> network.endpointInfo(request);
       case "/NetworkDriver.Leave" -> network.leave(request);
       case "/NetworkDriver.DeleteEndpoint" -> network.deleteEndpoint(request);
       case "/IpamDriver.RequestPool" -> result = ipam.requestPool(request);

@@ -1,0 +1,45 @@
+package io.weft.runtimes.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The running dockerd's settings and files. Unlike its API, they are available while it boots.
+ *
+ * @param directory its directory in {@code /proc}
+ * @param words its command line
+ */
+record EngineProcess(Path directory, List<String> words) {
+  static EngineProcess of(Path pidFile) throws IOException {
+    Path directory = Path.of("/proc", Files.readString(pidFile).strip());
+    String commandLine = Files.readString(directory.resolve("cmdline"));
+    return new EngineProcess(directory, List.of(commandLine.split("[\0=]", -1)));
+  }
+
+  /** A path in the engine's mount namespace. The agent's may lack it, or have it read-only. */
+  Path path(String absolute) {
+    return Path.of(directory + "/root", absolute);
+  }
+
+  /** The values of a setting, from its flags and then from daemon.json. */
+  Stream<String> setting(String name) throws IOException {
+    Path config = path(flags("config-file").findFirst().orElse("/etc/docker/daemon.json"));
+    JsonNode value =
+        Files.exists(config)
+            ? Engine.JSON.readTree(config.toFile()).path(name)
+            : Engine.JSON.missingNode();
+    Stream<JsonNode> values = value.isTextual() ? Stream.of(value) : value.valueStream();
+    return Stream.concat(flags(name), values.map(JsonNode::asText));
+  }
+
+  private Stream<String> flags(String name) {
+    return IntStream.range(1, words.size())
+        .filter(i -> words.get(i - 1).equals("--" + name))
+        .mapToObj(words::get);
+  }
+}
