@@ -7,6 +7,7 @@ import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.node.api.view.ServiceView;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -59,7 +60,9 @@ class DockerDifferentialTest {
     softly.assertAll();
     assertThat(String.join("\n", seen))
         .as("the probes work")
-        .contains("resolves", "reaches outside", "reaches service");
+        .contains("resolves", "reaches outside", "reaches service", " names ")
+        .contains(
+            "with hosts", "with interface", "with route default", "with name ID.", "with reverse");
   }
 
   private static void prepare(DockerHosts hosts) {
@@ -69,6 +72,10 @@ class DockerDifferentialTest {
     hosts.host(2).sh("weft join 192.0.2.1:7940 --token " + one.sh("weft token create"));
     hosts.host(2).startAgent();
     onEachHost(host -> hosts.host(host).startDocker());
+    List<String> networks = new ArrayList<>(DockerOperations.SHARED);
+    networks.add(DockerOperations.LOCAL);
+    String script = StartReport.script(DockerOperations.NAMES, networks);
+    onEachHost(host -> hosts.host(host).sh("echo '" + script + "' >" + DockerOperations.START));
     for (String network : DockerOperations.SHARED) {
       String flags = network.equals(DockerOperations.INTERNAL) ? "--internal" : "";
       createNetwork(hosts, network, flags);

@@ -11,6 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.lab.acceptance.DockerHosts.Host;
 import java.io.IOException;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -86,6 +88,66 @@ class DockerNamesTest {
     awaitOutput(one, fetch("app", "db"), "shop-db");
     one.sh("docker start blog-db");
     awaitOutput(one, fetch("app", "db"), "blog-db");
+  }
+
+  @Test
+  void ownNamesResolveFromTheFirstInstruction() {
+    serve(one, "first-peer", "--network weft --network-alias peers");
+    awaitOutput(two, fetch("shop-db", "peers"), "first-peer");
+    two.sh(
+        "docker run -d --name own --restart always --stop-signal KILL --network weft --network-alias peers --hostname node --domainname example.test busybox sh -c '%s exec sleep 3600'"
+            .formatted(StartReport.script(List.of("own", "peers"), List.of("weft"))));
+    assertOwnNames();
+
+    // A booting engine starts the container before it serves its API.
+    two.sh("docker exec own rm /tmp/start; docker update --restart always $(docker ps -q)");
+    two.stopDocker();
+    two.startDocker();
+    assertOwnNames();
+    two.sh("docker rm -f own");
+    awaitOutput(one, fetch("app", "sql"), "shop-db");
+  }
+
+  private void assertOwnNames() {
+    eventually(() -> two.sh("docker exec own test -e /tmp/start"));
+    String ip = address(two, "own");
+    String id = two.sh("docker ps -qf name=own");
+    assertThat(two.sh("docker exec own cat /tmp/start").lines())
+        .contains("hosts " + ip + "\tnode.example.test node", "reverse " + ip + " own.weft")
+        .containsAll(
+            Stream.of("own", "peers", "node", id).map(n -> "name " + n + ".weft " + ip).toList())
+        .noneMatch(line -> line.contains("::ffff:"));
+  }
+
+  @Test
+  void ownHostsEntryFollowsTheNetworksAndKeepsTheContainersLines() {
+    String cat = " --hostname node busybox cat /etc/hosts | sed -E 's/^[0-9.]+\tnode/OWN/'";
+    String withoutIpv6 = "docker run --rm --sysctl net.ipv6.conf.all.disable_ipv6=1 --network ";
+    assertThat(one.sh(withoutIpv6 + "weft" + cat))
+        .contains("OWN")
+        .isEqualTo(one.sh(withoutIpv6 + "blog_default" + cat));
+    one.sh("echo mine >/run/mine");
+    assertThat(one.sh("docker run --rm -v /run/mine:/etc/hosts --network weft" + cat))
+        .isEqualTo("mine");
+
+    serve(one, "editor", "--network weft");
+    one.sh("docker exec editor sh -c 'echo 192.0.2.9 mine >>/etc/hosts'");
+    String read = "docker exec editor cat /etc/hosts";
+    String before = one.sh(read);
+    assertThat(one.sh("docker network connect jobs editor; " + read))
+        .matches(Pattern.quote(before) + "\n[0-9.]+\teditor");
+    one.sh("docker network disconnect jobs editor");
+    if (one.dockerVersion() >= 28) { // earlier versions delete by name, on a bridge too
+      assertThat(one.sh(read)).isEqualTo(before);
+    }
+    assertThat(one.sh(HEALTH)).doesNotContain("docker-hosts-entry");
+
+    one.sh("docker exec editor sh -c 'yes \\# | head -n 600000 >>/etc/hosts'");
+    if (one.sh("docker network connect jobs editor; " + read + " | tail -1").contains("::ffff:")) {
+      eventually(() -> assertThat(one.sh(HEALTH)).contains("docker-hosts-entry", "Docker 29.1"));
+    }
+    one.sh("docker rm -f editor");
+    eventually(() -> assertThat(one.sh(HEALTH)).doesNotContain("docker-hosts-entry"));
   }
 
   @Test

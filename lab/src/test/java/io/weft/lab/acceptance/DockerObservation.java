@@ -32,13 +32,17 @@ import javax.naming.directory.Attribute;
 import javax.naming.directory.DirContext;
 import javax.naming.directory.InitialDirContext;
 
-/** What running containers resolve and reach. An address is written as {@code SLOT@NETWORK}. */
+/**
+ * What running containers saw as they started, and what they resolve and reach. An address is
+ * written as {@code SLOT@NETWORK}.
+ */
 final class DockerObservation {
   private static final int TIMEOUT_MILLIS = 700;
   private static final String LIST = "docker ps -qf label=slot | xargs -r docker inspect";
 
   private final Map<String, Path> namespaces = new TreeMap<>();
   private final Map<String, String> endpointsByAddress = new TreeMap<>();
+  private final Map<String, StartReport> starts = new TreeMap<>();
   private final Set<String> labelled = new TreeSet<>();
   private final Set<String> unhealthy = new TreeSet<>();
   private final Path outside;
@@ -55,10 +59,17 @@ final class DockerObservation {
   }
 
   private void list(Host host) {
+    var networks = StartReport.networksOf(host);
     for (JsonNode container : inspectAll(host)) {
       JsonNode labels = container.at("/Config/Labels");
       String slot = labels.path("slot").asText();
-      namespaces.put(slot, host.path("/proc/" + container.at("/State/Pid").asInt() + "/ns/net"));
+      Path process = host.path("/proc/" + container.at("/State/Pid").asInt());
+      namespaces.put(slot, process.resolve("ns/net"));
+      boolean publishes = !container.at("/HostConfig/PortBindings").isEmpty();
+      starts.put(
+          slot,
+          new StartReport(
+              process.resolve("root"), container.path("Id").asText(), networks, publishes));
       container
           .at("/NetworkSettings/Networks")
           .forEachEntry(
@@ -152,8 +163,10 @@ final class DockerObservation {
             probes.put(slot + " reaches " + service, in(netns, () -> getByName(service)));
           }
           endpointsByAddress.forEach(
-              (ip, endpoint) ->
-                  probes.put(slot + " reaches " + endpoint, in(netns, () -> get(ip, 80))));
+              (ip, endpoint) -> {
+                probes.put(slot + " reaches " + endpoint, in(netns, () -> get(ip, 80)));
+                probes.put(slot + " names " + endpoint, in(netns, () -> reverse(ip)));
+              });
           probes.put(slot + " reaches outside", in(netns, () -> get("192.0.2.254", 80)));
           int port = DockerOperations.FIRST_PORT + Integer.parseInt(slot);
           String host = "192.0.2." + hostOfSlot.applyAsInt(Integer.parseInt(slot));
@@ -169,6 +182,8 @@ final class DockerObservation {
             facts.add(probe + ": " + result.join());
           }
         });
+    starts.forEach(
+        (slot, report) -> report.facts().forEach(fact -> facts.add(slot + " starts with " + fact)));
     return facts;
   }
 
@@ -188,8 +203,20 @@ final class DockerObservation {
         Thread::startVirtualThread);
   }
 
-  @SuppressWarnings("BanJNDI") // the JDK's DNS client, which loads no objects
   private String resolve(String name) throws NamingException {
+    return lookup(name, "A").stream()
+        .map(ip -> endpointsByAddress.getOrDefault(ip, ip))
+        .sorted()
+        .collect(joining(" "));
+  }
+
+  private static String reverse(String ip) throws NamingException {
+    String name = String.join(".", List.of(ip.split("\\.", -1)).reversed()) + ".in-addr.arpa";
+    return lookup(name, "PTR").stream().findFirst().orElse("");
+  }
+
+  @SuppressWarnings("BanJNDI") // the JDK's DNS client, which loads no objects
+  private static List<String> lookup(String name, String type) throws NamingException {
     Properties settings = new Properties();
     settings.setProperty(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
     settings.setProperty(Context.PROVIDER_URL, "dns://127.0.0.11");
@@ -197,15 +224,12 @@ final class DockerObservation {
     settings.setProperty("com.sun.jndi.dns.timeout.retries", "1");
     DirContext dns = new InitialDirContext(settings);
     try {
-      Attribute records = dns.getAttributes(name, new String[] {"A"}).get("A");
+      Attribute records = dns.getAttributes(name, new String[] {type}).get(type);
       return records == null
-          ? ""
-          : Collections.list(records.getAll()).stream()
-              .map(ip -> endpointsByAddress.getOrDefault(ip.toString(), ip.toString()))
-              .sorted()
-              .collect(joining(" "));
+          ? List.of()
+          : Collections.list(records.getAll()).stream().map(Object::toString).toList();
     } catch (NamingException _) {
-      return "";
+      return List.of();
     } finally {
       dns.close();
     }

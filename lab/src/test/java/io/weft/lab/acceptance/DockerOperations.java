@@ -27,6 +27,9 @@ final class DockerOperations {
   /** A file here that is named after a slot fails its health check. */
   static final String SICK = "/var/lib/sick";
 
+  /** Where each host has the script of {@link StartReport}. */
+  static final String START = "/var/lib/start";
+
   private static final String HEALTH_CHECK =
       " -v "
           + SICK
@@ -94,8 +97,9 @@ final class DockerOperations {
     container.restarts = random.nextInt(4) > 0;
     container.checked = random.nextBoolean();
     container.networks.clear();
-    return "run -d --stop-signal KILL -l slot=%d --name %s --network %s%s%s%s%s%s%s busybox sh -c 'echo %d >/tmp/index.html; exec httpd -f -h /tmp'"
+    return "run -d --stop-signal KILL -v %s:/start:ro -l slot=%d --name %s --network %s%s%s%s%s%s%s busybox sh -c '. /start; echo %d >/tmp/index.html; exec httpd -f -h /tmp'"
         .formatted(
+            START,
             container.slot,
             container.name,
             join(container),
