@@ -10,6 +10,7 @@ export WEFT_SECOND_RELEASE=$WEFT_CACHE/release-$SECOND_RELEASE/weft
 export WEFT_THIRD_RELEASE=$WEFT_CACHE/release-$THIRD_RELEASE/weft
 export WEFT_QEMU_KERNEL=${WEFT_QEMU_KERNEL:-$WEFT_CACHE/qemu}
 export HOST_SOFTWARE=$WEFT_CACHE/host-software
+export CLUSTER_PROGRAMS=$WEFT_CACHE/cluster-programs
 export PODMAN5_ROOT=$WEFT_CACHE/podman5
 export JDK21=$WEFT_CACHE/jdk21
 export PATH="$WEFT_CACHE/bin:$PATH:/usr/sbin:/sbin"

@@ -75,13 +75,17 @@ final class DockerChecks {
   }
 
   static void eventually(Runnable assertion) {
+    eventually(TIMEOUT, assertion);
+  }
+
+  static void eventually(Duration timeout, Runnable assertion) {
     long start = System.nanoTime();
     while (true) {
       try {
         assertion.run();
         return;
       } catch (AssertionError e) {
-        if (System.nanoTime() - start > TIMEOUT.toNanos()) {
+        if (System.nanoTime() - start > timeout.toNanos()) {
           throw e;
         }
         LockSupport.parkNanos(Duration.ofMillis(200).toNanos());

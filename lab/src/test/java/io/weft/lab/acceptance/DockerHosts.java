@@ -102,11 +102,11 @@ final class DockerHosts implements AutoCloseable {
 
   /** Drops all of host 2's traffic; its link stays up. */
   void partition() {
-    host(2).control("partition");
+    host(2).partition();
   }
 
   void heal() {
-    host(2).control("heal");
+    host(2).heal();
   }
 
   @Override
@@ -187,6 +187,15 @@ final class DockerHosts implements AutoCloseable {
 
     void killDocker() {
       control("stop", "dockerd", "KILL");
+    }
+
+    /** Drops all of this host's traffic; its link stays up. */
+    void partition() {
+      control("partition");
+    }
+
+    void heal() {
+      control("heal");
     }
 
     /** Loses all processes and kernel state, keeps /etc and /var/lib, and starts nothing. */
