@@ -9,6 +9,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.datadir.DamagedFiles;
 import io.weft.overlay.agent.control.Storage;
+import io.weft.overlay.registry.NetworkKind;
 import io.weft.security.files.SecretFiles;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -33,9 +34,16 @@ final class Bindings {
    * @param creator whether the Weft network was created for it, and so is removed with it
    * @param excluded addresses that no container may get
    * @param placeholders automatic subnets that Docker shows in place of the Weft network's
+   * @param kind the Docker network's, which is fixed; null if an older release stored the binding
+   * @param interfacePrefix see {@link EngineNetwork#interfacePrefix}
    */
   record Binding(
-      String networkId, boolean creator, List<IpAddress> excluded, List<IpPrefix> placeholders) {}
+      String networkId,
+      boolean creator,
+      List<IpAddress> excluded,
+      List<IpPrefix> placeholders,
+      @Nullable NetworkKind kind,
+      String interfacePrefix) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(Bindings.class);
 
@@ -67,12 +75,25 @@ final class Bindings {
         node.required("network").asText(),
         node.path("creator").asBoolean(),
         node.path("excluded").valueStream().map(ip -> IpAddress.parse(ip.asText())).toList(),
-        node.path("placeholders").valueStream().map(cidr -> Pool.cidr(cidr.asText())).toList());
+        node.path("placeholders").valueStream().map(cidr -> Pool.cidr(cidr.asText())).toList(),
+        node.has("kind") ? NetworkKind.valueOf(node.path("kind").asText()) : null,
+        node.path("interfacePrefix").asText(""));
   }
 
   /** A snapshot, by Docker's network ID. */
   Map<String, Binding> all() {
     return byDockerId;
+  }
+
+  /** Completes a binding that an older release stored. */
+  synchronized void fillKind(String dockerId, NetworkKind kind) throws IOException {
+    Binding old = byDockerId.get(dockerId);
+    if (old != null && old.kind() == null) {
+      set(
+          dockerId,
+          new Binding(
+              old.networkId(), old.creator(), old.excluded(), old.placeholders(), kind, ""));
+    }
   }
 
   /** Sets a binding, or removes it for null. */
@@ -89,8 +110,12 @@ final class Bindings {
               json.putObject(id)
                   .put("network", one.networkId())
                   .put("creator", one.creator())
+                  .put("interfacePrefix", one.interfacePrefix())
                   .putArray("excluded");
           one.excluded().forEach(ip -> excluded.add(ip.toString()));
+          if (one.kind() != null) {
+            json.withObjectProperty(id).put("kind", one.kind().name());
+          }
           one.placeholders()
               .forEach(
                   subnet ->

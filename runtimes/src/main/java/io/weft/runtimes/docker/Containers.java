@@ -6,6 +6,8 @@ import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.vxlan.desired.PortRange;
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +96,27 @@ final class Containers {
     } catch (IOException | ApiException _) {
       return List.of(); // they follow once it runs
     }
+  }
+
+  /** A starting container's {@code --link-local-ip} values, which its summary omits. */
+  List<String> linkLocalAddresses(String containerId, String networkId) {
+    try {
+      for (var network : engine.stored(containerId).at("/NetworkSettings/Networks").properties()) {
+        JsonNode ips = network.getValue().at("/IPAMConfig/LinkLocalIPs");
+        // Until its first start, a container knows a network only as the user wrote it.
+        if (!ips.isEmpty()
+            && engine
+                .network(URLEncoder.encode(network.getKey(), StandardCharsets.UTF_8))
+                .path("Id")
+                .asText()
+                .equals(networkId)) {
+          return ips.valueStream().map(JsonNode::asText).toList();
+        }
+      }
+    } catch (IOException | ApiException _) {
+      // An agent in a container may not see the engine's files.
+    }
+    return List.of();
   }
 
   /** Rereads what can change while a container runs. Returns false if that is still to do. */

@@ -124,6 +124,9 @@ public final class DockerService implements AutoCloseable {
   void problems(Consumer<Problem> report) {
     containers.problems(report);
     hostsFiles.problem().ifPresent(report);
+    if (events != null) {
+      networks.problems(report);
+    }
     gateway.problem().filter(_ -> events != null).ifPresent(report);
     String failure = lastFailure;
     if (events != null && !failure.isEmpty()) {
@@ -185,10 +188,10 @@ public final class DockerService implements AutoCloseable {
         containers.followSelectors();
         if (events != null) {
           names.retry();
-          networks.reconcile();
+          boolean mirrored = networks.reconcile();
           waiting.forEach(request -> request.complete(true));
           health.report();
-          settled = containers.reconcile();
+          settled = containers.reconcile() && mirrored;
           gateway.reconcile();
           if (System.nanoTime() - namesCheckedNanos
               > TimeUnit.MILLISECONDS.toNanos(RESYNC_MILLIS)) {

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -226,6 +227,21 @@ final class Engine {
   /** The summaries of all containers. */
   JsonNode all() throws IOException {
     return get("/containers/json?all=1", TIMEOUT_MILLIS);
+  }
+
+  /**
+   * The names and IDs of all containers' networks. Stopped containers count, because they cannot
+   * start on a network that was created again.
+   */
+  Set<String> usedNetworks() throws IOException {
+    Set<String> used = new HashSet<>();
+    for (JsonNode container : all()) {
+      container
+          .at("/NetworkSettings/Networks")
+          .forEachEntry(
+              (name, settings) -> used.addAll(List.of(name, settings.path("NetworkID").asText())));
+    }
+    return used;
   }
 
   /** Those of these containers that have no process. Responds while they start. */

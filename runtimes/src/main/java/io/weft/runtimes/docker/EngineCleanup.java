@@ -1,6 +1,5 @@
 package io.weft.runtimes.docker;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.api.ApiException;
 import io.weft.node.http.ApiServer;
 import io.weft.overlay.config.WeftConfig;
@@ -8,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -78,7 +76,7 @@ record EngineCleanup(WeftConfig.Docker config, Engine engine, Bindings bindings)
 
   /** Returns the names of the networks that stay. */
   private List<String> removeUnused() throws IOException {
-    Set<String> used = usedNetworks();
+    Set<String> used = engine.usedNetworks();
     List<String> unused = new ArrayList<>();
     List<String> kept = new ArrayList<>();
     for (EngineNetwork network : engine.networks()) {
@@ -101,17 +99,5 @@ record EngineCleanup(WeftConfig.Docker config, Engine engine, Bindings bindings)
 
   private ApiServer standIn() {
     return ApiServer.serve(config.pluginSocket(), PluginHandler::removalsOnly);
-  }
-
-  /** Names and IDs. A stopped container cannot start on a network that was created again. */
-  private Set<String> usedNetworks() throws IOException {
-    Set<String> used = new HashSet<>();
-    for (JsonNode container : engine.all()) {
-      container
-          .at("/NetworkSettings/Networks")
-          .forEachEntry(
-              (name, settings) -> used.addAll(List.of(name, settings.path("NetworkID").asText())));
-    }
-    return used;
   }
 }

@@ -20,7 +20,6 @@ record EngineNetwork(JsonNode json) {
   static final String NETWORK_OPTION = "network";
 
   private static final String MIRROR_LABEL = "io.weft.mirror";
-  private static final String COMPOSE_LABEL = "com.docker.compose.network";
 
   /** The request that makes a Weft network appear in an engine. */
   static JsonNode mirrorOf(Network network) {
@@ -29,13 +28,7 @@ record EngineNetwork(JsonNode json) {
             .put("EnableIPv6", network.subnet6() != null)
             .put("Internal", network.kind() == NetworkKind.INTERNAL);
     ObjectNode labels = spec.putObject("Labels").put(MIRROR_LABEL, "true");
-    int separator = network.name().lastIndexOf('_');
-    // Compose refuses an existing network that lacks its key. The default name is PROJECT_KEY.
-    if (!network.composeKey().isEmpty()) {
-      labels.put(COMPOSE_LABEL, network.composeKey());
-    } else if (separator > 0) {
-      labels.put(COMPOSE_LABEL, network.name().substring(separator + 1));
-    }
+    ComposeLabels.of(network).forEach(labels::put);
     ArrayNode config = spec.putObject("IPAM").put("Driver", DRIVER).putArray("Config");
     for (IpPrefix subnet : subnetsOf(network)) {
       // Docker insists on a gateway. It is unused, so it gets the address that no endpoint can
@@ -85,7 +78,17 @@ record EngineNetwork(JsonNode json) {
   }
 
   String composeKey() {
-    return json.path("Labels").path(COMPOSE_LABEL).asText("");
+    return label(ComposeLabels.KEY);
+  }
+
+  /** The label's value, or empty. */
+  String label(String key) {
+    return json.path("Labels").path(key).asText("");
+  }
+
+  /** What its containers' interface names start with; empty for the default. */
+  String interfacePrefix() {
+    return json.path("Options").path(DockerOptions.INTERFACE_PREFIX).asText("");
   }
 
   NetworkKind kind() {

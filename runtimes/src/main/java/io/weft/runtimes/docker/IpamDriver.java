@@ -87,8 +87,14 @@ final class IpamDriver {
 
   /** The registry decides later; this reports the usual mistakes while the user still waits. */
   private void checkNew(IpPrefix range) {
+    if (range.base().toInetAddress().isAnyLocalAddress()) {
+      throw new ApiException(
+          ErrorKind.USAGE,
+          "%s gives only a size; specify the whole subnet, or omit it for an automatic one"
+              .formatted(range));
+    }
     if (!control.confirm()) {
-      throw NetworkController.noQuorum();
+      throw UserNetworks.noQuorum();
     }
     int longest =
         range.isIpv6() ? RegistryLimits.MAX_SUBNET6_LENGTH : RegistryLimits.MAX_SUBNET_LENGTH;
@@ -101,7 +107,8 @@ final class IpamDriver {
           .anyMatch(s -> s.overlaps(range) && !s.equals(range))) {
         throw new ApiException(
             ErrorKind.REFUSED,
-            "%s overlaps Weft network '%s'; choose another subnet".formatted(range, other.name()));
+            "%s overlaps Weft network '%s'; choose another subnet, or remove that network's containers on every host and run 'weft network rm %s'"
+                .formatted(range, other.name(), other.name()));
       }
     }
     for (IpAddress host : control.hostAddresses()) {
@@ -115,7 +122,8 @@ final class IpamDriver {
   }
 
   private Pool choosePool(@Nullable String name, boolean ipv6) {
-    boolean quorum = control.confirm();
+    // Replacing a mirror creates nothing in the registry, so it needs no quorum.
+    boolean allowed = (name == null && networks.expectsReplacement()) || control.confirm();
     Network named = name == null ? null : networks.named(name).orElse(null);
     if (named != null) {
       IpPrefix subnet = ipv6 ? named.subnet6() : named.subnet();
@@ -125,8 +133,8 @@ final class IpamDriver {
       }
       return new Pool(subnet, subnet, randomId());
     }
-    if (!quorum) {
-      throw NetworkController.noQuorum();
+    if (!allowed) {
+      throw UserNetworks.noQuorum();
     }
     return Pool.automatic(subnets.offer(ipv6), randomId());
   }

@@ -3,34 +3,22 @@ package io.weft.runtimes.docker;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.overlay.agent.control.HostInput;
-import io.weft.overlay.registry.Capability;
-import io.weft.overlay.registry.CommandResult;
-import io.weft.overlay.registry.Grant;
+import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.RegistryView;
-import io.weft.overlay.registry.ResourceId;
-import io.weft.overlay.registry.Scope;
-import io.weft.overlay.registry.networks.NetworkCommands;
-import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
-import io.weft.overlay.registry.networks.SubnetPool;
-import io.weft.overlay.registry.networks.TemporaryNetwork;
-import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.runtimes.docker.Bindings.Binding;
-import io.weft.security.identity.NodeId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * Reconciles networks both ways: Weft's are mirrored into the engine, and those that users create
@@ -42,19 +30,19 @@ import java.util.stream.Collectors;
  * object's lock.
  */
 final class NetworkController {
-  /** Each lost race means that another host created a network. */
-  private static final int MAX_CREATE_ATTEMPTS = 16;
-
   private final ControlPlane control;
   private final Engine engine;
   private final Bindings bindings;
-  private final AutomaticSubnets subnets;
+  private final UserNetworks users;
+  private final Mirrors mirrors;
 
   /** The engine stops listing a network before it tells the driver of the removal. */
   private final Absences<String> unlisted = new Absences<>(Duration.ofSeconds(10));
 
   /** What failed in the last pass, by network name. */
-  private Map<String, String> problems = Map.of();
+  private volatile Map<String, String> problems = Map.of();
+
+  private volatile long replacingUntilNanos = System.nanoTime();
 
   /** The engine's networks, those of them to remove, and failures by name. */
   record Survey(
@@ -77,11 +65,12 @@ final class NetworkController {
     this.control = control;
     this.engine = engine;
     this.bindings = bindings;
-    this.subnets = subnets;
+    users = new UserNetworks(control, subnets);
+    mirrors = new Mirrors(control, engine, bindings);
   }
 
-  /** Runs one pass, on the controller's thread. */
-  void reconcile() throws IOException {
+  /** Runs one pass, on the controller's thread. Returns false if another is due soon. */
+  boolean reconcile() throws IOException {
     Survey survey = bindAll();
     Map<String, String> found = survey.problems();
     for (EngineNetwork docker : survey.stale()) {
@@ -92,7 +81,7 @@ final class NetworkController {
         found.put(docker.name(), e.line());
       }
     }
-    if (mirrorAll(survey.listed(), found)) {
+    if (mirrors.reconcile(survey.listed(), found)) {
       found.putAll(bindAll().problems());
     }
     found.forEach(
@@ -102,6 +91,20 @@ final class NetworkController {
           }
         });
     problems = found;
+    return !mirrors.isWaiting();
+  }
+
+  /** Reports the first failure of the last pass. Thread-safe. */
+  void problems(Consumer<Problem> report) {
+    problems.entrySet().stream()
+        .findFirst()
+        .ifPresent(
+            failure ->
+                report.accept(
+                    Problem.warn(
+                        "docker-network-failed",
+                        "Docker network '%s': %s".formatted(failure.getKey(), failure.getValue()),
+                        "'weft events' lists every such network")));
   }
 
   /** Binds the engine's networks to Weft's, creating those that users asked for. */
@@ -115,6 +118,7 @@ final class NetworkController {
         if (docker.usesWeftIpam() && !bind(docker) && control.confirm() && !bind(docker)) {
           stale.add(docker);
         }
+        requireSameKind(docker.id());
       } catch (ApiException | IllegalArgumentException e) {
         found.put(docker.name(), String.valueOf(e.getMessage()));
       }
@@ -154,221 +158,63 @@ final class NetworkController {
           named(docker.name())
               .filter(
                   n ->
-                      n.kind() == docker.kind()
+                      n.kind() != NetworkKind.POOL
                           && EngineNetwork.subnetsOf(n).equals(docker.ranges()));
       if (network.isPresent()) {
-        bindings.set(docker.id(), new Binding(network.get().id(), false, List.of(), List.of()));
+        bindings.set(
+            docker.id(),
+            new Binding(network.get().id(), false, List.of(), List.of(), docker.kind(), ""));
       }
       return network.isPresent();
     }
     if (binding != null) { // never rebound: its containers would share addresses with a new network
-
+      bindings.fillKind(docker.id(), docker.kind());
       return networkOf(binding)
           .filter(n -> docker.ranges().contains(n.subnet()) || !binding.placeholders().isEmpty())
           .isPresent();
     }
     // The list is stale if the network was deleted during this pass.
     if (engine.networks().stream().anyMatch(n -> n.id().equals(docker.id()))) {
-      bindings.set(docker.id(), adopt(docker));
+      bindings.set(docker.id(), users.adopt(docker));
     }
     return true;
-  }
-
-  /** Other hosts may be creating a network of the same name, or on the same automatic subnet. */
-  private Binding adopt(EngineNetwork docker) {
-    for (int attempt = 1; ; attempt++) {
-      List<Network> before = control.registry(RegistryView::networks);
-      try {
-        return findOrCreate(docker);
-      } catch (ApiException e) {
-        if (attempt == MAX_CREATE_ATTEMPTS
-            || !control.confirm()
-            || before.equals(control.registry(RegistryView::networks))) {
-          throw e;
-        }
-      }
-    }
-  }
-
-  private static Binding binding(EngineNetwork docker, Network network, boolean creator) {
-    List<IpPrefix> placeholders = new ArrayList<>(docker.ranges());
-    placeholders.removeAll(EngineNetwork.subnetsOf(network));
-    return new Binding(network.id(), creator, docker.excluded(), placeholders);
-  }
-
-  /** Other drivers route by Docker's subnet, so only Weft's can work with a placeholder. */
-  private boolean fits(EngineNetwork docker, IpPrefix range, Network network) {
-    boolean negotiable = docker.kind() != NetworkKind.POOL && subnets.isOffer(range);
-    return EngineNetwork.subnetsOf(network).stream()
-        .anyMatch(s -> s.equals(range) || (negotiable && s.isIpv6() == range.isIpv6()));
-  }
-
-  private Binding findOrCreate(EngineNetwork docker) {
-    List<IpPrefix> ranges = docker.ranges();
-    if (ranges.size() > 2 || ranges.stream().filter(r -> !r.isIpv6()).count() != 1) {
-      throw new ApiException(
-          ErrorKind.USAGE,
-          "a network needs one IPv4 subnet and at most one IPv6 subnet; recreate '%s'"
-              .formatted(docker.name()));
-    }
-    boolean quorum = control.confirm();
-    NetworkOptions options = docker.options();
-    String name = options.network() != null ? options.network() : defaultName(docker);
-    Network existing = named(name).orElse(null);
-    if (existing != null) {
-      boolean sameKind = docker.kind() == NetworkKind.POOL || docker.kind() == existing.kind();
-      if (!sameKind || !ranges.stream().allMatch(range -> fits(docker, range, existing))) {
-        throw new ApiException(
-            ErrorKind.REFUSED,
-            "Weft network '%s' (%s) differs from this Docker network in subnet or --internal; run 'docker network rm %s'"
-                .formatted(name, existing.subnet(), docker.name()));
-      }
-      optIn(options, existing);
-      return binding(docker, existing, false);
-    }
-    if (!quorum) {
-      throw noQuorum();
-    }
-    boolean keepsKey =
-        CreateNetwork.isComposeKey(docker.composeKey())
-            && control.registry(view -> view.supports(Capability.COMPOSE_KEYS));
-    IpPrefix subnet =
-        docker.kind() == NetworkKind.POOL ? ranges.getFirst() : subnets.settle(ranges.getFirst());
-    RegistryCommand create =
-        new CreateNetwork(
-                name,
-                subnet,
-                ranges.size() > 1 ? ranges.getLast() : null,
-                options.vni(),
-                options.mtu(),
-                options.hostBlock() != 0 ? options.hostBlock() : SubnetPool.hostBlock(subnet))
-            .reserving(options.reserve())
-            .withComposeKey(keepsKey ? docker.composeKey() : "")
-            .ofKind(docker.kind());
-    CommandResult.Answer created =
-        ControlPlane.await(
-            control.<CommandResult.Answer>ask(reply -> new HostInput.Submit(create, reply)));
-    Network network = ((CommandResult.NetworkAnswer) created).network();
-    optIn(options, network);
-    return binding(docker, network, true);
-  }
-
-  /** A worker can still use the network; its containers' labels are then reported. */
-  private void optIn(NetworkOptions options, Network network) {
-    NodeId self = control.self();
-    if (options.labelServices()
-        && !network.labelServices()
-        && control.registry(view -> view.isAdmin(self))) {
-      var update = new NetworkCommands.UpdateNetwork(network.name(), true);
-      ControlPlane.await(
-          control.<CommandResult.Answer>ask(reply -> new HostInput.Submit(update, reply)));
-    }
-  }
-
-  static ApiException noQuorum() {
-    return new ApiException(
-        ErrorKind.REFUSED, "creating a network needs a quorum of voters; check 'weft voters'");
-  }
-
-  /** Other drivers' networks are matched by range, as their names may differ between hosts. */
-  private String defaultName(EngineNetwork docker) {
-    if (docker.kind() != NetworkKind.POOL) {
-      return docker.name().toLowerCase(Locale.ROOT);
-    }
-    IpPrefix range = docker.ranges().getFirst();
-    return withSubnet(range)
-        .map(Network::name)
-        .orElse("pool-" + range.toString().replaceAll("[./]", "-"));
-  }
-
-  /** None until the replica has this host, whose scope is unknown before. */
-  private static List<Network> networksToMirror(RegistryView registry, NodeId self) {
-    Optional<Scope> scope = registry.grant(self).map(Grant::scope);
-    return registry.networks().stream()
-        .filter(n -> n.kind() != NetworkKind.POOL && !TemporaryNetwork.matches(n.name()))
-        .filter(n -> scope.isPresent() && scope.get().allowsNetwork(n.name()))
-        .toList();
-  }
-
-  /** Whether any mirror was created. */
-  private boolean mirrorAll(List<EngineNetwork> listed, Map<String, String> found)
-      throws IOException {
-    Set<String> present =
-        bindings.all().values().stream().map(Binding::networkId).collect(Collectors.toSet());
-    boolean created = false;
-    NodeId self = control.self();
-    for (Network network : control.registry(view -> networksToMirror(view, self))) {
-      if (present.contains(network.id())) {
-        continue;
-      }
-      String name = network.name();
-      if (listed.stream().anyMatch(docker -> docker.isMirror() && docker.name().equals(name))) {
-        continue; // a stale one, which has been reported
-      }
-      if (listed.stream().anyMatch(docker -> docker.name().equals(name))) {
-        found.putIfAbsent(
-            name,
-            ("Docker already has a network named '%s'; remove it, or give Weft's another name here:"
-                    + " docker network create -d weft --ipam-driver weft --ipam-opt network=%s NAME")
-                .formatted(name, name));
-        continue;
-      }
-      try {
-        engine.createNetwork(EngineNetwork.mirrorOf(network));
-        created = true;
-      } catch (ApiException e) {
-        found.put(name, e.line());
-      }
-    }
-    return created;
   }
 
   /** The engine is deleting a network. */
   void deleted(String dockerId) throws IOException {
     Binding binding = bindings.all().get(dockerId);
     if (binding != null && binding.creator()) {
-      networkOf(binding).ifPresent(this::removeIfPrivate);
+      networkOf(binding).ifPresent(users::removeIfPrivate);
+    }
+    if (binding != null && networkOf(binding).filter(ComposeLabels::applyTo).isPresent()) {
+      replacingUntilNanos = System.nanoTime() + Mirrors.REPLACEMENT_TIME.toNanos();
     }
     bindings.set(dockerId, null);
   }
 
-  /** One host's {@code docker system prune} must not take what the cluster relies on. */
-  private void removeIfPrivate(Network network) {
-    NodeId self = control.self();
-    String kept = null;
-    if (!control.confirm()) {
-      kept = "there is no quorum";
-    } else if (control.registry(view -> isShared(view, self, network))) {
-      kept = "it has a manifest, policies or services, or another host has used it";
-    } else {
-      try {
-        control.removeNetwork(network.name());
-      } catch (ApiException e) {
-        kept = e.line();
-      }
-    }
-    if (kept != null) {
-      control.event(
-          "docker-network-kept",
-          network.name(),
-          "%s; remove it with 'weft network rm %s'".formatted(kept, network.name()));
-    }
+  /** Whether Compose may be between removing a shared network and creating it again. */
+  boolean expectsReplacement() {
+    return System.nanoTime() - replacingUntilNanos < 0;
   }
 
-  private static boolean isShared(RegistryView registry, NodeId self, Network network) {
-    return registry.owners().containsKey(ResourceId.network(network.name()))
-        || registry.policyIndex().networksWithAudited().contains(network.name())
-        || registry.services().stream()
-            .anyMatch(
-                s ->
-                    s.network().equals(network.name())
-                        && !ResourceId.LABELS.equals(
-                            registry.owners().get(ResourceId.service(s.name()))))
-        || registry.routes().values().stream()
-            .anyMatch(route -> route.network().equals(network.name()))
-        || registry.leases().stream()
-            .anyMatch(
-                lease -> lease.networkId().equals(network.id()) && !lease.holder().equals(self));
+  /**
+   * Refuses a Docker network that predates a change of {@code internal}, which Docker cannot apply.
+   */
+  void requireSameKind(String dockerId) {
+    Binding binding = bindings.all().get(dockerId);
+    if (binding == null || binding.kind() == null || binding.kind() == NetworkKind.POOL) {
+      return;
+    }
+    Network network = networkOf(binding).orElse(null);
+    if (network != null && network.kind() != binding.kind()) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "Weft network '%s' is %s internal, but this host's Docker network and its containers predate that; set 'internal' in the Compose file and run 'docker compose up --force-recreate', or remove the containers and run 'docker network rm %.12s'"
+              .formatted(
+                  network.name(),
+                  network.kind() == NetworkKind.INTERNAL ? "now" : "no longer",
+                  dockerId));
+    }
   }
 
   boolean isInternal(String dockerId) {

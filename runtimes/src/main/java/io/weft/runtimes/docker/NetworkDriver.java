@@ -8,7 +8,6 @@ import io.weft.linux.ip.MacAddress;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.agent.query.EndpointQueries;
-import io.weft.overlay.endpoint.AllowedAddresses;
 import io.weft.overlay.endpoint.EndpointOptions;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LocalEndpoint;
@@ -20,8 +19,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Docker's remote network driver protocol. Join names no gateway, so Docker adds its own {@code
@@ -42,6 +42,9 @@ final class NetworkDriver {
   private final Sandboxes sandboxes;
   private final HostsFiles hostsFiles;
   private final GatewayBridge gateway;
+
+  /** Docker passes an endpoint's options to CreateEndpoint, but not to Join. */
+  private final Map<Owner, AttachmentOptions> attachments = new ConcurrentHashMap<>();
 
   NetworkDriver(
       ControlPlane control,
@@ -66,7 +69,8 @@ final class NetworkDriver {
   void createNetwork(JsonNode request) {
     JsonNode options = request.path("Options").path("com.docker.network.generic");
     var _ = NetworkOptions.parse(options);
-    options.forEachEntry((key, value) -> NetworkOptions.refuseRestriction(key, value.asText()));
+    boolean internal = request.path("Options").path("com.docker.network.internal").asBoolean();
+    options.forEachEntry((key, value) -> DockerOptions.check(key, value.asText(), internal));
     JsonNode ipv4 = request.path("IPv4Data");
     if (ipv4.size() != 1 || request.path("IPv6Data").size() > 1) {
       throw new ApiException(
@@ -79,6 +83,7 @@ final class NetworkDriver {
     }
     for (JsonNode family : List.of(ipv4, request.path("IPv6Data"))) {
       for (JsonNode data : family) {
+        checkGateway(data);
         if (ipam.isNarrowed(Pool.cidr(data.path("Pool").asText()))
             || !data.path("AuxAddresses").isEmpty()) {
           throw new ApiException(
@@ -89,13 +94,27 @@ final class NetworkDriver {
     }
   }
 
+  /** Accepts Docker's default gateway, which many files spell out, and that of a mirror. */
+  private static void checkGateway(JsonNode data) {
+    IpPrefix subnet = Pool.cidr(data.path("Pool").asText());
+    String given = data.path("Gateway").asText("");
+    if (!given.isEmpty()
+        && !List.of(subnet.base(), Pool.defaultGateway(subnet)).contains(Pool.address(given))) {
+      throw new ApiException(
+          ErrorKind.USAGE,
+          "the gateway cannot be %s, because each host is its own containers' gateway; remove --gateway, or 'gateway' in Compose"
+              .formatted(Pool.address(given)));
+    }
+  }
+
   void deleteNetwork(JsonNode request) throws IOException {
     networks.deleted(id(request, "NetworkID"));
   }
 
   ObjectNode createEndpoint(JsonNode request) throws IOException {
     Owner owner = owner(request);
-    String networkId = networkId(owner.slot());
+    String networkId = binding(owner.slot()).networkId();
+    networks.requireSameKind(owner.slot());
     JsonNode given = request.path("Interface");
     List<InetAddress> ips =
         ADDRESS_KEYS.stream()
@@ -120,12 +139,7 @@ final class NetworkDriver {
             .toList();
     String macText = given.path("MacAddress").asText("");
     MacAddress mac = macText.isEmpty() ? null : unusedMac(macText, networkId, ips);
-    // An option and not a label, since an image could grant itself addresses by its own labels.
-    List<IpPrefix> allowed =
-        AllowedAddresses.parse(
-            Stream.of(request.path("Options").path("allow-address").asText("").split("[, ]", -1))
-                .filter(text -> !text.isEmpty())
-                .toList());
+    AttachmentOptions options = AttachmentOptions.parse(request.path("Options"));
     String peer = PEER_PREFIX + owner.id().substring(0, DeviceNames.ENDPOINT_DIGITS);
     LocalEndpoint created =
         ControlPlane.await(
@@ -137,8 +151,9 @@ final class NetworkDriver {
                         mac,
                         "",
                         peer,
-                        new EndpointOptions(true, false, allowed),
+                        new EndpointOptions(true, false, options.allowed()),
                         reply)));
+    attachments.put(owner, options);
     ObjectNode response = Engine.JSON.createObjectNode();
     if (mac == null) { // Docker refuses a response that repeats what it gave
       response.putObject("Interface").put("MacAddress", created.record().mac().toString());
@@ -146,7 +161,7 @@ final class NetworkDriver {
     return response;
   }
 
-  private String networkId(String dockerId) throws IOException {
+  private Bindings.Binding binding(String dockerId) throws IOException {
     Bindings.Binding binding = bindings.all().get(dockerId);
     if (binding == null) {
       NetworkController.Survey survey = networks.bindAll();
@@ -154,7 +169,7 @@ final class NetworkDriver {
           Optional.ofNullable(bindings.all().get(dockerId))
               .orElseThrow(() -> survey.refusal(n -> n.id().equals(dockerId)));
     }
-    return binding.networkId();
+    return binding;
   }
 
   private MacAddress unusedMac(String text, String networkId, List<InetAddress> ips) {
@@ -177,13 +192,14 @@ final class NetworkDriver {
     return mac;
   }
 
-  ObjectNode join(JsonNode request) {
+  ObjectNode join(JsonNode request) throws IOException {
+    String prefix = interfacePrefix(request);
     if (!networks.isInternal(id(request, "NetworkID"))) {
       gateway.admit(request);
     }
     LocalEndpoint joined = sandboxes.join(owner(request), request.required("SandboxKey").asText());
     ObjectNode response = Engine.JSON.createObjectNode();
-    response.putObject("InterfaceName").put("SrcName", joined.ifName()).put("DstPrefix", "eth");
+    response.putObject("InterfaceName").put("SrcName", joined.ifName()).put("DstPrefix", prefix);
     // Docker adds these before the container starts, but fails if another network has done so.
     if (!EndpointInterface.hasLanInterface(Path.of(joined.netns()))
         && control.ownedBy(Owner.Kind.DOCKER).stream()
@@ -205,12 +221,21 @@ final class NetworkDriver {
     hostsFiles.correct(owner(request));
   }
 
+  private String interfacePrefix(JsonNode join) throws IOException {
+    Owner owner = owner(join);
+    return attachments
+        .getOrDefault(owner, AttachmentOptions.NONE)
+        .interfacePrefix(
+            binding(owner.slot()).interfacePrefix(), Path.of(join.required("SandboxKey").asText()));
+  }
+
   void leave(JsonNode request) {
     hostsFiles.leaving(owner(request));
     sandboxes.leave(owner(request));
   }
 
   void deleteEndpoint(JsonNode request) {
+    attachments.remove(owner(request));
     releases.release(owner(request));
   }
 

@@ -5,6 +5,7 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.input.Literals;
+import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.RegistryLimits;
 import java.util.List;
 import java.util.Map;
@@ -22,26 +23,35 @@ record NetworkOptions(
     int mtu,
     int hostBlock,
     @Nullable IpPrefix reserve,
-    boolean labelServices) {
+    @Nullable Boolean labelServices,
+    @Nullable DockerInterfaces dockerInterfaces) {
   private static final List<String> KEYS =
       List.of(
-          EngineNetwork.NETWORK_OPTION, "vni", "mtu", "host-block", "reserve", "label-services");
-  private static final String DOCKERS = "com.docker.network.";
+          EngineNetwork.NETWORK_OPTION,
+          "vni",
+          "mtu",
+          "host-block",
+          "reserve",
+          "label-services",
+          "docker-interfaces");
+  private static final Map<String, String> SYNONYMS =
+      Map.of(DockerOptions.MTU, "mtu", DockerOptions.VNI, "vni");
 
   static NetworkOptions parse(JsonNode... sources) {
     Map<String, String> all = new TreeMap<>();
     for (JsonNode source : sources) {
-      source.forEachEntry(
-          (key, value) ->
-              all.put(key.equals(DOCKERS + "driver.mtu") ? "mtu" : key, value.asText()));
+      source.forEachEntry((key, value) -> all.put(SYNONYMS.getOrDefault(key, key), value.asText()));
     }
+    all.remove("encrypted"); // Swarm's option; Weft encrypts every network
     for (String key : all.keySet()) {
-      if (!KEYS.contains(key) && !key.startsWith(DOCKERS)) {
+      if (!KEYS.contains(key) && !key.startsWith(DockerOptions.PREFIX)) {
         throw new ApiException(
             ErrorKind.USAGE,
             "unknown option '%s'; the options are %s".formatted(key, String.join(", ", KEYS)));
       }
     }
+    String labelServices = all.get("label-services");
+    String interfaces = all.get("docker-interfaces");
     String reserve = all.get("reserve");
     return new NetworkOptions(
         all.get(EngineNetwork.NETWORK_OPTION),
@@ -49,30 +59,22 @@ record NetworkOptions(
         number(all, "mtu", RegistryLimits.MIN_MTU, RegistryLimits.MAX_MTU),
         number(all, "host-block", 8, RegistryLimits.MAX_HOST_BLOCK_LENGTH),
         reserve == null ? null : IpPrefix.parseSubnet(reserve),
-        Literals.bool(all.getOrDefault("label-services", "false"))
-            .orElseThrow(
-                () ->
-                    new ApiException(
-                        ErrorKind.USAGE, "option label-services must be true or false")));
+        labelServices == null ? null : bool(labelServices),
+        interfaces == null ? null : interfaces(interfaces));
   }
 
-  /** Ignoring one of these bridge options would expose more than the bridge did. */
-  static void refuseRestriction(String key, String value) {
-    boolean off = value.matches("(?i)0|f|false");
-    String remedy =
-        switch (key) {
-          case DOCKERS + "bridge.host_binding_ipv4" ->
-              value.equals("0.0.0.0") ? "" : "give each -p that address";
-          case DOCKERS + "bridge.enable_icc" -> off ? "apply a policy" : "";
-          case DOCKERS + "bridge.enable_ip_masquerade" ->
-              off ? "use --internal or an egress policy" : "";
-          default -> "";
-        };
-    if (!remedy.isEmpty()) {
-      throw new ApiException(
-          ErrorKind.USAGE,
-          "%s=%s has no effect on a Weft network; remove it and %s".formatted(key, value, remedy));
-    }
+  private static boolean bool(String text) {
+    return Literals.bool(text)
+        .orElseThrow(
+            () -> new ApiException(ErrorKind.USAGE, "option label-services must be true or false"));
+  }
+
+  private static DockerInterfaces interfaces(String text) {
+    return DockerInterfaces.of(text)
+        .orElseThrow(
+            () ->
+                new ApiException(
+                    ErrorKind.USAGE, "option docker-interfaces must be two, auto or one"));
   }
 
   private static int number(Map<String, String> all, String key, int min, int max) {

@@ -60,6 +60,9 @@ final class Sandboxes implements AutoCloseable {
   LocalEndpoint join(Owner owner, String netns) {
     dns.prepare();
     Optional<String> container = containers.identify(owner);
+    container.stream()
+        .flatMap(id -> containers.linkLocalAddresses(id, owner.slot()).stream())
+        .forEach(ip -> AttachmentOptions.requireAllowed(control, owner, ip));
     LocalEndpoint joined = advance(owner, netns);
     container.ifPresent(id -> names.joined(id, joined));
     watched.add(owner);

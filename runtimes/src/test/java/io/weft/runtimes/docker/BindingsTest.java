@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
+import io.weft.overlay.registry.NetworkKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,9 @@ class BindingsTest {
           "blue",
           true,
           List.of(IpAddress.parse("fd00::1")),
-          List.of(IpPrefix.parse("10.9.0.0/24")));
+          List.of(IpPrefix.parse("10.9.0.0/24")),
+          NetworkKind.INTERNAL,
+          "data");
 
   @TempDir Path directory;
 

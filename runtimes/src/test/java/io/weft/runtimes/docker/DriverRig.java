@@ -47,6 +47,20 @@ final class DriverRig implements AutoCloseable {
                 .formatted(name, driver, config)));
   }
 
+  EngineNetwork listed(String name) {
+    return engine.networks.values().stream()
+        .map(EngineNetwork::new)
+        .filter(n -> n.name().equals(name))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  void removeInDocker(String name) throws IOException {
+    String id = listed(name).id();
+    engine.networks.remove(id);
+    networks.deleted(id);
+  }
+
   static JsonNode json(String fields) throws IOException {
     return new YAMLMapper().readTree("{" + fields + "}");
   }

@@ -62,9 +62,9 @@ class EngineNetworkTest {
         Options: {vni: 6, com.docker.network.driver.mtu: 1300, com.docker.network.other: x}
         """;
     assertThat(network(options + "Driver: weft").options())
-        .isEqualTo(new NetworkOptions("blue", 6, 1300, 0, null, false));
+        .isEqualTo(new NetworkOptions("blue", 6, 1300, 0, null, null, null));
     assertThat(network(options + "Driver: macvlan").options())
-        .isEqualTo(new NetworkOptions("blue", 5, 0, 0, null, false));
+        .isEqualTo(new NetworkOptions("blue", 5, 0, 0, null, null, null));
   }
 
   @ParameterizedTest
@@ -74,6 +74,7 @@ class EngineNetworkTest {
     "vni, 99999999999",
     "mtu, big",
     "host-block, 7",
+    "docker-interfaces, three",
     "colour, red"
   })
   void aBadOptionIsNamed(String key, String value) throws IOException {

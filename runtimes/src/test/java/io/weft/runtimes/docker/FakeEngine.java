@@ -56,7 +56,7 @@ final class FakeEngine implements AutoCloseable {
     String[] line =
         request.lines().takeWhile(header -> !header.isEmpty()).toList().getFirst().split(" ", -1);
     if (line[1].startsWith("/containers/")) {
-      String id = line[1].split("/", -1)[2];
+      String id = line[1].split("[/?]", -1)[2];
       return id.equals("json")
           ? containers.values()
           : containers.getOrDefault(id, Engine.JSON.createObjectNode());

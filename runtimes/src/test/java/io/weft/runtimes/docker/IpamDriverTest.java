@@ -47,6 +47,18 @@ class IpamDriverTest {
   }
 
   @Test
+  void composeReplacesAMirrorWithoutAQuorum() throws IOException {
+    rig.control.commit(createNetwork("shop_default", "10.41.0.0/16"));
+    rig.networks.reconcile();
+    rig.control.quorum = false;
+    rig.removeInDocker("shop_default");
+    Pool pool = pool("");
+    rig.inDocker("shop_default", "weft", "Subnet: " + pool.subnet());
+    rig.networks.reconcile();
+    assertThat(rig.networks.of(pool).orElseThrow().name()).isEqualTo("shop_default");
+  }
+
+  @Test
   void anEngineThatKeepsRejectingAPoolGetsAnError() throws IOException {
     String request = "Options: {network: blue}";
     for (int i = 0; i < 16; i++) {

@@ -3,14 +3,18 @@ package io.weft.runtimes.docker;
 import static io.weft.runtimes.docker.DriverRig.createNetwork;
 import static io.weft.runtimes.docker.DriverRig.json;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.registry.ComposeOrigin;
 import io.weft.overlay.registry.Grant;
+import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.Scope;
 import io.weft.overlay.registry.batch.Adopt;
 import io.weft.overlay.registry.hosts.HostCommands;
 import io.weft.overlay.registry.leases.LeaseCommands;
+import io.weft.overlay.registry.networks.NetworkCommands.UpdateNetwork;
 import io.weft.security.identity.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +24,8 @@ import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NetworkControllerTest {
   private static final String SUBNET = "10.40.0.0/16";
@@ -146,6 +152,86 @@ class NetworkControllerTest {
     rig.networks.reconcile();
     assertThat(rig.engine.networks).containsOnlyKeys(id);
     assertThat(rig.control.events).singleElement().asString().contains("recreate that network");
+  }
+
+  @Test
+  void aMirrorLeavesItsNameToComposeForAWhile() throws IOException {
+    rig.control.commit(createNetwork("blue", SUBNET));
+    rig.control.commit(createNetwork("shop_default", "10.41.0.0/16"));
+    rig.networks.reconcile();
+    rig.removeInDocker("blue");
+    rig.removeInDocker("shop_default");
+    assertThat(rig.networks.reconcile()).isFalse();
+    assertThat(rig.engine.names()).containsExactly("blue");
+  }
+
+  @Test
+  void anUpdatedNetworksMirrorNoLongerMatchesTheOldFile() throws IOException {
+    rig.control.commit(
+        createNetwork("blue", SUBNET)
+            .withComposeKey("back")
+            .withComposeOrigin(new ComposeOrigin("shop", "abc")));
+    rig.networks.reconcile();
+    assertThat(rig.listed("blue").label(ComposeLabels.HASH)).isEqualTo("abc");
+    makeInternal();
+    assertThat(rig.listed("blue").kind()).isEqualTo(NetworkKind.INTERNAL);
+    assertThat(rig.listed("blue").label(ComposeLabels.HASH)).isEqualTo("unknown");
+    assertThat(rig.control.events).isEmpty();
+  }
+
+  @Test
+  void aMirrorWithContainersAdmitsNoMoreOnceItsNetworkIsInternal() throws IOException {
+    rig.control.commit(createNetwork("blue", SUBNET));
+    rig.networks.reconcile();
+    rig.engine.containers.put("web", json("NetworkSettings: {Networks: {blue: {}}}"));
+    makeInternal();
+    assertThatThrownBy(() -> rig.networks.requireSameKind(rig.listed("blue").id()))
+        .hasMessageContaining("is now internal");
+    assertThat(rig.control.events).singleElement().asString().contains("docker network rm");
+  }
+
+  @Test
+  void anOlderReleasesMirrorIsKeptAndReportedWhileItHasContainers() throws IOException {
+    rig.control.commit(createNetwork("shop_back", SUBNET).withComposeKey("back"));
+    String id = inDocker("shop_back", "Labels: {io.weft.mirror: true}");
+    rig.engine.containers.put("web", json("NetworkSettings: {Networks: {shop_back: {}}}"));
+    rig.networks.reconcile();
+    assertThat(rig.engine.networks).containsOnlyKeys(id);
+    assertThat(rig.control.events).singleElement().asString().contains("Compose ignores changes");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "Options: {vni: 7} | not 7",
+        "Options: {host-block: 26} | host-block is 24, not 26",
+        "Options: {reserve: 10.40.8.0/24} | reserve is 10.40.9.0/24, not 10.40.8.0/24",
+        "Labels: {com.docker.compose.network: back} | reserve is 10.40.9.0/24, not unset",
+        "Options: {label-services: false} | weft network update blue --no-label-services",
+        "Options: {docker-interfaces: one} | weft network update blue --docker-interfaces one"
+      })
+  void aDifferingOptionIsRefused(String fields, String message) throws IOException {
+    rig.control.commit(
+        createNetwork("blue", SUBNET)
+            .withComposeKey("back")
+            .reserving(IpPrefix.parseSubnet("10.40.9.0/24")));
+    rig.control.commit(new UpdateNetwork("blue", true));
+    inDocker("blue", fields);
+    assertThat(rig.networks.bindAll().refusal(_ -> true)).hasMessageContaining(message);
+    assertThat(rig.bindings.all()).isEmpty();
+  }
+
+  private String inDocker(String name, String fields) throws IOException {
+    return rig.engine.add(
+        json(
+            "Name: %s, Driver: weft, IPAM: {Driver: weft, Config: [{Subnet: %s}]}, %s"
+                .formatted(name, SUBNET, fields)));
+  }
+
+  private void makeInternal() throws IOException {
+    rig.control.commit(new UpdateNetwork("blue", null, null, NetworkKind.INTERNAL));
+    rig.networks.reconcile();
   }
 
   private String adopt(String driver) throws IOException {

@@ -6,6 +6,7 @@ import io.weft.overlay.input.Fields;
 import io.weft.overlay.input.InputException;
 import io.weft.overlay.input.Literals;
 import io.weft.overlay.input.YamlNode;
+import io.weft.overlay.registry.ComposeOrigin;
 import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.LabelSelector;
@@ -174,7 +175,8 @@ public final class Manifest {
                     "docker-interfaces",
                     text -> DockerInterfaces.of(text.toLowerCase(Locale.ROOT)),
                     "two, auto or one")
-                .orElse(null)),
+                .orElse(null),
+            ComposeOrigin.NONE),
         flag(fields, "label-services").orElse(null),
         value(fields, "kind", text -> text).isPresent());
   }

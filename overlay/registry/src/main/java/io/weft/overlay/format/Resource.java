@@ -1,5 +1,6 @@
 package io.weft.overlay.format;
 
+import io.weft.overlay.registry.ComposeOrigin;
 import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.Policy;
@@ -47,7 +48,8 @@ public sealed interface Resource {
               n.reserved(),
               n.kind(),
               n.composeKey(),
-              n.dockerInterfaces()),
+              n.dockerInterfaces(),
+              ComposeOrigin.NONE),
           n.labelServices());
     }
 

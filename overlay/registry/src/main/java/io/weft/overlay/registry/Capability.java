@@ -46,6 +46,7 @@ public enum Capability {
   DOMAIN_RULES(4, "a domain rule"),
   AUTHENTICATED_GOSSIP(4, "authenticating gossip per sender"),
 
+  COMPOSE_ORIGINS(5, "a Compose project"),
   DOCKER_INTERFACES(5, "setting docker-interfaces"),
   KIND_UPDATES(5, "changing whether a network is internal");
 

@@ -32,7 +32,8 @@ public record Network(
     NetworkKind kind,
     String composeKey,
     boolean labelServices,
-    DockerInterfaces dockerInterfaces) {
+    DockerInterfaces dockerInterfaces,
+    ComposeOrigin composeOrigin) {
 
   /** A network that Compose did not create. */
   public Network(
@@ -59,7 +60,8 @@ public record Network(
         kind,
         "",
         false,
-        DockerInterfaces.TWO);
+        DockerInterfaces.TWO,
+        ComposeOrigin.NONE);
   }
 
   /** An overlay network. */
@@ -86,7 +88,8 @@ public record Network(
         NetworkKind.OVERLAY,
         "",
         false,
-        DockerInterfaces.TWO);
+        DockerInterfaces.TWO,
+        ComposeOrigin.NONE);
   }
 
   /** This network with new values for the settings that can change. */
@@ -104,7 +107,10 @@ public record Network(
         newKind,
         composeKey,
         newLabelServices,
-        interfaces);
+        interfaces,
+        newKind == kind && interfaces == dockerInterfaces
+            ? composeOrigin
+            : composeOrigin.withoutHash());
   }
 
   /** Whether all of the block lies in the reserved part. */

@@ -2,6 +2,7 @@ package io.weft.overlay.registry.codec;
 
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CaRotation;
+import io.weft.overlay.registry.ComposeOrigin;
 import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.Host;
@@ -35,6 +36,8 @@ public final class StateCodec {
             .setMtu(n.mtu())
             .setKind(kind(n.kind()))
             .setComposeKey(n.composeKey())
+            .setComposeProject(n.composeOrigin().project())
+            .setComposeHash(n.composeOrigin().hash())
             .setLabelServices(n.labelServices())
             .setDockerInterfaces(dockerInterfaces(n.dockerInterfaces()))
             .setHostBlockLength(n.hostBlockLength())
@@ -63,7 +66,8 @@ public final class StateCodec {
         kind(n.getKind()),
         n.getComposeKey(),
         n.getLabelServices(),
-        dockerInterfaces(n.getDockerInterfaces()));
+        dockerInterfaces(n.getDockerInterfaces()),
+        new ComposeOrigin(n.getComposeProject(), n.getComposeHash()));
   }
 
   public static io.weft.overlay.registry.proto.DockerInterfaces dockerInterfaces(

@@ -3,6 +3,7 @@ package io.weft.overlay.registry.networks;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.ComposeOrigin;
 import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.Network;
@@ -46,7 +47,8 @@ public final class NetworkCommands {
       @Nullable IpPrefix reserved,
       NetworkKind kind,
       String composeKey,
-      @Nullable DockerInterfaces dockerInterfaces)
+      @Nullable DockerInterfaces dockerInterfaces,
+      ComposeOrigin composeOrigin)
       implements RegistryCommand {
 
     public CreateNetwork {
@@ -74,7 +76,8 @@ public final class NetworkCommands {
           reserved,
           NetworkKind.OVERLAY,
           "",
-          null);
+          null,
+          ComposeOrigin.NONE);
     }
 
     /** With nothing to avoid, and nothing reserved. */
@@ -100,7 +103,8 @@ public final class NetworkCommands {
           reserved,
           kind,
           composeKey,
-          dockerInterfaces);
+          dockerInterfaces,
+          composeOrigin);
     }
 
     public CreateNetwork reserving(@Nullable IpPrefix part) {
@@ -115,7 +119,8 @@ public final class NetworkCommands {
           part,
           kind,
           composeKey,
-          dockerInterfaces);
+          dockerInterfaces,
+          composeOrigin);
     }
 
     public CreateNetwork ofKind(NetworkKind other) {
@@ -130,7 +135,8 @@ public final class NetworkCommands {
           reserved,
           other,
           composeKey,
-          dockerInterfaces);
+          dockerInterfaces,
+          composeOrigin);
     }
 
     /** The same with a {@link Network#composeKey}. */
@@ -146,7 +152,8 @@ public final class NetworkCommands {
           reserved,
           kind,
           key,
-          dockerInterfaces);
+          dockerInterfaces,
+          composeOrigin);
     }
 
     public CreateNetwork withDockerInterfaces(@Nullable DockerInterfaces interfaces) {
@@ -161,7 +168,24 @@ public final class NetworkCommands {
           reserved,
           kind,
           composeKey,
-          interfaces);
+          interfaces,
+          composeOrigin);
+    }
+
+    public CreateNetwork withComposeOrigin(ComposeOrigin origin) {
+      return new CreateNetwork(
+          name,
+          subnet,
+          subnet6,
+          vni,
+          mtu,
+          hostBlockLength,
+          avoid,
+          reserved,
+          kind,
+          composeKey,
+          dockerInterfaces,
+          origin);
     }
 
     /** Omits an explicit {@code TWO} where it is the only behaviour and replicas lack the field. */
@@ -186,6 +210,9 @@ public final class NetworkCommands {
     public Capability requirement() {
       if (dockerInterfaces != null) {
         return Capability.DOCKER_INTERFACES;
+      }
+      if (!composeOrigin.equals(ComposeOrigin.NONE)) {
+        return Capability.COMPOSE_ORIGINS;
       }
       if (!composeKey.isEmpty()) {
         return Capability.COMPOSE_KEYS;
@@ -338,6 +365,8 @@ public final class NetworkCommands {
             .setMtu(c.mtu())
             .setKind(StateCodec.kind(c.kind()))
             .setComposeKey(c.composeKey())
+            .setComposeProject(c.composeOrigin().project())
+            .setComposeHash(c.composeOrigin().hash())
             .setHostBlockLength(c.hostBlockLength())
             .addAllAvoid(c.avoid().stream().map(ProtoValues::block).toList());
     if (c.subnet() != null) {
@@ -368,7 +397,8 @@ public final class NetworkCommands {
         c.hasReserved() ? ProtoValues.block(c.getReserved()) : null,
         StateCodec.kind(c.getKind()),
         c.getComposeKey(),
-        c.hasDockerInterfaces() ? StateCodec.dockerInterfaces(c.getDockerInterfaces()) : null);
+        c.hasDockerInterfaces() ? StateCodec.dockerInterfaces(c.getDockerInterfaces()) : null,
+        new ComposeOrigin(c.getComposeProject(), c.getComposeHash()));
   }
 
   private static UpdateNetwork updateNetwork(io.weft.overlay.registry.proto.UpdateNetwork c)

@@ -49,6 +49,9 @@ final class NetworkRules {
     if (!CreateNetwork.isComposeKey(c.composeKey())) {
       return Refusals.invalid("a Compose key has at most 255 letters, digits, '.', '_' or '-'");
     }
+    if (!c.composeOrigin().isValid()) {
+      return Refusals.invalid("the Compose project or configuration hash is malformed");
+    }
     Network same = data.networks.named(c.name());
     if (same != null) {
       return new Refused(
@@ -108,7 +111,8 @@ final class NetworkRules {
             c.kind(),
             c.composeKey(),
             false,
-            dockerInterfaces(data, c));
+            dockerInterfaces(data, c),
+            c.composeOrigin());
     data.networks.add(network);
     return new Done(new NetworkAnswer(network));
   }

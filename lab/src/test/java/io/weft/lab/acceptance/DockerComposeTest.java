@@ -1,0 +1,161 @@
+package io.weft.lab.acceptance;
+
+import static io.weft.lab.acceptance.DockerChecks.address;
+import static io.weft.lab.acceptance.DockerChecks.assertRefused;
+import static io.weft.lab.acceptance.DockerChecks.awaitNetwork;
+import static io.weft.lab.acceptance.DockerChecks.awaitOutput;
+import static io.weft.lab.acceptance.DockerChecks.createNetwork;
+import static io.weft.lab.acceptance.DockerChecks.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.lab.acceptance.DockerHosts.Host;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** The network settings of a Compose file take effect or are refused, on two real engines. */
+@Tag("ci")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class DockerComposeTest {
+  private static final String UP = "docker compose -f /run/compose.yaml up -d";
+  private static final String DOWN = "docker compose -f /run/compose.yaml down";
+
+  private DockerHosts hosts;
+  private Host one;
+  private Host two;
+
+  @BeforeAll
+  void start() throws IOException {
+    hosts = DockerHosts.start("compose");
+    one = hosts.host(1);
+    two = hosts.host(2);
+  }
+
+  @AfterAll
+  void stop() {
+    if (hosts != null) {
+      hosts.close();
+    }
+  }
+
+  @Test
+  void aSharedNetworkBecomesInternalByTheCommandInTheRefusal() throws IOException {
+    String outside = "docker exec vault-app-1 ping -c1 -W2 192.0.2.254";
+    String id = "docker network inspect -f '{{.Id}}' safe";
+    write("vault", "name: safe");
+    one.sh(UP);
+    awaitNetwork(hosts, "safe");
+    String mirror = two.sh(id);
+    two.sh(UP);
+    assertThat(two.sh(id)).as("an unchanged file uses the mirror").isEqualTo(mirror);
+    eventually(() -> two.sh(outside));
+
+    write("vault", "name: safe, internal: true");
+    String command = "weft network update safe --internal";
+    assertRefused(two, UP, command);
+    assertRefused(one, UP, command);
+    eventually(() -> assertThat(two.run("weft status").out()).contains(command));
+    eventually(() -> one.sh(command));
+    for (Host host : List.of(one, two)) {
+      host.sh(UP);
+      assertRefused(host, outside, "unreachable");
+    }
+    eventually(() -> one.sh("docker exec vault-app-1 ping -c1 -W1 " + address(two, "vault-app-1")));
+
+    write("vault", "name: safe");
+    assertRefused(two, UP, "weft network update safe --internal=false");
+    two.sh(DOWN);
+  }
+
+  @Test
+  void aNetworkMadeByHandIsComparedWithTheFile() throws IOException {
+    createNetwork(hosts, "shop_default", "");
+    // Docker 20.10 lists an automatic IPv6 subnet in a form that Compose 5 cannot parse.
+    String ipam = "config: [{subnet: 'fd00:81::/64'}]";
+    write("shop", "enable_ipv6: true, driver_opts: {mtu: 1300}", ipam, "");
+    String command = "weft network rm shop_default";
+    assertRefused(two, UP, "IPv6 subnet is unset", "mtu is 1500, not 1300", command);
+    two.sh(command + "; " + UP);
+    assertThat(two.sh("docker exec shop-app-1 ip addr")).contains("mtu 1300", "inet6 fd");
+
+    // Only this host has used the new network, so a change needs no command.
+    write("shop", "driver_opts: {mtu: 1290, docker-interfaces: two}");
+    two.sh(UP);
+    assertThat(two.sh("docker exec shop-app-1 ip addr"))
+        .contains("mtu 1290", "eth1")
+        .doesNotContain("inet6 fd");
+  }
+
+  @Test
+  void theKeysTakeEffectOnAHostThatHadAMirror() throws IOException {
+    String network =
+        "attachable: true, labels: {team: red}, driver_opts: {encrypted: '', reserve: 10.81.9.0/24, com.docker.network.container_iface_prefix: net}";
+    String ipam = "config: [{subnet: 10.81.0.0/16, gateway: 10.81.0.1}]";
+    write("keys", network, ipam, "");
+    one.sh(UP);
+    awaitNetwork(hosts, "keys_default");
+    String service = "aliases: [nick], ipv4_address: 10.81.9.9, link_local_ips: [169.254.8.8]";
+    write("keys", network, ipam, service + ", driver_opts: {allow-address: 169.254.8.8}");
+    two.sh(UP);
+    assertThat(two.sh("docker exec keys-app-1 ip addr show net0"))
+        .contains("10.81.9.9/16", "169.254.8.8");
+    awaitOutput(two, "docker network inspect -f '{{.Labels.team}}' keys_default", "red");
+    eventually(() -> one.sh("docker exec keys-app-1 ping -c1 -W1 nick"));
+    String run = "docker run --rm --link-local-ip 169.254.8.9 --network name=keys_default";
+    eventually(
+        () ->
+            one.sh(run + ",driver-opt=allow-address=169.254.8.9 busybox ping -c1 -W3 169.254.8.8"));
+    assertRefused(one, run + " busybox true", "allow-address=169.254.8.9");
+
+    String option = "docker run --rm --network name=keys_default,driver-opt=";
+    one.sh(option + "com.docker.network.endpoint.ifname=data0 busybox ip link show data0");
+    assertRefused(
+        one, option + "com.docker.network.endpoint.ifname=data busybox true", "ends in 0");
+    assertRefused(one, option + "colour=red busybox true", "unknown driver option 'colour'");
+  }
+
+  @Test
+  void whatCannotWorkIsRefused() {
+    Map.of(
+            "--subnet 0.0.0.0/24", "specify the whole subnet",
+            "--subnet 10.82.0.0/16 --gateway 10.82.0.254", "remove --gateway",
+            "--subnet 10.82.0.0/16 --ip-range 10.82.1.0/24", "reserve",
+            "--subnet 10.82.0.0/16 --aux-address nas=10.82.0.9", "reserve",
+            "-o com.docker.network.bridge.name=br0", "has no effect",
+            "-o com.docker.network.bridge.gateway_mode_ipv4=routed", "has no effect",
+            "-o com.docker.network.host_ipv4=192.0.2.1", "has no effect",
+            "-o com.docker.network.mtu=1300", "spelling")
+        .forEach(
+            (flags, message) ->
+                assertRefused(
+                    one,
+                    "docker network create -d weft --ipam-driver weft " + flags + " bad",
+                    message));
+  }
+
+  private void write(String project, String network) throws IOException {
+    write(project, network, "", "");
+  }
+
+  private void write(String project, String network, String ipam, String service)
+      throws IOException {
+    for (Host host : List.of(one, two)) {
+      Files.writeString(
+          host.path("/run/compose.yaml"),
+          """
+          name: %s
+          networks:
+            default: {driver: weft, %s, ipam: {driver: weft, %s}}
+          services:
+            app: {image: busybox, pull_policy: never, stop_signal: SIGKILL, networks: {default: {%s}}}
+          """
+              .formatted(project, network, ipam, service));
+    }
+  }
+}

@@ -1,0 +1,184 @@
+package io.weft.runtimes.docker;
+
+import io.weft.node.api.ApiException;
+import io.weft.overlay.registry.Grant;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.Scope;
+import io.weft.overlay.registry.networks.TemporaryNetwork;
+import io.weft.runtimes.docker.Bindings.Binding;
+import io.weft.security.identity.NodeId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps a Docker network, called a mirror, for each Weft network that the engine lacks. Runs on the
+ * controller's thread.
+ */
+final class Mirrors {
+  /**
+   * How long Compose gets to remove a network and create it again. If a mirror took the name
+   * meanwhile, Compose would use the mirror and drop its own settings.
+   */
+  static final Duration REPLACEMENT_TIME = Duration.ofSeconds(10);
+
+  private final ControlPlane control;
+  private final Engine engine;
+  private final Bindings bindings;
+
+  /** The IDs of Weft networks whose Docker network Compose could be replacing. */
+  private final Set<String> replaceable = new HashSet<>();
+
+  /** The IDs of outdated mirrors that had containers, which Compose disconnects first. */
+  private final Set<String> occupied = new HashSet<>();
+
+  private final Absences<String> removed = new Absences<>(REPLACEMENT_TIME);
+  private final Absences<String> vacated = new Absences<>(REPLACEMENT_TIME);
+  private boolean waiting;
+
+  Mirrors(ControlPlane control, Engine engine, Bindings bindings) {
+    this.control = control;
+    this.engine = engine;
+    this.bindings = bindings;
+  }
+
+  /** Whether the last pass postponed a mirror. */
+  boolean isWaiting() {
+    return waiting;
+  }
+
+  /** Adds failures to {@code problems} by name, and returns whether any mirror was created. */
+  boolean reconcile(List<EngineNetwork> listed, Map<String, String> problems) throws IOException {
+    NodeId self = control.self();
+    List<Network> wanted = control.registry(view -> networksToMirror(view, self));
+    Map<String, Network> byId = wanted.stream().collect(Collectors.toMap(Network::id, n -> n));
+    replaceable.retainAll(byId.keySet());
+    removeOutdated(byId, listed, problems);
+    List<Network> missing = missing(wanted, listed, problems);
+    removed.overdue(missing.stream().map(Network::id).toList()).forEach(replaceable::remove);
+    waiting = missing.removeIf(network -> replaceable.contains(network.id()));
+    boolean created = false;
+    for (Network network : missing) {
+      try {
+        engine.createNetwork(EngineNetwork.mirrorOf(network));
+        markPresent(network);
+        created = true;
+      } catch (ApiException e) {
+        problems.put(network.name(), e.line());
+      }
+    }
+    return created;
+  }
+
+  /** None until the replica has this host, whose scope is unknown before. */
+  private static List<Network> networksToMirror(RegistryView registry, NodeId self) {
+    Optional<Scope> scope = registry.grant(self).map(Grant::scope);
+    return registry.networks().stream()
+        .filter(n -> n.kind() != NetworkKind.POOL && !TemporaryNetwork.matches(n.name()))
+        .filter(n -> scope.isPresent() && scope.get().allowsNetwork(n.name()))
+        .toList();
+  }
+
+  private List<Network> missing(
+      List<Network> wanted, List<EngineNetwork> listed, Map<String, String> problems) {
+    Set<String> bound =
+        bindings.all().values().stream().map(Binding::networkId).collect(Collectors.toSet());
+    Map<String, EngineNetwork> byName =
+        listed.stream().collect(Collectors.toMap(EngineNetwork::name, n -> n, (first, _) -> first));
+    List<Network> missing = new ArrayList<>();
+    for (Network network : wanted) {
+      String name = network.name();
+      EngineNetwork namesake = byName.get(name);
+      if (bound.contains(network.id())) {
+        markPresent(network);
+      } else if (namesake == null) {
+        missing.add(network);
+      } else if (!namesake.isMirror()) { // a stale mirror has been reported already
+        markPresent(network);
+        problems.putIfAbsent(
+            name,
+            "Docker already has a network named '%s'; remove it, or give Weft's another name here: docker network create -d weft --ipam-driver weft --ipam-opt network=%s NAME"
+                .formatted(name, name));
+      }
+    }
+    return missing;
+  }
+
+  private void markPresent(Network network) {
+    if (ComposeLabels.applyTo(network)) {
+      replaceable.add(network.id());
+    }
+  }
+
+  /**
+   * Docker cannot change a network, so an outdated mirror is replaced once it has no containers.
+   */
+  private void removeOutdated(
+      Map<String, Network> byId, List<EngineNetwork> listed, Map<String, String> problems)
+      throws IOException {
+    List<Mirror> outdated = new ArrayList<>();
+    for (EngineNetwork docker : listed) {
+      Optional.ofNullable(bindings.all().get(docker.id()))
+          .filter(_ -> docker.isMirror())
+          .map(binding -> byId.get(binding.networkId()))
+          .map(network -> new Mirror(docker, network))
+          .filter(Mirror::isOutdated)
+          .ifPresent(outdated::add);
+    }
+    occupied.retainAll(outdated.stream().map(Mirror::id).toList());
+    Set<String> used = outdated.isEmpty() ? Set.of() : engine.usedNetworks();
+    vacated
+        .overdue(outdated.stream().filter(m -> !m.isIn(used)).map(Mirror::id).toList())
+        .forEach(occupied::remove);
+    for (Mirror mirror : outdated) {
+      String name = mirror.docker().name();
+      if (mirror.isIn(used)) {
+        occupied.add(mirror.id());
+        if (mirror.hidesChanges()) {
+          problems.putIfAbsent(
+              name,
+              "an older Weft created it, so Compose ignores changes to its definition; run 'docker compose down' and 'docker network rm %s' once"
+                  .formatted(name));
+        }
+      } else if (!occupied.contains(mirror.id())) {
+        try {
+          engine.removeNetwork(mirror.id());
+          bindings.set(mirror.id(), null);
+          listed.remove(mirror.docker());
+          replaceable.remove(mirror.network().id());
+          problems.remove(name);
+        } catch (ApiException e) {
+          problems.put(name, e.line());
+        }
+      }
+    }
+  }
+
+  private record Mirror(EngineNetwork docker, Network network) {
+    String id() {
+      return docker.id();
+    }
+
+    boolean isIn(Set<String> namesAndIds) {
+      return namesAndIds.contains(id()) || namesAndIds.contains(docker.name());
+    }
+
+    boolean isOutdated() {
+      return docker.kind() != network.kind()
+          || ComposeLabels.of(network).entrySet().stream()
+              .anyMatch(label -> !docker.label(label.getKey()).equals(label.getValue()));
+    }
+
+    boolean hidesChanges() {
+      return !network.composeKey().isEmpty() && docker.label(ComposeLabels.HASH).isEmpty();
+    }
+  }
+}
