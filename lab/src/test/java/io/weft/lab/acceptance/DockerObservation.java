@@ -60,6 +60,7 @@ final class DockerObservation {
 
   private void list(Host host) {
     var networks = StartReport.networksOf(host);
+    boolean onBridges = !Files.exists(host.path("/run/weft"));
     for (JsonNode container : inspectAll(host)) {
       JsonNode labels = container.at("/Config/Labels");
       String slot = labels.path("slot").asText();
@@ -69,7 +70,11 @@ final class DockerObservation {
       starts.put(
           slot,
           new StartReport(
-              process.resolve("root"), container.path("Id").asText(), networks, publishes));
+              process.resolve("root"),
+              container.path("Id").asText(),
+              networks,
+              publishes,
+              onBridges));
       container
           .at("/NetworkSettings/Networks")
           .forEachEntry(

@@ -20,8 +20,10 @@ import java.util.regex.Pattern;
  * @param root the container's root directory
  * @param networks the engine's networks, by subnet
  * @param publishes whether the container has {@code -p}
+ * @param onBridges whether it is on the reference host, which has no Weft
  */
-record StartReport(Path root, String id, Map<IpPrefix, String> networks, boolean publishes) {
+record StartReport(
+    Path root, String id, Map<IpPrefix, String> networks, boolean publishes, boolean onBridges) {
   private static final Pattern ADDRESS = Pattern.compile("\\d+(\\.\\d+){3}");
 
   /**
@@ -78,6 +80,10 @@ record StartReport(Path root, String id, Map<IpPrefix, String> networks, boolean
               .replaceAll(address -> networkOf(address.group()))
               .replaceAll("/\\d+", "");
       facts.add(ordered ? fact : fact.replaceAll(" dev eth\\d+", ""));
+    }
+    // Docker 20.10 gives an internal bridge a default route, which leads nowhere.
+    if (onBridges) {
+      facts.removeIf(fact -> fact.startsWith("route default via " + DockerOperations.INTERNAL));
     }
     // The documented differences: routes for multicast and broadcast, and an interface for -p.
     facts.removeIf(fact -> fact.matches("route (224\\.0\\.0\\.0|255\\.255\\.255\\.255) .*"));
