@@ -85,7 +85,8 @@ public final class BridgeSysctls implements Manager {
             desired.services().isEmpty() && links.containsKey(DeviceNames.SERVICES + vni);
         boolean publishes =
             services.filter(ServiceNetwork::publishes).isPresent()
-                || desired.published().values().stream().anyMatch(own -> own.vni() == vni);
+                || desired.published().values().stream()
+                    .anyMatch(own -> own.vni() == vni && !own.mappings().isEmpty());
         bridges.add(
             new Bridge(
                 link.name(),

@@ -143,7 +143,7 @@ public final class GatewayBridges implements Manager {
       if (subnet.contains(exposed.prefix().ip())) {
         for (IpAddress end : List.of(subnet.base(), subnet.last())) {
           IpPrefix half = IpPrefix.around(end, subnet.length() + 1);
-          routes.add(new Route(half, null, bridge, 0, Route.MAIN_TABLE, Route.PROTOCOL, source));
+          routes.add(new Route(half, null, bridge, 0, Route.MAIN_TABLE, Route.PROTOCOL, source, 0));
         }
       }
     }

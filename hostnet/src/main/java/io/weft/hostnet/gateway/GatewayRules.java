@@ -10,6 +10,9 @@ import static io.weft.hostnet.gateway.AccessRules.UDP;
 import static io.weft.hostnet.gateway.AccessRules.drop;
 
 import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.nftables.Field;
+import io.weft.linux.nftables.NamedSet;
+import io.weft.linux.nftables.RuleWriter;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DeviceNames;
@@ -60,9 +63,7 @@ record GatewayRules(int vni, int bridge, DesiredGateway gateway) {
     table.rule(INPUT).inBy(bridge).jump(chain);
     drop(table.rule(chain).protocol(UDP).toPorts(vxlanPort, vxlanPort));
     acceptReplies(table, chain);
-    if (gateway.defaultRoute()) {
-      gateway.subnets().forEach(subnet -> table.rule(chain).from(subnet).toHost().accept());
-    }
+    gateway.subnets().forEach(subnet -> fromClient(table.rule(chain), subnet).toHost().accept());
     drop(table.rule(chain));
   }
 
@@ -87,9 +88,7 @@ record GatewayRules(int vni, int bridge, DesiredGateway gateway) {
     table.rule(FORWARD).inBy(bridge).jump(chain);
     drop(table.rule(chain).protocol(UDP).toPorts(vxlanPort, vxlanPort));
     acceptReplies(table, chain);
-    if (gateway.defaultRoute()) {
-      gateway.subnets().forEach(subnet -> table.rule(chain).from(subnet).afterDnat().accept());
-    }
+    gateway.subnets().forEach(subnet -> fromClient(table.rule(chain), subnet).afterDnat().accept());
     drop(table.rule(chain).outByName(DeviceNames.BRIDGE)); // INV-NET-5, whatever is advertised
     for (IpPrefix subnet : gateway.subnets()) {
       // Stateless, because the other direction may use another gateway.
@@ -98,9 +97,7 @@ record GatewayRules(int vni, int bridge, DesiredGateway gateway) {
     drop(table.rule(chain).invalid()); // would leave without NAT
     for (IpPrefix subnet : gateway.subnets()) {
       lans(true, subnet).forEach(lan -> table.rule(chain).from(subnet).to(lan).accept());
-      if (gateway.defaultRoute()) {
-        table.rule(chain).from(subnet).jump(uplink);
-      }
+      fromClient(table.rule(chain), subnet).jump(uplink);
     }
     uplinks.forEach(device -> table.rule(uplink).outBy(device).accept());
     drop(table.rule(chain));
@@ -129,10 +126,23 @@ record GatewayRules(int vni, int bridge, DesiredGateway gateway) {
       table.rule(NAT).from(subnet).jump(chain);
       lans(false, subnet).forEach(lan -> table.rule(chain).to(lan).accept());
       lans(true, subnet).forEach(lan -> table.rule(chain).to(lan).masquerade());
+      // The owner of a published port may be on this network too, and would reply past the NAT.
+      table.rule(chain).from(subnet).in(clients(subnet.isIpv6())).afterDnat().masquerade();
     }
     uplinks.forEach(device -> table.rule(chain).outBy(device).masquerade());
     // A reply to another address of this host would cross the underlay in plaintext.
     table.rule(NAT).outBy(bridge).fromHost().masquerade();
+  }
+
+  /** The addresses of the local endpoints that have their own outbound access. */
+  static NamedSet clients(boolean ipv6) {
+    return NamedSet.of(ipv6 ? "clients.v6" : "clients.v4", Field.source(ipv6));
+  }
+
+  /** Matches the endpoints that may use this gateway as their default route. */
+  private RuleWriter fromClient(RuleWriter rule, IpPrefix subnet) {
+    RuleWriter inSubnet = rule.from(subnet);
+    return gateway.defaultRoute() ? inSubnet : inSubnet.in(clients(subnet.isIpv6()));
   }
 
   private Stream<IpPrefix> lans(boolean masquerade, IpPrefix family) {

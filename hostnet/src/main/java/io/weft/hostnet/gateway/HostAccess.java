@@ -2,6 +2,8 @@ package io.weft.hostnet.gateway;
 
 import io.weft.collect.PersistentMap;
 import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.nftables.SetContents;
+import io.weft.linux.nftables.SetElement;
 import io.weft.linux.nftables.Table;
 import io.weft.linux.nftables.TableReconciler;
 import io.weft.vxlan.attach.WiringException;
@@ -9,6 +11,7 @@ import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.RoutedEndpoint;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
@@ -18,6 +21,7 @@ import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
 import io.weft.vxlan.manager.Scope;
+import java.net.Inet6Address;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +40,8 @@ public final class HostAccess implements Manager {
   private final ForwardingState state;
   private final Forwarding forwarding;
   private final TableReconciler table;
+  private final SetContents clients = new SetContents();
+  private PersistentMap<String, RoutedEndpoint> endpoints = PersistentMap.empty();
   private PersistentMap<String, LinkState> swept = PersistentMap.empty();
   private HostLinks known = new HostLinks(swept, List.of());
 
@@ -66,9 +72,41 @@ public final class HostAccess implements Manager {
     List<GatewayRules> before = gateways;
     gateways = gatewaysOf(desired);
     idle &= gateways.isEmpty();
+    boolean sameClients = !trackClients(desired.published());
     // The uplink guard drops the traffic of whoever enabled forwarding, so that cannot wait.
-    boolean current = scope == Scope.CHANGES && gateways.equals(before) && !forwarding.superseded();
+    boolean current =
+        scope == Scope.CHANGES
+            && sameClients
+            && gateways.equals(before)
+            && !forwarding.superseded();
     return current ? ApplyReport.UNCHANGED : reconcile();
+  }
+
+  /** Returns whether the endpoints with their own outbound access may have changed. */
+  private boolean trackClients(PersistentMap<String, RoutedEndpoint> next) {
+    List<SetElement> added = new ArrayList<>();
+    List<SetElement> removed = new ArrayList<>();
+    next.diff(
+        endpoints,
+        (_, old, now) -> {
+          added.addAll(clientElements(now));
+          removed.addAll(clientElements(old));
+        });
+    endpoints = next;
+    added.forEach(clients::add);
+    removed.forEach(clients::remove);
+    return !added.equals(removed);
+  }
+
+  private static List<SetElement> clientElements(@Nullable RoutedEndpoint endpoint) {
+    return endpoint == null || !endpoint.outbound()
+        ? List.of()
+        : endpoint.addresses().stream()
+            .map(
+                ip ->
+                    SetElement.of(
+                        GatewayRules.clients(ip instanceof Inet6Address).name(), ip.getAddress()))
+            .toList();
   }
 
   /** The gateways whose rules are in force. Only their bridges may be opened to the host. */
@@ -151,7 +189,7 @@ public final class HostAccess implements Manager {
     }
     List<String> repaired = new ArrayList<>();
     AccessRules rules = rules(links, owned, routed);
-    if (table.apply(rules, rules::fill)) {
+    if (table.apply(rules, rules::fill, clients)) {
       repaired.add("the table " + TABLE + " was changed or removed");
     }
     guarded = routed;

@@ -1,7 +1,9 @@
 package io.weft.hostnet.gateway;
 
 import io.weft.collect.PersistentMap;
+import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.nftables.Field;
@@ -18,18 +20,22 @@ import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.PortMapping;
-import io.weft.vxlan.desired.PublishedEndpoint;
+import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.desired.RoutedEndpoint;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
 import io.weft.vxlan.manager.Scope;
 import java.net.InetAddress;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +50,7 @@ public final class PublishedPorts implements Manager {
 
   private final Kernel host;
   private final Map<String, TableReconciler> tables = new TreeMap<>();
-  private PersistentMap<String, PublishedEndpoint> planned = PersistentMap.empty();
+  private PersistentMap<String, RoutedEndpoint> planned = PersistentMap.empty();
   private Map<Integer, List<IpPrefix>> subnets = Map.of();
 
   public PublishedPorts(Kernel host) {
@@ -64,17 +70,67 @@ public final class PublishedPorts implements Manager {
   @Override
   public ApplyReport apply(DesiredState desired, Scope scope) {
     Set<String> dirty = new TreeSet<>();
-    desired.published().diff(planned, (id, _, _) -> dirty.add(id));
+    Set<PortMapping> changed = new HashSet<>();
+    desired
+        .published()
+        .diff(
+            planned,
+            (id, old, now) -> {
+              if (hasPorts(old) || hasPorts(now)) {
+                dirty.add(id);
+              }
+              Stream.of(old, now)
+                  .filter(Objects::nonNull)
+                  .forEach(e -> changed.addAll(e.mappings()));
+            });
     planned = desired.published();
     Map<Integer, List<IpPrefix>> before = subnets;
     subnets = gatewaySubnets(desired);
     if (scope != Scope.CHANGES || !subnets.equals(before)) {
-      dirty.addAll(planned.keySet());
+      planned.keySet().stream().filter(id -> hasPorts(planned.get(id))).forEach(dirty::add);
       dirty.addAll(tables.keySet());
     }
-    return dirty.stream()
-        .map(id -> reconcile(id, planned.get(id)))
-        .reduce(ApplyReport.UNCHANGED, ApplyReport::and);
+    ApplyReport report =
+        dirty.stream()
+            .map(id -> reconcile(id, planned.get(id)))
+            .reduce(ApplyReport.UNCHANGED, ApplyReport::and);
+    purgeUdp(changed);
+    return report;
+  }
+
+  private static boolean hasPorts(@Nullable RoutedEndpoint endpoint) {
+    return endpoint != null && !endpoint.mappings().isEmpty();
+  }
+
+  /** A busy UDP flow never expires, so it would stay with the port's previous owner. */
+  private void purgeUdp(Set<PortMapping> changed) {
+    List<HostPort> ports =
+        changed.stream()
+            .filter(m -> m.protocol() == PortRange.Protocol.UDP)
+            .map(PortMapping::host)
+            .toList();
+    if (ports.isEmpty()) {
+      return;
+    }
+    List<InetAddress> own = host.addresses().stream().map(a -> a.prefix().address()).toList();
+    List<InetAddress> current =
+        planned.values().stream()
+            .filter(PublishedPorts::hasPorts)
+            .flatMap(e -> e.addresses().stream())
+            .toList();
+    var _ =
+        host.conntrack()
+            .purge(
+                new Conntrack.Filter(AccessRules.UDP, 0, 0, 0),
+                entry ->
+                    own.contains(entry.destination().ip())
+                        && !current.contains(entry.translatedDestination().ip())
+                        && ports.stream()
+                            .anyMatch(
+                                new HostPort(
+                                        IpAddress.of(entry.destination().ip()),
+                                        entry.destination().port())
+                                    ::overlaps));
   }
 
   private static Map<Integer, List<IpPrefix>> gatewaySubnets(DesiredState desired) {
@@ -96,14 +152,14 @@ public final class PublishedPorts implements Manager {
     var _ = reconcile(endpointId, null);
   }
 
-  private ApplyReport reconcile(String id, @Nullable PublishedEndpoint endpoint) {
+  private ApplyReport reconcile(String id, @Nullable RoutedEndpoint endpoint) {
     String port = DeviceNames.port(id);
     Table table = table(id);
     TableReconciler reconciler =
         tables.computeIfAbsent(id, _ -> new TableReconciler(host.nftables(), table));
     try {
       // A detach can overtake the plan that drops its endpoint.
-      if (endpoint == null || host.link(port).isEmpty()) {
+      if (endpoint == null || !hasPorts(endpoint) || host.link(port).isEmpty()) {
         reconciler.remove();
         tables.remove(id);
         host.nftables().forget(table);
@@ -119,7 +175,7 @@ public final class PublishedPorts implements Manager {
     }
   }
 
-  private static void fill(Ruleset table, PublishedEndpoint endpoint, List<IpPrefix> subnets) {
+  private static void fill(Ruleset table, RoutedEndpoint endpoint, List<IpPrefix> subnets) {
     table.counter(FORWARDED);
     table.chain(PORTS);
     table.natChain("prerouting", TableChange.PREROUTING, KernelIds.CHAIN_PORT_DNAT);

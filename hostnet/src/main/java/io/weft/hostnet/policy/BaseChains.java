@@ -115,7 +115,13 @@ final class BaseChains {
       rules.rule(admit).setMark(KernelIds.MARK_ADMITTED, KernelIds.MARK_ADMITTED).accept();
       rules.rule(deliver).setMark(KernelIds.MARK_ADMITTED, 0).end();
       if (layout.stateful()) {
+        RoutedEgress.forContainers(rules, layout, egress, deliver);
         egress.enforceIn(deliver);
+        RoutedEgress.forHost(
+            rules,
+            layout,
+            egress,
+            () -> hook("output-egress", TableChange.OUTPUT, KernelIds.CHAIN_POLICY - 2));
         String output = hook("output", TableChange.OUTPUT, KernelIds.CHAIN_POLICY);
         // The plain copy runs last, and keeps the mark out of the tunnel.
         rules

@@ -16,7 +16,9 @@ import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.NamedPort;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -50,6 +52,7 @@ final class DirectionRules {
   private final Field device;
   private final String allow;
   final String drop;
+  private final Set<FilterPolicy> written = Collections.newSetFromMap(new IdentityHashMap<>());
 
   /** A gateway link leads to no endpoint, so its table needs no selectors or named ports. */
   private final boolean bridged;
@@ -95,11 +98,7 @@ final class DirectionRules {
     for (Layout.Network network : layout.networks()) {
       for (FilterPolicy policy : policies(network)) {
         NamedSet selected = NamedSet.of(SetNames.selected(network.vni(), policy.group()), device);
-        if (!policy.rules().isEmpty()) {
-          String name = "policy-" + SetNames.digest(direction + policy.name());
-          rules.rule(chain).in(selected).jump(allowing(name, network.vni(), policy.rules()));
-        }
-        rules.rule(deny).in(selected).count(rules.counter(SetNames.denials(policy.name()))).end();
+        apply(network.vni(), policy, selected, chain, deny);
       }
     }
     rules.rule(chain).jump(deny);
@@ -109,6 +108,18 @@ final class DirectionRules {
     rules.rule(drop).drop();
     rules.rule(deny).jump(drop);
     rules.rule(allow).accept();
+  }
+
+  /** Makes {@code chain} accept what a policy allows, and {@code deny} count the rest. */
+  void apply(int vni, FilterPolicy policy, NamedSet selected, String chain, String deny) {
+    if (!policy.rules().isEmpty()) {
+      String name = "policy-" + SetNames.digest(direction + policy.name());
+      if (written.add(policy)) {
+        allowing(name, vni, policy.rules());
+      }
+      rules.rule(chain).in(selected).jump(name);
+    }
+    rules.rule(deny).in(selected).count(rules.counter(SetNames.denials(policy.name()))).end();
   }
 
   /** No policy keeps an endpoint from itself, also when a service leads back to it. */
@@ -162,7 +173,10 @@ final class DirectionRules {
                 PROTOCOL,
                 DESTINATION_PORT);
         rules.rule(chain).family(ipv6).in(cache).accept();
-        rules.rule(allow).family(ipv6).update(cache).end();
+        RuleWriter update = rules.rule(allow).family(ipv6);
+        // Another network's policy may have allowed the packet, and only towards the gateway.
+        boolean shared = !ingress && layout.hasElements(RoutedEgress.PORTS.name());
+        (shared ? update.notIn(RoutedEgress.PORTS) : update).update(cache).end();
       }
     }
     acceptDiscovery(chain);
@@ -178,7 +192,7 @@ final class DirectionRules {
     }
   }
 
-  private List<FilterPolicy> policies(Layout.Network network) {
+  List<FilterPolicy> policies(Layout.Network network) {
     return network.policies().stream().filter(p -> p.direction() == direction).toList();
   }
 

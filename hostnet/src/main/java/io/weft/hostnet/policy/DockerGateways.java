@@ -44,6 +44,7 @@ final class DockerGateways {
   private volatile Map<String, String> ports = Map.of();
   private volatile List<String> unpinned = List.of();
   private boolean stateful;
+  private Map<String, List<String>> borrowed = Map.of();
   private DesiredPolicy planned = DesiredPolicy.NONE;
   private List<SetElement> elements = List.of();
 
@@ -84,12 +85,20 @@ final class DockerGateways {
     return ports.getOrDefault(device, device);
   }
 
+  /** Sets the result of {@link RoutedEgress#borrowedPorts}. */
+  void borrow(Map<String, List<String>> portsById) {
+    borrowed = portsById;
+  }
+
   /** The host-side interfaces through which an endpoint can send. */
   List<String> devicesOf(String endpointId) {
     String port = DeviceNames.port(endpointId);
     String link = DeviceNames.gateway(endpointId);
     String docker = gatewayOf.get(port);
-    return docker == null ? List.of(port, link) : List.of(port, link, docker);
+    return Stream.concat(
+            docker == null ? Stream.of(port, link) : Stream.of(port, link, docker),
+            borrowed.getOrDefault(endpointId, List.of()).stream())
+        .toList();
   }
 
   /** Thread-safe. */

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reconciles the host's tables with the desired policy, at a cost that follows the change. */
@@ -176,11 +177,15 @@ public final class HostFilter {
     boolean settled = state.settled().byDefault();
     SetContents contents = sets.update(desired, state.settled());
     KernelSupport kernel = support.get();
+    elements.replace("routed", RoutedEgress.elements(state, host));
+    gateways.borrow(RoutedEgress.borrowedPorts(state));
     Layout layout =
         new Layout(
             kernel,
             desired.networks().stream().map(network -> layoutOf(network, state)).toList(),
-            contents.names(SetNames.PREFIXES),
+            Stream.of(SetNames.PREFIXES, RoutedEgress.PREFIX)
+                .flatMap(prefix -> contents.names(prefix).stream())
+                .toList(),
             desired.anyEgress(),
             kernel.flowLog() && !desired.networks().isEmpty() && hasUplinks());
     if (migration != null && kernel.hostSide()) {

@@ -14,13 +14,13 @@ import java.util.stream.Stream;
 /**
  * All that the rules depend on. Endpoints are not part of it: they change only set elements.
  *
- * @param prefixSets the sets of allowed addresses that have elements
+ * @param filledSets the sets that have elements, among those that get rules only then
  * @param uplinks whether endpoints have second interfaces whose flows are sampled
  */
 record Layout(
     KernelSupport kernel,
     List<Network> networks,
-    List<String> prefixSets,
+    List<String> filledSets,
     boolean anyEgress,
     boolean uplinks) {
 
@@ -73,9 +73,13 @@ record Layout(
     return new Layout(
         kernel,
         networks.stream().map(n -> n.mapPolicies(change)).toList(),
-        prefixSets,
+        filledSets,
         anyEgress,
         uplinks);
+  }
+
+  boolean hasElements(String set) {
+    return filledSets.contains(set);
   }
 
   boolean restricted() {
@@ -126,7 +130,7 @@ record Layout(
    */
   void forPrefixes(String set, boolean ipv6, Field address, BiConsumer<String, Field> action) {
     String start = SetNames.prefixes(set, ipv6);
-    for (String name : prefixSets) {
+    for (String name : filledSets) {
       if (name.startsWith(start)) {
         action.accept(name, address.prefix(Integer.parseInt(name.substring(start.length()))));
       }

@@ -27,7 +27,7 @@ import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.PortFilter;
 import io.weft.vxlan.desired.PortMapping;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.desired.PublishedEndpoint;
+import io.weft.vxlan.desired.RoutedEndpoint;
 import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.desired.Settled;
 import io.weft.vxlan.driver.Managers;
@@ -83,7 +83,7 @@ abstract class HostNetworkingContract {
   private int mtu = 1400;
   private Managers managers;
   private PublishedPorts publisher;
-  private PersistentMap<String, PublishedEndpoint> published = PersistentMap.empty();
+  private PersistentMap<String, RoutedEndpoint> published = PersistentMap.empty();
   private PersistentMap<InetAddress, FilterNetwork.Identity> owners =
       FilterNetwork.empty(7).addresses();
   HostAccess access;
@@ -357,7 +357,7 @@ abstract class HostNetworkingContract {
     published =
         published.with(
             id,
-            new PublishedEndpoint(
+            new RoutedEndpoint(
                 7,
                 List.of(InetAddress.ofLiteral("10.7.0.1"), InetAddress.ofLiteral("fd07::1")),
                 List.of(

@@ -316,8 +316,10 @@ class DockerDriverTest {
     EOF
     """);
     String ping = " busybox ping -c20 -i0.02 -W1 192.0.2.254";
-    assertThat(two.run("docker run --rm --network jail -l role=inmate" + ping).out())
-        .contains("100% packet loss");
+    for (String ports : List.of("", " -p 8078:80")) {
+      assertThat(two.run("docker run --rm --network jail -l role=inmate" + ports + ping).out())
+          .contains("100% packet loss");
+    }
     serve(two, "inmate", "--network jail -l role=inmate -p 8079:80");
     two.sh("docker exec inmate ping -c1 -W5 192.0.2.1");
     awaitOutput(one, "curl -sS -m5 192.0.2.2:8079", "inmate");

@@ -72,6 +72,8 @@ class DockerEngineTest {
   @Test
   void theGatewayBridgeFollowsTheEnginesDefaults() {
     serve(host, "old", "--network blue --restart always -p 8080:80");
+    host.sh("weft network update spare --docker-interfaces one");
+    serve(host, "single", "--network spare --restart always -p 8083:80");
     int version = host.dockerVersion();
     if (version < 24) {
       restartDocker("--ip=127.0.0.1", "--mtu=1300");
@@ -86,6 +88,19 @@ class DockerEngineTest {
     host.sh("docker run --rm --network blue -p 127.0.0.1:8081:80 busybox true");
     eventually(() -> assertThat(warnings()).contains("docker-defaults-ignored"));
 
+    eventually(() -> assertRefused(hosts.router(), "curl -sSm3 192.0.2.1:8083", "connect"));
+    awaitOutput(host, "curl -sSm3 127.0.0.1:8083", "single");
+    serve(host, "later", "--network spare");
+    for (String name : List.of("single", "later")) {
+      eventually(
+          () ->
+              assertThat(
+                      host.sh(
+                          "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' %s) ip route get 192.0.2.254"
+                              .formatted(name)))
+                  .contains("mtu 1300"));
+    }
+    host.sh("weft network update spare --docker-interfaces auto");
     host.sh("docker restart old");
     assertLoopbackOnly("old", 8080);
     eventually(() -> assertThat(warnings()).doesNotContain("docker-defaults-ignored"));
@@ -93,6 +108,9 @@ class DockerEngineTest {
         .as("IPv6 can be a default from Docker 27 on")
         .isEqualTo(version >= 27);
 
+    assertThat(host.succeeds("docker run --rm --network blue busybox ping -c1 -w10 2001:db8::254"))
+        .as("also without -p")
+        .isEqualTo(version >= 27);
     host.sh("docker rm -f old; docker network rm docker_gwbridge");
     serve(host, "fresh", "--network blue -p 8082:80");
     assertLoopbackOnly("fresh", 8082);

@@ -59,13 +59,18 @@ public final class TableReconciler {
    * Applies rules that depend only on an immutable {@code input}, and renders them when it changes.
    */
   public boolean apply(Object input, Consumer<Ruleset> render) {
+    return apply(input, render, noElements);
+  }
+
+  /** Also applies the changes of the sets' contents. */
+  public boolean apply(Object input, Consumer<Ruleset> render, SetContents contents) {
     if (!input.equals(renderedFrom)) {
       Ruleset rules = new Ruleset(table);
       render.accept(rules);
       rendered = rules;
       renderedFrom = input;
     }
-    return apply(rendered);
+    return apply(rendered, contents, contents.takeChanges());
   }
 
   public boolean apply(Ruleset desired) {

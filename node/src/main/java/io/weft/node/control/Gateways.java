@@ -56,6 +56,11 @@ public final class Gateways {
           ErrorKind.REFUSED,
           "routing IPv6 needs Linux 6.17, or net.ipv6.conf.all.forwarding=1 on the host");
     }
+    checkOverlap(network);
+  }
+
+  /** Throws if a route to the network would hide a subnet of one of the host's interfaces. */
+  public static void checkOverlap(Network network) {
     try (Kernel kernel = LinuxKernel.open()) {
       for (InterfaceAddress own : kernel.addresses()) {
         if (network.overlaps(own.prefix())

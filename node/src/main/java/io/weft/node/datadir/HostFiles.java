@@ -87,6 +87,7 @@ public final class HostFiles {
           "peers.json",
           "endpoints.json",
           "docker.json",
+          "docker-defaults.json",
           AGENT_LOG,
           AGENT_LOG + ".1",
           JOIN_TOKEN,

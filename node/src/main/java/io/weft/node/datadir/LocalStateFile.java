@@ -192,6 +192,7 @@ final class LocalStateFile {
   private static void write(ObjectNode node, GatewayRole role) {
     node.put("defaultRoute", role.defaultRoute())
         .put("pinned", role.pinned())
+        .put("docker", role.docker())
         .put("publishes", role.publishes())
         .put("exportTable", role.exportTable());
     ArrayNode routes = node.putArray("routes");
@@ -222,7 +223,8 @@ final class LocalStateFile {
                         route.path("sinceMillis").asLong(),
                         route.path("direct").asBoolean()))
             .toList(),
-        node.path("exportTable").asInt());
+        node.path("exportTable").asInt(),
+        node.path("docker").asBoolean());
   }
 
   /**

@@ -15,6 +15,7 @@ import io.weft.overlay.registry.leases.LeaseCommands;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import java.net.InetAddress;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
@@ -216,7 +217,7 @@ final class Allocator {
               unavailable(network),
               new AddressRing.Preference(
                   Stream.of(request.wanted(), request.wanted6()).filter(Objects::nonNull).toList(),
-                  table.claims().preferred(network, request),
+                  preferred(network, request),
                   table.releases().lastResort(network, table.claims().stopped(network))));
     } catch (LocalAddresses.UnavailableException e) {
       if (mayLease && e.exhausted()) {
@@ -250,6 +251,29 @@ final class Allocator {
     if (table.commit(endpoint, reply)) {
       reply.done(endpoint);
     }
+  }
+
+  /**
+   * A gateway beside Docker containers takes the end of a block. Compose files often fix
+   * consecutive addresses, so the next free one would be the next container's.
+   */
+  private List<IpAddress> preferred(Network network, Allocate request) {
+    if (request.owner().runtime() != Owner.Kind.GATEWAY
+        || table.all().stream()
+            .noneMatch(e -> e.owner().isEngine() && e.record().networkId().equals(network.id()))) {
+      return table.claims().preferred(network, request);
+    }
+    List<IpAddress> claimed =
+        table.claims().idle(network.id()).stream().map(AddressClaim::address).toList();
+    return returns.usable(network).stream()
+        .sorted(Comparator.comparingInt(IpPrefix::length))
+        .flatMap(block -> Stream.of(block.last(), block.last().plus(-1)).filter(block::contains))
+        .filter(
+            ip ->
+                subnets(network, Families.ALL).stream()
+                    .anyMatch(s -> s.contains(ip) && !LocalAddresses.isNeverGiven(s, ip)))
+        .filter(ip -> !claimed.contains(ip))
+        .toList();
   }
 
   /** The newest fence among the leases that the addresses came from. */

@@ -3,7 +3,7 @@ package io.weft.overlay.endpoint;
 import io.weft.collect.PersistentMap;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.request.Reply;
-import io.weft.vxlan.desired.PublishedEndpoint;
+import io.weft.vxlan.desired.RoutedEndpoint;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +78,7 @@ public final class EndpointController implements LifecycleView {
       case EndpointRequest.Create r -> lifecycle.create(r);
       case EndpointRequest.Join r -> lifecycle.join(r);
       case EndpointRequest.SetGateway r -> gateways.set(r);
+      case EndpointRequest.UseGateway r -> gateways.use(r);
       case EndpointRequest.Leave r -> r.reply().done(lifecycle.leave(r.owner()));
       case EndpointRequest.Release r -> release(r);
       case EndpointRequest.Claim r -> {
@@ -141,7 +142,7 @@ public final class EndpointController implements LifecycleView {
         .networkById(endpoint.record().networkId())
         .ifPresent(n -> ring.givenBack(n, endpoint.record().ips(), table.taken(n)));
     reserved.look();
-    if (endpoint.owner().isPlugin()) {
+    if (endpoint.owner().isPlugin() || endpoint.usesDockerGateway()) {
       gateways.sweepLater();
     }
   }
@@ -187,9 +188,9 @@ public final class EndpointController implements LifecycleView {
     return table.published();
   }
 
-  /** The published endpoints that have port mappings, by ID. */
-  public PersistentMap<String, PublishedEndpoint> portMappings() {
-    return table.portMappings();
+  /** The published endpoints that have port mappings or their own outbound access, by ID. */
+  public PersistentMap<String, RoutedEndpoint> routed() {
+    return table.routed().all();
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.request.Reply;
+import io.weft.vxlan.desired.PortMapping;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +87,13 @@ public sealed interface EndpointRequest {
    */
   record SetGateway(
       String id, Network network, UnaryOperator<GatewayRole> change, Reply<LocalEndpoint> reply)
+      implements EndpointRequest {}
+
+  /**
+   * Gives an endpoint outbound access through this host's gateway, and replaces its published
+   * ports. Docker reveals both only after it has created the endpoint.
+   */
+  record UseGateway(Owner owner, List<PortMapping> ports, Reply<LocalEndpoint> reply)
       implements EndpointRequest {}
 
   /** Names the container that has an address, so that it can get it back. */

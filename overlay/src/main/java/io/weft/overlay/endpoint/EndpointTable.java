@@ -8,8 +8,6 @@ import io.weft.overlay.registry.leases.LeaseCommands.ReturnRange;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.desired.PortMapping;
-import io.weft.vxlan.desired.PublishedEndpoint;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,7 +37,7 @@ final class EndpointTable {
   private PersistentMap<String, LocalEndpoint> byId = PersistentMap.empty();
   private PersistentMap<String, LocalEndpoint> published = PersistentMap.empty();
   private PersistentMap<String, EndpointRecord> records = PersistentMap.empty();
-  private PersistentMap<String, PublishedEndpoint> portMappings = PersistentMap.empty();
+  private final RoutedEndpoints routed = new RoutedEndpoints();
   private boolean releaseAsked;
   private List<ReturnRange> returns;
 
@@ -112,14 +110,7 @@ final class EndpointTable {
     byId = byId.with(id, now);
     published = published.with(id, visible);
     records = records.with(id, visible == null ? null : visible.record());
-    portMappings = portMappings.with(id, visible == null ? null : mappingsOf(visible));
-  }
-
-  private static @Nullable PublishedEndpoint mappingsOf(LocalEndpoint endpoint) {
-    List<PortMapping> mappings = endpoint.options().portMappings();
-    return mappings.isEmpty()
-        ? null
-        : new PublishedEndpoint(endpoint.record().vni(), endpoint.record().ips(), mappings);
+    routed.replace(id, old, now);
   }
 
   private void index(LocalEndpoint endpoint) {
@@ -157,8 +148,8 @@ final class EndpointTable {
     return records;
   }
 
-  PersistentMap<String, PublishedEndpoint> portMappings() {
-    return portMappings;
+  RoutedEndpoints routed() {
+    return routed;
   }
 
   /** Includes released endpoints whose interfaces may still exist (INV-IPAM-1). */

@@ -73,6 +73,32 @@ final class GatewayLifecycle {
     }
   }
 
+  void use(EndpointRequest.UseGateway request) {
+    LocalEndpoint before = table.of(request.owner());
+    if (before == null) {
+      request
+          .reply()
+          .refused(
+              new Refusal(
+                  Refusal.Kind.NOT_FOUND, "the endpoint was released; start the container again"));
+      return;
+    }
+    EndpointOptions old = before.options();
+    LocalEndpoint after =
+        before.with(new EndpointOptions(old.dns(), true, old.allowedAddresses(), request.ports()));
+    if (after.equals(before) || after.netns().isEmpty()) {
+      table.put(after); // the join that follows saves it
+      request.reply().done(after);
+    } else if (table.commit(after, request.reply())) {
+      if (after.stage().isPublished()) {
+        host.publish(after.record());
+        plans.begin(after, request.reply());
+      } else {
+        request.reply().done(after);
+      }
+    }
+  }
+
   private void change(
       LocalEndpoint before, UnaryOperator<GatewayRole> change, Reply<LocalEndpoint> reply) {
     GatewayRole old = Objects.requireNonNullElse(before.record().gateway(), GatewayRole.UNUSED);
@@ -161,12 +187,18 @@ final class GatewayLifecycle {
       GatewayRole role = gateway == null ? null : gateway.record().gateway();
       if (gateway == null || role == null) {
         networkIds.remove(id);
-      } else if (isInternal(id)) {
-        store(gateway, GatewayRole.UNUSED); // even under an endpoint that raced with the change
-      } else if (table.all().stream()
-          .noneMatch(e -> e.owner().isPlugin() && e.record().networkId().equals(id))) {
-        store(gateway, isRemoved(id) ? GatewayRole.UNUSED : role.withDefaultRoute(false));
+        continue;
       }
+      List<LocalEndpoint> members =
+          table.all().stream().filter(e -> e.record().networkId().equals(id)).toList();
+      boolean plugins = members.stream().anyMatch(e -> e.owner().isPlugin());
+      boolean docker = members.stream().anyMatch(LocalEndpoint::usesDockerGateway);
+      // An internal network loses its gateway even if an endpoint raced with the change.
+      store(
+          gateway,
+          isInternal(id) || (isRemoved(id) && !plugins && !docker)
+              ? GatewayRole.UNUSED
+              : role.withDefaultRoute(plugins && role.defaultRoute()).withDocker(docker));
     }
   }
 

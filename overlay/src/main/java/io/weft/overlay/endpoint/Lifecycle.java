@@ -214,6 +214,11 @@ final class Lifecycle {
     table.save();
     if (endpoint.stage().isPublished()) {
       host.publish(endpoint.record());
+    } else if (endpoint.owner().isEngine()) {
+      // Causes a new plan, which closes the container's other way out until these labels are known.
+      table.routed().siblingsOf(endpoint).stream()
+          .filter(other -> other.stage().isPublished())
+          .forEach(other -> host.publish(other.record()));
     }
   }
 

@@ -31,6 +31,11 @@ public record LocalEndpoint(
         EndpointOptions.NONE);
   }
 
+  /** Whether it belongs to a Docker container whose default route may lead to Weft's gateway. */
+  public boolean usesDockerGateway() {
+    return owner.isEngine() && options.defaultRoute();
+  }
+
   LocalEndpoint with(EndpointRecord other) {
     return new LocalEndpoint(other, networkName, netns, ifName, stage, owner, options);
   }

@@ -5,6 +5,7 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.records.GatewayRole.Advertisement;
+import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
@@ -101,6 +102,8 @@ final class RoutePlan {
             ? List.of()
             : input.registry().leasesOf(network.id(), input.self()).stream()
                 .map(Lease::block)
-                .toList());
+                .toList(),
+        role.defaultRoute()
+            || (role.docker() && network.dockerInterfaces() == DockerInterfaces.ONE));
   }
 }

@@ -13,14 +13,18 @@ import java.util.List;
  * @param pinned whether it stays so without any
  * @param publishes whether services' published ports use it
  * @param exportTable the kernel routing table that gets the host's blocks, or 0
+ * @param docker whether it is the default route of Docker containers. Unlike {@code defaultRoute},
+ *     this opens nothing to the network's other endpoints, or to the host
  */
 public record GatewayRole(
     boolean defaultRoute,
     boolean pinned,
     boolean publishes,
     List<Advertisement> routes,
-    int exportTable) {
-  public static final GatewayRole UNUSED = new GatewayRole(false, false, false, List.of(), 0);
+    int exportTable,
+    boolean docker) {
+  public static final GatewayRole UNUSED =
+      new GatewayRole(false, false, false, List.of(), 0, false);
   public static final int MAX_ROUTES = 64;
 
   /**
@@ -53,19 +57,23 @@ public record GatewayRole(
   }
 
   public GatewayRole withDefaultRoute(boolean wanted) {
-    return new GatewayRole(wanted || pinned, pinned, publishes, routes, exportTable);
+    return new GatewayRole(wanted || pinned, pinned, publishes, routes, exportTable, docker);
+  }
+
+  public GatewayRole withDocker(boolean wanted) {
+    return new GatewayRole(defaultRoute, pinned, publishes, routes, exportTable, wanted);
   }
 
   public GatewayRole pin() {
-    return new GatewayRole(true, true, publishes, routes, exportTable);
+    return new GatewayRole(true, true, publishes, routes, exportTable, docker);
   }
 
   public GatewayRole publishing(boolean wanted) {
-    return new GatewayRole(defaultRoute, pinned, wanted, routes, exportTable);
+    return new GatewayRole(defaultRoute, pinned, wanted, routes, exportTable, docker);
   }
 
   public GatewayRole withRoutes(List<Advertisement> others) {
-    return new GatewayRole(defaultRoute, pinned, publishes, others, exportTable);
+    return new GatewayRole(defaultRoute, pinned, publishes, others, exportTable, docker);
   }
 
   /** Updates which subnets are direct, given the destinations of the host's working routes. */
@@ -94,7 +102,7 @@ public record GatewayRole(
   }
 
   public GatewayRole exportingTo(int table) {
-    return new GatewayRole(defaultRoute, pinned, publishes, routes, table);
+    return new GatewayRole(defaultRoute, pinned, publishes, routes, table, docker);
   }
 
   Gateway toProto() {
@@ -102,6 +110,7 @@ public record GatewayRole(
         Gateway.newBuilder()
             .setDefaultRoute(defaultRoute)
             .setPinned(pinned)
+            .setDocker(docker)
             .setPublishes(publishes)
             .setExportTable(exportTable);
     for (Advertisement route : routes) {
@@ -133,6 +142,7 @@ public record GatewayRole(
                         r.getSinceMillis(),
                         r.getDirect()))
             .toList(),
-        proto.getExportTable());
+        proto.getExportTable(),
+        proto.getDocker());
   }
 }

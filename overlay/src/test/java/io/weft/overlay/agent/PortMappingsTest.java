@@ -9,7 +9,7 @@ import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.PortMapping;
 import io.weft.vxlan.desired.PortRange;
-import io.weft.vxlan.desired.PublishedEndpoint;
+import io.weft.vxlan.desired.RoutedEndpoint;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +41,7 @@ class PortMappingsTest {
       SimHost host = world.get(1);
       assertThat(host.applied.published())
           .containsOnly(
-              Map.entry(o.id(), new PublishedEndpoint(record.vni(), record.ips(), mappings)));
+              Map.entry(o.id(), new RoutedEndpoint(record.vni(), record.ips(), mappings)));
       host.put(new HostInput.Vanished(o.id()));
       world.until("the mappings are gone", () -> host.applied.published().isEmpty());
     } finally {

@@ -73,6 +73,24 @@ record BridgeSettings(Map<String, String> defaults, JsonNode existing) {
     return wanted;
   }
 
+  /** The part of the options that applies to containers with one interface. */
+  OutboundSettings outbound() {
+    Map<String, String> wanted = wanted();
+    Stream<String> unsupported =
+        wanted.entrySet().stream()
+            .map(option -> option.toString().replace(PREFIX, ""))
+            .filter(
+                option ->
+                    option.matches(
+                        "host_ipv[46]=.+|bridge.gateway_mode_ipv[46]=(?!nat).+|bridge.enable_ip_masquerade=(?i:0|f|false)"));
+    String mtu = wanted.getOrDefault(MTU, "");
+    return new OutboundSettings(
+        wanted.getOrDefault(BINDING, ""),
+        mtu.matches("[0-9]{1,5}") ? Integer.parseInt(mtu) : 0,
+        wanted.containsKey(IPV6),
+        existing.path("Internal").asBoolean() ? List.of("--internal") : unsupported.toList());
+  }
+
   /** The options that must change, without their common prefix. */
   List<String> differences() {
     Map<String, String> wanted = wanted();

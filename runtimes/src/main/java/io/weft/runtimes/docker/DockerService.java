@@ -44,6 +44,7 @@ public final class DockerService implements AutoCloseable {
   private final HostsFiles hostsFiles;
   private final DiscoveredContainers discovered;
   private final GatewayBridge gateway;
+  private final DefaultRoutes routes;
   private final ApiServer server;
 
   /** Requests for a pass, each completed once the networks are reconciled. */
@@ -79,10 +80,13 @@ public final class DockerService implements AutoCloseable {
     sandboxes = new Sandboxes(control, descriptions, names, dns);
     containers = new ContainerController(control, engine, bindings, descriptions, sandboxes);
     health = new ContainerHealth(control, engine);
-    gateway = new GatewayBridge(engine, () -> events != null);
+    gateway =
+        new GatewayBridge(
+            engine, () -> events != null, stateFile.resolveSibling("docker-defaults.json"));
+    routes = new DefaultRoutes(control, gateway, sandboxes);
     NetworkDriver driver =
         new NetworkDriver(
-            control, releases, networks, bindings, ipam, sandboxes, hostsFiles, gateway);
+            control, releases, networks, bindings, ipam, sandboxes, hostsFiles, routes);
     try {
       server =
           ApiServer.serve(
@@ -127,6 +131,7 @@ public final class DockerService implements AutoCloseable {
     if (events != null) {
       networks.problems(report);
     }
+    routes.problems(report);
     gateway.problem().filter(_ -> events != null).ifPresent(report);
     String failure = lastFailure;
     if (events != null && !failure.isEmpty()) {
@@ -192,7 +197,7 @@ public final class DockerService implements AutoCloseable {
           waiting.forEach(request -> request.complete(true));
           health.report();
           settled = containers.reconcile() && mirrored;
-          gateway.reconcile();
+          routes.reconcile();
           if (System.nanoTime() - namesCheckedNanos
               > TimeUnit.MILLISECONDS.toNanos(RESYNC_MILLIS)) {
             names.reconcile();
@@ -250,6 +255,7 @@ public final class DockerService implements AutoCloseable {
     server.close();
     claims.close();
     names.close();
+    routes.close();
     sandboxes.close();
     HttpExchange stream = events;
     if (stream != null) {

@@ -5,6 +5,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.agent.control.Problem;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -21,10 +22,14 @@ final class GatewayBridge {
 
   private final Engine engine;
   private final BooleanSupplier engineReady;
-  private @Nullable Map<String, String> defaults;
+  private final Path file;
+  private volatile OutboundSettings outbound;
+  private volatile @Nullable Map<String, String> defaults;
   private volatile @Nullable Problem problem;
 
-  GatewayBridge(Engine engine, BooleanSupplier engineReady) {
+  GatewayBridge(Engine engine, BooleanSupplier engineReady, Path file) {
+    this.file = file;
+    outbound = OutboundSettings.load(file);
     this.engine = engine;
     this.engineReady = engineReady;
   }
@@ -38,13 +43,29 @@ final class GatewayBridge {
     return Optional.ofNullable(problem);
   }
 
+  /** The engine's settings, or the last known ones while it boots. */
+  OutboundSettings outbound() {
+    if (defaults == null && engineReady.getAsBoolean()) {
+      reconcile();
+    }
+    return outbound;
+  }
+
+  /** Whether {@link #outbound} comes from the running engine. */
+  boolean isCurrent() {
+    return defaults != null;
+  }
+
   /** Prepares the network for a Join, and refuses one whose ports would be too widely published. */
   void admit(JsonNode join) {
     // A booting engine serves no API, and only restarts containers that it ran before.
     if (!engineReady.getAsBoolean() && !engine.responds(BOOT_MILLIS)) {
       return;
     }
-    reconcile();
+    // Without defaults, the network that Docker creates is right.
+    if (problem != null || !Map.of().equals(defaults)) {
+      reconcile();
+    }
     Problem found = problem;
     if (found != null
         && found.severity() == Problem.Severity.FAIL
@@ -58,14 +79,18 @@ final class GatewayBridge {
   }
 
   synchronized void reconcile() {
-    if (defaults != null && defaults.isEmpty() && problem == null) {
-      return; // the network that Docker creates is right
-    }
+
     try {
-      if (defaults == null) {
-        defaults = readDefaults();
+      Map<String, String> known = defaults;
+      BridgeSettings settings =
+          new BridgeSettings(
+              known != null ? known : readDefaults(), engine.network(BridgeSettings.NAME));
+      if (!settings.outbound().equals(outbound)) {
+        outbound = settings.outbound();
+        outbound.save(file);
       }
-      problem = apply(new BridgeSettings(defaults, engine.network(BridgeSettings.NAME)));
+      defaults = settings.defaults();
+      problem = apply(settings);
     } catch (IOException | ApiException e) {
       problem =
           Problem.fail(

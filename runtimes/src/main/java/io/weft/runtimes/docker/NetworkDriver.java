@@ -3,6 +3,7 @@ package io.weft.runtimes.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
 import io.weft.node.api.ApiException;
@@ -23,10 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * Docker's remote network driver protocol. Join names no gateway, so Docker adds its own {@code
- * docker_gwbridge} interface, which carries published ports and outbound traffic.
- */
+/** Docker's remote network driver protocol. */
 final class NetworkDriver {
   /** Names the container's end of the veth pair until Docker moves and renames it. */
   private static final String PEER_PREFIX = "wfd";
@@ -41,7 +39,7 @@ final class NetworkDriver {
   private final IpamDriver ipam;
   private final Sandboxes sandboxes;
   private final HostsFiles hostsFiles;
-  private final GatewayBridge gateway;
+  private final DefaultRoutes defaultRoutes;
 
   /** Docker passes an endpoint's options to CreateEndpoint, but not to Join. */
   private final Map<Owner, AttachmentOptions> attachments = new ConcurrentHashMap<>();
@@ -54,7 +52,7 @@ final class NetworkDriver {
       IpamDriver ipam,
       Sandboxes sandboxes,
       HostsFiles hostsFiles,
-      GatewayBridge gateway) {
+      DefaultRoutes defaultRoutes) {
     this.control = control;
     this.releases = releases;
     this.networks = networks;
@@ -62,7 +60,7 @@ final class NetworkDriver {
     this.ipam = ipam;
     this.sandboxes = sandboxes;
     this.hostsFiles = hostsFiles;
-    this.gateway = gateway;
+    this.defaultRoutes = defaultRoutes;
   }
 
   /** Only validates: {@link NetworkController} takes over once the engine lists the network. */
@@ -194,12 +192,11 @@ final class NetworkDriver {
 
   ObjectNode join(JsonNode request) throws IOException {
     String prefix = interfacePrefix(request);
-    if (!networks.isInternal(id(request, "NetworkID"))) {
-      gateway.admit(request);
-    }
+    List<IpAddress> nextHops = defaultRoutes.join(owner(request), request);
     LocalEndpoint joined = sandboxes.join(owner(request), request.required("SandboxKey").asText());
     ObjectNode response = Engine.JSON.createObjectNode();
     response.putObject("InterfaceName").put("SrcName", joined.ifName()).put("DstPrefix", prefix);
+    nextHops.forEach(via -> response.put(via.isIpv6() ? "GatewayIPv6" : "Gateway", via.toString()));
     // Docker adds these before the container starts, but fails if another network has done so.
     if (!EndpointInterface.hasLanInterface(Path.of(joined.netns()))
         && control.ownedBy(Owner.Kind.DOCKER).stream()
@@ -229,7 +226,16 @@ final class NetworkDriver {
             binding(owner.slot()).interfacePrefix(), Path.of(join.required("SandboxKey").asText()));
   }
 
+  void programExternalConnectivity(JsonNode request) {
+    defaultRoutes.program(owner(request), request);
+  }
+
+  void revokeExternalConnectivity(JsonNode request) {
+    defaultRoutes.revoke(owner(request));
+  }
+
   void leave(JsonNode request) {
+    revokeExternalConnectivity(request); // Docker 29 omits that call after a live restore
     hostsFiles.leaving(owner(request));
     sandboxes.leave(owner(request));
   }

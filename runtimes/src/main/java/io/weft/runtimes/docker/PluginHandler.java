@@ -110,6 +110,10 @@ final class PluginHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       case "/NetworkDriver.CreateEndpoint" -> result = network.createEndpoint(request);
       case "/NetworkDriver.Join" -> result = network.join(request);
       case "/NetworkDriver.EndpointOperInfo" -> network.endpointInfo(request);
+      case "/NetworkDriver.ProgramExternalConnectivity" ->
+          network.programExternalConnectivity(request);
+      case "/NetworkDriver.RevokeExternalConnectivity" ->
+          network.revokeExternalConnectivity(request);
       case "/NetworkDriver.Leave" -> network.leave(request);
       case "/NetworkDriver.DeleteEndpoint" -> network.deleteEndpoint(request);
       case "/IpamDriver.RequestPool" -> result = ipam.requestPool(request);

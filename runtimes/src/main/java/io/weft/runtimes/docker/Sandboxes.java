@@ -1,6 +1,7 @@
 package io.weft.runtimes.docker;
 
 import io.weft.hostnet.policy.KernelSupport;
+import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.dns.DnsService;
@@ -14,17 +15,20 @@ import io.weft.overlay.endpoint.Stage;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.NetworkPolicies;
+import io.weft.vxlan.attach.EndpointInterface;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,6 +87,30 @@ final class Sandboxes implements AutoCloseable {
       LOG.debug("event=docker-join-deferred endpoint={}", endpoint.record().name(), e);
     } finally {
       watched.remove(owner);
+    }
+  }
+
+  /** Lowers the MTU of the container's default routes, as soon as Docker has added them. */
+  void limitMtu(LocalEndpoint endpoint, List<IpAddress> nextHops, int mtu) {
+    for (IpAddress via : nextHops) {
+      BooleanSupplier attempt =
+          () ->
+              isNamespace(endpoint.netns())
+                  && EndpointInterface.limitDefaultRoute(
+                      Path.of(endpoint.netns()), endpoint.record().mac(), via.toInetAddress(), mtu);
+      if (!attempt.getAsBoolean()) {
+        Thread.ofPlatform().name("weft-docker-mtu").daemon().start(() -> retry(attempt));
+      }
+    }
+  }
+
+  private static void retry(BooleanSupplier attempt) {
+    long start = System.nanoTime();
+    for (long waited = 0;
+        waited < WATCH_NANOS && !attempt.getAsBoolean();
+        waited = System.nanoTime() - start) {
+      // The container may have exited, so polling slows down.
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS) + waited / 50);
     }
   }
 

@@ -11,6 +11,8 @@ import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.Route;
+import io.weft.vxlan.kernel.RouteTables;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,6 +53,10 @@ public final class EndpointInterface {
       }
       if (mtu < link.mtu() || (mayRaise && mtu > link.mtu())) {
         inside.change(new KernelChange.SetMtu(link.name(), mtu));
+        // A route's MTU overrides the device's, even if it is higher.
+        inside.routes().stream()
+            .filter(route -> route.device().equals(link.name()) && route.mtu() > mtu)
+            .forEach(route -> inside.change(new KernelChange.PutRoute(route.withMtu(mtu))));
       }
       if (link.up()) {
         enableDiscovery(host, netns, inside, link);
@@ -77,6 +83,28 @@ public final class EndpointInterface {
     int metric = first ? 0 : BACKUP_METRIC + link.index();
     routers.forEach(
         via -> inside.change(new KernelChange.PutRoute(Route.byDefault(via, link.name(), metric))));
+  }
+
+  /**
+   * Lowers the MTU of the default route that a runtime adds through {@code via}.
+   *
+   * @return false if the namespace, the interface or the route does not exist yet
+   */
+  public static boolean limitDefaultRoute(Path netns, MacAddress mac, InetAddress via, int mtu) {
+    try (NetworkNamespace namespace = NetworkNamespace.open(netns);
+        Kernel inside = LinuxKernel.open(namespace)) {
+      LinkState link = find(inside, mac).filter(LinkState::up).orElse(null);
+      if (link == null
+          || !namespace.call(() -> RouteTables.hasDefaultRoute(via instanceof Inet6Address))) {
+        return false;
+      }
+      if (mtu < link.mtu()) {
+        inside.change(new KernelChange.PutRoute(Route.byDefault(via, link.name(), 0).withMtu(mtu)));
+      }
+      return true;
+    } catch (LibcException _) {
+      return false;
+    }
   }
 
   /** Makes the namespace resolve an address of one of its subnets again. */

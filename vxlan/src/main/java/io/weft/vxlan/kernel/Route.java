@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param via the next hop; null if the destination is on the link
  * @param metric 0 for the default
  * @param source the preferred source address
+ * @param mtu 0 for that of the device
  */
 public record Route(
     IpPrefix destination,
@@ -20,7 +21,8 @@ public record Route(
     int metric,
     int table,
     int protocol,
-    @Nullable InetAddress source) {
+    @Nullable InetAddress source,
+    int mtu) {
   public static final int MAIN_TABLE = 254;
 
   /** Identifies Weft's routes in the tables that it shares. */
@@ -31,7 +33,7 @@ public record Route(
 
   /** One of Weft's in the main table. */
   public Route(IpPrefix destination, @Nullable InetAddress via, String device, int metric) {
-    this(destination, via, device, metric, MAIN_TABLE, PROTOCOL, null);
+    this(destination, via, device, metric, MAIN_TABLE, PROTOCOL, null, 0);
   }
 
   public Route(IpPrefix destination, @Nullable InetAddress via, String device) {
@@ -48,7 +50,11 @@ public record Route(
   }
 
   public Route in(int otherTable, int otherProtocol) {
-    return new Route(destination, via, device, metric, otherTable, otherProtocol, source);
+    return new Route(destination, via, device, metric, otherTable, otherProtocol, source, mtu);
+  }
+
+  public Route withMtu(int limit) {
+    return new Route(destination, via, device, metric, table, protocol, source, limit);
   }
 
   /** A new route replaces one with an equal key. */

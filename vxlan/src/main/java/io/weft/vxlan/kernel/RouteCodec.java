@@ -30,6 +30,8 @@ final class RouteCodec {
   private static final int RTA_GATEWAY = 5;
   private static final int RTA_PRIORITY = 6;
   private static final int RTA_PREFSRC = 7;
+  private static final int RTA_METRICS = 8;
+  private static final int RTAX_MTU = 2;
   private static final int RTA_TABLE = 15;
   private static final int FRA_SRC = 2;
   private static final int FRA_IIFNAME = 3;
@@ -74,6 +76,10 @@ final class RouteCodec {
             .attributeU32(RTA_PRIORITY, route.metric())
             .attribute(RTA_DST, route.destination().ip().toBytes())
             .attributeU32(RTA_OIF, index);
+    if (route.mtu() != 0) {
+      int metrics = message.begin(RTA_METRICS);
+      message.attributeU32(RTAX_MTU, route.mtu()).end(metrics);
+    }
     if (source != null) {
       message.attribute(RTA_PREFSRC, source.getAddress());
     }
@@ -126,7 +132,10 @@ final class RouteCodec {
     int protocol = Byte.toUnsignedInt(message.payload().get(5));
     InetAddress via = LinkCodec.address(all.octets(RTA_GATEWAY));
     InetAddress source = LinkCodec.address(all.octets(RTA_PREFSRC));
-    return names.apply(index).map(dev -> new Route(to, via, dev, metric, table, protocol, source));
+    int mtu = all.nested(RTA_METRICS).u32(RTAX_MTU, 0);
+    return names
+        .apply(index)
+        .map(dev -> new Route(to, via, dev, metric, table, protocol, source, mtu));
   }
 
   /** Empty unless it looks an IPv4 or IPv6 table up. */

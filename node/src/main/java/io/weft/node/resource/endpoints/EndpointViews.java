@@ -22,8 +22,8 @@ public final class EndpointViews {
 
   public static List<EndpointView> endpoints(EndpointQueries core) {
     List<EndpointView> views = new ArrayList<>();
-    Map<EndpointRecord, String> runtimes = new HashMap<>();
-    core.localEndpoints().forEach(e -> runtimes.put(e.record(), runtime(e)));
+    Map<EndpointRecord, LocalEndpoint> local = new HashMap<>();
+    core.localEndpoints().forEach(e -> local.put(e.record(), e));
     core.liveEndpoints()
         .forEach(
             (host, records) ->
@@ -39,13 +39,13 @@ public final class EndpointViews {
                                         .map(Network::name)
                                         .orElse(r.networkId()),
                                     host,
-                                    runtimes.get(r)))));
+                                    local.get(r)))));
     views.sort(Comparator.comparing(EndpointView::network).thenComparing(EndpointView::ip));
     return views;
   }
 
   private static EndpointView view(
-      EndpointRecord r, String network, NodeId host, @Nullable String runtime) {
+      EndpointRecord r, String network, NodeId host, @Nullable LocalEndpoint local) {
     String ip = "";
     String ip6 = null;
     for (InetAddress address : r.ips()) {
@@ -65,13 +65,16 @@ public final class EndpointViews {
         host.hex(),
         r.labels(),
         r.aliases(),
-        runtime,
+        local == null ? null : runtime(local),
         r.allowedAddresses().stream().map(Object::toString).toList(),
-        r.ports().stream().map(Object::toString).toList());
+        r.ports().stream().map(Object::toString).toList(),
+        local == null
+            ? List.of()
+            : local.options().portMappings().stream().map(Object::toString).toList());
   }
 
   static EndpointView view(LocalEndpoint e, NodeId host) {
-    return view(e.record(), e.networkName(), host, runtime(e));
+    return view(e.record(), e.networkName(), host, e);
   }
 
   private static String runtime(LocalEndpoint endpoint) {

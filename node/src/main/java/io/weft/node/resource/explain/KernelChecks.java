@@ -1,9 +1,11 @@
 package io.weft.node.resource.explain;
 
 import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.api.internal.StepView;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Network;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.kernel.FdbEntry;
 import io.weft.vxlan.kernel.InterfaceAddress;
@@ -67,6 +69,37 @@ final class KernelChecks {
     }
   }
 
+  /** Describes an interface on docker_gwbridge. It blocks no traffic, so the step passes. */
+  static Optional<StepView> secondInterface(
+      NetworkNamespace namespace, String name, Optional<Network> network) {
+    try (Kernel host = LinuxKernel.open();
+        Kernel inside = LinuxKernel.open(namespace)) {
+      List<IpPrefix> bridge =
+          host.addresses().stream()
+              .filter(own -> own.device().equals("docker_gwbridge") && !own.prefix().isIpv6())
+              .map(InterfaceAddress::prefix)
+              .toList();
+      return inside.addresses().stream()
+          .filter(
+              own ->
+                  !bridge.contains(own.prefix())
+                      && bridge.stream().anyMatch(own.prefix()::overlaps))
+          .findFirst()
+          .flatMap(
+              own ->
+                  network.map(
+                      n ->
+                          new Expectation(
+                                  "own-address",
+                                  "software in " + name + " announces its Weft address")
+                              .met(
+                                  ("%s also has %s on %s, which other hosts cannot reach; if clustered software announces it,"
+                                          + " run 'weft network update %s --docker-interfaces one' and restart the container")
+                                      .formatted(
+                                          name, own.prefix().ip(), own.device(), n.name()))));
+    }
+  }
+
   static List<StepView> entries(EndpointRecord remote, IpAddress address) {
     String device = DeviceNames.vxlan(remote.vni());
     var fdb = new Expectation("fdb", "%s forwards %s".formatted(device, remote.mac()));
@@ -125,7 +158,7 @@ final class KernelChecks {
       if (uplink.isEmpty()) {
         return step.failed("the host has no route to " + to, "add a route on the host");
       }
-      // Docker's containers leave through docker_gwbridge instead of a gateway link.
+      // Containers leave through a bridge instead of a gateway link.
       Optional<String> downlink =
           host.link(DeviceNames.gateway(endpoint.id()))
               .map(LinkState::name)

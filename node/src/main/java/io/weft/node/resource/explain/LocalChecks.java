@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Runs a {@link CheckRequest} on this host. */
 final class LocalChecks {
@@ -92,7 +93,12 @@ final class LocalChecks {
     Network overlay = network.filter(n -> Topology.contains(n, address)).orElse(null);
     SocketChecks sockets = new SocketChecks(self.name(), address, port);
     return switch (request.kind()) {
-      case INTERFACE -> CheckResponse.of(KernelChecks.iface(namespace, record(self), address));
+      case INTERFACE ->
+          CheckResponse.of(
+              Stream.concat(
+                      Stream.of(KernelChecks.iface(namespace, record(self), address)),
+                      KernelChecks.secondInterface(namespace, self.name(), network).stream())
+                  .toList());
       case ENTRIES ->
           CheckResponse.of(KernelChecks.entries(record(Objects.requireNonNull(other)), address));
       case ROUTE -> CheckResponse.of(namespace.call(() -> sockets.route(overlay)));

@@ -64,7 +64,7 @@ final class RouteViews {
                 route,
                 pending.contains(new Approval.Route(gateway.network().name(), route.subnet()))));
       }
-      if (role.defaultRoute()) {
+      if (role.defaultRoute() || role.docker()) {
         gateway
             .ips()
             .forEach(

@@ -188,7 +188,7 @@ public final class PlanController implements Controller {
     DesiredState desired =
         takeover
             .addedTo(policies.addTo(plan, replica.view(), replica.policies(), local::netnsOf))
-            .withPublished(local.portMappings())
+            .withPublished(local.routed())
             .onDemand(topology.isSparse());
     publish(paths.addedTo(desired), hostsChanged);
     moves.planned(plan.networks());

@@ -8,8 +8,9 @@ import java.util.List;
  * The host as a router on a network's bridge.
  *
  * @param addresses with the prefix lengths of the network's subnets
- * @param defaultRoute whether endpoints reach the host and, masqueraded, all that it reaches
+ * @param defaultRoute whether all endpoints reach the host and, masqueraded, all that it reaches
  * @param exportTable the routing table for {@code blocks}; 0 if the network is not exported
+ * @param hairpin whether an endpoint may reach itself through a published port
  */
 public record DesiredGateway(
     String endpointId,
@@ -18,7 +19,20 @@ public record DesiredGateway(
     boolean defaultRoute,
     List<Lan> lans,
     int exportTable,
-    List<IpPrefix> blocks) {
+    List<IpPrefix> blocks,
+    boolean hairpin) {
+  /** A gateway that needs hairpin mode only as a default route. */
+  public DesiredGateway(
+      String endpointId,
+      MacAddress mac,
+      List<IpPrefix> addresses,
+      boolean defaultRoute,
+      List<Lan> lans,
+      int exportTable,
+      List<IpPrefix> blocks) {
+    this(endpointId, mac, addresses, defaultRoute, lans, exportTable, blocks, defaultRoute);
+  }
+
   /** An advertised subnet. Without masquerade, it may also open connections to endpoints. */
   public record Lan(IpPrefix subnet, boolean masquerade) {}
 

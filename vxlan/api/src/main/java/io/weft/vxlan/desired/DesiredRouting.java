@@ -22,6 +22,6 @@ public record DesiredRouting(
 
   /** Whether destination NAT on the host may send a frame back to the port that it came from. */
   public boolean hairpin() {
-    return gateway != null && gateway.defaultRoute();
+    return gateway != null && gateway.hairpin();
   }
 }

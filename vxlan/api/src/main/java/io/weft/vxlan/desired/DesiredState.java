@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  * @param formerKeys whether the keys that a former run has left may serve until new ones are in
  *     use; nobody knows whose they are, so they cannot be revoked (INV-SEC-3)
  * @param services absent while those of the previous agent must stay as they are
- * @param published the endpoints that have port mappings, by ID
+ * @param published the endpoints that have port mappings or their own outbound access, by ID
  */
 public record DesiredState(
     InetAddress localVtep,
@@ -32,7 +32,7 @@ public record DesiredState(
     boolean formerKeys,
     DesiredForwarding forwarding,
     Optional<List<ServiceNetwork>> services,
-    PersistentMap<String, PublishedEndpoint> published,
+    PersistentMap<String, RoutedEndpoint> published,
     AddressExpiry expiry) {
   /** One that has no policy, and lets former keys serve. */
   public DesiredState(
@@ -103,7 +103,7 @@ public record DesiredState(
         expiry);
   }
 
-  public DesiredState withPublished(PersistentMap<String, PublishedEndpoint> next) {
+  public DesiredState withPublished(PersistentMap<String, RoutedEndpoint> next) {
     return new DesiredState(
         localVtep,
         networks,

@@ -1,0 +1,191 @@
+package io.weft.hostnet.policy;
+
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.nftables.Field;
+import io.weft.linux.nftables.NamedSet;
+import io.weft.linux.nftables.Ruleset;
+import io.weft.linux.nftables.SetElement;
+import io.weft.vxlan.desired.DesiredGateway;
+import io.weft.vxlan.desired.DesiredNetwork;
+import io.weft.vxlan.desired.DesiredPolicy;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.desired.FilterPolicy;
+import io.weft.vxlan.desired.PolicyDirection;
+import io.weft.vxlan.desired.RoutedEndpoint;
+import io.weft.vxlan.kernel.InterfaceAddress;
+import io.weft.vxlan.kernel.Kernel;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Applies an endpoint's egress policy to the packets that a gateway takes past its bridge port.
+ * There are two kinds:
+ *
+ * <ul>
+ *   <li>A Docker container on several networks has its default route in only one of them. The
+ *       policies of all its endpoints apply to that traffic, which is identified by the port that
+ *       it leaves by.
+ *   <li>An exposed host that has a gateway sends straight into the bridge. That traffic is
+ *       identified by its source address.
+ * </ul>
+ *
+ * <p>Rules exist only for the sets that have elements, so other hosts pay nothing.
+ */
+final class RoutedEgress {
+  static final String PREFIX = "routed-";
+  private static final String ISOLATED = PREFIX + "isolated";
+
+  /** The ports through which isolated containers reach a gateway. */
+  static final NamedSet PORTS = NamedSet.of(ISOLATED, Field.IIFNAME);
+
+  private RoutedEgress() {}
+
+  static List<SetElement> elements(DesiredState state, Kernel host) {
+    List<SetElement> found = new ArrayList<>();
+    if (state.policy().anyEgress()) {
+      state.published().forEach((id, endpoint) -> ofContainer(state.policy(), id, endpoint, found));
+      state.networks().forEach(network -> ofHost(state.policy(), network, host, found));
+    }
+    return found;
+  }
+
+  private static void ofContainer(
+      DesiredPolicy policy, String id, RoutedEndpoint endpoint, List<SetElement> out) {
+    List<String> sets =
+        endpoint.siblings().stream().flatMap(other -> setsOf(policy, other)).toList();
+    if (!sets.isEmpty()) {
+      Stream.concat(sets.stream(), setsOf(policy, id))
+          .forEach(set -> out.add(SetElement.of(set, SetElement.device(DeviceNames.port(id)))));
+    }
+  }
+
+  private static void ofHost(
+      DesiredPolicy policy, DesiredNetwork network, Kernel host, List<SetElement> out) {
+    DesiredGateway gateway = network.routing().gateway();
+    String exposed = DeviceNames.exposed(network.vni());
+    // A host with CNI containers must reach them, for health probes.
+    if (gateway == null
+        || gateway.defaultRoute()
+        || !host.snapshot().links().containsKey(exposed)) {
+      return;
+    }
+    for (InterfaceAddress own : host.addresses()) {
+      if (own.device().equals(exposed)) {
+        InetAddress ip = own.prefix().address();
+        policy.networks().stream()
+            .flatMap(n -> Stream.ofNullable(n.addresses().get(ip)))
+            .flatMap(owner -> Stream.ofNullable(owner.localId()))
+            .flatMap(id -> setsOf(policy, id))
+            .forEach(
+                set ->
+                    out.add(
+                        SetElement.of(
+                            SetNames.family(set, own.prefix().isIpv6()), ip.getAddress())));
+      }
+    }
+  }
+
+  /** An endpoint whose labels or policies are not known yet counts as isolated. */
+  private static Stream<String> setsOf(DesiredPolicy policy, String endpointId) {
+    for (FilterNetwork network : policy.networks()) {
+      FilterNetwork.Port port = network.ports().get(endpointId);
+      if (port != null && network.known()) {
+        return network.selecting(port, PolicyDirection.EGRESS).stream()
+            .flatMap(p -> Stream.of(ISOLATED, selected(network.vni(), p)));
+      }
+    }
+    return Stream.of(ISOLATED);
+  }
+
+  private static String selected(int vni, FilterPolicy policy) {
+    return PREFIX + SetNames.selected(vni, policy.group());
+  }
+
+  /** The ports of other endpoints that carry each endpoint's outbound traffic, by its ID. */
+  static Map<String, List<String>> borrowedPorts(DesiredState state) {
+    Map<String, List<String>> ports = new TreeMap<>();
+    if (state.policy().anyEgress()) {
+      state
+          .published()
+          .forEach(
+              (id, endpoint) ->
+                  endpoint
+                      .siblings()
+                      .forEach(
+                          other ->
+                              ports
+                                  .computeIfAbsent(other, _ -> new ArrayList<>())
+                                  .add(DeviceNames.port(id))));
+    }
+    return ports;
+  }
+
+  /** Adds the containers' rules to the chain that delivers frames to a gateway. */
+  static void forContainers(Ruleset rules, Layout layout, DirectionRules egress, String base) {
+    if (!layout.hasElements(ISOLATED)) {
+      return;
+    }
+    String chain = "egress-routed";
+    rules.rule(base).in(PORTS).jump(chain);
+    egress.acceptDiscovery(chain);
+    // The host's copy of a flooded frame is no denial.
+    rules.rule(chain).has(Field.DESTINATION_MAC_FIRST_BYTE, 1, 1).drop();
+    for (Layout.Network network : layout.networks()) {
+      for (IpPrefix own : network.gateway()) {
+        // Within a network, only that network's policies decide.
+        rules
+            .rule(chain)
+            .in(NamedSet.of(SetNames.ports(network.vni()), Field.IIFNAME))
+            .family(own.isIpv6())
+            .within(
+                Field.destination(own.isIpv6()),
+                IpPrefix.around(own.ip(), own.length()),
+                List.of(IpPrefix.host(own.address())))
+            .leave();
+      }
+    }
+    decide(rules, layout, egress, chain, set -> NamedSet.of(set, Field.IIFNAME));
+  }
+
+  /** Adds the exposed host's rules to an output chain, which {@code base} creates if needed. */
+  static void forHost(Ruleset rules, Layout layout, DirectionRules egress, Supplier<String> base) {
+    for (boolean ipv6 : Protocols.FAMILIES) {
+      Function<String, NamedSet> sets =
+          set -> NamedSet.of(SetNames.family(set, ipv6), Field.source(ipv6));
+      if (layout.hasElements(sets.apply(ISOLATED).name())) {
+        String chain = SetNames.family("egress-host", ipv6);
+        rules.rule(base.get()).family(ipv6).in(sets.apply(ISOLATED)).jump(chain);
+        egress.acceptDiscovery(chain);
+        decide(rules, layout, egress, chain, sets);
+      }
+    }
+  }
+
+  private static void decide(
+      Ruleset rules,
+      Layout layout,
+      DirectionRules egress,
+      String chain,
+      Function<String, NamedSet> sets) {
+    String deny = "deny-" + chain;
+    egress.acceptReplies(chain);
+    for (Layout.Network network : layout.networks()) {
+      for (FilterPolicy policy : egress.policies(network)) {
+        NamedSet selected = sets.apply(selected(network.vni(), policy));
+        if (layout.hasElements(selected.name())) {
+          egress.apply(network.vni(), policy, selected, chain, deny);
+        }
+      }
+    }
+    rules.rule(chain).jump(deny);
+    rules.rule(deny).jump(egress.drop);
+  }
+}

@@ -1,0 +1,248 @@
+package io.weft.lab.acceptance;
+
+import static io.weft.lab.acceptance.DockerChecks.address;
+import static io.weft.lab.acceptance.DockerChecks.assertRefused;
+import static io.weft.lab.acceptance.DockerChecks.awaitOutput;
+import static io.weft.lab.acceptance.DockerChecks.createNetwork;
+import static io.weft.lab.acceptance.DockerChecks.eventually;
+import static io.weft.lab.acceptance.DockerChecks.fetch;
+import static io.weft.lab.acceptance.DockerChecks.serve;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.lab.acceptance.DockerHosts.Host;
+import java.io.IOException;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** Docker containers with one interface, whose default route leads to Weft's gateway. */
+@Tag("ci")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class DockerGatewayTest {
+  private static final String OUTSIDE = "192.0.2.254";
+
+  private DockerHosts hosts;
+  private Host one;
+  private Host two;
+
+  @BeforeAll
+  void start() throws IOException {
+    hosts = DockerHosts.start("gateway");
+    one = hosts.host(1);
+    two = hosts.host(2);
+    for (Host host : List.of(one, hosts.router())) {
+      host.sh("mkdir /run/www; hostname >/run/www/index.html; busybox httpd -h /run/www");
+    }
+    one.sh("cd /proc/sys/net/ipv6/conf/all; test -e force_forwarding || echo 1 >forwarding");
+    createNetwork(hosts, "blue", "--subnet6 fd00:32::/64");
+    createNetwork(hosts, "solo", "--docker-interfaces one");
+    serve(one, "app", "--network blue --add-host home:host-gateway");
+    serve(two, "db", "--network blue");
+    awaitOutput(one, fetch("app", "db"), "db");
+  }
+
+  @AfterAll
+  void stop() {
+    if (hosts != null) {
+      try (var _ = hosts) {
+        DockerChecks.assertCleanAfterRemoval(one);
+      }
+    }
+  }
+
+  private int interfaces(String container) {
+    return Integer.parseInt(
+        one.sh("docker exec " + container + " ls /sys/class/net | grep -c eth"));
+  }
+
+  private String gatewayOf(String container) {
+    return one.sh("docker exec " + container + " ip route | awk '/^default/ {print $3}'");
+  }
+
+  private static String in(String container) {
+    return "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' " + container + ") ";
+  }
+
+  private static void assertUnreachable(Host host, String prefix, String target) {
+    assertThat(host.run(prefix + "curl -sm1 " + target).code()).as(prefix + target).isIn(7, 28);
+  }
+
+  private String warnings() {
+    return String.valueOf(one.client().status().warnings());
+  }
+
+  private void applyPolicy(String yaml) {
+    one.sh("echo '{" + yaml + "}' | weft policy apply -");
+  }
+
+  @Test
+  void theOnlyInterfaceCarriesOutboundTrafficFromTheFirstPacket() {
+    assertThat(interfaces("app")).isOne();
+    assertThat(one.sh("docker exec app ip route get " + OUTSIDE))
+        .contains("src " + address(one, "app"));
+    one.sh("docker run --rm --network blue busybox ping -c1 -W20 " + OUTSIDE);
+    assertThat(one.sh(fetch("app", "home"))).isEqualTo("h1");
+    awaitOutput(one, fetch("app", "[2001:db8::254]"), "h254");
+    assertThat(one.sh("weft explain app " + OUTSIDE + " tcp/80"))
+        .doesNotContain("own-address")
+        .endsWith("no problem found");
+    eventually(() -> assertThat(one.sh("weft flows")).containsPattern("app.*" + OUTSIDE));
+  }
+
+  @Test
+  void theGatewayOpensNothingElse() {
+    String app = address(one, "app");
+    serve(one, "bridged", "");
+    serve(one, "other", "--network solo");
+    for (String stranger : List.of("bridged", "other")) {
+      assertUnreachable(one, in(stranger), app);
+      assertUnreachable(one, in("app"), address(one, stranger));
+    }
+    assertUnreachable(one, "", app);
+    assertUnreachable(one, "", address(two, "db"));
+    hosts.router().sh("ip route add " + app + " via 192.0.2.1");
+    assertUnreachable(hosts.router(), "", app);
+
+    String gateway = gatewayOf("app");
+    assertThat(one.sh(fetch("app", gateway))).isEqualTo("h1");
+    assertUnreachable(two, in("db"), gateway);
+    one.sh(
+        "ip netns add plain; weft attach blue --netns plain; ip -n plain route add default via "
+            + gateway);
+    assertUnreachable(one, SharedHosts.in("plain"), gateway);
+    assertUnreachable(one, SharedHosts.in("plain"), OUTSIDE);
+    one.sh("ip netns del plain");
+  }
+
+  @Test
+  void aContainerWithPortsKeepsDockerPortAndExplainNamesItsSecondAddress() {
+    serve(one, "front", "--network blue -p 8080:80");
+    assertThat(one.sh("docker port front")).contains("0.0.0.0:8080");
+    awaitOutput(one, fetch("app", "192.0.2.1:8080"), "front");
+    assertThat(two.sh("weft explain db front tcp/80"))
+        .contains("front also has 172.", "weft network update blue --docker-interfaces one");
+  }
+
+  @Test
+  void weftPublishesPortsAsDockerWould() {
+    serve(one, "site", "--network solo -p 8090:80 -p 127.0.0.1:8091:80 -p 80");
+    assertThat(interfaces("site")).isOne();
+    awaitOutput(hosts.router(), "curl -sSm3 192.0.2.1:8090", "site");
+    awaitOutput(one, "curl -sSm3 localhost:8091", "site");
+    assertUnreachable(hosts.router(), "", "192.0.2.1:8091");
+    awaitOutput(one, fetch("site", "192.0.2.1:8090"), "site");
+    awaitOutput(one, fetch("app", "192.0.2.1:8090"), "site");
+    String dynamic = one.sh("weft endpoint inspect site | grep -oP '0.0.0.0:\\K\\d{5}'");
+    awaitOutput(hosts.router(), "curl -sSm3 192.0.2.1:" + dynamic, "site");
+
+    assertRefused(
+        one, "docker run --rm --network solo -p 8090:80 busybox true", "already allocated");
+    assertRefused(one, "docker run --rm --network solo -p 80:80 busybox true", "in use");
+    assertRefused(one, "docker run --rm -p 8090:80 busybox true", "in use");
+
+    String rule = " DOCKER-USER -i eth0 -p tcp -m conntrack --ctorigdstport 8090 -j DROP";
+    one.sh("iptables -I" + rule);
+    assertUnreachable(hosts.router(), "", "192.0.2.1:8090");
+    one.sh("iptables -D" + rule + "; docker rm -f site");
+    serve(one, "successor", "-p 8090:80");
+    awaitOutput(hosts.router(), "curl -sSm3 192.0.2.1:8090", "successor");
+  }
+
+  @Test
+  void aFirewallRuleForDockersBridgeIsNotBypassed() {
+    one.sh("iptables -I DOCKER-USER -i docker_gwbridge -p tcp -d " + OUTSIDE + " -j DROP");
+    try {
+      assertRefused(
+          one,
+          "docker run --rm --network solo -p 8092:80 busybox true",
+          "DOCKER-USER",
+          "add the same rule");
+      serve(one, "fenced", "--network blue");
+      assertUnreachable(one, in("fenced"), OUTSIDE);
+      eventually(
+          () ->
+              assertThat(warnings()).contains("docker-two-interfaces", "docker-firewall-bypassed"));
+      one.sh(
+          "iptables -I DOCKER-USER -i wfb+ -p tcp -d "
+              + OUTSIDE
+              + " -j DROP; docker restart fenced");
+      assertThat(interfaces("fenced")).isOne();
+      assertUnreachable(one, in("fenced"), OUTSIDE);
+      eventually(() -> assertThat(warnings()).doesNotContain("docker-"));
+    } finally {
+      one.sh("iptables -F DOCKER-USER");
+    }
+  }
+
+  @Test
+  void oneCommandSwitchesANetworkAndFixedAddressesStayFree() {
+    createNetwork(hosts, "legacy", "--subnet 10.90.0.0/24 --docker-interfaces two");
+    serve(one, "old", "--network legacy --ip 10.90.0.2");
+    assertThat(interfaces("old")).isEqualTo(2);
+    one.sh("weft network update legacy --docker-interfaces auto; docker restart old");
+    assertThat(interfaces("old")).isOne();
+    one.sh("for n in 1 3; do docker run --rm --network legacy --ip 10.90.0.$n busybox true; done");
+  }
+
+  @Test
+  void egressPolicyHoldsWhicheverNetworkHasTheDefaultRoute() {
+    applyPolicy(
+        "name: jail, network: solo, select: {role: inmate}, egress: [{cidr: 0.0.0.0/0, ports: [tcp/80]}]");
+    String create =
+        "docker create --name %1$s --network blue -l role=inmate busybox %2$s; docker network connect solo %1$s; ";
+    assertThat(
+            one.run(
+                    create.formatted("brief", "ping -c20 -i0.02 -W1 " + OUTSIDE)
+                        + "docker start -a brief")
+                .out())
+        .contains("100% packet loss");
+    one.sh(create.formatted("inmate", "") + "docker start inmate");
+    assertThat(gatewayOf("inmate")).isEqualTo(gatewayOf("app"));
+    awaitOutput(one, fetch("inmate", OUTSIDE), "h254");
+    assertThat(one.succeeds("docker exec inmate ping -c1 -W1 " + gatewayOf("app"))).isFalse();
+    eventually(() -> one.sh("docker exec inmate ping -c1 -W1 db"));
+
+    applyPolicy("name: cell, network: blue, select: {role: inmate}, egress: []");
+    eventually(() -> assertUnreachable(one, in("inmate"), address(one, "app")));
+    one.sh(in("inmate") + "ip route add " + address(one, "app") + " via " + gatewayOf("app"));
+    assertUnreachable(one, in("inmate"), address(one, "app"));
+    awaitOutput(one, fetch("inmate", OUTSIDE), "h254");
+    one.sh("weft policy rm cell; weft policy rm jail");
+  }
+
+  @Test
+  void egressPolicyStillAppliesToAnExposedHost() {
+    one.sh("weft expose blue --label role=host");
+    try {
+      awaitOutput(one, "curl -sSm3 " + address(two, "db"), "db");
+      applyPolicy("name: host, network: blue, select: {role: host}, egress: [{ports: [icmp]}]");
+      eventually(() -> assertUnreachable(one, "", address(two, "db")));
+      one.sh("busybox ping -c1 -W20 " + address(two, "db"));
+      awaitOutput(two, fetch("db", "h1-blue"), "h1");
+      one.sh("weft policy rm host");
+    } finally {
+      one.sh("weft unexpose blue");
+    }
+  }
+
+  @Test
+  void connectionsAndPortsSurviveTheAgentsRestart() {
+    serve(one, "steady", "--network solo -p 8095:80");
+    hosts.router().spawn("echo", "busybox nc -l -p 7000 -e cat");
+    eventually(() -> assertThat(hosts.router().sh("ss -ltn")).contains(":7000"));
+    one.sh("docker exec -d steady sh -c 'touch /in; tail -f /in | nc " + OUTSIDE + " 7000 >/out'");
+    for (Runnable step : List.<Runnable>of(() -> {}, one::killAgent, one::startAgent)) {
+      step.run();
+      String word = UUID.randomUUID().toString();
+      one.sh("docker exec steady sh -c 'echo " + word + " >>/in'");
+      awaitOutput(one, "docker exec steady tail -n1 /out", word);
+      assertThat(hosts.router().sh("curl -sSm20 192.0.2.1:8095")).isEqualTo("steady");
+    }
+    eventually(() -> assertThat(one.sh("ss -ltn")).contains(":8095"));
+    awaitOutput(one, fetch("app", "db"), "db");
+  }
+}

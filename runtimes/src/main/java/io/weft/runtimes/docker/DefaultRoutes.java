@@ -1,0 +1,273 @@
+package io.weft.runtimes.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weft.hostnet.gateway.HostAccess;
+import io.weft.linux.ip.IpAddress;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.control.EndpointIds;
+import io.weft.node.control.Gateways;
+import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.endpoint.EndpointRequest;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.registry.DockerInterfaces;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkKind;
+import io.weft.vxlan.desired.DeviceNames;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Decides how a container leaves its network. If Join names Weft's gateway, the container has one
+ * interface, so any program finds the address that its peers can reach. Otherwise Docker adds a
+ * second interface on {@code docker_gwbridge}, which is the only way to have {@code docker port}
+ * list its ports. Thread-safe.
+ */
+final class DefaultRoutes implements AutoCloseable {
+  private static final String BINDINGS = "/Options/com.docker.network.portmap";
+
+  /** Docker gives up on a call after 30 s. */
+  private static final long GATEWAY_SECONDS = 20;
+
+  private static final long FIREWALL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final ControlPlane control;
+  private final GatewayBridge bridge;
+  private final Sandboxes sandboxes;
+  private final HostPorts ports;
+
+  /** Why each container that should have one interface has two. */
+  private final Map<Owner, Problem> fallbacks = new ConcurrentHashMap<>();
+
+  /** The calls of a booting engine, to repeat if its settings turn out to have changed. */
+  private final Map<Owner, Provisional> provisional = new ConcurrentHashMap<>();
+
+  private volatile List<Problem> found = List.of();
+  private volatile BridgeRules firewall = BridgeRules.NONE;
+  private volatile long firewallNanos = System.nanoTime() - FIREWALL_NANOS;
+
+  private record Provisional(JsonNode request, OutboundSettings assumed) {}
+
+  DefaultRoutes(ControlPlane control, GatewayBridge bridge, Sandboxes sandboxes) {
+    this.control = control;
+    this.bridge = bridge;
+    this.sandboxes = sandboxes;
+    ports = new HostPorts(control);
+  }
+
+  /** Prepares a Join, and returns the next hops of the container's default routes, if any. */
+  List<IpAddress> join(Owner owner, JsonNode request) {
+    Network network = find(owner).flatMap(e -> network(e.record().networkId())).orElse(null);
+    if (network == null || network.kind() != NetworkKind.OVERLAY) {
+      return List.of();
+    }
+    DockerInterfaces mode = network.dockerInterfaces();
+    boolean publishes = !request.at(BINDINGS).isEmpty();
+    if (mode == DockerInterfaces.ONE || (mode == DockerInterfaces.AUTO && !publishes)) {
+      try {
+        check(network, publishes);
+        return route(owner, network);
+      } catch (ApiException e) {
+        if (mode == DockerInterfaces.ONE) {
+          throw e;
+        }
+        fallbacks.put(
+            owner,
+            Problem.warn(
+                "docker-two-interfaces",
+                "containers on '%s' got a second interface, whose address other hosts cannot reach: %s"
+                    .formatted(network.name(), e.line()),
+                "remove the cause and restart them, or run 'weft network update %s --docker-interfaces two'"
+                    .formatted(network.name())));
+      }
+    }
+    bridge.admit(request);
+    return List.of();
+  }
+
+  /** Throws if Weft's gateway would not do what {@code docker_gwbridge} does on this host. */
+  private void check(Network network, boolean publishes) {
+    OutboundSettings settings = bridge.outbound();
+    if (!settings.unsupported().isEmpty()) {
+      throw refused(
+          "Weft's gateway cannot apply %s of docker_gwbridge; remove that setting"
+              .formatted(String.join(", ", settings.unsupported())));
+    }
+    if (settings.ipv6()
+        && network.dockerInterfaces() == DockerInterfaces.AUTO
+        && (network.subnet6() == null || !HostAccess.canRouteIpv6())) {
+      throw refused(
+          "the engine gives containers outbound IPv6, which needs a dual-stack network; to do without, use --docker-interfaces one");
+    }
+    boolean first = gatewayOf(network.id()).isEmpty();
+    if (first) {
+      Gateways.checkOverlap(network);
+      if (control.hostAddresses().stream().anyMatch(network.subnet()::contains)) {
+        throw refused("the network contains a host's address; use another subnet");
+      }
+    }
+    // Reading the rules starts three processes, which most containers need not wait for.
+    readFirewall(first || publishes || bypass(network).isPresent());
+    Problem bypass = bypass(network).orElse(null);
+    if (bypass != null) {
+      throw refused(bypass.message() + "; " + bypass.remedy());
+    }
+  }
+
+  private void readFirewall(boolean force) {
+    if (force || System.nanoTime() - firewallNanos >= FIREWALL_NANOS) {
+      firewall = BridgeRules.read();
+      firewallNanos = System.nanoTime();
+    }
+  }
+
+  private Optional<Problem> bypass(Network network) {
+    return firewall
+        .bypassedBy(network.vni(), network.subnet())
+        .map(
+            rule ->
+                Problem.warn(
+                    "docker-firewall-bypassed",
+                    "the firewall rule '%s' covers docker_gwbridge, but not Weft's gateway on '%s'"
+                        .formatted(rule, network.name()),
+                    "add the same rule for the interface %s or the subnet %s"
+                        .formatted(DeviceNames.bridge(network.vni()), network.subnet())));
+  }
+
+  private List<IpAddress> route(Owner owner, Network network) {
+    CompletableFuture<LocalEndpoint> pending =
+        control.step(
+            reply ->
+                new EndpointRequest.SetGateway(
+                    EndpointIds.next(), network, role -> role.withDocker(true), reply));
+    LocalEndpoint gateway =
+        ControlPlane.await(
+                pending
+                    .thenApply(Optional::of)
+                    .completeOnTimeout(Optional.empty(), GATEWAY_SECONDS, TimeUnit.SECONDS))
+            .orElseThrow(
+                () -> refused("this host got no gateway address in time; check 'weft status'"));
+    return nextHops(
+        gateway,
+        ControlPlane.await(
+            control.<LocalEndpoint>step(
+                reply -> new EndpointRequest.UseGateway(owner, List.of(), reply))));
+  }
+
+  private static List<IpAddress> nextHops(LocalEndpoint gateway, LocalEndpoint client) {
+    boolean ipv6 = client.record().ips().size() > 1 && HostAccess.canRouteIpv6();
+    return gateway.record().ips().stream()
+        .map(IpAddress::of)
+        .filter(ip -> ipv6 || !ip.isIpv6())
+        .toList();
+  }
+
+  /** Docker has chosen this endpoint for the container's default route and published ports. */
+  void program(Owner owner, JsonNode request) {
+    LocalEndpoint endpoint = find(owner).filter(LocalEndpoint::usesDockerGateway).orElse(null);
+    if (endpoint == null) {
+      return;
+    }
+    boolean current = bridge.isCurrent();
+    OutboundSettings settings = bridge.outbound();
+    if (!request.at(BINDINGS).isEmpty()) {
+      ports.publish(endpoint, request.at(BINDINGS), settings);
+    }
+    if (settings.mtu() != 0) {
+      gatewayOf(endpoint.record().networkId())
+          .ifPresent(
+              gateway -> sandboxes.limitMtu(endpoint, nextHops(gateway, endpoint), settings.mtu()));
+    }
+    if (!current) {
+      provisional.put(owner, new Provisional(request, settings));
+    }
+  }
+
+  /** The container is stopping, or another of its networks takes over its published ports. */
+  void revoke(Owner owner) {
+    provisional.remove(owner);
+    find(owner)
+        .filter(endpoint -> !endpoint.options().portMappings().isEmpty())
+        .ifPresent(
+            endpoint -> ports.publish(endpoint, Engine.JSON.createArrayNode(), bridge.outbound()));
+  }
+
+  /** Runs one pass, on the controller's thread. */
+  void reconcile() {
+    bridge.reconcile();
+    provisional.forEach(
+        (owner, call) -> {
+          if (bridge.isCurrent()) {
+            if (!call.assumed().equals(bridge.outbound())) {
+              program(owner, call.request());
+            }
+            provisional.remove(owner);
+          }
+        });
+    fallbacks
+        .keySet()
+        .removeIf(
+            owner ->
+                find(owner)
+                    .flatMap(e -> network(e.record().networkId()))
+                    .filter(n -> n.dockerInterfaces() != DockerInterfaces.TWO)
+                    .isEmpty());
+    List<Network> routed =
+        control.ownedBy(Owner.Kind.DOCKER).stream()
+            .filter(LocalEndpoint::usesDockerGateway)
+            .map(e -> e.record().networkId())
+            .distinct()
+            .flatMap(id -> network(id).stream())
+            .toList();
+    if (!routed.isEmpty()) {
+      readFirewall(false);
+    }
+    found =
+        Stream.concat(
+                routed.stream().flatMap(network -> bypass(network).stream()).limit(1),
+                ports.reconcile().stream()
+                    .limit(1)
+                    .map(
+                        port ->
+                            Problem.warn(
+                                "port-conflict",
+                                "another program listens on %s, which is published for a container"
+                                    .formatted(port),
+                                "move one of them to another port")))
+            .toList();
+  }
+
+  void problems(Consumer<Problem> report) {
+    fallbacks.values().stream().min(Comparator.comparing(Problem::message)).ifPresent(report);
+    found.forEach(report);
+  }
+
+  private Optional<LocalEndpoint> find(Owner owner) {
+    return control.endpoints(local -> local.of(owner));
+  }
+
+  private Optional<LocalEndpoint> gatewayOf(String networkId) {
+    return find(Owner.gateway(networkId));
+  }
+
+  private Optional<Network> network(String id) {
+    return control.registry(view -> view.networkById(id));
+  }
+
+  private static ApiException refused(String message) {
+    return new ApiException(ErrorKind.REFUSED, message);
+  }
+
+  @Override
+  public void close() {
+    ports.close();
+  }
+}
