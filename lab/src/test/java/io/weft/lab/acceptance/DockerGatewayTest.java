@@ -215,6 +215,22 @@ class DockerGatewayTest {
   }
 
   @Test
+  void theDefaultRouteIsChosenAsBetweenBridges() {
+    one.sh("docker network create aaa; docker network create zzz");
+    serve(one, "mixed", "--network zzz");
+    one.sh("docker network connect blue mixed");
+    assertThat(gatewayOf("mixed")).isEqualTo(gatewayOf("app"));
+    one.sh("docker network disconnect blue mixed");
+    awaitOutput(one, fetch("mixed", OUTSIDE), "h254");
+    if (one.dockerVersion() >= 28) {
+      String run =
+          "docker run --rm --network aaa --network name=%s,gw-priority=1 %s busybox ip route";
+      assertThat(one.sh(run.formatted("solo", ""))).contains("default via 10.");
+      assertRefused(one, run.formatted("blue", "-p 8096:80"), "gw_priority");
+    }
+  }
+
+  @Test
   void egressPolicyStillAppliesToAnExposedHost() {
     one.sh("weft expose blue --label role=host");
     try {

@@ -22,6 +22,7 @@ import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.endpoint.Stage;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.LabelSelector;
+import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.policies.PolicyCommands;
@@ -124,6 +125,33 @@ class LifecycleTest {
     host.saved = host.saved.found(host.interfaces);
     host.restart();
     world.run(1_000);
+  }
+
+  @Test
+  void aDockerGatewayTakesTheEndOfABlockAndLastsAsLongAsItsContainers() {
+    String id = created().record().id();
+    Network blue = host.registry().network("blue").orElseThrow();
+    LocalEndpoint gateway =
+        granted(
+            step(
+                r ->
+                    new EndpointRequest.SetGateway(
+                        world.order("blue").id(), blue, role -> role.withDocker(true), r)));
+    assertThat(gateway.record().ips().getFirst().getHostAddress()).isEqualTo("10.9.0.255");
+    granted(this.<LocalEndpoint>step(r -> new EndpointRequest.UseGateway(CONTAINER, List.of(), r)));
+    granted(join(Stage.JOINED));
+
+    restart();
+    world.run(60_000);
+    assertThat(host.applied.published().get(id).outbound()).isTrue();
+    assertThat(host.applied.networks().getFirst().routing().gateway().defaultRoute())
+        .as("open to the whole network")
+        .isFalse();
+
+    granted(this.<Boolean>step(r -> new Release(CONTAINER, false, r)));
+    world.run(60_000);
+    assertThat(host.saved.endpoints()).isEmpty();
+    assertThat(host.applied.published()).isEmpty();
   }
 
   @Test

@@ -2,8 +2,10 @@ package io.weft.runtimes.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.registry.NetworkKind;
 import io.weft.vxlan.desired.PortRange;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -117,6 +119,38 @@ final class Containers {
       // An agent in a container may not see the engine's files.
     }
     return List.of();
+  }
+
+  /**
+   * For a network that offers the container no gateway. Docker would ignore its {@code
+   * gw_priority}, and route through another driver's network, where no egress policy applies.
+   */
+  void checkGatewayPriority(String containerId, String networkId) {
+    try {
+      JsonNode attached = engine.stored(containerId).at("/NetworkSettings/Networks");
+      if (attached.valueStream().allMatch(n -> n.path("GwPriority").asInt() == 0)) {
+        return;
+      }
+      EngineNetwork own = new EngineNetwork(engine.network(networkId, JOIN_MILLIS));
+      int priority = attached.path(own.name()).path("GwPriority").asInt();
+      Optional<EngineNetwork> winner =
+          engine.networks().stream()
+              .filter(
+                  n ->
+                      attached.has(n.name())
+                          && n.kind() == NetworkKind.POOL
+                          && !n.json().path("Internal").asBoolean())
+              .filter(n -> attached.path(n.name()).path("GwPriority").asInt() < priority)
+              .findFirst();
+      if (own.kind() == NetworkKind.OVERLAY && winner.isPresent()) {
+        throw new ApiException(
+            ErrorKind.REFUSED,
+            "despite gw_priority, '%s' would get the default route; run 'weft network update %s --docker-interfaces one'"
+                .formatted(winner.get().name(), own.name()));
+      }
+    } catch (IOException _) {
+      // The check for unfiltered interfaces still reports a route that avoids a policy.
+    }
   }
 
   /** Rereads what can change while a container runs. Returns false if that is still to do. */

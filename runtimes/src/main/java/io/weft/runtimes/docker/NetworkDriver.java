@@ -193,7 +193,9 @@ final class NetworkDriver {
   ObjectNode join(JsonNode request) throws IOException {
     String prefix = interfacePrefix(request);
     List<IpAddress> nextHops = defaultRoutes.join(owner(request), request);
-    LocalEndpoint joined = sandboxes.join(owner(request), request.required("SandboxKey").asText());
+    LocalEndpoint joined =
+        sandboxes.join(
+            owner(request), request.required("SandboxKey").asText(), !nextHops.isEmpty());
     ObjectNode response = Engine.JSON.createObjectNode();
     response.putObject("InterfaceName").put("SrcName", joined.ifName()).put("DstPrefix", prefix);
     nextHops.forEach(via -> response.put(via.isIpv6() ? "GatewayIPv6" : "Gateway", via.toString()));

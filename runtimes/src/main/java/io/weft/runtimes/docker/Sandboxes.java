@@ -61,12 +61,15 @@ final class Sandboxes implements AutoCloseable {
     this.dns = dns;
   }
 
-  LocalEndpoint join(Owner owner, String netns) {
+  LocalEndpoint join(Owner owner, String netns, boolean hasGateway) {
     dns.prepare();
     Optional<String> container = containers.identify(owner);
     container.stream()
         .flatMap(id -> containers.linkLocalAddresses(id, owner.slot()).stream())
         .forEach(ip -> AttachmentOptions.requireAllowed(control, owner, ip));
+    if (!hasGateway) {
+      container.ifPresent(id -> containers.checkGatewayPriority(id, owner.slot()));
+    }
     LocalEndpoint joined = advance(owner, netns);
     container.ifPresent(id -> names.joined(id, joined));
     watched.add(owner);
