@@ -39,7 +39,7 @@ class DockerGatewayTest {
     }
     one.sh("cd /proc/sys/net/ipv6/conf/all; test -e force_forwarding || echo 1 >forwarding");
     createNetwork(hosts, "blue", "--subnet6 fd00:32::/64");
-    createNetwork(hosts, "solo", "--docker-interfaces one");
+    createNetwork(hosts, "solo", "--docker-interfaces one --subnet6 fd00:33::/64");
     serve(one, "app", "--network blue --add-host home:host-gateway");
     serve(two, "db", "--network blue");
     awaitOutput(one, fetch("app", "db"), "db");
@@ -86,7 +86,7 @@ class DockerGatewayTest {
         .contains("src " + address(one, "app"));
     one.sh("docker run --rm --network blue busybox ping -c1 -W20 " + OUTSIDE);
     assertThat(one.sh(fetch("app", "home"))).isEqualTo("h1");
-    awaitOutput(one, fetch("app", "[2001:db8::254]"), "h254");
+    assertRefused(one, fetch("app", "[2001:db8::254]"), "unreachable");
     assertThat(one.sh("weft explain app " + OUTSIDE + " tcp/80"))
         .doesNotContain("own-address")
         .endsWith("no problem found");
@@ -129,10 +129,13 @@ class DockerGatewayTest {
 
   @Test
   void weftPublishesPortsAsDockerWould() {
-    serve(one, "site", "--network solo -p 8090:80 -p 127.0.0.1:8091:80 -p 80");
+    serve(one, "site", "--network solo -p 8090:80 -p 127.0.0.1:8091:80 -p 80 -p [::]:8093:80");
     assertThat(interfaces("site")).isOne();
     awaitOutput(hosts.router(), "curl -sSm3 192.0.2.1:8090", "site");
     awaitOutput(one, "curl -sSm3 localhost:8091", "site");
+    awaitOutput(hosts.router(), "curl -sSm3 [2001:db8::1]:8093", "site");
+    assertUnreachable(hosts.router(), "", "[2001:db8::1]:8090");
+    awaitOutput(one, fetch("site", "[2001:db8::254]"), "h254");
     assertUnreachable(hosts.router(), "", "192.0.2.1:8091");
     awaitOutput(one, fetch("site", "192.0.2.1:8090"), "site");
     awaitOutput(one, fetch("app", "192.0.2.1:8090"), "site");
@@ -183,7 +186,10 @@ class DockerGatewayTest {
     createNetwork(hosts, "legacy", "--subnet 10.90.0.0/24 --docker-interfaces two");
     serve(one, "old", "--network legacy --ip 10.90.0.2");
     assertThat(interfaces("old")).isEqualTo(2);
+    one.sh("ip route add 10.90.0.128/25 via " + OUTSIDE);
     one.sh("weft network update legacy --docker-interfaces auto; docker restart old");
+    eventually(() -> assertThat(warnings()).contains("route to 10.90.0.128/25"));
+    one.sh("ip route del 10.90.0.128/25; docker restart old");
     assertThat(interfaces("old")).isOne();
     one.sh("for n in 1 3; do docker run --rm --network legacy --ip 10.90.0.$n busybox true; done");
   }

@@ -151,7 +151,11 @@ final class RoutesTest {
 
     one.sh("weft route unexport public");
     until("the blocks are withdrawn", () -> router.sh("ip route list proto bird").isEmpty());
-    assertThat(one.sh("ip -n public rule; ip address")).doesNotContain("10.74.");
+    router.sh("ip route add " + container + " via 192.0.2.1");
+    assertThat(seenBy(container, router, "")).as("while the container keeps the gateway").isEmpty();
+    one.sh("docker rm -f public");
+    DockerChecks.eventually(
+        () -> assertThat(one.sh("ip -n public rule; ip address")).doesNotContain("10.74."));
   }
 
   @Test

@@ -99,6 +99,7 @@ final class WorkloadUpgradeTest {
     assertThat(relay.sh(SWITCH)).contains("when it next starts");
     assertThat(server.sh("weft networks -q -f dockerInterfaces=auto").lines())
         .containsExactly("blue", "fresh");
+    assertThat(server.sh(COUNT_INTERFACES)).isEqualTo("1");
     assertWorkloadRuns();
   }
 

@@ -296,6 +296,7 @@ final class AgentAssembly {
             router,
             name -> networks.removeNetwork(name, false),
             (port, netns) -> worker.call(() -> host.shutPort(port, netns)),
+            limit -> worker.call(() -> host.limitRoute(limit)),
             emit);
     runtimes.forEach(runtime -> opened(runtime).start(agent));
     Consumer<PodHook> podHook = hook -> runtimes.forEach(runtime -> runtime.podHook(hook));

@@ -162,6 +162,9 @@ final class LocalStateFile {
         .put("stage", endpoint.stage().name())
         .put("dns", endpoint.options().dns())
         .put("defaultRoute", endpoint.options().defaultRoute());
+    if (endpoint.options().ipv4Only()) {
+      node.put("ipv4Only", true);
+    }
     for (PortMapping mapping : endpoint.options().portMappings()) {
       node.withArrayProperty("portMappings")
           .addObject()
@@ -314,7 +317,8 @@ final class LocalStateFile {
             node.path("dns").asBoolean(),
             node.path("defaultRoute").asBoolean(),
             record.allowedAddresses(),
-            node.path("portMappings").valueStream().map(LocalStateFile::portMapping).toList()));
+            node.path("portMappings").valueStream().map(LocalStateFile::portMapping).toList(),
+            node.path("ipv4Only").asBoolean()));
   }
 
   private static PortMapping portMapping(JsonNode node) {

@@ -13,6 +13,7 @@ import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.input.InputText;
 import io.weft.vxlan.attach.PortWiring;
+import io.weft.vxlan.attach.RouteLimit;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.driver.DataPlane;
 import io.weft.vxlan.driver.DriverManager;
@@ -66,6 +67,11 @@ public final class HostManagers implements AutoCloseable {
   /** Installs a closed filter in an endpoint's namespace. For the worker's thread. */
   public void shutPort(LocalPort port, String netns) {
     new PortFilters(kernel).shut(port, netns);
+  }
+
+  /** For the worker's thread. */
+  public void limitRoute(RouteLimit limit) {
+    limit.apply(kernel);
   }
 
   public PortWirer ports() {

@@ -9,6 +9,7 @@ import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.dns.EngineSandbox;
+import io.weft.vxlan.attach.RouteLimit;
 import io.weft.vxlan.desired.LocalPort;
 import java.io.IOException;
 import java.util.List;
@@ -30,6 +31,7 @@ public interface RuntimeAdapter extends AutoCloseable {
       Router router,
       Function<String, CompletableFuture<NetworkView>> networkRemover,
       BiConsumer<LocalPort, String> portCloser,
+      Consumer<RouteLimit> routeLimiter,
       Consumer<HostEvent> events) {}
 
   /** A new instance of every adapter on the class path. */

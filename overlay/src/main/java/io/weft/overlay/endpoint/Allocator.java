@@ -158,6 +158,15 @@ final class Allocator {
             || (wanted != null && wanted.isIpv6()))) {
       return new Refusal(Refusal.Kind.INVALID, "network " + network.name() + " has no IPv6 subnet");
     }
+    LocalEndpoint gateway = table.of(Owner.gateway(network.id()));
+    if (wanted != null
+        && gateway != null
+        && gateway.record().ips().contains(wanted.toInetAddress())) {
+      return new Refusal(
+          Refusal.Kind.REFUSED,
+          wanted
+              + " is in use by this host's gateway; choose another, or keep fixed addresses in a reserved range");
+    }
     for (LocalEndpoint other : table.rivals(request.id(), request.metadata().name())) {
       Refusal taken = OrderCheck.taken(request, other);
       if (taken != null) {

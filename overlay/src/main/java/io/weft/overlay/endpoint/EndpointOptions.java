@@ -11,18 +11,29 @@ import java.util.List;
  * @param defaultRoute masqueraded outbound traffic
  * @param allowedAddresses further addresses that it may use
  * @param portMappings ports of the host that are forwarded to it
+ * @param ipv4Only whether the gateway ignores its IPv6 address
  */
 public record EndpointOptions(
     boolean dns,
     boolean defaultRoute,
     List<IpPrefix> allowedAddresses,
-    List<PortMapping> portMappings) {
+    List<PortMapping> portMappings,
+    boolean ipv4Only) {
   /** The interface alone. */
   public static final EndpointOptions NONE = new EndpointOptions(false, false);
 
   /** Options without allowed addresses. */
   public EndpointOptions(boolean dns, boolean defaultRoute) {
     this(dns, defaultRoute, List.of());
+  }
+
+  /** Options for both IP versions. */
+  public EndpointOptions(
+      boolean dns,
+      boolean defaultRoute,
+      List<IpPrefix> allowedAddresses,
+      List<PortMapping> portMappings) {
+    this(dns, defaultRoute, allowedAddresses, portMappings, false);
   }
 
   /** Options without port mappings. */

@@ -93,7 +93,8 @@ public sealed interface EndpointRequest {
    * Gives an endpoint outbound access through this host's gateway, and replaces its published
    * ports. Docker reveals both only after it has created the endpoint.
    */
-  record UseGateway(Owner owner, List<PortMapping> ports, Reply<LocalEndpoint> reply)
+  record UseGateway(
+      Owner owner, boolean ipv4Only, List<PortMapping> ports, Reply<LocalEndpoint> reply)
       implements EndpointRequest {}
 
   /** Names the container that has an address, so that it can get it back. */

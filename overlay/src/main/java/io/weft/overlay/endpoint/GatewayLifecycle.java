@@ -85,7 +85,9 @@ final class GatewayLifecycle {
     }
     EndpointOptions old = before.options();
     LocalEndpoint after =
-        before.with(new EndpointOptions(old.dns(), true, old.allowedAddresses(), request.ports()));
+        before.with(
+            new EndpointOptions(
+                old.dns(), true, old.allowedAddresses(), request.ports(), request.ipv4Only()));
     if (after.equals(before) || after.netns().isEmpty()) {
       table.put(after); // the join that follows saves it
       request.reply().done(after);
@@ -125,7 +127,9 @@ final class GatewayLifecycle {
     }
     LocalEndpoint after = store(before, role);
     sweepLater();
-    if (after.equals(before) || !after.stage().isPublished()) {
+    if (after.equals(before) && plans.isWaiting(after)) {
+      plans.begin(after, reply); // the first request may still fail, and remove the gateway
+    } else if (after.equals(before) || !after.stage().isPublished()) {
       reply.done(after);
     } else {
       plans.begin(

@@ -87,6 +87,10 @@ final class PlanWait {
     attempt.reply().refused(new Refusal(Refusal.Kind.FAILED, why));
   }
 
+  boolean isWaiting(LocalEndpoint endpoint) {
+    return waiting.stream().anyMatch(w -> w.endpoint().owner().equals(endpoint.owner()));
+  }
+
   void runDue() {
     for (Waiting next : take(w -> w.deadlineNanos() <= host.now())) {
       fail(next, "the data plane did not apply the new endpoint in time; see the agent's log");

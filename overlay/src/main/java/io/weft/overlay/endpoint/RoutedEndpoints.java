@@ -4,6 +4,7 @@ import io.weft.collect.PersistentMap;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.vxlan.desired.PortMapping;
 import io.weft.vxlan.desired.RoutedEndpoint;
+import java.net.Inet4Address;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -58,7 +59,9 @@ final class RoutedEndpoints {
             endpoint.stage().isPublished() && (outbound || !mappings.isEmpty())
                 ? new RoutedEndpoint(
                     record.vni(),
-                    record.ips(),
+                    record.ips().stream()
+                        .filter(ip -> ip instanceof Inet4Address || !endpoint.options().ipv4Only())
+                        .toList(),
                     mappings,
                     outbound,
                     siblingsOf(endpoint).stream().map(other -> other.record().id()).toList())

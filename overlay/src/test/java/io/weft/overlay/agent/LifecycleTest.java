@@ -138,12 +138,15 @@ class LifecycleTest {
                     new EndpointRequest.SetGateway(
                         world.order("blue").id(), blue, role -> role.withDocker(true), r)));
     assertThat(gateway.record().ips().getFirst().getHostAddress()).isEqualTo("10.9.0.255");
-    granted(this.<LocalEndpoint>step(r -> new EndpointRequest.UseGateway(CONTAINER, List.of(), r)));
+    granted(
+        this.<LocalEndpoint>step(
+            r -> new EndpointRequest.UseGateway(CONTAINER, true, List.of(), r)));
     granted(join(Stage.JOINED));
 
     restart();
     world.run(60_000);
     assertThat(host.applied.published().get(id).outbound()).isTrue();
+    assertThat(host.applied.published().get(id).addresses()).as("without IPv6").hasSize(1);
     assertThat(host.applied.networks().getFirst().routing().gateway().defaultRoute())
         .as("open to the whole network")
         .isFalse();

@@ -13,9 +13,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -44,8 +47,16 @@ record BridgeRules(Map<String, List<String>> chains, List<IpPrefix> bridge) {
 
   /** Reads the rules of the calling thread's network namespace. */
   static BridgeRules read() {
-    List<String> iptables = new ArrayList<>(output("iptables-save"));
-    iptables.addAll(output("ip6tables-save"));
+    List<String> iptables = new ArrayList<>();
+    for (String family : List.of("iptables", "ip6tables")) {
+      // Either backend can drop a packet.
+      List<String> backends =
+          Stream.of(family + "-nft-save", family + "-legacy-save")
+              .filter(name -> FirewallProgram.find(name).isPresent())
+              .toList();
+      (backends.isEmpty() ? List.of(family + "-save") : backends)
+          .forEach(name -> iptables.addAll(output(name)));
+    }
     try (Kernel kernel = LinuxKernel.open()) {
       return parse(
           iptables,
@@ -62,12 +73,14 @@ record BridgeRules(Map<String, List<String>> chains, List<IpPrefix> bridge) {
   static BridgeRules parse(List<String> iptables, List<String> nft, List<IpPrefix> bridge) {
     Map<String, List<String>> chains = new TreeMap<>();
     String table = "";
+    int dump = 0; // each family and backend has chains of the same names
     for (String line : iptables) {
       Matcher rule = IPTABLES_RULE.matcher(line);
       if (line.startsWith("*")) {
+        dump++;
         table = line;
       } else if (table.equals("*filter") && rule.matches() && !GENERATED.matcher(line).matches()) {
-        chains.computeIfAbsent(rule.group(1), _ -> new ArrayList<>()).add(line);
+        chains.computeIfAbsent(dump + rule.group(1), _ -> new ArrayList<>()).add(line);
       }
     }
     Set<String> saved =
@@ -93,20 +106,45 @@ record BridgeRules(Map<String, List<String>> chains, List<IpPrefix> bridge) {
     return new BridgeRules(chains, bridge);
   }
 
-  /** A rule for the bridge, in a chain that has no rule for this Weft network. */
-  Optional<String> bypassedBy(int vni, IpPrefix subnet) {
-    Pattern device = Pattern.compile("\\b(wfb?[+*]|" + DeviceNames.bridge(vni) + "\\b)");
+  /** A rule for the bridge whose chain lacks the same rule for this Weft network. */
+  Optional<String> bypassedBy(int vni, List<IpPrefix> subnets) {
+    Predicate<String> device =
+        Pattern.compile("\\b(wfb?[+*]|" + DeviceNames.bridge(vni) + "\\b)").asPredicate();
+    Predicate<String> weft =
+        device.or(
+            word -> prefixes(word).anyMatch(range -> subnets.stream().anyMatch(range::contains)));
     return chains.values().stream()
-        .filter(
+        .flatMap(
             rules ->
                 rules.stream()
-                    .noneMatch(
+                    // In a rule for Weft's device, the bridge is only the other side.
+                    .filter(rule -> NAME.matcher(rule).find() || !device.test(rule))
+                    .filter(rule -> words(rule).stream().anyMatch(this::meansBridge))
+                    .filter(
                         rule ->
-                            device.matcher(rule).find()
-                                || prefixes(rule).anyMatch(subnet::overlaps)))
-        .flatMap(List::stream)
-        .filter(rule -> NAME.matcher(rule).find() || prefixes(rule).anyMatch(this::coversBridge))
+                            rules.stream()
+                                .noneMatch(other -> isTwin(words(rule), words(other), weft))))
         .findFirst();
+  }
+
+  /** A rule is its own twin if one of its sets has both the bridge and the network. */
+  private boolean isTwin(List<String> rule, List<String> other, Predicate<String> weft) {
+    IntPredicate swapped = i -> meansBridge(rule.get(i)) && weft.test(other.get(i));
+    return rule.size() == other.size()
+        && IntStream.range(0, rule.size())
+            .allMatch(swapped.or(i -> rule.get(i).equals(other.get(i))))
+        && IntStream.range(0, rule.size()).anyMatch(swapped);
+  }
+
+  /** Drops comments, and takes an nftables set as one word. */
+  private static List<String> words(String rule) {
+    return List.of(
+        rule.replaceAll(" (-m comment --)?comment (\"[^\"]*\"|\\S+)", "")
+            .split("(?<![{,]) (?!})", -1));
+  }
+
+  private boolean meansBridge(String word) {
+    return NAME.matcher(word).find() || prefixes(word).anyMatch(this::coversBridge);
   }
 
   private boolean coversBridge(IpPrefix range) {
@@ -121,7 +159,7 @@ record BridgeRules(Map<String, List<String>> chains, List<IpPrefix> bridge) {
       try {
         found.add(IpPrefix.parse(cidr.group().contains("/") ? cidr.group() : cidr.group() + "/32"));
       } catch (IllegalArgumentException _) {
-        // Part of a comment.
+        // Part of a log prefix or a name.
       }
     }
     return found.stream().filter(range -> range.length() > 0);

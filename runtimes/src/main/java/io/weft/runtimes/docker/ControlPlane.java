@@ -15,6 +15,7 @@ import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.attach.RouteLimit;
 import io.weft.vxlan.desired.LocalPort;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +38,9 @@ public interface ControlPlane {
 
   /** Installs a closed filter in an endpoint's namespace, and waits for it. */
   void shutPort(LocalPort port, String netns);
+
+  /** Lowers the MTU of a container's default route, and waits for it. */
+  void limitRoute(RouteLimit limit);
 
   /** Emits an event. */
   void event(String type, String subject, String cause);

@@ -3,6 +3,7 @@ package io.weft.runtimes.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.hostnet.gateway.HostAccess;
 import io.weft.linux.ip.IpAddress;
+import io.weft.linux.netlink.NetlinkException;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.control.EndpointIds;
@@ -15,6 +16,10 @@ import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinkState;
+import io.weft.vxlan.kernel.LinuxKernel;
+import io.weft.vxlan.kernel.RouteTables;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +49,7 @@ final class DefaultRoutes implements AutoCloseable {
   private final Sandboxes sandboxes;
   private final HostPorts ports;
 
-  /** Why each container that should have one interface has two. */
+  /** The containers that did not get what their network promises. */
   private final Map<Owner, Problem> fallbacks = new ConcurrentHashMap<>();
 
   /** The calls of a booting engine, to repeat if its settings turn out to have changed. */
@@ -74,7 +79,7 @@ final class DefaultRoutes implements AutoCloseable {
     if (mode == DockerInterfaces.ONE || (mode == DockerInterfaces.AUTO && !publishes)) {
       try {
         check(network, publishes);
-        return route(owner, network);
+        return route(owner, network, routesIpv6(request));
       } catch (ApiException e) {
         if (mode == DockerInterfaces.ONE) {
           throw e;
@@ -110,15 +115,41 @@ final class DefaultRoutes implements AutoCloseable {
     boolean first = gatewayOf(network.id()).isEmpty();
     if (first) {
       Gateways.checkOverlap(network);
+      if (network.dockerInterfaces() == DockerInterfaces.AUTO) {
+        checkRoutes(network);
+      }
       if (control.hostAddresses().stream().anyMatch(network.subnet()::contains)) {
         throw refused("the network contains a host's address; use another subnet");
       }
     }
-    // Reading the rules starts three processes, which most containers need not wait for.
+    // Reading the rules starts several processes, which most containers need not wait for.
     readFirewall(first || publishes || bypass(network).isPresent());
     Problem bypass = bypass(network).orElse(null);
     if (bypass != null) {
       throw refused(bypass.message() + "; " + bypass.remedy());
+    }
+  }
+
+  /** A gateway would cut the host off from a range that it reaches through a VPN or a router. */
+  private static void checkRoutes(Network network) {
+    try (Kernel kernel = LinuxKernel.open()) {
+      List<Integer> own =
+          kernel.links().stream()
+              .filter(link -> link.name().startsWith("wf"))
+              .map(LinkState::index)
+              .toList();
+      for (RouteTables.Entry route : RouteTables.read()) {
+        // VPNs replace the default route with a few very short prefixes.
+        if (route.destination().length() >= Byte.SIZE
+            && !own.contains(route.device())
+            && network.overlaps(route.destination())) {
+          throw refused(
+              "the network overlaps this host's route to %s; if the host needs none of the network's addresses there, use --docker-interfaces one"
+                  .formatted(route.destination()));
+        }
+      }
+    } catch (NetlinkException e) {
+      throw refused("cannot read this host's routes: " + e.getMessage());
     }
   }
 
@@ -131,18 +162,18 @@ final class DefaultRoutes implements AutoCloseable {
 
   private Optional<Problem> bypass(Network network) {
     return firewall
-        .bypassedBy(network.vni(), network.subnet())
+        .bypassedBy(network.vni(), EngineNetwork.subnetsOf(network))
         .map(
             rule ->
                 Problem.warn(
                     "docker-firewall-bypassed",
                     "the firewall rule '%s' covers docker_gwbridge, but not Weft's gateway on '%s'"
                         .formatted(rule, network.name()),
-                    "add the same rule for the interface %s or the subnet %s"
+                    "add the same rule with %s in place of that bridge, or %s in place of its subnet"
                         .formatted(DeviceNames.bridge(network.vni()), network.subnet())));
   }
 
-  private List<IpAddress> route(Owner owner, Network network) {
+  private List<IpAddress> route(Owner owner, Network network, boolean ipv6) {
     CompletableFuture<LocalEndpoint> pending =
         control.step(
             reply ->
@@ -159,11 +190,20 @@ final class DefaultRoutes implements AutoCloseable {
         gateway,
         ControlPlane.await(
             control.<LocalEndpoint>step(
-                reply -> new EndpointRequest.UseGateway(owner, List.of(), reply))));
+                reply -> new EndpointRequest.UseGateway(owner, !ipv6, List.of(), reply))));
+  }
+
+  /** As on {@code docker_gwbridge}, the engine decides, unless a port is published for IPv6. */
+  private boolean routesIpv6(JsonNode join) {
+    return HostAccess.canRouteIpv6()
+        && (bridge.outbound().ipv6()
+            || join.at(BINDINGS)
+                .valueStream()
+                .anyMatch(port -> port.path("HostIP").asText("").contains(":")));
   }
 
   private static List<IpAddress> nextHops(LocalEndpoint gateway, LocalEndpoint client) {
-    boolean ipv6 = client.record().ips().size() > 1 && HostAccess.canRouteIpv6();
+    boolean ipv6 = client.record().ips().size() > 1 && !client.options().ipv4Only();
     return gateway.record().ips().stream()
         .map(IpAddress::of)
         .filter(ip -> ipv6 || !ip.isIpv6())
@@ -207,7 +247,7 @@ final class DefaultRoutes implements AutoCloseable {
         (owner, call) -> {
           if (bridge.isCurrent()) {
             if (!call.assumed().equals(bridge.outbound())) {
-              program(owner, call.request());
+              reprogram(owner, call.request());
             }
             provisional.remove(owner);
           }
@@ -243,6 +283,21 @@ final class DefaultRoutes implements AutoCloseable {
                                     .formatted(port),
                                 "move one of them to another port")))
             .toList();
+  }
+
+  /** Ports that cannot move to the engine's new address must not stay open on the old one. */
+  private void reprogram(Owner owner, JsonNode request) {
+    try {
+      program(owner, request);
+    } catch (ApiException e) {
+      revoke(owner);
+      fallbacks.put(
+          owner,
+          Problem.fail(
+              "docker-defaults-ignored",
+              "a container's published ports were closed: " + e.line(),
+              "correct the engine's default address, and restart the container"));
+    }
   }
 
   void problems(Consumer<Problem> report) {

@@ -11,6 +11,7 @@ import io.weft.overlay.agent.query.HostQueries;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.dns.EngineSandbox;
 import io.weft.overlay.request.Reply;
+import io.weft.vxlan.attach.RouteLimit;
 import io.weft.vxlan.desired.LocalPort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,6 +50,11 @@ public final class DockerSupport implements RuntimeAdapter {
     @Override
     public void removeNetwork(String name) {
       ControlPlane.await(agent.networkRemover().apply(name));
+    }
+
+    @Override
+    public void limitRoute(RouteLimit limit) {
+      agent.routeLimiter().accept(limit);
     }
 
     @Override

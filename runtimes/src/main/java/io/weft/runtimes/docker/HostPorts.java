@@ -1,7 +1,6 @@
 package io.weft.runtimes.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.weft.hostnet.gateway.HostAccess;
 import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -71,7 +70,9 @@ final class HostPorts implements AutoCloseable {
       }
       ControlPlane.await(
           control.<LocalEndpoint>step(
-              reply -> new EndpointRequest.UseGateway(owner, chosen, reply)));
+              reply ->
+                  new EndpointRequest.UseGateway(
+                      owner, endpoint.options().ipv4Only(), chosen, reply)));
     } catch (RuntimeException e) {
       release(owner);
       throw e;
@@ -94,7 +95,7 @@ final class HostPorts implements AutoCloseable {
     if (address.isIpv6()
         && (endpoint.record().ips().size() < 2
             || address.equals(HostPort.IPV6_LOOPBACK)
-            || !HostAccess.canRouteIpv6())) {
+            || endpoint.options().ipv4Only())) {
       throw new ApiException(
           ErrorKind.USAGE,
           "cannot publish a port on [%s]: that needs a dual-stack network, IPv6 forwarding and an address other than ::1; give -p an IPv4 address"

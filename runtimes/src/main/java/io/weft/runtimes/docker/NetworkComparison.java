@@ -95,6 +95,11 @@ record NetworkComparison(EngineNetwork docker, Network network) {
             && !docker.composeKey().isEmpty()
             && docker.composeKey().equals(network.composeKey());
     List<Difference> all = new ArrayList<>();
+    if (defines && network.subnet6() != null) {
+      all.add(
+          new Difference(
+              "enable_ipv6", docker.ranges().stream().anyMatch(IpPrefix::isIpv6), true, ""));
+    }
     if (given.mtu() != 0 || defines) {
       all.add(
           new Difference(

@@ -217,13 +217,6 @@ final class NetworkController {
     }
   }
 
-  boolean isInternal(String dockerId) {
-    return Optional.ofNullable(bindings.all().get(dockerId))
-        .flatMap(this::networkOf)
-        .filter(network -> network.kind() == NetworkKind.INTERNAL)
-        .isPresent();
-  }
-
   private Optional<Network> networkOf(Binding binding) {
     return control.registry(view -> view.networkById(binding.networkId()));
   }

@@ -237,9 +237,10 @@ final class NetworkDriver {
   }
 
   void leave(JsonNode request) {
-    revokeExternalConnectivity(request); // Docker 29 omits that call after a live restore
+
     hostsFiles.leaving(owner(request));
     sandboxes.leave(owner(request));
+    revokeExternalConnectivity(request); // Docker 29 omits that call after a live restore
   }
 
   void deleteEndpoint(JsonNode request) {

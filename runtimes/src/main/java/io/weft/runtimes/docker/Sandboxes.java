@@ -2,6 +2,7 @@ package io.weft.runtimes.docker;
 
 import io.weft.hostnet.policy.KernelSupport;
 import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.MacAddress;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.dns.DnsService;
@@ -16,6 +17,7 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.vxlan.attach.EndpointInterface;
+import io.weft.vxlan.attach.RouteLimit;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
@@ -96,11 +98,17 @@ final class Sandboxes implements AutoCloseable {
   /** Lowers the MTU of the container's default routes, as soon as Docker has added them. */
   void limitMtu(LocalEndpoint endpoint, List<IpAddress> nextHops, int mtu) {
     for (IpAddress via : nextHops) {
+      MacAddress mac = endpoint.record().mac();
       BooleanSupplier attempt =
-          () ->
-              isNamespace(endpoint.netns())
-                  && EndpointInterface.limitDefaultRoute(
-                      Path.of(endpoint.netns()), endpoint.record().mac(), via.toInetAddress(), mtu);
+          () -> {
+            boolean routed =
+                isNamespace(endpoint.netns())
+                    && EndpointInterface.isRouted(Path.of(endpoint.netns()), mac, via.isIpv6());
+            if (routed) {
+              control.limitRoute(new RouteLimit(endpoint.netns(), mac, via.toInetAddress(), mtu));
+            }
+            return routed;
+          };
       if (!attempt.getAsBoolean()) {
         Thread.ofPlatform().name("weft-docker-mtu").daemon().start(() -> retry(attempt));
       }
@@ -109,11 +117,15 @@ final class Sandboxes implements AutoCloseable {
 
   private static void retry(BooleanSupplier attempt) {
     long start = System.nanoTime();
-    for (long waited = 0;
-        waited < WATCH_NANOS && !attempt.getAsBoolean();
-        waited = System.nanoTime() - start) {
-      // The container may have exited, so polling slows down.
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS) + waited / 50);
+    try {
+      for (long waited = 0;
+          waited < WATCH_NANOS && !attempt.getAsBoolean();
+          waited = System.nanoTime() - start) {
+        // The container may have exited, so polling slows down.
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS) + waited / 50);
+      }
+    } catch (RuntimeException e) {
+      LOG.warn("event=docker-mtu-failed cause=\"{}\"", e.getMessage());
     }
   }
 

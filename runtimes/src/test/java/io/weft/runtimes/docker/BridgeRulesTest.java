@@ -14,7 +14,7 @@ class BridgeRulesTest {
             List.of(("*filter;" + iptables).split(";", -1)),
             nft.lines().toList(),
             List.of(IpPrefix.parse("172.18.0.0/16")))
-        .bypassedBy(7, IpPrefix.parse("10.32.0.0/16"))
+        .bypassedBy(7, List.of(IpPrefix.parse("10.32.0.0/16")))
         .isPresent();
   }
 
@@ -23,6 +23,9 @@ class BridgeRulesTest {
       strings = {
         "-A DOCKER-USER -o docker_gwbridge -j DROP",
         "-A DOCKER-USER -o docker+ -j DROP",
+        "-A DOCKER-USER -d 10.0.0.0/8 -i docker_gwbridge -j DROP",
+        "-A DOCKER-USER -s 10.0.0.0/8 -j RETURN;-A DOCKER-USER -o docker_gwbridge -j DROP",
+        "-A DOCKER-USER -i docker_gwbridge -j DROP;*filter;-A DOCKER-USER -i wfb+ -j DROP",
         "-A DOCKER-USER -d 172.16.0.0/12 -j DROP",
         "-A ufw-user-input -s 172.18.0.0/16 -j ACCEPT",
         "-A DOCKER-USER -i docker_gwbridge -j DROP;-A DOCKER-USER -i wfb77 -j DROP",
@@ -51,6 +54,11 @@ class BridgeRulesTest {
   void onlyTheOperatorsNftablesTablesCount() {
     String rules = " {\n chain forward {\n oifname \"docker_gwbridge\" drop\n }\n}";
     assertThat(isBypassed("", "table inet mine" + rules)).isTrue();
+    assertThat(
+            isBypassed(
+                "",
+                "table inet mine {\n chain in {\n ip saddr { 10.0.0.0/8, 172.16.0.0/12 } accept\n}"))
+        .isFalse();
     assertThat(isBypassed("", "table ip docker-bridges" + rules)).isFalse();
     assertThat(isBypassed("", "table inet weft-policy" + rules)).isFalse();
   }

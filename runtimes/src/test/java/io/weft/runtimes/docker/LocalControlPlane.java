@@ -31,6 +31,7 @@ import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.attach.RouteLimit;
 import io.weft.vxlan.desired.LocalPort;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -158,6 +159,11 @@ final class LocalControlPlane implements ControlPlane, EndpointHost {
   @Override
   public void removeNetwork(String name) {
     commit(new NetworkCommands.RemoveNetwork(name));
+  }
+
+  @Override
+  public void limitRoute(RouteLimit limit) {
+    throw new AssertionError("there is no kernel");
   }
 
   @Override

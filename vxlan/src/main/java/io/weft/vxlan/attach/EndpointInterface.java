@@ -12,7 +12,6 @@ import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.Route;
 import io.weft.vxlan.kernel.RouteTables;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -86,22 +85,13 @@ public final class EndpointInterface {
   }
 
   /**
-   * Lowers the MTU of the default route that a runtime adds through {@code via}.
-   *
-   * @return false if the namespace, the interface or the route does not exist yet
+   * Whether the namespace exists, and a runtime has given it this interface and a default route.
    */
-  public static boolean limitDefaultRoute(Path netns, MacAddress mac, InetAddress via, int mtu) {
+  public static boolean isRouted(Path netns, MacAddress mac, boolean ipv6) {
     try (NetworkNamespace namespace = NetworkNamespace.open(netns);
         Kernel inside = LinuxKernel.open(namespace)) {
-      LinkState link = find(inside, mac).filter(LinkState::up).orElse(null);
-      if (link == null
-          || !namespace.call(() -> RouteTables.hasDefaultRoute(via instanceof Inet6Address))) {
-        return false;
-      }
-      if (mtu < link.mtu()) {
-        inside.change(new KernelChange.PutRoute(Route.byDefault(via, link.name(), 0).withMtu(mtu)));
-      }
-      return true;
+      return find(inside, mac).filter(LinkState::up).isPresent()
+          && namespace.call(() -> RouteTables.hasDefaultRoute(ipv6));
     } catch (LibcException _) {
       return false;
     }
