@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What the DaemonSet passes to each node. */
+/** The options that the DaemonSet passes to each node. */
 final class NodeOptions {
   @Option(names = "--node", required = true, paramLabel = "NAME", description = "This host's Node.")
   String node = "";

@@ -69,7 +69,7 @@ final class PodMetadata {
         List.of());
   }
 
-  /** The same pod, with labels that no NetworkPolicy matches. */
+  /** A copy of the pod's metadata with labels that no NetworkPolicy matches. */
   static Metadata overflow(Metadata pod) {
     SortedMap<String, String> labels = new TreeMap<>(pod.labels());
     labels.put(OVERFLOW, labels.getOrDefault(NAMESPACE, ""));

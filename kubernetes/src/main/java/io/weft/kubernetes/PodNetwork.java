@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class PodNetwork {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
 
-  /** What the startup probe looks for. */
+  /** The file that the startup probe looks for. */
   private static final Path STARTED = Path.of("/tmp/weft-started");
 
   /** The kubelet's own retries outlast shorter failures, such as an election. */

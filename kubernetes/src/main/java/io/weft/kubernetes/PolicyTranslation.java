@@ -75,7 +75,7 @@ record PolicyTranslation(String network) {
     return pending(withinAny(LabelSelector.ALL));
   }
 
-  /** The same for some namespaces, under the same ID. */
+  /** Builds the placeholder policy that isolates only the pods of these namespaces. */
   Policy isolate(Collection<String> namespaces) {
     var among =
         new LabelSelector.Expression(

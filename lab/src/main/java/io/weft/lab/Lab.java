@@ -84,12 +84,12 @@ public final class Lab {
     return existed || killed > 0 || !bound.isEmpty();
   }
 
-  /** The same lab, where newly started agents run another build. */
+  /** A view of this lab where newly started agents run another build. */
   public Lab running(AgentProgram other) {
     return new Lab(folder, other);
   }
 
-  /** The same lab, where newly started agents advertise at most this feature level. */
+  /** A view of this lab where newly started agents advertise at most this feature level. */
   public Lab withMaxFeatureLevel(int level) {
     return running(program.withMaxFeatureLevel(level));
   }

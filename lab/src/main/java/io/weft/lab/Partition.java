@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param only the protocol to drop; null for all
  */
 public record Partition(List<Set<Integer>> groups, boolean oneWay, @Nullable WireProtocol only) {
-  /** The same for one protocol only. */
+  /** A copy of this partition that affects only one protocol. */
   public Partition limitedTo(@Nullable WireProtocol protocol) {
     return new Partition(groups, oneWay, protocol);
   }

@@ -27,7 +27,7 @@ public final class Agents {
   private final Cluster cluster;
   private final String name;
 
-  /** Of the agents that were started last, as their hosts know them. */
+  /** The PIDs of the agents that were started last, as their hosts know them. */
   private final SortedMap<String, String> pids = new TreeMap<>();
 
   /**
@@ -137,7 +137,7 @@ public final class Agents {
     return stat.ok() && name >= 0 ? stat.output().charAt(name + 2) : 'X';
   }
 
-  /** What a host believes of all. */
+  /** Reads the state of every member as one host sees it. */
   public MembersRead members(String host) {
     SortedMap<String, String> states = new TreeMap<>();
     for (JsonNode member : ask(host, "weft", "members", "-o", "json").path("members")) {

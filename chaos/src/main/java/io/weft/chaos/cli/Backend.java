@@ -20,7 +20,7 @@ enum Backend {
     };
   }
 
-  /** Refuses what cannot come up, before a folder is made for it. */
+  /** Rejects a cluster that this backend cannot start, before the run directory is created. */
   void check(int hosts, ClusterSpec outfit) {
     switch (this) {
       case lab -> LabCluster.check(hosts);

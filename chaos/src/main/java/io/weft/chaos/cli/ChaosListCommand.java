@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
 final class ChaosListCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();
 
-  /** One of them. */
+  /** A workload or fault in the listing. */
   record Entry(String name, String description, List<String> targets, List<String> needs) {
     String lines() {
       return line(name, description)

@@ -44,7 +44,7 @@ final class ChaosReportCommand implements Callable<Integer> {
   @Option(names = "--check", description = "Recheck the recorded histories.")
   private boolean check;
 
-  /** What {@code --check} prints. */
+  /** The output of {@code --check}. */
   record Checked(Verdict.Outcome outcome, List<CheckResult> judgements) {}
 
   @Override

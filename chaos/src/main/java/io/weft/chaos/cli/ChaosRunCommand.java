@@ -236,7 +236,7 @@ final class ChaosRunCommand implements Callable<Integer> {
     return path;
   }
 
-  /** What the options ask of a new run; refuses what cannot be done. */
+  /** Validates the options and builds the plan of a new run. */
   RunPlan plan() {
     long drawn = seed == null ? ThreadLocalRandom.current().nextLong(1, 1_000_000_000) : seed;
     Workload clients = Workloads.named(Objects.requireNonNullElse(workload, "names"));
@@ -323,7 +323,7 @@ final class ChaosRunCommand implements Callable<Integer> {
     tell(RunText.of(round));
   }
 
-  /** What an operator must see at once, whatever the format. */
+  /** Prints a notice to standard error immediately, whatever the output format. */
   private void note(String line) {
     output.err().println("weft: " + line);
     output.err().flush();

@@ -6,7 +6,7 @@ import java.util.List;
 
 /** Exit codes. */
 final class Exit {
-  /** All that was checked holds. */
+  /** Every checked invariant holds. */
   static final int HOLDS = 0;
 
   /** Something does not. */

@@ -31,7 +31,7 @@ record MatrixDirectory(Path directory) {
   }
 
   /**
-   * Refuses to write between what is somebody else's.
+   * Refuses to write into a directory that holds unrelated files.
    *
    * @throws ApiException of kind USAGE when it is there and holds something else
    */
@@ -76,7 +76,7 @@ record MatrixDirectory(Path directory) {
         directory.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
   }
 
-  /** All that was begun. */
+  /** The runs that have been started. */
   List<RunDirectory> runs() throws IOException {
     List<RunDirectory> runs = new ArrayList<>();
     for (Path workload : entries(directory)) {

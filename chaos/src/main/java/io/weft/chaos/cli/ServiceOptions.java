@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 
 /** Options for running against an existing cluster (docs/internals/chaos.md). */
 final class ServiceOptions {
-  /** What a plan has in place of a backend's name. */
+  /** The backend name in the plan of a run on a live cluster. */
   static final String BACKEND = "service";
 
   /** Set aside for benchmarks: RFC 2544, appendix C.2.2. */
@@ -64,7 +64,7 @@ final class ServiceOptions {
     return !sockets.isEmpty() || Stream.of(subnet, stop, start).anyMatch(Objects::nonNull);
   }
 
-  /** What was given; null for a cluster of the run's own. */
+  /** The options for reaching a live cluster; null if the run creates its own. */
   @Nullable Access access() {
     if (!isGiven()) {
       return null;

@@ -27,7 +27,7 @@ final class Testbed implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(hook);
   }
 
-  /** What the cluster of a run must be built with. */
+  /** The cluster features that the workload and faults require. */
   static ClusterSpec spec(String workload, String nemesis) {
     ClusterSpec needed = Nemeses.needs(nemesis);
     boolean wipes =
@@ -40,13 +40,13 @@ final class Testbed implements AutoCloseable {
         : needed;
   }
 
-  /** What the cluster is called. */
+  /** The cluster's name, derived from this process's PID. */
   static String name() {
     return "chaos-" + Long.toString(ProcessHandle.current().pid(), Character.MAX_RADIX);
   }
 
   /**
-   * Does the rounds of a folder that are left.
+   * Runs the remaining rounds of a run directory.
    *
    * @param untilNanos no round begins after this, by {@link System#nanoTime}
    */
@@ -62,7 +62,7 @@ final class Testbed implements AutoCloseable {
     }
   }
 
-  /** On Ctrl-C nothing is left behind either; what the rounds so far came to is in the folder. */
+  /** Tears down the cluster on Ctrl-C. The results so far stay in the run directory. */
   private void interrupt() {
     interrupted = true;
     ChaosRun run = running;

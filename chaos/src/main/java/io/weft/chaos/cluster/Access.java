@@ -19,7 +19,7 @@ public record Access(
     nodes = List.copyOf(nodes);
   }
 
-  /** The same, bound to these hosts. */
+  /** A copy of these access settings, bound to these hosts. */
   public Access to(List<String> found) {
     return new Access(sockets, found, subnet, commands);
   }
@@ -29,7 +29,7 @@ public record Access(
    */
   public record Commands(String stop, String start) {}
 
-  /** As the command line has it. */
+  /** These settings as command-line options. */
   public String options() {
     StringBuilder text = new StringBuilder();
     sockets.forEach(socket -> text.append("--socket ").append(quoted(socket)).append(' '));

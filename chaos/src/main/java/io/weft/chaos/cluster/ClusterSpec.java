@@ -11,12 +11,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What some faults require of a cluster. Only a lab supports these.
+ * The optional features that some faults require of a cluster. Only a lab supports these.
  *
  * @param otherBuild the {@code weft} that the hosts start with; null for this one
  */
 public record ClusterSpec(Set<Part> parts, @Nullable Path otherBuild) {
-  /** What every cluster has. */
+  /** A cluster without optional features. */
   public static final ClusterSpec PLAIN = of();
 
   /** The NATs of hosts 2, 3 and so on, repeating. */
@@ -41,7 +41,7 @@ public record ClusterSpec(Set<Part> parts, @Nullable Path otherBuild) {
     private final @Nullable String labOption;
     private final String without;
 
-    /** What the machine must have for it, beyond what any lab takes. */
+    /** This part's prerequisites on the machine, beyond those of a plain lab. */
     @SuppressWarnings("ImmutableEnumChecker") // List.of makes it
     private final List<String> ofMachine;
 
@@ -57,13 +57,13 @@ public record ClusterSpec(Set<Part> parts, @Nullable Path otherBuild) {
     parts = Set.copyOf(parts);
   }
 
-  /** With these, and this build. */
+  /** A cluster with the given parts, running this build. */
   public static ClusterSpec of(Part... parts) {
     return new ClusterSpec(Set.of(parts), null);
   }
 
   /**
-   * All that either has.
+   * The union of both specifications.
    *
    * @throws ApiException of kind USAGE when they begin with different builds
    */
@@ -76,7 +76,7 @@ public record ClusterSpec(Set<Part> parts, @Nullable Path otherBuild) {
     return new ClusterSpec(both, otherBuild == null ? more.otherBuild : otherBuild);
   }
 
-  /** What a user must have for it, in words; nothing if it is plain. */
+  /** The prerequisites to show the user; empty for a plain cluster. */
   public List<String> prerequisites() {
     if (equals(PLAIN)) {
       return List.of();
@@ -91,7 +91,7 @@ public record ClusterSpec(Set<Part> parts, @Nullable Path otherBuild) {
     return List.copyOf(all);
   }
 
-  /** What {@code weft lab up} takes for the parts. */
+  /** The options of {@code weft lab up} that enable the parts. */
   List<String> labOptions(int hosts) {
     List<String> options = new ArrayList<>();
     parts.stream()

@@ -68,8 +68,8 @@ public final class ContainerCluster implements Cluster {
   }
 
   /**
-   * The same, with directories that lie on this machine, for a run that has a {@link Sweeper} of
-   * its own.
+   * Starts a cluster that shares directories with this machine, for a run that has a {@link
+   * Sweeper} of its own.
    *
    * @param shared by host: directories here, by their paths in the host
    */

@@ -16,7 +16,7 @@ public record Footprint(long residentBytes, long openFiles) {
   private static final int KIB = 1024;
 
   /**
-   * As it is now.
+   * Measures a process's current resource usage.
    *
    * @param process its directory in a /proc
    * @throws IOException when it has ended

@@ -17,7 +17,7 @@ public record HostNetwork(String path) {
   /** The exit code of the UDP probe when it is refused. */
   private static final int REFUSED = 9;
 
-  /** Runs a shell's command in there; whether it ended with 0. */
+  /** Runs a shell command in the namespace and returns whether it exited 0. */
   public boolean run(String command) {
     return exitCode("bash", "-c", command) == 0;
   }

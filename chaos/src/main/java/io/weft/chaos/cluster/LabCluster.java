@@ -69,7 +69,7 @@ public final class LabCluster implements LiveCluster {
     return up(name, hosts, outfit, List.of());
   }
 
-  /** The same, with more options for {@code weft lab up}. */
+  /** Starts a lab cluster with more options for {@code weft lab up}. */
   public static LabCluster up(String name, int hosts, ClusterSpec outfit, List<String> options) {
     LabCluster cluster =
         new LabCluster(name, Guard.runs(WeftMain.class, "lab", "down", "--name", name));

@@ -57,12 +57,12 @@ public interface LiveCluster extends AutoCloseable {
   /** How each host's agent is doing, in the hosts' order. */
   List<State> states();
 
-  /** Those of these hosts whose agents are there, frozen or not. */
+  /** Filters the hosts to those whose agents are running or frozen. */
   default List<String> alive(List<String> asked) {
     return in(asked, EnumSet.of(State.RUNNING, State.FROZEN));
   }
 
-  /** Those of these hosts whose agents are in one of these states. */
+  /** Filters the hosts by the state of their agents. */
   default List<String> in(List<String> asked, Set<State> wanted) {
     List<State> states = states();
     return asked.stream()
@@ -76,13 +76,16 @@ public interface LiveCluster extends AutoCloseable {
   /** Sends SIGKILL to these agents. */
   void kill(List<String> hosts);
 
-  /** The same with another process of a host, such as its {@link #encryptor}. */
+  /** Sends SIGKILL to another process of a host, such as its {@link #encryptor}. */
   void kill(String host, Path process);
 
   /** Stops these agents gracefully. */
   void terminate(List<String> hosts);
 
-  /** A round has failed, and its faults are about to be lifted: some strike further hosts then. */
+  /**
+   * Called before the faults of a failed round are lifted, since lifting some faults disrupts
+   * further hosts.
+   */
   default void spare() {}
 
   /** Starts these agents again and waits until they answer. */
@@ -109,7 +112,7 @@ public interface LiveCluster extends AutoCloseable {
   /** The directory of a host's agent in a /proc that this machine sees. */
   Path process(String host);
 
-  /** The same of all agents that can be found now; this one never fails. */
+  /** The /proc directories of all agents, skipping any that is not running. */
   default List<Path> processes() {
     List<Path> agents = new ArrayList<>();
     for (String host : hosts()) {
@@ -132,7 +135,7 @@ public interface LiveCluster extends AutoCloseable {
   }
 
   /**
-   * What a host's agent takes now.
+   * The current resource usage of a host's agent.
    *
    * @throws IOException when it does not run
    */
@@ -174,10 +177,13 @@ public interface LiveCluster extends AutoCloseable {
   /** A host's data directory. */
   Path data(String host);
 
-  /** Runs a shell's command in a host's network namespace; whether it ended with 0. */
+  /** Runs a shell command in a host's network namespace and returns whether it exited 0. */
   boolean run(String host, String command);
 
-  /** The same among a host's processes, where the name of a {@link #process} is its number. */
+  /**
+   * Like {@link #run}, but in the host's PID namespace, where the file name of a {@link #process}
+   * is its PID.
+   */
   boolean runAmongProcesses(String host, String command);
 
   /**

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
  * @param range an IPv4 CIDR, /16 or larger, that contains their subnets
  */
 public record Sandbox(String prefix, String range) {
-  /** Of a cluster that the run has made: every network is its own. */
+  /** The sandbox of a cluster that the run has made: every network is its own. */
   public static final Sandbox ALL = new Sandbox("", "172.16.0.0/12");
 
   private static final int SUBNET_BITS = 8;

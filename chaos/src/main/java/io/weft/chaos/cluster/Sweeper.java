@@ -10,7 +10,7 @@ import java.util.Map;
 import org.apache.commons.io.FileUtils;
 import org.testcontainers.DockerClientFactory;
 
-/** Removes the containers, the networks and the folder of a run whose process is gone. */
+/** Removes the containers, the networks and the directory of a run whose process is gone. */
 public final class Sweeper {
   /** The label on all that a run makes; its value is the run's name. */
   public static final String LABEL = "io.weft.chaos";
@@ -20,7 +20,7 @@ public final class Sweeper {
   /**
    * Removes what a run has left.
    *
-   * @param arguments its name, and its folder if it has one
+   * @param arguments the run's name, and its directory if it has one
    */
   public static void main(String[] arguments) throws IOException {
     Map<String, String> label = Map.of(LABEL, arguments[0]);

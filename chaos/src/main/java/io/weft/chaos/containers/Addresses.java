@@ -26,7 +26,7 @@ final class Addresses {
 
   private final Map<String, String> byHost = new TreeMap<>();
 
-  /** Those that the engine has given. */
+  /** Starts with the addresses that Docker assigned. */
   Addresses(Cluster cluster) {
     for (String host : cluster.hosts()) {
       byHost.put(host, cluster.address(host));

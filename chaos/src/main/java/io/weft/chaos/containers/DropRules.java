@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * host's firewall heals no fault.
  */
 final class DropRules {
-  /** What goes from one container to another has this device. */
+  /** The interface that carries traffic between containers. */
   static final String DEVICE = "eth0";
 
   /** One rule: exactly it can be taken away again. */
@@ -35,7 +35,7 @@ final class DropRules {
 
   private final SortedMap<String, HostNetwork> networks;
 
-  /** Who sent a packet is known by these: a host's address may change. */
+  /** The hosts' MAC addresses, which identify a sender even if its IP address changes. */
   private final SortedMap<String, String> macs;
 
   private final List<Rule> cuts = new ArrayList<>();

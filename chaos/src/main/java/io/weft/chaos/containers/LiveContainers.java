@@ -204,7 +204,7 @@ public final class LiveContainers implements LiveCluster {
     T get();
   }
 
-  /** What cannot be done is told as all else that a user sees. */
+  /** Runs a cluster operation, converting its failure to a user-facing error. */
   private static <T> T told(Asked<T> asked) {
     try {
       return asked.get();
@@ -213,7 +213,9 @@ public final class LiveContainers implements LiveCluster {
     }
   }
 
-  /** Some may be so already: another fault has struck them too. */
+  /**
+   * Signals the agents, skipping any that another fault has killed or already put in that state.
+   */
   private void signal(List<String> hosts, String signal, State after) {
     List<String> others =
         hosts.stream().filter(host -> state(host) != State.DEAD && state(host) != after).toList();
@@ -353,7 +355,7 @@ public final class LiveContainers implements LiveCluster {
                     host -> Integer.parseInt(device(host, "ifindex")))));
   }
 
-  /** What the kernel says of the container's device, as in /sys/class/net. */
+  /** Reads an attribute of the container's device from /sys/class/net. */
   private String device(String host, String attribute) {
     return told(() ->
             cluster

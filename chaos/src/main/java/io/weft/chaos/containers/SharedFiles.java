@@ -21,7 +21,7 @@ record SharedFiles(Path folder) {
   private static final String LOGS = "log";
   private static final String LOG = "weft.log";
 
-  /** A new folder with nothing in it. */
+  /** Creates an empty temporary directory. */
   static SharedFiles create() {
     try {
       return new SharedFiles(Files.createTempDirectory("weft-chaos-"));

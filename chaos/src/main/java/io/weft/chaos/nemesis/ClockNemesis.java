@@ -69,7 +69,7 @@ record ClockNemesis(boolean strobes) implements HostsNemesis {
       return FaultAction.on("clock-right", hosts);
     }
 
-    /** Nobody counts on another's wall clock. */
+    /** No host relies on another's wall clock. */
     @Override
     public boolean leavesMajority() {
       return true;

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** A generated fault that has not been injected yet. */
 public interface Disturbance {
-  /** What sort it is, such as "leader": faults of one kind are measured together. */
+  /** The kind of fault, such as "leader": faults of one kind are measured together. */
   String kind();
 
   /** How the history names it. */

@@ -18,7 +18,10 @@ import java.util.random.RandomGenerator;
  * and it resumes. It must then release its endpoint in that block.
  */
 final class EvictionNemesis implements HostsNemesis {
-  /** Of the network and of its only block: who wants an address needs that one. */
+  /**
+   * The prefix length of the network and of its only block, so that every host needs that same
+   * block.
+   */
   private static final int PREFIX = 28;
 
   @Override
@@ -146,7 +149,7 @@ final class EvictionNemesis implements HostsNemesis {
           });
     }
 
-    /** Whatever the agent says. */
+    /** Whether the kernel still has the stale address, regardless of what the agent reports. */
     private boolean hasAddress() {
       return !new HostNetwork(place.here().toString())
           .run("all=$(ip -o address show) && [[ $all != *' %s/'* ]]".formatted(stale.ip()));

@@ -25,17 +25,17 @@ public record FaultAction(String f, JsonNode value) {
     return new FaultAction(f, ((ObjectNode) value).deepCopy().put(key, text));
   }
 
-  /** The same, with a flag set. */
+  /** A copy of this action with a flag set. */
   FaultAction flagged(String key) {
     return new FaultAction(f, ((ObjectNode) value).deepCopy().put(key, true));
   }
 
-  /** The same, with one number more. */
+  /** A copy of this action with an additional numeric field. */
   FaultAction with(String key, int number) {
     return new FaultAction(f, ((ObjectNode) value).deepCopy().put(key, number));
   }
 
-  /** The same, by which the hosts with these identities leave or are removed. */
+  /** A copy of this action, recording that the hosts with these identities leave or are removed. */
   FaultAction parting(Collection<String> nodes) {
     ObjectNode said = ((ObjectNode) value).deepCopy();
     nodes.forEach(said.putArray(AddressCalls.PARTING)::add);

@@ -6,10 +6,10 @@ import java.util.random.RandomGenerator;
 
 /** A nemesis that targets hosts. */
 interface HostsNemesis extends Nemesis {
-  /** For a description: whom it strikes unless it says otherwise. */
+  /** Describes a fault's default targets in help text. */
   String ANY = "one host, the leader, a minority, a majority or all";
 
-  /** Whom it can strike. */
+  /** The hosts that this fault can target. */
   default List<Victims> victims() {
     return List.of(Victims.values());
   }

@@ -46,12 +46,15 @@ enum KernelTable {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** What the entries are called. */
+  /** The name of this table's entries in messages. */
   String words() {
     return words;
   }
 
-  /** Those are by peer and go all at once; the others go one by one. */
+  /**
+   * Whether this is an IPsec table, whose entries are per peer and are deleted together rather than
+   * one by one.
+   */
   boolean isOfIpsec() {
     return this == SAS || this == POLICIES;
   }

@@ -110,7 +110,7 @@ public final class Nemeses {
     return aims;
   }
 
-  /** What a cluster must be built with for all that {@link #named} makes of these names. */
+  /** The cluster features required by the faults that {@link #named} returns for these names. */
   public static ClusterSpec needs(String names) {
     return named(names).stream()
         .flatMap(List::stream)

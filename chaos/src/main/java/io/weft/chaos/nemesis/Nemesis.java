@@ -19,17 +19,17 @@ public interface Nemesis {
     return false;
   }
 
-  /** What a cluster must be built with for it. */
+  /** The cluster features that this fault requires. */
   default ClusterSpec needs() {
     return ClusterSpec.PLAIN;
   }
 
-  /** What the machine must have for it, beyond what it takes to build that cluster. */
+  /** This fault's prerequisites on the machine, beyond those of its cluster. */
   default List<String> needsOfMachine() {
     return List.of();
   }
 
-  /** All that it needs, in words for people. */
+  /** All of this fault's prerequisites, for display. */
   default List<String> prerequisites() {
     List<String> all = new ArrayList<>(needs().prerequisites());
     all.addAll(needsOfMachine());
@@ -48,15 +48,15 @@ public interface Nemesis {
   enum Turn {
     /** Its verification needs an intact network. */
     WIRES,
-    /** It needs all agents to run. */
+    /** The fault needs all agents to run. */
     AGENTS,
-    /** It needs a quorum. */
+    /** The fault needs a quorum. */
     ORDERS,
-    /** As the command line has them. */
+    /** The order given on the command line. */
     ANY,
-    /** It takes the disk space that injecting and removing others needs. */
+    /** The fault uses up the disk space that injecting and removing others needs. */
     ROOM,
-    /** It must be lifted before any other can see what became of an agent. */
+    /** The fault must be lifted before any other can see what became of an agent. */
     LAST
   }
 

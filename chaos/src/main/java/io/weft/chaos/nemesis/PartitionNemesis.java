@@ -42,13 +42,13 @@ final class PartitionNemesis implements Nemesis {
   /** With fewer hosts each one of a ring reaches all others. */
   private static final int FEWEST_IN_RING = 4;
 
-  /** So many that each may be lost. */
+  /** Enough regions to survive the loss of any one. */
   private static final int REGIONS = 3;
 
   /** Its ends are then as far apart as a route allows: six relays. */
   private static final int MAX_CHAIN = 8;
 
-  /** These leave every two hosts a route. */
+  /** The partitions that leave a route between every pair of hosts. */
   private static final Set<String> ROUTABLE =
       Set.of("partition-bridge", "partition-ring", "partition-chain", "partition-udp");
 
@@ -101,15 +101,15 @@ final class PartitionNemesis implements Nemesis {
     };
   }
 
-  /** What is lost between the groups. */
+  /** The traffic that is dropped between the groups. */
   private enum Loss {
     ALL,
-    /** What the first group sends. */
+    /** Only the packets that the first group sends. */
     SENT,
     UDP,
     TCP;
 
-    /** As the command line has it; null for all protocols. */
+    /** The protocol in command-line syntax; null for all protocols. */
     @Nullable String only() {
       return this == UDP || this == TCP ? name().toLowerCase(Locale.ROOT) : null;
     }

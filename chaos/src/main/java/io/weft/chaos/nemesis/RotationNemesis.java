@@ -85,7 +85,7 @@ final class RotationNemesis implements Nemesis {
       }
     }
 
-    /** That there are new keys is seen in the end. */
+    /** Does nothing: the new keys are verified at the end. */
     @Override
     public void prove() {}
 

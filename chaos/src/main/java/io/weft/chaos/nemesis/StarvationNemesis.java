@@ -36,7 +36,10 @@ final class StarvationNemesis implements HostsNemesis {
     return "the agent of " + ANY + " gets only a few milliseconds of CPU, four times a second";
   }
 
-  /** It would wake what another fault freezes, and miss what another starts. */
+  /**
+   * Injected last; otherwise this fault would resume agents that another freezes, and miss those
+   * that another starts.
+   */
   @Override
   public Turn turn() {
     return Turn.LAST;
@@ -143,7 +146,7 @@ final class StarvationNemesis implements HostsNemesis {
       starved.forEach(Rations::expectStarved);
     }
 
-    /** It is stopped most of the time, but makes progress. */
+    /** Checks that the agent is stopped most of the time, but makes progress. */
     private static void expectStarved(String host, Path process) {
       for (int proof = 0; proof < PROOFS; proof++) {
         List<Look> stopped = new ArrayList<>();

@@ -27,7 +27,7 @@ public record TargetedNemesis(Nemesis nemesis, @Nullable String target) {
     return new TargetedNemesis(nemesis, target);
   }
 
-  /** What the command line names. */
+  /** Parses a fault and its optional target from the command line. */
   static TargetedNemesis named(String text) {
     String[] parts = text.strip().split(COLON, 2);
     Nemesis nemesis = Nemeses.nemesis(parts[0]);
@@ -39,7 +39,7 @@ public record TargetedNemesis(Nemesis nemesis, @Nullable String target) {
   }
 
   /**
-   * One for each target that a cluster of so many hosts has.
+   * One fault for each target available in a cluster of this size.
    *
    * @throws ApiException of kind USAGE when the one that was named needs more
    */
@@ -55,7 +55,7 @@ public record TargetedNemesis(Nemesis nemesis, @Nullable String target) {
   }
 
   /**
-   * Refuses what a cluster of so many hosts cannot have.
+   * Rejects a target that needs more hosts than the cluster has.
    *
    * @throws ApiException of kind USAGE
    */
@@ -73,7 +73,7 @@ public record TargetedNemesis(Nemesis nemesis, @Nullable String target) {
     return nemesis.draw(cluster, targets.get(random.nextInt(targets.size())), random);
   }
 
-  /** As the command line has it. */
+  /** The fault and its target in command-line syntax. */
   public String name() {
     return target == null ? nemesis.name() : nemesis.name() + COLON + target;
   }

@@ -124,7 +124,10 @@ record UpgradeNemesis(String launcher) implements Nemesis {
       Reconvergence.await(cluster, "the " + kind());
     }
 
-    /** It is injected first and removed last, so no other fault has an agent down. */
+    /**
+     * Restarts a host on the other build. This fault is injected first and removed last, so no
+     * other fault has an agent down.
+     */
     private void change(String host) {
       Survivors.among(cluster, List.of(host));
       StuckException.unlessDone(() -> cluster.terminate(List.of(host)));

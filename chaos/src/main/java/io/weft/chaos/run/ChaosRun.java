@@ -61,7 +61,7 @@ public final class ChaosRun {
   private int voters;
   private volatile boolean abandoned;
 
-  /** The next part of the run that the folder keeps. */
+  /** Prepares the next part of the run stored in the directory. */
   public ChaosRun(LiveCluster cluster, RunDirectory folder) throws IOException {
     this.cluster = cluster;
     this.folder = folder;
@@ -318,7 +318,7 @@ public final class ChaosRun {
     recorder.ok(Operation.NEMESIS, act.f(), act.value());
   }
 
-  /** What is known of a round so far. */
+  /** The findings collected so far in a round. */
   private final class RoundFindings {
     private final List<Verdict.Violation> violations = new ArrayList<>();
     private final List<String> gaps = new ArrayList<>();

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * @param nanos since each thread started, by its directory in /proc
  */
 record CpuWait(Map<Path, Long> nanos) {
-  /** Of all agents that run now. */
+  /** Measures all running agents. */
   static CpuWait of(LiveCluster cluster) {
     return of(cluster.processes());
   }

@@ -18,7 +18,7 @@ public record Hold(long leastMillis, long mostMillis) {
     return round == 1 ? mostMillis : random.nextLong(leastMillis, mostMillis + 1);
   }
 
-  /** As the command line has it. */
+  /** This range in command-line syntax. */
   public String text() {
     return text(leastMillis) + ".." + text(mostMillis);
   }

@@ -9,9 +9,9 @@ import java.nio.file.Path;
 
 /** A self-contained HTML file: a template and its JSON data. */
 public enum Page {
-  /** Of a run. */
+  /** The report of a run. */
   REPORT("report.html"),
-  /** Of a matrix. */
+  /** The index of a matrix. */
   INDEX("index.html");
 
   private final String file;
@@ -20,12 +20,12 @@ public enum Page {
     this.file = file;
   }
 
-  /** What it is called in its folder. */
+  /** The page's file name. */
   public String file() {
     return file;
   }
 
-  /** Writes it into a folder, in the place of the one before. */
+  /** Writes the page into a directory, replacing any previous version. */
   public void write(Path folder, Object data) throws IOException {
     // No text in it may end the script, whatever it says.
     String json = new JsonMapper().writeValueAsString(data).replace("<", "\\u003c");

@@ -50,7 +50,10 @@ public record RoundResult(
     }
   }
 
-  /** What is violated when the cluster does not come to a state in time. No history shows that. */
+  /**
+   * The invariant reported when the cluster does not reach a state in time, which a history cannot
+   * show.
+   */
   public static final String LIVENESS = "liveness";
 
   /** The figure for the longest CPU wait of any agent thread. */

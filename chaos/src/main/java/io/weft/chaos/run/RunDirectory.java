@@ -73,7 +73,7 @@ public final class RunDirectory {
   }
 
   /**
-   * One that a run has left.
+   * Opens the directory of an existing run.
    *
    * @throws ApiException of kind USAGE when there is none
    */
@@ -126,7 +126,7 @@ public final class RunDirectory {
   }
 
   /**
-   * What the run is to be.
+   * Reads the run's plan.
    *
    * @throws ApiException of kind USAGE when its file is damaged
    */

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What the page of a run shows.
+ * The data for a run's HTML report.
  *
  * @param seed as text: a script's numbers are too short for it
  * @param files by name, the last lines of the history and of each log

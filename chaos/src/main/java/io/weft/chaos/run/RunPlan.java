@@ -48,13 +48,13 @@ public record RunPlan(
     this(backend, workload, nemesis, hosts, rounds, rate, seed, hold, calmMillis, null);
   }
 
-  /** The same with so many rounds. */
+  /** A copy of this plan with the given number of rounds. */
   public RunPlan withRounds(int more) {
     return new RunPlan(
         backend, workload, nemesis, hosts, more, rate, seed, hold, calmMillis, access);
   }
 
-  /** The same on a cluster in service. */
+  /** A copy of this plan that targets a live cluster. */
   public RunPlan on(Access service) {
     return new RunPlan(
         backend, workload, nemesis, hosts, rounds, rate, seed, hold, calmMillis, service);

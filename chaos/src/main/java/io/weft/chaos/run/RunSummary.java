@@ -61,10 +61,13 @@ public record RunSummary(
     }
   }
 
-  /** What did not hold. */
+  /** An invariant violation in one round. */
   public record Violation(int round, String invariant, String detail) {}
 
-  /** Sums up what a folder keeps. A part's error is a gap until a later part has done a round. */
+  /**
+   * Summarizes the rounds in a run directory. A part's error is a gap until a later part has done a
+   * round.
+   */
   static RunSummary of(
       String folder, RunPlan plan, List<RoundResult> rounds, SortedMap<Integer, String> errors) {
     SortedMap<String, List<Double>> waits = new TreeMap<>();

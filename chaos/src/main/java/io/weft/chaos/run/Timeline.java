@@ -71,7 +71,7 @@ final class Timeline {
   private final SortedMap<String, List<Span>> reach = new TreeMap<>();
   private double end;
 
-  /** For a run of about so many seconds. */
+  /** Creates a timeline for a run of about this duration. */
   Timeline(double seconds) {
     stepSeconds = 1 + (int) (seconds / MOST_STEPS);
   }

@@ -198,7 +198,7 @@ final class Clients implements AutoCloseable {
     return conversation;
   }
 
-  /** What the {@code traffic} steps have sent and received. */
+  /** The results of the {@code traffic} steps. */
   List<FlowResult> talks() {
     return conversations.stream()
         .flatMap(conversation -> conversation.talks(clock.nanos()).stream())

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The part of a scenario that a lab can reproduce. Both runs use it, so that their times compare.
  */
 public record LabPlan(Scenario scenario, List<Comparison.Omission> omissions) {
-  /** What this machine offers beyond a plain lab. */
+  /** The capabilities that this machine offers beyond a plain lab. */
   public record Machine(boolean clocks, boolean disks, boolean iptables) {
     public static Machine local() {
       return new Machine(

@@ -90,7 +90,7 @@ public final class AgentClients {
     return new ApiClient(socket(host));
   }
 
-  /** Who votes now, by identity. */
+  /** The IDs of the current voters. */
   Set<String> voters() {
     return ask(hosts().getFirst()).voters().voters().stream()
         .map(VoterView::id)

@@ -101,7 +101,7 @@ final class Restarts {
     }
   }
 
-  /** One that changes nothing, and goes through the registry's log as any other does. */
+  /** Sends a write that changes nothing but still goes through the registry's log. */
   private void write(String host) {
     try {
       reached.ask(host).removeNetwork(nobody);
@@ -159,7 +159,7 @@ final class Restarts {
     }
   }
 
-  /** What the operator must know of the voters, if anything. */
+  /** A warning for the operator if the voters changed during the run. */
   Optional<String> changeOfVoters() {
     return reached.voters().equals(voters)
         ? Optional.empty()

@@ -109,7 +109,7 @@ public final class ServiceCluster extends ProtectedHosts {
     return sandbox;
   }
 
-  /** Those that the operator has chosen. */
+  /** Returns the current number of voters, leaving the operator's choice unchanged. */
   @Override
   public int chooseVoters() {
     return reached.voters().size();
@@ -144,7 +144,7 @@ public final class ServiceCluster extends ProtectedHosts {
     }
   }
 
-  /** They stay on their hosts. */
+  /** Does nothing: a live cluster's logs stay on its hosts. */
   @Override
   public void keepLogs(Path directory) {}
 

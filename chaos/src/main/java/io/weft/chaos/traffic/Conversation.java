@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 
 /** Numbered datagrams and a TCP stream between every pair of endpoints. */
 public final class Conversation implements AutoCloseable {
-  /** Who takes part: the endpoint of a host, and its network namespace as this machine sees it. */
+  /** A participant: the endpoint of a host, and its network namespace as this machine sees it. */
   public record Party(String host, String address, Path namespace) {}
 
   private interface Step {
@@ -107,7 +107,7 @@ public final class Conversation implements AutoCloseable {
     return ledgers.stream().allMatch(ledger -> ledger.carriedSince(nanos));
   }
 
-  /** What came of all that was sent before this time; also once it is closed. */
+  /** The results of the traffic sent before this time; still available after closing. */
   public List<FlowResult> talks(long untilNanos) {
     return ledgers.stream().map(ledger -> ledger.talk(untilNanos)).toList();
   }

@@ -35,7 +35,7 @@ public final class Prober implements AutoCloseable {
   private static final int MAX_RESPONSE_BYTES = 512;
   private static final InetSocketAddress RESOLVER = new InetSocketAddress("127.0.0.11", 53);
 
-  /** What became of a probe. */
+  /** The outcome of a probe. */
   public enum Result {
     PASSED,
     /** A datagram arrived, but its reply did not. */

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 
 /** Probes connectivity between all pairs of hosts at once. */
 public final class ConnectivityCheck {
-  /** What has not come within this time is lost. */
+  /** A probe that has not arrived within this time counts as lost. */
   private static final long WAVE_NANOS = 500_000_000;
 
   /** Enough attempts to find a lossy path open. */

@@ -2,9 +2,9 @@ package io.weft.chaos.underlay;
 
 import java.util.List;
 
-/** What a {@link Shim} does to packets. */
+/** A way in which a {@link Shim} disturbs packets. */
 public enum Impairment {
-  /** All that comes to the host is late by the same time. */
+  /** Delays all incoming packets by the same time. */
   DELAY("PREROUTING"),
   /** Some of what comes to the host is late, by up to the time, and the rest overtakes it. */
   REORDER("INPUT"),

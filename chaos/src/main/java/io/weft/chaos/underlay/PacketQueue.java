@@ -18,7 +18,7 @@ import java.util.Objects;
  * verdict. Not thread-safe.
  */
 final class PacketQueue implements AutoCloseable {
-  /** Those that come while so many are held pass undisturbed. */
+  /** The queue's capacity. Packets that arrive while it is full pass undisturbed. */
   private static final int MOST_HELD = 16_384;
 
   private static final int NFQNL_MSG_PACKET = 0x300;
@@ -44,7 +44,7 @@ final class PacketQueue implements AutoCloseable {
   private static final int PACKET_BYTES = 0xffff;
 
   /**
-   * One that is held.
+   * A queued packet.
    *
    * @param bytes from its IP header on, as on a wire: segmented, and with its checksums
    */

@@ -29,7 +29,7 @@ final class RawSender implements AutoCloseable {
     sockaddr.set(ValueLayout.JAVA_SHORT, 0, (short) Sockets.AF_INET);
   }
 
-  /** It may not leave: another fault may be in the way. */
+  /** Sends a packet, ignoring errors because another fault may block it. */
   void send(ByteBuffer packet) {
     buffer.copyFrom(MemorySegment.ofBuffer(packet));
     MemorySegment.copy(buffer, DESTINATION_OFFSET, sockaddr, 4, 4);

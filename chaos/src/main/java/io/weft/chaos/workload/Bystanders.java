@@ -22,7 +22,9 @@ final class Bystanders {
     this.struck = struck;
   }
 
-  /** Of a round in which the network stayed whole, and only these hosts were struck. */
+  /**
+   * Checks a round in which the network stayed connected and faults targeted only the given hosts.
+   */
   static List<Verdict.Violation> violations(List<Operation> history, Set<String> struck) {
     Bystanders all = new Bystanders(struck);
     for (Operation line : history) {

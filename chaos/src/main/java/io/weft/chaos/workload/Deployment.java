@@ -31,8 +31,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the {@code features} workload deploys, and its changes. Every host has a client and a
- * server. Three hosts, which rotate with the rounds, also have a LAN and make the changes.
+ * The application that the {@code features} workload deploys, and its changes. Every host has a
+ * client and a server. Three hosts, which rotate with the rounds, also have a LAN and make the
+ * changes.
  */
 final class Deployment {
   static final String CLIENT = "client";

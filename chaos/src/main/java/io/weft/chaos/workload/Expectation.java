@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one kind of probe must find between two changes.
+ * The expected result of one kind of probe between two changes.
  *
  * @param from the host that sends it
  * @param to the hosts of which one responds, or that own the name

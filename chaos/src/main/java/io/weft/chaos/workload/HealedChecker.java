@@ -27,7 +27,7 @@ final class HealedChecker implements Checker {
     return "healed";
   }
 
-  /** What a host believes, and whom it should hold alive. */
+  /** A host's membership view as JSON, with the hosts that it should see as alive. */
   static JsonNode withHosts(MembersRead read, List<String> hosts) {
     ObjectNode value = JsonNodeFactory.instance.objectNode();
     value.setAll((ObjectNode) read.toJson());
@@ -36,7 +36,7 @@ final class HealedChecker implements Checker {
     return value;
   }
 
-  /** Those of these hosts that are held to be something else than alive, or are not known. */
+  /** The given hosts that the membership view lacks or does not show as alive. */
   static List<String> notAlive(MembersRead read, List<String> hosts) {
     return hosts.stream().filter(host -> !ALIVE.equals(read.states().get(host))).toList();
   }

@@ -30,10 +30,10 @@ public final class Load implements AutoCloseable {
   private Load() {}
 
   /**
-   * Lets them begin.
+   * Starts the clients.
    *
-   * @param perSecond how often somebody asks, all together, while answers come at once
-   * @param seed of all that they draw
+   * @param perSecond the total request rate if responses are immediate
+   * @param seed the source of the clients' random choices
    */
   public static Load begin(
       Workload.Round round,

@@ -30,7 +30,7 @@ final class MembersChecker implements Checker {
   private static final Set<String> KNOWN = Set.of("crash", "pause", "partition");
   private static final Map<String, String> AS_CRASH = Map.of("pause", "crash", "resume", "restart");
 
-  /** These leave the network whole. */
+  /** The faults that leave the network connected. */
   private static final Set<String> OF_AGENTS =
       Set.of(
           "crash",

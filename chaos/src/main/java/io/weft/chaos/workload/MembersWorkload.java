@@ -82,7 +82,10 @@ final class MembersWorkload implements Workload {
       return Observers.read(cluster, host);
     }
 
-    /** What was read last is what counts: a host may be suspected again a moment later. */
+    /**
+     * Waits until all hosts see each other alive, and records those reads, since a host may be
+     * suspected again a moment later.
+     */
     @Override
     public void settle() {
       SortedMap<String, MembersRead> last = new TreeMap<>();
@@ -99,7 +102,7 @@ final class MembersWorkload implements Workload {
       }
     }
 
-    /** Asks all, also behind one that does not answer or holds somebody dead. */
+    /** Queries every host, even after one fails to respond or reports a member as not alive. */
     private boolean allAlive(SortedMap<String, MembersRead> last) {
       last.clear();
       boolean alive = true;

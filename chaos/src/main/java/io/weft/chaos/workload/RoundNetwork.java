@@ -107,7 +107,7 @@ final class RoundNetwork {
         .toList();
   }
 
-  /** Those of them that are the host's own. */
+  /** The endpoints that the host lists as its own. */
   List<EndpointView> ownedBy(String host) {
     String self = cluster.client(host).status().node();
     return shownBy(host).stream().filter(endpoint -> endpoint.host().equals(self)).toList();

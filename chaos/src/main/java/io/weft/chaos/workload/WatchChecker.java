@@ -35,7 +35,9 @@ final class WatchChecker implements Checker {
   /** The operation that asks for what has changed after an index. */
   static final String FOLLOW = "follow";
 
-  /** The same at a host that knows of all that was written before: a round's first and last. */
+  /**
+   * A {@link #FOLLOW} on a host that has every earlier write; each round starts and ends with one.
+   */
   static final String CATCH_UP = "catch-up";
 
   private static final String INVARIANT = "INV-RAFT-1";
@@ -49,7 +51,10 @@ final class WatchChecker implements Checker {
   /** Kinds that do harm, to all hosts if so aimed, and end no agent. */
   private static final Pattern SPARES_AGENTS = Pattern.compile("(pause|loss|mtu|netem)(-.*)?");
 
-  /** What an answer tells of the entries after one index up to another, both of them its own. */
+  /**
+   * The entries in one watch response, which covers the indexes above {@code after} through {@code
+   * upTo}.
+   */
   private record Told(
       long timeNanos, String host, long after, long upTo, TreeMap<Long, String> entries) {}
 

@@ -37,8 +37,8 @@ public interface Workload {
   List<Checker> checkers();
 
   /**
-   * What the history of a round measures, by name. Of names that end in "Millis" a run has the
-   * greatest, of all others the sum.
+   * The metrics of a round's history, by name. A run reports the maximum of those whose names end
+   * in "Millis", and the sum of the others.
    */
   default SortedMap<String, Long> figures(List<Operation> history) {
     return new TreeMap<>();

@@ -25,7 +25,7 @@ public final class Workloads {
   }
 
   /**
-   * The one of that name.
+   * Looks up a workload by name.
    *
    * @throws ApiException of kind USAGE when there is none
    */

@@ -24,7 +24,7 @@ import java.util.function.Predicate;
  */
 public final class PortFilters {
   /**
-   * What was last asked for, and what the kernel had then.
+   * The last requested filter, and the state of the kernel's table at that time.
    *
    * @param inherited whether the table is still the one that a former run wrote
    */
@@ -56,7 +56,7 @@ public final class PortFilters {
   }
 
   /**
-   * Brings each of these filters about, in one transaction each; what is so already is not touched.
+   * Applies each filter in its own transaction, skipping those that are already in place.
    *
    * @param settled whether no more sources are waited for: those that only a former run allowed go
    * @return which filters somebody else had changed, and which could not be set

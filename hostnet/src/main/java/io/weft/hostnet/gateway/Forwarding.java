@@ -73,7 +73,10 @@ final class Forwarding {
     return assumedOff.stream().anyMatch(this::isOn);
   }
 
-  /** These switches go with their devices, so they are not recorded. */
+  /**
+   * Enables forwarding on the gateways. Per-device sysctls disappear with their devices, so they
+   * are not recorded.
+   */
   void enableOnGateways(List<String> devices, List<Boolean> families) {
     for (boolean ipv6 : families) {
       if (!isOn(global(ipv6))) {

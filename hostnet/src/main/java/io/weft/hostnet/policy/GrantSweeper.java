@@ -115,7 +115,9 @@ final class GrantSweeper {
     return true;
   }
 
-  /** What the source checks admit on each port, and the subnet of each gateway link. */
+  /**
+   * The prefixes that the source checks admit on each port, and the subnet of each gateway link.
+   */
   private Map<String, List<IpPrefix>> sourcesByDevice() {
     Map<String, List<IpPrefix>> sources = new HashMap<>();
     for (String prefix :

@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * What the kernel offers for enforcement.
+ * The kernel features available for policy enforcement.
  *
  * @param bridgeTables nf_tables has the bridge family, which source checks need
  * @param ownedTables a table can be protected from {@code nft flush ruleset} (Linux 5.12)

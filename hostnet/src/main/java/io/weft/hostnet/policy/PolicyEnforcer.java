@@ -176,7 +176,7 @@ public final class PolicyEnforcer {
     return active && kernel.hostSide();
   }
 
-  /** What enforcement cannot guarantee now. Thread-safe. */
+  /** The current gap in enforcement, if any. Thread-safe. */
   public Optional<KernelSupport.Weakness> weakness() {
     return active
         ? kernel.weakness().or(() -> Optional.ofNullable(onHost).flatMap(HostFilter::weakness))
@@ -186,7 +186,7 @@ public final class PolicyEnforcer {
                 "upgrade every host"));
   }
 
-  /** What the kernel supports. */
+  /** The enforcement features that the kernel supports. */
   public KernelSupport kernel() {
     return kernel;
   }

@@ -29,7 +29,7 @@ final class PolicyTables {
       rules = new Ruleset(table);
     }
 
-    /** One that assumes nothing about the kernel. */
+    /** A copy with the same rules that assumes nothing about the kernel. */
     Copy restarted() {
       Copy copy = new Copy(rules.table());
       copy.rules = rules;

@@ -19,7 +19,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** What the previous agent left in the kernel. A starting agent may know less (INV-NET-4). */
+/**
+ * The policy state that the previous agent left in the kernel. A starting agent may know less
+ * (INV-NET-4).
+ */
 final class PreviousRun {
   private static final int REVISION_BYTES = 16;
 

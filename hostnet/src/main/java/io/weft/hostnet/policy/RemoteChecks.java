@@ -39,7 +39,7 @@ final class RemoteChecks {
   private static final int RANGE_BITS_V6 = 64;
 
   /**
-   * What the rules depend on.
+   * The inputs that the rules depend on.
    *
    * @param allIsolated whether every remote endpoint is isolated for ingress
    */
@@ -95,7 +95,7 @@ final class RemoteChecks {
     }
   }
 
-  /** The same for a planned address. */
+  /** Adds (1) or removes (-1) a reference to a planned address. */
   void countAddress(InetAddress ip, FilterNetwork.Identity owner, int delta) {
     if (owner.localId() == null) {
       receiversChanged |= count(receivers, owner.groups(), delta);

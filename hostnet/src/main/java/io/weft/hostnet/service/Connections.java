@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 final class Connections {
   private static final int UDP = PortRange.Protocol.UDP.number();
 
-  /** Who may use a published port; see {@link Frontend#sources}. */
+  /** The clients that may use a published port; see {@link Frontend#sources}. */
   record Admission(boolean ipv6, int protocol, List<HostPort> ports, List<List<IpBlock>> sources) {
     private boolean denies(ConntrackEntry entry) {
       IpAddress client = IpAddress.of(entry.source().ip());

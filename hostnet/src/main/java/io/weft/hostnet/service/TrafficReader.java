@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 public final class TrafficReader {
   private Set<SetElement> observed = Set.of();
 
-  /** What the services need to have counted. */
+  /** The traffic counters that the services need. */
   public record Needs(boolean connections, boolean refusals) {
     public static Needs of(List<ServiceNetwork> networks) {
       return new Needs(

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /** The connection tracking table of one network namespace. */
 public interface Conntrack {
-  /** What the kernel can select by. A field that is 0 selects everything. */
+  /** The criteria by which the kernel can filter entries. A field that is 0 selects everything. */
   record Filter(int protocol, int markBits, int statusMask, int status) {
     public static final Filter ALL = new Filter(0, 0, 0, 0);
 

@@ -28,7 +28,7 @@ public record ConntrackEntry(
   public static final int CONFIRMED = 8;
   public static final int DNAT = 32;
 
-  /** What identifies it within a zone. */
+  /** The tuple that identifies an entry within a zone. */
   public record Flow(int protocol, IpPort source, IpPort destination) {}
 
   public Flow flow() {

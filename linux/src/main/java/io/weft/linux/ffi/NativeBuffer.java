@@ -45,7 +45,7 @@ public final class NativeBuffer {
     return size;
   }
 
-  /** The same memory, for system calls. */
+  /** This buffer's memory as a segment, for system calls. */
   public MemorySegment segment() {
     return segment;
   }

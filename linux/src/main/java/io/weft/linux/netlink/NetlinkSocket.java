@@ -210,7 +210,7 @@ public final class NetlinkSocket implements AutoCloseable {
     return dump(request, maxBytes, _ -> true);
   }
 
-  /** The same, keeping and counting only the wanted messages. */
+  /** Runs a dump request, keeping and counting only the wanted messages. */
   public List<NetlinkMessage> dump(
       MessageWriter request, long maxBytes, Predicate<NetlinkMessage> wanted) {
     for (int attempt = 1; attempt <= MAX_DUMP_ATTEMPTS; attempt++) {

@@ -53,7 +53,7 @@ public final class NetlinkSubscription implements AutoCloseable {
     return take(() -> {});
   }
 
-  /** The same, calling {@code lost} if the result is incomplete. */
+  /** Reads a batch of pending notifications, calling {@code lost} if the result is incomplete. */
   public List<NetlinkMessage> take(Runnable lost) {
     if (closed) {
       throw new IllegalStateException("the netlink socket is closed");

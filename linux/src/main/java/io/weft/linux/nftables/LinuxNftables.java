@@ -68,8 +68,8 @@ public final class LinuxNftables implements Nftables, AutoCloseable {
   }
 
   /**
-   * The same for an owned table (Linux 5.12), which lasts until the result is closed or the process
-   * exits.
+   * Like {@link #write}, but for an owned table (Linux 5.12), which lasts until the result is
+   * closed or the process exits.
    */
   public static LinuxNftables writeOwned(Table table, Consumer<Ruleset> rules) {
     return install(table, true, rules);

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
  * LibcException} or a {@code NetlinkException}.
  */
 public interface Nftables {
-  /** What others have done to a table. */
+  /** Whether another program has modified a table. */
   enum Drift {
     NONE,
     /** Notifications may have been lost. */

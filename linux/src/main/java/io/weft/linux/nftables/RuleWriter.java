@@ -179,17 +179,17 @@ public final class RuleWriter {
     return numbers("meta", REG, META_IIF).compare(CMP_EQ, hostOrder(device));
   }
 
-  /** It came in by any other device. */
+  /** Matches packets whose input interface does not have this index. */
   public RuleWriter notInBy(int device) {
     return numbers("meta", REG, META_IIF).compare(CMP_NEQ, hostOrder(device));
   }
 
-  /** It would go out by the device of this index. */
+  /** Matches packets whose output interface has this index. */
   public RuleWriter outBy(int device) {
     return numbers("meta", REG, META_OIF).compare(CMP_EQ, hostOrder(device));
   }
 
-  /** It passes between two ports of a bridge. For a {@link Table#ipv4} table. */
+  /** Matches packets that pass between two ports of a bridge. For a {@link Table#ipv4} table. */
   public RuleWriter bridged() {
     expressions.physdevIsBridged();
     return this;
@@ -205,14 +205,16 @@ public final class RuleWriter {
     return numbers("meta", REG, META_OIFNAME).compare(CMP_EQ, ascii(prefix));
   }
 
-  /** It goes one of these ways, at least one: each the index of a device in and of a device out. */
+  /**
+   * Matches any of these pairs of input and output interface indexes. The list must not be empty.
+   */
   public RuleWriter through(List<int[]> ways) {
     return numbers("meta", REG, META_IIF)
         .numbers("meta", REG + 1, META_OIF)
         .among(0, ways.stream().map(RuleWriter::hostOrder).toList());
   }
 
-  /** It is of IPv6, or else of IPv4. */
+  /** Matches IPv6 packets if {@code ipv6} is set, and IPv4 packets otherwise. */
   public RuleWriter family(boolean ipv6) {
     if (sink.table().isBridge()) {
       return is(Field.ETHER_TYPE, ipv6 ? ETH_P_IPV6 : ETH_P_IP);
@@ -221,7 +223,7 @@ public final class RuleWriter {
         .compare(CMP_EQ, octet(ipv6 ? NFPROTO_IPV6 : NFPROTO_IPV4));
   }
 
-  /** It is of this IP protocol, behind whatever extension headers. */
+  /** Matches the transport protocol, skipping any extension headers. */
   public RuleWriter protocol(int number) {
     return numbers("meta", REG, META_L4PROTO).compare(CMP_EQ, octet(number));
   }
@@ -249,7 +251,7 @@ public final class RuleWriter {
         .amongSpis(spis);
   }
 
-  /** It has IPv4 options, or between its IPv6 header and UDP there is another. */
+  /** Matches IPv4 packets with options, or IPv6 packets whose next header is not UDP. */
   public RuleWriter withOptions(boolean ipv6) {
     return family(ipv6)
         .numbers("payload", REG, NETWORK_HEADER, ipv6 ? 6 : 0, 1)
@@ -262,8 +264,8 @@ public final class RuleWriter {
   }
 
   /**
-   * It is a "destination unreachable" (RFC 792, RFC 4443) about UDP to this port, which had no IP
-   * options or extension headers.
+   * Matches an ICMP "destination unreachable" (RFC 792, RFC 4443) about UDP to this port, which had
+   * no IP options or extension headers.
    */
   public RuleWriter unreachableUdp(boolean ipv6, int port) {
     return protocol(ipv6 ? ICMPV6 : ICMP)
@@ -274,12 +276,12 @@ public final class RuleWriter {
         .compare(CMP_EQ, port(port));
   }
 
-  /** It came out of an IPsec association with this request id. */
+  /** Matches packets decrypted by an IPsec association with this request id. */
   public RuleWriter openedBy(int requestId) {
     return association(XFRM_IN, XFRM_KEY_REQID).compare(CMP_EQ, hostOrder(requestId));
   }
 
-  /** It came out of an IPsec association with one of these SPIs: at least one. */
+  /** Matches packets decrypted under one of these SPIs. The list must not be empty. */
   public RuleWriter openedUnder(List<Integer> spis) {
     return association(XFRM_IN, XFRM_KEY_SPI).amongSpis(spis);
   }
@@ -338,12 +340,12 @@ public final class RuleWriter {
     return compare(CMP_NEQ, hostOrder(0));
   }
 
-  /** It goes to the initiator of its connection. */
+  /** Matches packets in the reply direction of their connection. */
   public RuleWriter reply() {
     return numbers("ct", REG, CT_DIRECTION).compare(CMP_EQ, octet(CT_REPLY));
   }
 
-  /** It is about a connection that is known, as an ICMP error is. */
+  /** Matches packets related to a tracked connection, such as ICMP errors. */
   public RuleWriter related() {
     return numbers("ct", REG, CT_STATE).compare(CMP_EQ, hostOrder(CT_RELATED));
   }
@@ -471,7 +473,7 @@ public final class RuleWriter {
     verdict(() -> rule.attributeBe32(1, ACCEPT));
   }
 
-  /** The same with a {@link #comment}. */
+  /** Accepts the packet, and labels the rule with a {@link #comment}. */
   public void accept(String comment) {
     comment(comment).accept();
   }
@@ -486,7 +488,7 @@ public final class RuleWriter {
     verdict(() -> rule.attributeBe32(1, DROP));
   }
 
-  /** The same with a {@link #comment}. */
+  /** Drops the packet, and labels the rule with a {@link #comment}. */
   public void drop(String comment) {
     comment(comment).drop();
   }

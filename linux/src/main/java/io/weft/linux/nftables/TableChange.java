@@ -66,7 +66,7 @@ public final class TableChange extends RuleSink implements TableEditor {
     this(Table.inet(table));
   }
 
-  /** The same for a table of any family. */
+  /** Starts a change to a table of any family, creating the table if it is missing. */
   public TableChange(Table table) {
     this(table, 0);
   }
@@ -110,7 +110,10 @@ public final class TableChange extends RuleSink implements TableEditor {
     hook(name, hook, priority, "filter");
   }
 
-  /** The same at {@link #OUTPUT}, where a readdressed packet is routed again. */
+  /**
+   * Adds a base chain of type route at {@link #OUTPUT}, which reroutes packets whose addresses it
+   * changes.
+   */
   public void routingChain(String name, int priority) {
     hook(name, OUTPUT, priority, "route");
   }

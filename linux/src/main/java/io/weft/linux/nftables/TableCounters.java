@@ -27,7 +27,7 @@ public final class TableCounters {
     return read(Table.inet(table));
   }
 
-  /** The same for a table of any family. */
+  /** Reads the counters of a table of any family. */
   public static SortedMap<String, Long> read(Table table) {
     SortedMap<String, Long> counted = new TreeMap<>();
     try (NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_NETFILTER)) {

@@ -20,10 +20,10 @@ import java.util.List;
  * @param comments of the first few rules that have one
  */
 public record TableState(String digest, List<String> comments) {
-  /** Of a table that is missing, dormant or without rules. */
+  /** The state of a table that is missing, dormant or without rules. */
   public static final TableState NONE = new TableState("none", List.of());
 
-  /** Of a table that is too large to be read, and so is not as Weft wrote it. */
+  /** The state of a table that is too large to be read, and so is not as Weft wrote it. */
   public static final TableState OVERSIZED = new TableState("oversized", List.of());
 
   /** An endpoint may add rules without end. The most that a network's policies make is less. */

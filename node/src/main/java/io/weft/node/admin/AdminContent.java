@@ -5,7 +5,8 @@ import io.weft.overlay.labels.DiscoveryQuery;
 import java.util.Optional;
 
 /**
- * What the admin port serves. Any method may throw an {@link ApiException}, which becomes a 503.
+ * The content that the admin port serves. Any method may throw an {@link ApiException}, which
+ * becomes a 503.
  */
 public interface AdminContent {
   /** Why the agent is not ready; empty if it is. */
@@ -17,6 +18,6 @@ public interface AdminContent {
   /** The dashboard's data, with the endpoints that match a search. */
   DashboardState dashboard(String search);
 
-  /** What Prometheus or Traefik polls; empty if the token is wrong. */
+  /** The discovery document that Prometheus or Traefik polls; empty if the token is wrong. */
   Optional<Object> discover(DiscoveryQuery query, String token);
 }

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 /** Code from another module that runs inside the agent, such as the Kubernetes mode. */
 public interface AgentExtension {
   /**
-   * What an extension may use.
+   * The agent's services that an extension may use.
    *
    * @param restartAfter closes the agent, runs the repair and starts the agent again
    * @param discardOnLeave has the agent set its files aside once it has left

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a starting agent finds in its data directory and its kernel, and what it makes of it. */
+/** Derives an agent's initial state from its data directory and the kernel. */
 public final class AgentStart {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
   static final String SHUT_OUT = "has been revoked from its cluster";
@@ -215,7 +215,7 @@ public final class AgentStart {
   /** The registry as it was kept here, and what is in it. */
   private record Copy(SavedRegistry saved, RegistryState state) {}
 
-  /** The registry is only a copy of what the voters hold: a damaged one is learnt anew. */
+  /** Loads the saved registry replica. A damaged one is fetched from the voters again. */
   private @Nullable Copy registry() {
     try {
       SavedRegistry saved = files.replica().load();

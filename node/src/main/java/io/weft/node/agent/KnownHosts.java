@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/** What TLS handshakes need from the registry, readable on their threads. */
+/** The host IDs that TLS handshakes need from the registry, readable on their threads. */
 final class KnownHosts implements PeerCheck {
   private final Set<NodeId> revoked = ConcurrentHashMap.newKeySet();
   private volatile Set<NodeId> active = Set.of();

@@ -29,8 +29,8 @@ import java.util.Set;
  * the state, as the registry itself writes it
  * </pre>
  *
- * <p>It holds no key in clear: the CA's key is sealed to each voter, of join tokens there are
- * hashes, of gossip keys numbers.
+ * <p>It holds no plaintext key: the CA's key is sealed to each voter, join tokens appear as hashes,
+ * and gossip keys as numbers.
  */
 public final class Backup {
   private static final String MAGIC = "weft registry backup ";
@@ -49,7 +49,7 @@ public final class Backup {
   }
 
   /**
-   * Of a copy that an agent gave, or that lies on a host's disk.
+   * Creates a backup of a replica from an agent or from a host's disk.
    *
    * @throws IOException when its state cannot be read
    */
@@ -73,7 +73,7 @@ public final class Backup {
     }
   }
 
-  /** Whose registry it is, and as of when; without the state. */
+  /** The backup's header, which gives its cluster and time but not the state. */
   public RegistryCopyView head() {
     return head;
   }
@@ -83,7 +83,7 @@ public final class Backup {
     return bytes.clone();
   }
 
-  /** What is in it. */
+  /** The registry state in this backup. */
   public RegistryState state() {
     return state;
   }

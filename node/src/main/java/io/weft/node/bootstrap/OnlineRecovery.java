@@ -36,7 +36,10 @@ public final class OnlineRecovery {
   private final AtomicReference<@Nullable Repair> pending = new AtomicReference<>();
   private volatile RecoveryStatusView status = new RecoveryStatusView(0, null, null);
 
-  /** What a recovery would start from. The Raft log may add entries, but it is in use. */
+  /**
+   * Describes the replica that a recovery would start from. The Raft log may add entries, but it is
+   * in use.
+   */
   public static RecoveryView preview(ReplicaQueries core, boolean newCa) {
     RegistryView view = core.registry();
     NodeIdentity identity = core.identity();

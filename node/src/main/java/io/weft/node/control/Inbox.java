@@ -19,7 +19,7 @@ public final class Inbox implements TransportListener, ConsensusListener {
   /**
    * An inbox that leads nowhere yet.
    *
-   * @param engineFailed hears why the consensus engine has stopped for good
+   * @param engineFailed receives the reason why the consensus engine has stopped permanently
    */
   public Inbox(Consumer<String> engineFailed) {
     this.engineFailed = engineFailed;

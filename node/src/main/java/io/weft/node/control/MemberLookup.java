@@ -12,10 +12,9 @@ public final class MemberLookup {
   private MemberLookup() {}
 
   /**
-   * The one member with this identity, with one that begins so, or that has this name ({@link
-   * NameConflicts}).
+   * Finds a member by ID, ID prefix or name ({@link NameConflicts}).
    *
-   * @throws ApiException of kind NOT_FOUND_OR_FALSE or USAGE when that is none or several
+   * @throws ApiException of kind NOT_FOUND_OR_FALSE or USAGE if none or several match
    */
   public static NodeId find(List<Member> members, String text) {
     List<Member> winner = NameConflicts.of(text, members).stream().limit(1).toList();

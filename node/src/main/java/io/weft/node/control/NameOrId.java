@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /** Which one of several a user means by an identity, the beginning of one, or a name. */
 final class NameOrId {
-  /** So many characters of an identity at least, so that nobody is meant by accident. */
+  /** The shortest accepted ID prefix, long enough to avoid accidental matches. */
   private static final int MIN_PREFIX = 8;
 
   private NameOrId() {}

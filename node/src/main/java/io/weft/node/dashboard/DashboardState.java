@@ -8,7 +8,7 @@ import io.weft.overlay.health.AddressUse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the page polls; {@code state.d.ts} mirrors it. Not part of the stable API. */
+/** The data that the dashboard polls; {@code state.d.ts} mirrors it. Not part of the stable API. */
 public record DashboardState(
     long sampledAtMillis,
     StatusView status,

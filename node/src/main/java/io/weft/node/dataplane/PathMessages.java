@@ -10,7 +10,7 @@ import java.net.InetAddress;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What a path's state means, and what probably fixes it, in one line for people. */
+/** One-line messages that explain a path's state and suggest a fix. */
 public final class PathMessages {
   private static final double NANOS_A_MILLI = 1e6;
 
@@ -22,7 +22,7 @@ public final class PathMessages {
     this.vxlanPort = vxlanPort;
   }
 
-  /** What is wrong; null when nothing is. */
+  /** Describes the path's fault; null if it is up or still connecting. */
   public @Nullable String fault(PathStatus status) {
     return switch (status.state()) {
       case CONNECTING, UP -> null;
@@ -31,7 +31,7 @@ public final class PathMessages {
     };
   }
 
-  /** What an event says of the state that the path has come to. */
+  /** The cause text for the event that reports the path's new state. */
   public String cause(PathStatus status) {
     String fault = fault(status);
     return fault != null
@@ -78,7 +78,7 @@ public final class PathMessages {
     return IpAddress.of(peer.path().home()).toString();
   }
 
-  /** What a firewall must allow for this tunnel. */
+  /** The protocol or port that a firewall must allow for this tunnel. */
   public String needs(WatchedPeer peer) {
     return switch (peer.encapsulation()) {
       case null -> "UDP port " + vxlanPort;

@@ -13,7 +13,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an upstream response says about its question. Records off the CNAME chain do not count.
+ * The addresses and aliases that an upstream response gives for its question. Records off the CNAME
+ * chain do not count.
  *
  * @param aliases the chain's targets
  * @param ttlSeconds the longest TTL of the addresses
@@ -43,7 +44,7 @@ public record Answer(List<String> aliases, List<InetAddress> addresses, int ttlS
     }
   }
 
-  /** The same for a query in wire format. */
+  /** Parses the response to a query in wire format. */
   public static @Nullable Answer parse(ByteBuf message, ByteBuf response) {
     Query query = Query.parse(message);
     return query == null ? null : parse(query, response);

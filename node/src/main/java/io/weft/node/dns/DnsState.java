@@ -12,7 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the DNS service needs from the control plane. Nothing in it changes after publication.
+ * The state that the DNS service needs from the control plane. Nothing in it changes after
+ * publication.
  *
  * @param clients the local endpoints that have a namespace, by ID
  * @param networks their networks

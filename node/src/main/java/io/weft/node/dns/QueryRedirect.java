@@ -43,7 +43,7 @@ final class QueryRedirect {
     return create("weft-dns-", 0, udp, tcp, true);
   }
 
-  /** The same for a standby resolver, which takes precedence over any agent's. */
+  /** Redirects queries to a standby resolver, which takes precedence over any agent's. */
   static LinuxNftables installStandby(InetSocketAddress udp, InetSocketAddress tcp) {
     return create("weft-dns-standby-", -1, udp, tcp, true);
   }

@@ -41,7 +41,7 @@ final class Responder {
   }
 
   /**
-   * What a namespace may resolve.
+   * The zone, upstream servers and rules that serve a namespace's queries.
    *
    * @param upstreams null if names outside the zone do not exist for this namespace
    * @param allowlist null without domain rules

@@ -78,7 +78,10 @@ final class Scopes {
     shared = null;
   }
 
-  /** What a namespace with these endpoints may resolve. Only the event loop may call the result. */
+  /**
+   * Supplies the resolution scope of a namespace with these endpoints. Only the event loop may call
+   * the result.
+   */
   Supplier<Scope> of(List<Client> clients) {
     return new Supplier<>() {
       @Override

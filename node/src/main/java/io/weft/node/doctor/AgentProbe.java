@@ -20,7 +20,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * What the running agent, if any, says about itself.
+ * The self-reported status of the running agent, if any.
  *
  * @param running whether something listens on its socket
  * @param responsive whether it returned its status

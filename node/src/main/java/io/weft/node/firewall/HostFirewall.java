@@ -42,13 +42,16 @@ public final class HostFirewall {
     return List.copyOf(unreadable);
   }
 
-  /** What may drop the packet at the IP hooks. */
+  /** The rules and chain policies that may drop the packet at the IP hooks. */
   public List<Drop> drops(Packet packet) {
     return chains.drops(
         packet, base -> base.family().equals("inet") || base.family().equals(packet.family()));
   }
 
-  /** What may drop it at the bridge hooks, where its devices are ports. */
+  /**
+   * The rules and chain policies that may drop the packet at the bridge hooks, where its devices
+   * are ports.
+   */
   public List<Drop> bridgeDrops(Packet packet) {
     return chains.drops(packet, base -> base.family().equals("bridge"));
   }

@@ -24,7 +24,7 @@ final class NftRules {
   /** Values of an expression, besides names, numbers, addresses and their concatenations. */
   private enum Special {
     UNKNOWN,
-    /** Of a header that the packet lacks, which fails even a negated match. */
+    /** A field of a header that the packet lacks, which fails even a negated match. */
     ABSENT
   }
 

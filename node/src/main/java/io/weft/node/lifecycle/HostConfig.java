@@ -23,7 +23,7 @@ public record HostConfig(
     @Nullable Path file, SortedMap<String, String> flags, EffectiveConfig effective) {
   private static final String DATA_DIR = "dataDir";
 
-  /** These are in the host's certificate. */
+  /** The settings that cannot change, because they are in the host's certificate. */
   private static final Set<String> FIXED_KEYS = Set.of("name", "cluster");
 
   /** Reads and validates the configuration. */

@@ -27,11 +27,11 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
- * What the tunnels are measured by, for Prometheus: each peer by itself, up to {@link #MAX_PEERS},
- * and the rest together. Safe for use by several threads.
+ * Prometheus metrics of the tunnels: per peer up to {@link #MAX_PEERS}, and aggregated for the
+ * rest. Safe for use by several threads.
  */
 public final class TunnelMetrics {
-  /** With so many peers there are about a thousand lines. */
+  /** Limits the per-peer metrics to about a thousand lines. */
   static final int MAX_PEERS = 64;
 
   private static final String RTT = "weft.tunnel.rtt";
@@ -122,7 +122,7 @@ public final class TunnelMetrics {
         .register(registry);
   }
 
-  /** These have tunnels now. */
+  /** Sets the peers that currently have tunnels. */
   public synchronized void peers(List<WatchedPeer> all) {
     Set<InetAddress> present = new HashSet<>();
     all.forEach(peer -> present.add(peer.address()));

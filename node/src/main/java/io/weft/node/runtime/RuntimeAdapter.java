@@ -22,7 +22,7 @@ import java.util.function.Function;
 
 /** Connects a container runtime to the agent. Any method may be called without {@link #start}. */
 public interface RuntimeAdapter extends AutoCloseable {
-  /** What an adapter may use. */
+  /** The agent's services that an adapter may use. */
   record Agent(
       WeftConfig settings,
       HostFiles files,

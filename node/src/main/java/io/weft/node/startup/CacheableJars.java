@@ -32,7 +32,7 @@ public final class CacheableJars {
 
   private CacheableJars() {}
 
-  /** Entry point: of the jars in the first folder, into the second, which it makes. */
+  /** Copies jars from the first argument's directory into the second's, creating it. */
   public static void main(String[] args) throws IOException {
     Path copies = Files.createDirectories(Path.of(args[1]));
     try (DirectoryStream<Path> jars = Files.newDirectoryStream(Path.of(args[0]), "*.jar")) {

@@ -47,8 +47,8 @@ public final class HostCore implements HostQueries {
    *
    * @param exchange how tunnel secrets are agreed on
    * @param signer signs this host's records, with the key of its identity
-   * @param random for jitter, choice and what must not repeat, so seeded anew at each start; not
-   *     for secrets
+   * @param random for jitter, random choices and values that must not repeat, so reseeded at each
+   *     start; not for secrets
    * @throws MalformedRegistryException when the registry that was kept on disk cannot be read
    */
   public HostCore(
@@ -57,7 +57,7 @@ public final class HostCore implements HostQueries {
     this(options, exchange, signer, random, new GossipCodec(), _ -> List.of());
   }
 
-  /** The same, with a codec that the hosts of a simulation share, and controllers of its own. */
+  /** Creates a core for a simulation, with a codec shared between hosts and extra controllers. */
   public HostCore(
       HostOptions options,
       KeyExchange exchange,

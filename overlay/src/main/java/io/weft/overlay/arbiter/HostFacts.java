@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What the arbiter needs from a host's core, copied between two steps.
+ * The state that the arbiter needs from a host's core, copied between two steps.
  *
  * @param ca the fingerprint of the replica's CA; empty without a replica
  * @param active the registered hosts, with their names

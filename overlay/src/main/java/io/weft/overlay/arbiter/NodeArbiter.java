@@ -44,7 +44,7 @@ public final class NodeArbiter {
   private static final long RENEW_AFTER_NANOS = Duration.ofSeconds(20).toNanos();
 
   /**
-   * What the API server said, read in this order and not from a cache.
+   * The API server's state, read in this order and not from a cache.
    *
    * @param cluster the cluster that the join Secret names, if any
    * @param tokenCa the CA that its token pins; empty without a token

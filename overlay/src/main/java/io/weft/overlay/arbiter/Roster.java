@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the nodes agree on through the API server. Every change is a compare-and-swap.
+ * The membership that the nodes agree on through the API server. Every change is a
+ * compare-and-swap.
  *
  * @param cluster empty until the first host is admitted
  * @param outside the hosts that have no Node

@@ -48,7 +48,7 @@ record EndpointIndex(
     return matches == null ? List.of() : List.copyOf(matches.values());
   }
 
-  /** Those of a name's endpoints that are on the preferred hosts, or all if none is. */
+  /** A name's endpoints that are on the preferred hosts, or all if none is. */
   List<EndpointRecord> nearest(String name, Set<NodeId> preferred) {
     var matches = preferred.isEmpty() ? null : byName.get(name);
     List<EndpointRecord> nearby =

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What decides between the endpoints that could answer for a name.
+ * The inputs for choosing between the endpoints that could answer for a name.
  *
  * @param services the load-balanced services by name; each hides the endpoints of its name
  * @param tasks the backends that pass their checks, by service

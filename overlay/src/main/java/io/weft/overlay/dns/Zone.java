@@ -103,7 +103,10 @@ public final class Zone {
     return new Zone(networks, endpoints, SearchOrder.of(attachments, networks, true), false);
   }
 
-  /** The same, with the records of the engine's containers, in place of the engine's resolver. */
+  /**
+   * Like {@link #searchedAs}, but with the records of the engine's containers, in place of the
+   * engine's resolver.
+   */
   public Zone replacingEngine(List<Attachment> attachments) {
     return new Zone(networks, endpoints, SearchOrder.of(attachments, networks, false), false);
   }

@@ -29,7 +29,7 @@ final class AddressRing {
   }
 
   /**
-   * What overrides the ring's order.
+   * Address preferences that override the ring's order.
    *
    * @param wanted required addresses, at most one of each family
    * @param first tried before the ring

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 final class BlockRequests {
   private final EndpointHost host;
 
-  /** Who waits for the block that is asked for, by the network's name; who asked is the first. */
+  /** The callers waiting for a requested block, by network name. The first made the request. */
   private final TreeMap<String, List<Reply<CommandResult.Answer>>> waiting = new TreeMap<>();
 
   BlockRequests(EndpointHost host) {

@@ -62,7 +62,7 @@ public final class Detachments {
     host.unwire(entry.endpoint.record().id());
   }
 
-  /** Those whose interfaces may still be there. */
+  /** The detaching endpoints whose interfaces may still be there. */
   List<LocalEndpoint> all() {
     return leaving.values().stream().map(entry -> entry.endpoint).toList();
   }

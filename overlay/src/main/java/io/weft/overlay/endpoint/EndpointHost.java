@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What the lifecycle needs from the rest of the control plane, within a step. */
+/**
+ * The services that the endpoint lifecycle needs from the rest of the control plane, within a step.
+ */
 public interface EndpointHost {
   /** This host. */
   NodeId self();

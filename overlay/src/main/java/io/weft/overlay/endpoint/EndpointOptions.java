@@ -5,7 +5,7 @@ import io.weft.vxlan.desired.PortMapping;
 import java.util.List;
 
 /**
- * What the host provides to an endpoint's namespace besides the interface.
+ * The services that the host provides to an endpoint's namespace besides the interface.
  *
  * @param dns a resolver for the names on its networks
  * @param defaultRoute masqueraded outbound traffic

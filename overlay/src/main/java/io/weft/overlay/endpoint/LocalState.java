@@ -6,7 +6,7 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * What only this host knows of its endpoints, and must not forget between two starts.
+ * The endpoint state that only this host holds, persisted across restarts.
  *
  * @param byId those that are attached, and those that were begun
  * @param lastGiven where the choice of addresses stands
@@ -51,8 +51,8 @@ public record LocalState(
   }
 
   /**
-   * What a start finds: an endpoint whose interfaces went, with its container or a reboot, is taken
-   * back, as one that was only begun.
+   * Reconciles the stored state with the kernel at startup. An endpoint whose interfaces vanished
+   * with its container or in a reboot reverts to {@code ALLOCATED}, like an unfinished attach.
    *
    * @param attached the endpoints whose interfaces are there
    */
@@ -67,7 +67,7 @@ public record LocalState(
             .toList());
   }
 
-  /** The same with other endpoints. */
+  /** A copy of this state with the given endpoints. */
   public LocalState with(List<LocalEndpoint> others) {
     return new LocalState(others, lastGiven, releaseAsked)
         .returning(returns)
@@ -75,17 +75,17 @@ public record LocalState(
         .releasing(releases);
   }
 
-  /** The same with other pending returns. */
+  /** A copy of this state with the given pending returns. */
   public LocalState returning(List<ReturnRange> ranges) {
     return new LocalState(byId, lastGiven, releaseAsked, ranges, claims, releases);
   }
 
-  /** The same with other claims. */
+  /** A copy of this state with the given claims. */
   public LocalState claiming(PersistentMap<String, AddressClaim> others) {
     return new LocalState(byId, lastGiven, releaseAsked, returns, others, releases);
   }
 
-  /** The same with other unconfirmed releases. */
+  /** A copy of this state with the given unconfirmed releases. */
   public LocalState releasing(PersistentMap<String, AddressRelease> others) {
     return new LocalState(byId, lastGiven, releaseAsked, returns, claims, others);
   }

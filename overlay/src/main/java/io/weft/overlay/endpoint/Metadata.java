@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What policies and DNS know of an endpoint.
+ * The attributes of an endpoint that policies and DNS use.
  *
  * @param aliases further DNS names
  * @param ports what it listens on, for SRV records

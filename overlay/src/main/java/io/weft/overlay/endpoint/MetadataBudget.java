@@ -38,7 +38,7 @@ public final class MetadataBudget {
       Pattern.compile(
           "(org\\.opencontainers|org\\.label-schema)\\..*|com\\.docker\\.compose\\.(?!(project|service)$).*");
 
-  /** What one endpoint may publish besides the labels that policies and services select. */
+  /** One endpoint's budget for metadata besides the labels that policies and services select. */
   public record Share(int optionalBytes, LabelLimits limits) {
     int groupBytes() {
       return optionalBytes * (limits.equals(LabelLimits.LARGE) ? LARGE_GROUP_SHARES : GROUP_SHARES);
@@ -104,7 +104,7 @@ public final class MetadataBudget {
             .toList());
   }
 
-  /** The same within the basic limits, where no service selects labels. */
+  /** Trims metadata to the basic limits, where no service selects labels. */
   public static Metadata fit(
       String id, Metadata full, NetworkPolicies policies, int optionalBytes) {
     return fit(id, full, policies, List.of(), new Share(optionalBytes, LabelLimits.BASIC));

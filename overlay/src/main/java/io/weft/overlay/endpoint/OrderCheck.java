@@ -9,7 +9,7 @@ import io.weft.vxlan.desired.DeviceNames;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Whether an endpoint may be made as it was ordered. */
+/** Validates requests to attach an endpoint. */
 final class OrderCheck {
   /** Digits of the id that name the endpoint's device, and the endpoint itself if nothing else. */
   static final int DEVICE_DIGITS = RecordLimits.MIN_ENDPOINT_ID_DIGITS;
@@ -32,7 +32,7 @@ final class OrderCheck {
     return ip == null ? null : IpAddress.parse(ip);
   }
 
-  /** What is wrong with the order itself, or null. */
+  /** Validates the interface name and requested address; returns null if both are valid. */
   static @Nullable Refusal invalid(AttachOrder order) {
 
     if (!DeviceNames.isInterfaceName(order.ifName())) {
@@ -88,7 +88,7 @@ final class OrderCheck {
                 record.name(), IpAddress.of(record.ips().getFirst()), existing.networkName()));
   }
 
-  /** Why the order and an endpoint that is there cannot both be, or null. */
+  /** The conflict between the request and an existing endpoint, or null. */
   static @Nullable Refusal taken(EndpointRequest.Allocate order, LocalEndpoint other) {
     String otherId = other.record().id();
     if (order.id().substring(0, DEVICE_DIGITS).equals(otherId.substring(0, DEVICE_DIGITS))) {

@@ -3,7 +3,7 @@ package io.weft.overlay.endpoint;
 import java.util.Comparator;
 
 /**
- * Who an endpoint belongs to. An owner has at most one, which makes requests safe to repeat.
+ * The owner of an endpoint. An owner has at most one, which makes requests safe to repeat.
  *
  * @param id the runtime's own identifier of the container, endpoint or pool
  * @param slot tells apart the interfaces or addresses of one {@code id}
@@ -12,7 +12,7 @@ public record Owner(Kind runtime, String id, String slot) implements Comparable<
   private static final Comparator<Owner> ORDER =
       Comparator.comparing(Owner::runtime).thenComparing(Owner::id).thenComparing(Owner::slot);
 
-  /** What manages the endpoint. The names are stored on disk. */
+  /** The component that manages the endpoint. The names are stored on disk. */
   public enum Kind {
     /** {@code weft attach}. */
     ATTACH,

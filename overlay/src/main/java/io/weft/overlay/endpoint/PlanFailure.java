@@ -3,9 +3,9 @@ package io.weft.overlay.endpoint;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something of a plan that the data plane could not do.
+ * A part of a plan that the data plane could not apply.
  *
  * @param device the device that it is about; null when it is about the plan as a whole
- * @param text one line for people
+ * @param text a one-line message for operators
  */
 public record PlanFailure(@Nullable String device, String text) {}

@@ -65,7 +65,9 @@ final class PlanWait {
     }
   }
 
-  /** What fails for another network, endpoint or peer does not stand in this endpoint's way. */
+  /**
+   * Whether a failure blocks this endpoint. Failures of other networks, endpoints or peers do not.
+   */
   private static boolean concerns(PlanFailure failure, EndpointRecord endpoint) {
     return concerns(failure, endpoint.vni())
         || DeviceNames.port(endpoint.id()).equals(failure.device());

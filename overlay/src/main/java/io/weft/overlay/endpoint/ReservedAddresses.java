@@ -42,7 +42,7 @@ public final class ReservedAddresses {
     }
   }
 
-  /** Somebody who waits until an endpoint's address is free for others. */
+  /** A caller that waits until an endpoint's address is free for others. */
   private record Waiting(LocalEndpoint endpoint, Reply<LocalEndpoint> reply, long deadlineNanos) {}
 
   private final EndpointHost host;
@@ -50,7 +50,7 @@ public final class ReservedAddresses {
   private final TreeMap<Address, Long> keptUntilNanos = new TreeMap<>();
   private final Supplier<List<EndpointRecord>> inUse;
 
-  /** What is asked for by an order that is not answered yet, by the order's id. */
+  /** The addresses wanted by pending requests, by request ID. */
   private final TreeMap<String, Address> ordered = new TreeMap<>();
 
   private final List<Waiting> waiting = new ArrayList<>();

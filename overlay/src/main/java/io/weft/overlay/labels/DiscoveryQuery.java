@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What Prometheus or Traefik requests.
+ * A service discovery request from Prometheus or Traefik.
  *
  * @param networks empty for all
  * @param exclusive false if another instance or provider serves the remaining containers

@@ -80,7 +80,7 @@ public final class LabelServices {
     return ResourceId.LABELS.equals(registry.owners().get(ResourceId.service(name)));
   }
 
-  /** It is enough that one of a container's networks has opted in. */
+  /** Rejects a container's service labels unless at least one of its networks has opted in. */
   private void rejectUnused(List<Labelled> endpoints) {
     for (Labelled source :
         Labelled.oncePerContainer(

@@ -16,8 +16,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What one container defines, with the defaults of Traefik's Docker provider. Throws {@link
- * IllegalArgumentException} where that provider leaves out the whole container.
+ * The Traefik configuration that one container defines, with the defaults of Traefik's Docker
+ * provider. Throws {@link IllegalArgumentException} where that provider leaves out the whole
+ * container.
  */
 final class TraefikContainer {
   private static final String BALANCER = "loadbalancer";

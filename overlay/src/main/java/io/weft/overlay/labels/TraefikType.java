@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What Traefik can decode for an option. */
+/** The value types that Traefik can decode for an option. */
 public enum TraefikType {
   TEXT("text without control characters or emoji"),
   LIST("a list with commas, without control characters or emoji"),

@@ -113,7 +113,7 @@ public record Difference(
     return pruned.values();
   }
 
-  /** What the cluster chose, such as an address, stays if the manifest omits it. */
+  /** A value that the cluster chose, such as an address, stays if the manifest omits it. */
   private static Resource updated(Resource before, Resource wanted) {
     ResourceId id = wanted.id();
     if (before instanceof Resource.OfNetwork(CreateNetwork old, Boolean optedIn, _)

@@ -90,7 +90,10 @@ public record Inventory(
     return resources().values().stream().filter(resource -> !isDerived(resource)).toList();
   }
 
-  /** What nothing would prune, on the networks where this owner has or declares a resource. */
+  /**
+   * The resources that no manifest would prune, on the networks where this owner has or declares a
+   * resource.
+   */
   public List<ResourceId> unmanaged(Collection<Resource> manifest, String owner) {
     List<Resource> all = exported();
     Set<String> managed =

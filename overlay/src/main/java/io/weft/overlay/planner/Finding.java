@@ -54,7 +54,7 @@ public sealed interface Finding {
 
   /**
    * Two members say that their tunnels end at one address, as after a host was wiped and came back
-   * under a new identity. The loser has no tunnel; its keys are to be dropped for good.
+   * under a new identity. The loser has no tunnel; its keys are to be dropped permanently.
    */
   record SharedTunnelAddress(InetAddress vtep, NodeId winner, NodeId loser) implements Finding {}
 }

@@ -4,7 +4,7 @@ import io.weft.vxlan.desired.DesiredState;
 import java.util.List;
 
 /**
- * What the planner says.
+ * The planner's output.
  *
  * @param desired for the data plane
  * @param findings what was left out, and why; sorted as found, the same for equal inputs

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * All that the desired state of one host's data plane depends on, apart from endpoints.
+ * The inputs that the desired state of one host's data plane depends on, apart from endpoints.
  *
  * @param self this host
  * @param localVtep where its tunnels end

@@ -75,9 +75,9 @@ record TunnelPlan(
   }
 
   /**
-   * One that is present before one that is not; then the one that started later: a host that was
-   * installed anew answers at its former self's address long before that one is known to be gone;
-   * then the lower id. The same on every host.
+   * Picks between two hosts with one tunnel address, identically on every host. A present host
+   * wins, then the one that started later, then the lower ID. Start time matters because a
+   * reinstalled host responds at its address long before its former identity is declared failed.
    */
   private static Candidate stronger(Candidate a, Candidate b, List<Finding> findings) {
     boolean first = STRONGEST_FIRST.compare(a, b) <= 0;

@@ -28,7 +28,10 @@ public final class EndpointReader {
   private final Map<String, String> waitsFor = new TreeMap<>();
   private PersistentMap<String, EndpointRecord> endpoints = PersistentMap.empty();
 
-  /** Those unchanged since the peer restarted. It may have deleted them without telling anyone. */
+  /**
+   * The endpoints unchanged since the peer restarted. The peer may have deleted them without
+   * announcing it.
+   */
   private PersistentMap<String, EndpointRecord> inherited = PersistentMap.empty();
 
   /** Inherited endpoints that are hidden, because a newer one has their address (INV-POL-1). */

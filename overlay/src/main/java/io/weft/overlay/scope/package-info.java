@@ -1,4 +1,4 @@
-/** What a worker may claim in its records and frames. */
+/** Limits on what a worker may claim in its records and frames. */
 @NullMarked
 package io.weft.overlay.scope;
 

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What a host gossips about one of its backends: a state for each check, by the check's ID. */
+/**
+ * The record that a host gossips about one of its backends: a state for each check, by the check's
+ * ID.
+ */
 public record HealthRecord(SortedMap<Integer, BackendState> states) {
   /** The endpoint's ID completes the key. */
   public static final String KEY_PREFIX = "hc/";
@@ -42,7 +45,7 @@ public record HealthRecord(SortedMap<Integer, BackendState> states) {
     return proto.build().toByteArray();
   }
 
-  /** What cannot be read is left out, so that the backend gets no traffic. */
+  /** Decodes a record, omitting unreadable states, so that the backend gets no traffic. */
   public static HealthRecord decode(byte[] bytes) {
     try {
       SortedMap<Integer, BackendState> states = new TreeMap<>();

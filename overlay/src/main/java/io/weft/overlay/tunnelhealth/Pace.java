@@ -17,7 +17,9 @@ record Pace(long idleNanos, long busyNanos, int stretch) {
 
   static final long BUSY_NANOS = 2_000 * MILLI;
 
-  /** Up to so many peers are probed at the full pace; with more, the sum stays what it is. */
+  /**
+   * The number of peers probed at the full rate. With more peers, the total rate stays constant.
+   */
   static final int PEERS_AT_FULL_PACE = 100;
 
   /** An active tunnel gets this many probes per {@link #busyNanos}, for a quick failover. */

@@ -88,7 +88,7 @@ public final class PathCore {
     return next;
   }
 
-  /** One for each peer, ordered by address. */
+  /** The status of each peer's path, ordered by address. */
   public List<PathStatus> statuses() {
     return paths.values().stream().map(PeerPath::status).toList();
   }

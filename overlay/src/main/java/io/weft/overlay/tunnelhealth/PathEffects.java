@@ -2,7 +2,7 @@ package io.weft.overlay.tunnelhealth;
 
 import java.net.InetAddress;
 
-/** What a step of {@link PathCore} wants done. */
+/** The I/O that a step of {@link PathCore} requests. */
 public interface PathEffects {
 
   /**

@@ -3,10 +3,10 @@ package io.weft.overlay.tunnelhealth;
 import java.net.InetAddress;
 import java.util.List;
 
-/** All that can happen to a {@link PathCore}. */
+/** An input to a {@link PathCore}. */
 public sealed interface PathInput {
 
-  /** These are the peers with tunnels now, all of them, and the host's timeout stretch. */
+  /** The complete list of peers with tunnels, and the host's timeout multiplier. */
   record Peers(List<WatchedPeer> all, int stretch) implements PathInput {
     /** Copies the list. */
     public Peers {

@@ -42,7 +42,10 @@ final class PeerPath {
   /** This many small responses without a full-size one indicate an MTU limit, not packet loss. */
   private static final int SMALL_ANSWERS_TO_SEARCH = 6;
 
-  /** The same threshold at the end of a trial; below it, the path is only lossy. */
+  /**
+   * Replaces {@link #SMALL_ANSWERS_TO_SEARCH} at the end of a trial; below it, the path is only
+   * lossy.
+   */
   private static final int LEAST_SMALL_ANSWERS = 3;
 
   private static final int SEARCH_COPIES = 3;

@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What travels between two cores: a kind (1 octet), a number (8), in an answer the length that
- * arrived (2); zeros behind it up to the length that is to be tried. Only who got a probe knows its
- * number, so nobody else can answer it.
+ * A path probe or its response: a kind (1 octet), a number (8), in a response the received length
+ * (2), then zero padding up to the probed size. Only a probe's recipient knows its number, so no
+ * one else can forge the response.
  */
 public record ProbePacket(boolean answer, long number, int length) {
   /** Length of an answer. */

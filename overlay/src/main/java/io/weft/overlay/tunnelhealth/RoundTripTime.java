@@ -23,7 +23,7 @@ final class RoundTripTime {
     return secondLastNanos < 0 ? lastNanos : Math.min(lastNanos, secondLastNanos);
   }
 
-  /** What is not answered after this time is probably lost. */
+  /** The timeout after which an unanswered probe is probably lost. */
   long waitNanos(long least, long most) {
     return smoothedNanos < 0 ? most : Math.clamp(TIMEOUT_FACTOR * smoothedNanos, least, most);
   }

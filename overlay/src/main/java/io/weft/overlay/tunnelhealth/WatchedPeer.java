@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
  * A peer with a tunnel, as the control plane knows it.
  *
  * @param id who it is
- * @param name its name, for people
+ * @param name its display name
  * @param address the tunnel's handle in the data plane: the peer's address, or a local alias
  * @param member what membership says of it
  * @param ready whether frames could go: keys are agreed, or none are wanted
  * @param fullBytes length of the longest IP packet that a network lets through to it
  * @param probeBytes the length to probe for: above fullBytes while a narrow path holds that down
- * @param encapsulation how frames travel; null: VXLAN in clear
+ * @param encapsulation how frames travel; null: unencrypted VXLAN
  * @param udpPort its port for ESP in UDP
  */
 public record WatchedPeer(
@@ -37,7 +37,7 @@ public record WatchedPeer(
     Objects.requireNonNull(address);
   }
 
-  /** One that is probed at the length in use. */
+  /** Creates a peer that is probed at the packet size in use. */
   public WatchedPeer(
       NodeId id,
       String name,

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The same seeds, run in each variant of a scenario. */
+/** The results of running the same seeds in each variant of a scenario. */
 public record Experiment(String scenario, long seeds, List<Variant> variants) {
   /** The measures that apply to any run. */
   public List<Measure> measured() {

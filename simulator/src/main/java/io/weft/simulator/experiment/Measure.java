@@ -6,7 +6,7 @@ import io.weft.simulator.fleet.checks.OutageDetection;
 import java.util.Map;
 import java.util.OptionalDouble;
 
-/** What an experiment compares. Something that never happened takes infinitely long. */
+/** A metric that an experiment compares. Something that never happened takes infinitely long. */
 public enum Measure {
   DETECTION(
       "Detection (s)",

@@ -18,7 +18,7 @@ public record FaultSpan(List<Operation> lines) {
   /** The key of the fault's kind in an injection's value. */
   public static final String STRIKES = "strikes";
 
-  /** The same in a removal's value. */
+  /** The key of the fault's kind in a removal's value. */
   public static final String LIFTS = "lifts";
 
   /** The key that pairs an injection with its removal, if faults can end in any order. */

@@ -9,9 +9,9 @@ import java.util.Optional;
 public enum OperationType {
   /** The operation started. */
   INVOKE,
-  /** It succeeded. */
+  /** The operation succeeded. */
   OK,
-  /** It definitely had no effect. */
+  /** The operation definitely had no effect. */
   FAIL,
   /** Its outcome is indeterminate; the process ID is never reused. */
   INFO;

@@ -18,7 +18,7 @@ public record NatProfile(
     hosts = List.copyOf(hosts);
   }
 
-  /** The same NAT in front of only these of its hosts. */
+  /** A copy of this NAT in front of only these of its hosts. */
   public NatProfile retaining(List<Integer> kept) {
     return new NatProfile(
         hosts.stream().filter(kept::contains).toList(), randomPorts, doubled, udp, timeoutMillis);

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Who acted as the Raft leader when. Terms overlap until a deposed leader steps down. */
+/** The timeline of Raft leaders. Terms overlap until a deposed leader steps down. */
 final class Leaders {
   record Term(long fromNanos, long untilNanos, int host, long term) {
     Term until(long nanos) {

@@ -54,7 +54,7 @@ final class Expansion {
     this.moved = new TreeSet<>(expendable);
   }
 
-  /** The same scenario with concrete faults only; a pure function of scenario and seed. */
+  /** Expands a scenario to concrete faults only; a pure function of scenario and seed. */
   static Scenario of(Scenario scenario, long seed) {
     List<FaultSpec> faults = new ArrayList<>();
     List<Integer> hosts = scenario.hosts().stream().map(ScenarioHost::number).toList();

@@ -7,7 +7,7 @@ public final class FaultHosts {
   /** Stands for the registry leader at the start of the fault. */
   public static final int LEADER = 0;
 
-  /** What scenario files write for {@link #LEADER}. */
+  /** The spelling of {@link #LEADER} in scenario files. */
   static final String LEADER_WORD = "leader";
 
   private FaultHosts() {}

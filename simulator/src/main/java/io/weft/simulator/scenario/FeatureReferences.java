@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What a {@link FeatureWork} needs from the rest of its workload. */
+/** Checks the references from a {@link FeatureWork} to the rest of its workload. */
 public final class FeatureReferences {
   private FeatureReferences() {}
 

@@ -39,7 +39,7 @@ public sealed interface FeatureWork extends Work
       @Nullable List<Rule> ingress,
       @Nullable List<Rule> egress)
       implements FeatureWork {
-    /** The same with other rules. */
+    /** A copy of this step with the given rules. */
     public ApplyPolicy with(@Nullable List<Rule> in, @Nullable List<Rule> out) {
       return new ApplyPolicy(atMillis, name, network, select, in, out);
     }

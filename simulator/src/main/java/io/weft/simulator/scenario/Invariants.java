@@ -7,7 +7,7 @@ public final class Invariants {
   /** An invariant and a one-line summary of it. */
   public record Invariant(String id, String summary) {}
 
-  /** All that the simulator checks. */
+  /** The invariants that the simulator checks. */
   public static final List<Invariant> ALL =
       List.of(
           new Invariant("INV-MEM-1", "Every connected host detects a stopped host in time."),

@@ -1,6 +1,6 @@
 package io.weft.simulator.scenario;
 
-/** What {@code random} may draw, by the names that scenario files use. */
+/** The faults that {@code random} can generate, by the names that scenario files use. */
 public enum RandomKind {
   /** Two halves of any size. */
   PARTITION("partition"),

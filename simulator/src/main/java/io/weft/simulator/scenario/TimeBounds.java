@@ -8,8 +8,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 
 /**
- * What a scenario's settings add to the time bounds that hold at the defaults. It reads the
- * scenario's text, so that an agent that misreads a setting cannot move its own bound.
+ * The extra time that a scenario's settings add to the time bounds that hold at the defaults. It
+ * reads the scenario's text, so that an agent that misreads a setting cannot move its own bound.
  *
  * @param detectionMillis to declare a stopped host failed
  * @param gossipMillis to spread an update, if necessary by anti-entropy

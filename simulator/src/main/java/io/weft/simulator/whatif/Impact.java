@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a loss does to the surviving hosts. Lists hold only failures, worst first.
+ * The impact of a loss on the surviving hosts. Lists hold only failures, worst first.
  *
  * @param quorum until any host commits a registry write; null if undisturbed
  * @param writes the same for each host

@@ -40,7 +40,7 @@ public record Prediction(
     return new Prediction(loss, UNKNOWN, null, error);
   }
 
-  /** The same result for another loss of the same hosts. */
+  /** A copy of this prediction for another loss of the same hosts. */
   public Prediction about(Loss other) {
     return new Prediction(other, verdict, impact, error);
   }

@@ -84,7 +84,7 @@ public final class Summaries {
         + (partly ? " on " + count(lost, "host") : "");
   }
 
-  /** What stays down and why, a sentence each. */
+  /** Explains each lasting outage in one sentence. */
   public static List<String> causes(Baseline baseline, Prediction row) {
     Impact impact = row.impact();
     if (impact == null) {

@@ -63,10 +63,10 @@ public final class PortWiring {
   }
 
   /**
-   * The same, with something to do while the interface is there and cannot receive yet.
+   * Attaches an endpoint, running a callback after its interface exists and before it can receive.
    *
    * @param routers next hops for default routes
-   * @param beforeUp what it throws is passed on, and nothing is attached then
+   * @param beforeUp if it throws, the exception propagates and nothing is attached
    */
   public void attach(
       Path netns,

@@ -1,11 +1,11 @@
 package io.weft.vxlan.attach;
 
-/** An endpoint could not be attached or detached; the message is one line for people. */
+/** An endpoint could not be attached or detached; the message is one line for operators. */
 public final class WiringException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 
-  /** What is wrong. */
+  /** The reasons why wiring an endpoint can fail. */
   public enum Kind {
     /** The path is no network namespace. */
     NO_SUCH_NAMESPACE,
@@ -35,7 +35,7 @@ public final class WiringException extends RuntimeException {
     this.kind = kind;
   }
 
-  /** What is wrong. */
+  /** The reason for the failure. */
   public Kind kind() {
     return kind;
   }

@@ -52,7 +52,7 @@ public final class BridgeFirewall implements AutoCloseable {
           "-j",
           "ACCEPT");
 
-  /** What a chain looks like that nobody has touched. */
+  /** The iptables listing of an unmodified FORWARD chain. */
   private static final List<String> NO_RULES = List.of("-P FORWARD ACCEPT");
 
   /** How Oracle Cloud's images and iptables-services end the chain, in place of a drop policy. */

@@ -38,7 +38,7 @@ public interface DataPlane extends AutoCloseable {
   /** The driver in use. */
   DriverKind kind();
 
-  /** Why this driver, one line for people. */
+  /** A one-line explanation of why this driver was chosen. */
   String why();
 
   /**
@@ -98,7 +98,10 @@ public interface DataPlane extends AutoCloseable {
    */
   SortedMap<String, Long> drops();
 
-  /** Why nothing is carried any more, until this is opened anew; empty while all is well. */
+  /**
+   * The failure that has stopped all traffic until the data plane is reopened; empty if there is
+   * none.
+   */
   default Optional<String> failure() {
     return Optional.empty();
   }

@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What a data plane is opened with.
+ * The settings for opening a data plane.
  *
  * @param driver which driver to take
  * @param local this host's address on the underlay: also its VTEP address; not a wildcard
@@ -58,7 +58,7 @@ public record DataPlaneConfig(
     return new DataPlaneConfig(driver, local, DEFAULT_ESP_UDP_PORT, DEFAULT_VXLAN_PORT);
   }
 
-  /** The same, tuned otherwise. */
+  /** A copy of this configuration with the given tuning. */
   public DataPlaneConfig with(Tuning other) {
     return new DataPlaneConfig(
         driver, local, espUdpPort, vxlanPort, other, advertised, encryptorFolder);
@@ -70,7 +70,7 @@ public record DataPlaneConfig(
         driver, local, espUdpPort, vxlanPort, tuning, address, encryptorFolder);
   }
 
-  /** The same, with an encryptor that outlives this process. */
+  /** A copy of this configuration with an encryptor that outlives this process. */
   public DataPlaneConfig detachedAt(Path folder) {
     return new DataPlaneConfig(
         driver,

@@ -1,6 +1,6 @@
 package io.weft.vxlan.driver;
 
-/** What was asked for; probing turns it into a {@link DriverKind}. */
+/** The requested driver; probing turns it into a {@link DriverKind}. */
 public enum DriverChoice {
   /** Kernel ESP where the kernel has it, else the userspace encryptor. */
   AUTO,

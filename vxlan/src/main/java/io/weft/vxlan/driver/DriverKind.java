@@ -6,7 +6,7 @@ public enum DriverKind {
   KERNEL,
   /** ESP in UDP by this process. */
   USER,
-  /** VXLAN in clear. */
+  /** Unencrypted VXLAN. */
   CLEAR;
 
   /** As in JSON and on the command line: {@code kernel}, {@code user}, {@code clear}. */

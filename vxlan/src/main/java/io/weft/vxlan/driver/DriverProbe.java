@@ -16,7 +16,7 @@ public final class DriverProbe {
    * The choice.
    *
    * @param kind the driver to open
-   * @param why one line for people
+   * @param why a one-line explanation
    */
   public record Result(DriverKind kind, String why) {}
 

@@ -6,8 +6,8 @@ import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the way between two hosts costs in bytes: from the underlay's MTU to the greatest inner IP
- * packet that goes through unfragmented, exactly.
+ * Computes the exact tunnel overhead: the underlay's MTU minus the largest inner IP packet that
+ * passes unfragmented.
  *
  * <p>Outermost first: IP (20 or 40), with ESP in UDP another UDP header (8, RFC 3948), ESP's SPI
  * and sequence number (8) and explicit IV (8, RFC 4106), then encrypted VXLAN's UDP header (8),
@@ -26,7 +26,7 @@ public final class EspOverhead {
   private static final int TRAILER_BYTES = 2;
   private static final int PAD_TO = 4;
 
-  /** What VXLAN puts around an inner IP packet, from its UDP header on, in bytes. */
+  /** VXLAN's overhead around an inner IP packet, from its UDP header on, in bytes. */
   public static final int VXLAN_FROM_UDP = UDP_BYTES + VXLAN_BYTES + ETHERNET_BYTES;
 
   private EspOverhead() {}
@@ -49,7 +49,7 @@ public final class EspOverhead {
   /**
    * Length on the underlay of the IP packet that carries an inner IP packet.
    *
-   * @param encapsulation null: VXLAN in clear
+   * @param encapsulation null: unencrypted VXLAN
    */
   public static int outerBytes(
       int innerBytes, InetAddress local, @Nullable Encapsulation encapsulation) {
@@ -65,7 +65,7 @@ public final class EspOverhead {
   /**
    * The greatest inner IP packet, in bytes, whose outer packet fits into the underlay's MTU.
    *
-   * @param encapsulation null: VXLAN in clear
+   * @param encapsulation null: unencrypted VXLAN
    * @throws IllegalArgumentException when not even an empty packet fits
    */
   public static int innerMtu(

@@ -62,7 +62,7 @@ final class KernelDataPlane implements DataPlane {
   private final NetlinkWatch policies;
   private final SaCounters counters = new SaCounters();
 
-  /** What was put back, and has not been reported yet. */
+  /** The repairs that have not been reported yet. */
   private final List<String> guarded = new ArrayList<>();
 
   private @Nullable DesiredState last;
@@ -94,9 +94,9 @@ final class KernelDataPlane implements DataPlane {
   }
 
   /**
-   * Others flush all policies, as some IPsec daemons do when they start: until they are back, only
-   * the table keeps frames from going out in clear (INV-SEC-1). What else is missing waits for the
-   * next apply, which tells.
+   * Restores the XFRM policies after a flush, which some IPsec daemons do at startup. Until then,
+   * only the nftables table stops plaintext frames (INV-SEC-1). The next apply repairs and reports
+   * any other drift.
    */
   private synchronized void guardAgain() {
     DesiredState desired = last;
@@ -138,7 +138,7 @@ final class KernelDataPlane implements DataPlane {
     try {
       made.xfrm.takeOverFormerPolicies();
       if (made.xfrm.policies().stream().anyMatch(p -> p.udpPort() != made.config.vxlanPort())) {
-        // What they open for the former port would go back in clear, in ICMP errors.
+        // ICMP errors would leak the packets decrypted for the former port.
         made.associations.removeKeys();
       }
       if (host.links().stream().anyMatch(l -> DeviceNames.vniOfVxlan(l.name()).isPresent())) {

@@ -12,7 +12,10 @@ import io.weft.vxlan.xfrm.XfrmProbe;
 import java.net.Inet6Address;
 import java.util.Optional;
 
-/** What the {@code kernel} driver needs besides plain ESP. Probing leaves nothing behind. */
+/**
+ * Probes the features that the {@code kernel} driver needs besides plain ESP. Probing leaves
+ * nothing behind.
+ */
 final class KernelFeatures {
   private static final String PROBE = "weft-probe";
 

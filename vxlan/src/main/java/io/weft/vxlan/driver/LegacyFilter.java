@@ -37,8 +37,8 @@ enum LegacyFilter {
   }
 
   /**
-   * Of the calling thread's network namespace: where chains begin and end, and how many rules of
-   * how many bytes there are. A chain's policy is not in it.
+   * Summarizes the legacy tables of the calling thread's network namespace: where chains begin and
+   * end, and how many rules of how many bytes there are. A chain's policy is not in it.
    */
   static String outlines() {
     return IPV4.outline() + "/" + IPV6.outline();

@@ -105,7 +105,7 @@ public final class Managers {
     return degraded;
   }
 
-  /** The same failures as their managers describe them. Thread-safe. */
+  /** The failures of degraded managers, as each manager describes them. Thread-safe. */
   public List<Manager.Degradation> problems(UnaryOperator<String> excerpt) {
     Map<String, Manager.Degradation> byName = new TreeMap<>();
     for (Manager manager : managers) {

@@ -23,7 +23,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the drivers share: bridges, VXLAN devices and their entries in the host's namespace. */
+/**
+ * Reconciles the state common to all drivers: bridges, VXLAN devices and their entries in the
+ * host's namespace.
+ */
 final class NetworkApplier implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NetworkApplier.class);
 
@@ -114,8 +117,8 @@ final class NetworkApplier implements AutoCloseable {
   }
 
   /**
-   * Takes away the keys of such a run, before its devices go: what a key opens for a port without a
-   * socket, the kernel sends back in clear, in an ICMP error (INV-SEC-1).
+   * Deletes a previous run's keys before its devices. Otherwise the kernel would quote decrypted
+   * packets for the closed port in plaintext ICMP errors (INV-SEC-1).
    */
   static void deleteKeys(DataPlaneConfig config) {
     cleanXfrm(config, XfrmReconciler::removeKeys);

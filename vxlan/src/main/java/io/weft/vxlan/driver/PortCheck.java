@@ -31,11 +31,11 @@ public final class PortCheck {
   private PortCheck() {}
 
   /**
-   * For a socket of our own on this address: nobody on it or on the wildcard, but for what a former
-   * run left to hold it.
+   * Checks that no socket has the port on this address or the wildcard, except a placeholder from
+   * the previous run.
    *
    * @param setting what the port is for
-   * @throws PortTakenException when somebody is
+   * @throws PortTakenException if the port is in use
    */
   public static void socketPort(Kernel host, InetAddress local, int port, String setting) {
     refuseVxlanDevices(host.links(), port, false, setting);
@@ -50,10 +50,11 @@ public final class PortCheck {
   }
 
   /**
-   * For VXLAN devices, whose sockets take the wildcard: nobody else on any address.
+   * Checks that no other program has the port on any address, since VXLAN devices bind the
+   * wildcard.
    *
    * @param setting what the port is for
-   * @throws PortTakenException when somebody is
+   * @throws PortTakenException if the port is in use
    */
   public static void vxlanPort(Kernel host, int port, String setting) {
     List<LinkState> links = host.links();

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProbeLink {
 
-  /** What came out of a peer's tunnel, in the place of an IP packet. */
+  /** A probe payload received from a peer's tunnel, in the place of an IP packet. */
   @SuppressWarnings("ArrayRecordComponent") // in passing: never compared, never changed
   public record Packet(InetAddress from, byte[] bytes) {}
 

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What went to and came from each peer, under all keys that there have been. The kernel forgets an
- * association's counters with the association: here they live on in their peer's sums.
+ * Traffic totals per peer across key rotations. The kernel discards an association's counters when
+ * it is deleted, so they are accumulated here.
  */
 final class SaCounters {
-  /** Of one direction. */
+  /** The counters of one direction. */
   record Sum(long packets, long bytes, long replayDrops, long authDrops) {
     static final Sum ZERO = new Sum(0, 0, 0, 0);
 

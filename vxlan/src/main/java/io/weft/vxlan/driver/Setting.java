@@ -2,7 +2,7 @@ package io.weft.vxlan.driver;
 
 import io.weft.vxlan.desired.DesiredState;
 
-/** What the drivers' messages say of the configuration. */
+/** Configuration checks and messages that the drivers share. */
 final class Setting {
   static final String ESP_UDP_PORT = "ESP in UDP";
   static final String VXLAN_PORT = "VXLAN";
@@ -11,7 +11,7 @@ final class Setting {
 
   /**
    * The state with the address that this host has itself, which a NAT hides from the planner. The
-   * sockets are bound to one address: another needs the data plane to be opened anew.
+   * sockets are bound to one address: another needs the data plane to be reopened.
    */
   static DesiredState local(DataPlaneConfig config, DesiredState desired) {
     if (!desired.localVtep().equals(config.advertised())) {

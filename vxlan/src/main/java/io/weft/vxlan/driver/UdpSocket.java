@@ -32,7 +32,7 @@ record UdpSocket(String address, int port, int uid, long inode) {
     return "socket:[" + inode + "]";
   }
 
-  /** Those of the calling thread's network namespace. */
+  /** The UDP sockets of the calling thread's network namespace. */
   static List<UdpSocket> all() {
     List<UdpSocket> found = new ArrayList<>();
     for (String file : List.of("udp", "udp6")) {

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What the kernel's IPsec did not let pass, by the kernel's own names for the causes
+ * Reads the IPsec drop counters, by the kernel's own names for the causes
  * (Documentation/networking/xfrm_proc.rst).
  */
 final class XfrmDrops {
@@ -15,7 +15,10 @@ final class XfrmDrops {
 
   private XfrmDrops() {}
 
-  /** Of the network namespace of the process; empty where the kernel does not count them. */
+  /**
+   * Reads the counters of the process's network namespace; empty where the kernel does not count
+   * them.
+   */
   static SortedMap<String, Long> read() {
     try {
       return parse(Files.readString(FILE));

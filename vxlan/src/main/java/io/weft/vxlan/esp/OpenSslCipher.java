@@ -114,7 +114,10 @@ final class OpenSslCipher {
     throw new IllegalStateException("OpenSSL: its provider does not list " + NAME);
   }
 
-  /** These calls take microseconds, so they skip the thread state transition. 1 means success. */
+  /**
+   * Binds a cipher function. Its calls take microseconds, so they skip the thread state transition.
+   * 1 means success.
+   */
   private static MethodHandle step(int number, int arguments) {
     MemoryLayout[] rest = Collections.nCopies(arguments, JAVA_LONG).toArray(MemoryLayout[]::new);
     return function(

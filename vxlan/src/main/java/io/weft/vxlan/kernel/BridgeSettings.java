@@ -1,7 +1,7 @@
 package io.weft.vxlan.kernel;
 
 /**
- * What Weft sets on its bridges (IFLA_BR_*, {@code linux/if_link.h}).
+ * The options that Weft sets on its bridges (IFLA_BR_*, {@code linux/if_link.h}).
  *
  * @param stp spanning tree; off, as an overlay has no loops
  * @param multicastSnooping off, so that neighbour discovery reaches every port without a querier

@@ -20,7 +20,7 @@ public record DeviceEntries(
     PersistentMap<MacAddress, Boolean> bridgeFdb,
     PersistentMap<InetAddress, MacAddress> neighbours) {
 
-  /** Those of a new device. */
+  /** No entries, as on a new device. */
   public static final DeviceEntries NONE =
       new DeviceEntries(
           PersistentMap.empty(),

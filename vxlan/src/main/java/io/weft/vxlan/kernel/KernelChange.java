@@ -17,7 +17,7 @@ public sealed interface KernelChange {
   /** The device that it changes; empty for most routing rules. */
   String device();
 
-  /** The change in words, as after "cannot": {@code put fdb on wfx77}. */
+  /** Describes the change in a phrase that can follow "cannot": {@code put fdb on wfx77}. */
   default String words() {
     String name = getClass().getSimpleName().replaceAll("(?<=[a-z0-9])(?=[A-Z])", " ");
     return name.toLowerCase(Locale.ROOT) + (device().isEmpty() ? "" : " on " + device());

@@ -1,6 +1,6 @@
 package io.weft.vxlan.kernel;
 
-/** The kernel refused something; the message is one line for people. */
+/** The kernel refused something; the message is one line for operators. */
 public final class KernelException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -9,7 +9,7 @@ public final class KernelException extends RuntimeException {
   public enum Kind {
     /** No such device or object. */
     NOT_FOUND,
-    /** It is there already. */
+    /** The object already exists. */
     EXISTS,
     /** CAP_NET_ADMIN is missing. */
     NOT_PERMITTED,

@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one dump of a namespace found. The lists are in the order the kernel gave them.
+ * The devices and entries from one dump of a namespace. The lists are in the order the kernel gave
+ * them.
  *
  * @param links all devices, Weft's and others'
  * @param fdb own entries of all VXLAN devices

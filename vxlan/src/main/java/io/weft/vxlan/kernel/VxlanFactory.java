@@ -13,7 +13,7 @@ public interface VxlanFactory {
 
   /**
    * Makes the device so that it stands in the host's namespace, down, with exactly the settings of
-   * {@code spec}: a device that differs would be made anew at the next reconcile.
+   * {@code spec}: a device that differs would be recreated at the next reconcile.
    *
    * @throws KernelException when it is refused
    */

@@ -4,7 +4,7 @@ import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What can be read back of a VXLAN device (IFLA_VXLAN_*, {@code linux/if_link.h}).
+ * The settings that the kernel reports for a VXLAN device (IFLA_VXLAN_*, {@code linux/if_link.h}).
  *
  * @param vni VXLAN network identifier
  * @param local source address on the underlay; null when unset

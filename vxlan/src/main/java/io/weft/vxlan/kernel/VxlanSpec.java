@@ -24,7 +24,7 @@ public record VxlanSpec(
     boolean dontFragment,
     boolean learning) {
 
-  /** One that proxies ARP and ND. */
+  /** Describes a device that proxies ARP and ND. */
   public VxlanSpec(
       String name, int vni, InetAddress local, int port, int mtu, boolean dontFragment) {
     this(name, vni, local, port, mtu, dontFragment, false);
@@ -36,7 +36,7 @@ public record VxlanSpec(
     Objects.requireNonNull(local);
   }
 
-  /** What the kernel must report of a device made from this, or it has to be made anew. */
+  /** The settings that the kernel must report for this device; otherwise it is recreated. */
   public VxlanSettings settings() {
     return new VxlanSettings(vni, local, port, learning, !learning, dontFragment, true);
   }

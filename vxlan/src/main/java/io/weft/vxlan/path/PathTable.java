@@ -47,7 +47,7 @@ final class PathTable {
   private static final String ROAMING_NAME = "weft-roaming";
 
   /**
-   * What the table should do.
+   * The table's desired contents.
    *
    * @param sidePort 0 if there is none
    * @param hops the next hop of each peer that is on a detour

@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What was not as desired, in words for people: why each change had to be made. */
+/** Describes, for operators, the drift that made each kernel change necessary. */
 final class Damage {
   private Damage() {}
 
@@ -27,7 +27,7 @@ final class Damage {
     return found;
   }
 
-  /** What two plans for the same dump both find wrong. */
+  /** Describes the drift that two plans for the same dump both find. */
   static List<String> inBoth(List<KernelChange> former, List<KernelChange> present) {
 
     Set<String> wrongBefore = new HashSet<>(of(former));

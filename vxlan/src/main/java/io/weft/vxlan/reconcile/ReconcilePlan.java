@@ -4,7 +4,7 @@ import io.weft.vxlan.kernel.KernelChange;
 import java.util.List;
 
 /**
- * What has to change.
+ * The changes that bring the kernel to the desired state.
  *
  * @param changes in the order to apply them
  * @param missingPorts devices of desired local ports that do not exist; they are made by attaching

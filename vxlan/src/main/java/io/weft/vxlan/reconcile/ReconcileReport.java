@@ -7,11 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a reconcile did.
+ * The result of a reconciliation.
  *
  * @param plan what had to change
  * @param failures which of the plan's changes the kernel refused
- * @param damage what was neither as desired nor as desired before, in words: the work of others
+ * @param damage descriptions of external changes: state that matched neither this desired state nor
+ *     the previous one
  */
 public record ReconcileReport(
     ReconcilePlan plan, List<ChangeFailure> failures, List<String> damage) {
@@ -22,7 +23,7 @@ public record ReconcileReport(
     damage = List.copyOf(damage);
   }
 
-  /** What was not as desired, in words; empty when there was nothing to change. */
+  /** Describes each difference from the desired state; empty when there was nothing to change. */
   public List<String> found() {
     return Damage.of(plan.changes());
   }

@@ -55,7 +55,7 @@ public final class Reconciler {
     this(vxlanPort, dontFragment, TapLayout.NONE);
   }
 
-  /** One that sends known unicast through TAP ports. */
+  /** Creates a reconciler that sends known unicast through TAP ports. */
   public Reconciler(int vxlanPort, boolean dontFragment, TapLayout taps) {
     this.taps = taps;
     this.vxlanPort = vxlanPort;
@@ -102,12 +102,12 @@ public final class Reconciler {
     return failures;
   }
 
-  /** What has to change so that what was dumped becomes what is desired. */
+  /** Computes the changes that bring a kernel dump to the desired state. */
   public ReconcilePlan plan(DesiredState desired, KernelState actual) {
     return plan(desired, KernelSnapshot.of(actual));
   }
 
-  /** The same for a snapshot. */
+  /** Computes the changes that bring a kernel snapshot to the desired state. */
   public ReconcilePlan plan(DesiredState desired, KernelSnapshot actual) {
     return plan(desired, actual, DirtySet.everything(desired, actual), new DirtySet());
   }

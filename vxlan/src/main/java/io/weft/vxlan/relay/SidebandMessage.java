@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** What passes between the agent and the packet path, apart from plans. Arrays are not copied. */
+/** A message between the agent and the packet path, apart from plans. Arrays are not copied. */
 @SuppressWarnings("ArrayRecordComponent") // never compared or modified
 public sealed interface SidebandMessage {
   /** An unauthenticated datagram from or to an ESP port, without its non-ESP marker (RFC 3948). */

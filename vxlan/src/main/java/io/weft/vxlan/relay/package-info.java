@@ -1,4 +1,4 @@
-/** What both drivers use to relay ESP packets and to exchange packets with the agent. */
+/** The types that both drivers use to relay ESP packets and to exchange packets with the agent. */
 @NullMarked
 package io.weft.vxlan.relay;
 

@@ -63,7 +63,7 @@ public final class ModelNftables implements Nftables {
     return existing(existing(tables.get(table)).chains.get(chain)).labels();
   }
 
-  /** What the kernel finds for an element's key. */
+  /** Looks up a set element by its key, as the kernel would. */
   public Optional<SetElement> lookup(Table table, SetElement key) {
     return Optional.ofNullable(tables.get(table))
         .map(stored -> stored.sets.get(key.set()))

@@ -16,7 +16,7 @@ public final class ModelXfrm implements Xfrm {
   private final List<Policy> policies = new ArrayList<>();
   private int room = Integer.MAX_VALUE;
 
-  /** From now on it refuses to hold more associations than so many, as a kernel short of memory. */
+  /** Limits the number of associations, like a kernel that is short of memory. */
   public void room(int most) {
     room = most;
   }

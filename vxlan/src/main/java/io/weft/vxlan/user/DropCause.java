@@ -38,6 +38,6 @@ public enum DropCause {
   DUMMY,
   /** The write to the TAP failed. */
   TAP_FAILED,
-  /** It has a congestion mark that cannot be passed on (RFC 6040). */
+  /** The packet has a congestion mark that cannot be passed on (RFC 6040). */
   CONGESTED
 }

@@ -4,7 +4,7 @@ package io.weft.vxlan.user;
 public enum Offloads {
   /** On the socket (UDP_SEGMENT, UDP_GRO), and for TCP and UDP on the TAP ports. */
   ALL,
-  /** The same, but the TAP ports offload only TCP, as on kernels before 6.2. */
+  /** Like {@link #ALL}, but the TAP ports offload only TCP, as on kernels before 6.2. */
   UDP,
   /** Also no TAP ports: every frame passes a VXLAN device. */
   NONE

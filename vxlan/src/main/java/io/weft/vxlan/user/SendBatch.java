@@ -43,7 +43,7 @@ final class SendBatch {
   }
 
   /**
-   * The same, but pads a slightly shorter payload to the batch's size, which costs less than
+   * Adds a payload, padding a slightly shorter one to the batch's size, which costs less than
    * another system call on each side. Overwrites the bytes after the payload.
    */
   @SuppressWarnings("ReferenceEquality") // compares table entries by identity

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** What an encryptor's queues share: the relay table, held frames and the sideband. */
+/** The state that an encryptor's queues share: the relay table, held frames and the sideband. */
 final class UserForwarding implements AutoCloseable {
   /** The source of packets from a TLS link: AF_UNSPEC, to which no tunnel roams. */
   private final MemorySegment noSource = new NativeBuffer(SocketAddresses.INET6_BYTES).segment();

@@ -51,7 +51,7 @@ final class CoordinatesCommand implements Callable<Integer> {
   /** One run's figures; errors are null where nothing was known. */
   record Run(long seed, double known, @Nullable Double medianError, @Nullable Double p90Error) {}
 
-  /** What it prints. */
+  /** The command's output. */
   record View(int hosts, double sideMillis, int virtualSeconds, List<Run> runs) {
     View {
       runs = List.copyOf(runs);

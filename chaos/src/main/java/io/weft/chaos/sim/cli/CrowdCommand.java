@@ -78,7 +78,7 @@ final class CrowdCommand implements Callable<Integer> {
       description = "Write an HTML report to this file.")
   private @Nullable Path report;
 
-  /** What it prints; times in seconds, null where it did not come to that. */
+  /** The command's output. Times are in seconds, and null for a stage that was never reached. */
   record View(
       int hosts,
       int killed,

@@ -51,7 +51,7 @@ final class CrowdReport implements CrowdObserver {
     }
   }
 
-  /** As the page looks for them. */
+  /** Formats a range of hosts as the report page expects it. */
   private static String hosts(int first, int last) {
     return "hosts=" + IntStream.rangeClosed(first, last).boxed().toList();
   }

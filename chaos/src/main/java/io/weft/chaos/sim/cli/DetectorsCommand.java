@@ -46,7 +46,10 @@ final class DetectorsCommand implements Callable<Integer> {
               + " process is paused). Default: blocked.")
   private String kind = "blocked";
 
-  /** What came of all runs with one detector; times in seconds, null where nobody was found. */
+  /**
+   * The totals of all runs with one detector. Times are in seconds, and null if no failure was
+   * detected.
+   */
   record Total(
       String preset,
       long runs,
@@ -61,7 +64,7 @@ final class DetectorsCommand implements Callable<Integer> {
       long datagrams,
       long megabytes) {}
 
-  /** What it prints. */
+  /** The command's output. */
   record View(String kind, boolean full, long seed, List<Total> totals) {}
 
   @Override

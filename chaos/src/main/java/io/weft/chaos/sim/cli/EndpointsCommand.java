@@ -79,7 +79,9 @@ final class EndpointsCommand implements Callable<Integer> {
       description = "Default: 1..10.")
   private SeedRange seeds = new SeedRange(1, 10);
 
-  /** What came of all runs at one loss; times in seconds until the last host had a change. */
+  /**
+   * The results of all runs at one loss rate; times in seconds until the last host had a change.
+   */
   record Row(
       double lossPercent,
       long changes,
@@ -90,7 +92,7 @@ final class EndpointsCommand implements Callable<Integer> {
       @Nullable Double oneHostP99Seconds,
       long missing) {}
 
-  /** What it prints. */
+  /** The command's output. */
   record View(int hosts, long changeMillis, long restartSeconds, String seeds, List<Row> rows) {
     View {
       rows = List.copyOf(rows);

@@ -17,7 +17,7 @@ final class Experiments {
 
   private Experiments() {}
 
-  /** The one of this name. */
+  /** Parses an option's value as an enum constant, ignoring case. */
   static <E extends Enum<E>> E one(String option, String name, E[] all) {
     for (E e : all) {
       if (title(e).equalsIgnoreCase(name)) {
@@ -29,7 +29,7 @@ final class Experiments {
         option + ": there is no '" + name + "'; choose from " + String.join(", ", titles(all)));
   }
 
-  /** Those of these names. */
+  /** Parses each of an option's values as an enum constant. */
   static <E extends Enum<E>> List<E> several(String option, List<String> names, E[] all) {
     List<E> chosen = new ArrayList<>();
     for (String name : names) {
@@ -43,7 +43,7 @@ final class Experiments {
     return Arrays.stream(all).map(Experiments::title).toList();
   }
 
-  /** As it is written in tables and options. */
+  /** A constant's name in tables and options. */
   static String title(Enum<?> e) {
     return e.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

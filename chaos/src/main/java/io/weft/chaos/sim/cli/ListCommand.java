@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 final class ListCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();
 
-  /** What it prints. */
+  /** The command's output. */
   record ScenariosView(List<Scenarios.Named> scenarios) {}
 
   @Override

@@ -70,7 +70,7 @@ final class RapidCommand implements Callable<Integer> {
       description = "How long the fault lasts, in virtual seconds. Default: ${DEFAULT-VALUE}.")
   private int seconds = 300;
 
-  /** What came of one run; bytes a member and second. */
+  /** The result of one run. Traffic is in bytes per member per second. */
   record Row(
       String fault,
       String preset,
@@ -88,7 +88,7 @@ final class RapidCommand implements Callable<Integer> {
       int received99,
       int receivedMost) {}
 
-  /** What it prints. */
+  /** The command's output. */
   record View(int members, int sick, int seconds, long seed, List<Row> rows) {
     View {
       rows = List.copyOf(rows);

@@ -16,7 +16,7 @@ final class RunText {
 
   private RunText() {}
 
-  /** What was drawn, before the run. */
+  /** Formats the generated scenario for display before the run. */
   static String drawn(Scenario scenario) {
     return Scenarios.write(scenario)
         .lines()

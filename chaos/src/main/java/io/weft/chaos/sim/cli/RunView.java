@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code weft sim run -o json} prints.
+ * The output of {@code weft sim run -o json}.
  *
  * @param virtualSeconds how long it took in virtual time
  * @param report where the report was written, or null

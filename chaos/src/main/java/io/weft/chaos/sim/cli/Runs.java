@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /** Runs a scenario; a run that breaks off counts as a violation of its own kind. */
 public final class Runs {
-  /** What stands in place of an invariant when the run itself failed. */
+  /** The name reported in place of an invariant when the run itself failed. */
   static final String BROKE_OFF = "RUN";
 
   /** A strong reference, because a garbage-collected logger loses its level. */

@@ -11,12 +11,12 @@ import java.util.TreeMap;
 
 /** Checks that a seed is deterministic. */
 final class SelfCheck {
-  /** So much of a run is kept as text; what differs later is said without it. */
+  /** Limits the recorded trace. A later difference is reported without its text. */
   private static final int MAX_LINES = 2_000_000;
 
   private SelfCheck() {}
 
-  /** What was seen, a line an event. */
+  /** Records a run's events, one per line. */
   private static final class Lines implements RunObserver {
     private final List<String> lines = new ArrayList<>();
 
@@ -47,7 +47,7 @@ final class SelfCheck {
     }
   }
 
-  /** Runs it twice; the first difference in words, or empty. */
+  /** Runs a scenario twice and describes the first difference, if any. */
   static Optional<String> difference(Scenario scenario, long seed) {
     Lines first = new Lines();
     Lines second = new Lines();

@@ -55,10 +55,10 @@ final class ShrinkCommand implements Callable<Integer> {
 
   @Spec private @Nullable CommandSpec spec;
 
-  /** What {@code -o json} prints where there is nothing to shrink. */
+  /** The JSON output when there is nothing to shrink. */
   record NothingView(String scenario, long seed, boolean violated) {}
 
-  /** What {@code -o json} prints; before and after. */
+  /** The JSON output, with the scenario's size before and after shrinking. */
   record ShrinkView(
       String scenario,
       long seed,

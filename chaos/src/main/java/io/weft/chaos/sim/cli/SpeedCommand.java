@@ -75,7 +75,7 @@ final class SpeedCommand implements Callable<Integer> {
       double unknown,
       String traceHash) {}
 
-  /** What it prints. */
+  /** The command's output. */
   record View(int hosts, int virtualSeconds, List<Run> runs) {
     View {
       runs = List.copyOf(runs);

@@ -39,7 +39,7 @@ final class Sweep {
   private volatile @Nullable Throwable broken;
 
   /**
-   * What came of it.
+   * The results of a sweep.
    *
    * @param seeds how many ran
    * @param failed those with a violation, ascending by seed
@@ -105,7 +105,7 @@ final class Sweep {
         (System.nanoTime() - begunNanos) / 1e9);
   }
 
-  /** What breaks a thread must break the sweep: seeds that did not run have not passed. */
+  /** Fails the sweep when a worker thread fails: seeds that did not run have not passed. */
   private synchronized void broke(Throwable cause) {
     broken = cause;
     stopped = true;

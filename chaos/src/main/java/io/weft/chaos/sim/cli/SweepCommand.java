@@ -80,7 +80,7 @@ final class SweepCommand implements Callable<Integer> {
   /** A seed that failed. */
   record FailedView(long seed, String invariant, double at, String detail, String replay) {}
 
-  /** What {@code -o json} prints. */
+  /** The command's JSON output. */
   record SweepView(
       String scenario,
       long seeds,

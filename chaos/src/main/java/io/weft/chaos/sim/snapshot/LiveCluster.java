@@ -18,7 +18,7 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * What one agent knows of its cluster. Hosts are named by ID.
+ * One agent's view of its cluster. Hosts are named by ID.
  *
  * @param self that agent's host
  * @param rttMillis between two hosts, if known

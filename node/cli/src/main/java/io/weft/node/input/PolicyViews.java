@@ -88,7 +88,7 @@ public final class PolicyViews {
   }
 
   /**
-   * What a request means; its JSON may say null anywhere.
+   * Converts a request, any of whose fields may be null, to a policy.
    *
    * @throws ApiException of kind USAGE that says what does not fit
    */

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What tables call hosts: by name, and where two have one name by the start of the id as well. */
+/** Display names of hosts in tables. An ID prefix distinguishes hosts that share a name. */
 public final class HostNames {
   private final SortedMap<String, String> byId = new TreeMap<>();
 
@@ -20,7 +20,10 @@ public final class HostNames {
     }
   }
 
-  /** As the agent knows its members now; what was done before is no failure for want of a name. */
+  /**
+   * Fetches the members' names from the agent. Falls back to IDs on an error, so that a command
+   * that succeeded does not fail for lack of a name.
+   */
   public static HostNames ask(ApiClient client) {
     try {
       return new HostNames(client.members().members());
@@ -29,7 +32,7 @@ public final class HostNames {
     }
   }
 
-  /** One that has been forgotten is told by the start of its id. */
+  /** The host's display name, or its ID prefix if it is no longer a known member. */
   public String of(String id) {
     return byId.getOrDefault(id, Listings.shortId(id));
   }

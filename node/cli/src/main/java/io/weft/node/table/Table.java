@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 public final class Table {
   private static final String GAP = "  ";
 
-  /** What others chose, such as a member's labels, must not steer the reader's terminal. */
+  /**
+   * Matches control characters, so that untrusted text such as labels cannot control the terminal.
+   */
   private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cf}\\u2028\\u2029]");
 
   private final List<String> headers;

@@ -245,7 +245,7 @@ public final class EndpointResource {
         .thenApply(this::view);
   }
 
-  /** Those of our endpoints in there. */
+  /** The interface names of Weft's endpoints in a namespace. */
   private Set<String> namesIn(String netns) {
     return calls.endpoints(EndpointQueries::localEndpoints).stream()
         .filter(e -> e.netns().equals(netns))

@@ -55,7 +55,7 @@ final class InterfaceNames {
     }
   }
 
-  /** The same by whichever path. */
+  /** Identifies a namespace by device and inode, so that all paths to it compare equal. */
   private static Object identity(String netns) {
     try {
       return Files.readAttributes(Path.of(netns), "unix:dev,ino");

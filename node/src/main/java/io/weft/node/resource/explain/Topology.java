@@ -52,8 +52,8 @@ record Topology(
   }
 
   /**
-   * What a name, address, alias or ID may mean. Hosts win over endpoints, and live ones over
-   * failed.
+   * The targets that a name, address, alias or ID may mean. Hosts win over endpoints, and live ones
+   * over failed.
    */
   List<Target> resolve(String text) {
     Optional<IpAddress> address = address(text);

@@ -15,7 +15,7 @@ import io.weft.overlay.check.SubnetUse;
 import io.weft.security.identity.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/** What the API shows of how it stands with the addresses. */
+/** Builds the API's views of address allocation. */
 final class IpamViews {
   private IpamViews() {}
 

@@ -15,7 +15,7 @@ import io.weft.security.tunnel.TunnelKeyStatus;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** What the API shows of the keys. */
+/** Builds the API's views of the keys. */
 final class KeyViews {
   private KeyViews() {}
 

@@ -21,7 +21,7 @@ public final class RegistryWatch {
 
   private final Deque<RegistryUpdate> kept = new ArrayDeque<>();
 
-  /** All that came after this index is kept. */
+  /** All updates after this index are retained. */
   private long from;
 
   private long last;
@@ -70,7 +70,7 @@ public final class RegistryWatch {
   /**
    * All updates after an index, in order.
    *
-   * @param afterIndex 0 for somebody who knows nothing
+   * @param afterIndex 0 for a client without any state
    * @return empty when they are not all kept any more
    */
   synchronized Optional<List<RegistryUpdate>> after(long afterIndex) {

@@ -164,7 +164,9 @@ public final class RouteResource {
     }
   }
 
-  /** Those that a manifest declared, which must change in the registry or would be restored. */
+  /**
+   * The routes that a manifest declared, which must change in the registry or would be restored.
+   */
   private List<DeclaredRoute> declared(Network network, List<IpPrefix> subnets) {
     return calls.endpoints(EndpointQueries::ownDeclaredRoutes).stream()
         .filter(route -> route.network().equals(network.name()) && subnets.contains(route.subnet()))

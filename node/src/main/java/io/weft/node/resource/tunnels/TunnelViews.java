@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What the API shows of the tunnels: keys, counters, and whether frames really pass. */
+/** Builds the API's views of the tunnels: keys, counters, and whether frames really pass. */
 final class TunnelViews {
   private static final double MICROS_A_MILLI = 1e3;
 

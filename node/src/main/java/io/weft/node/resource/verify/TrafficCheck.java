@@ -30,7 +30,7 @@ enum TrafficCheck {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** What the same pair must have passed, or this check's result would mean nothing. */
+  /** The checks that the same pair must have passed, or this check's result would mean nothing. */
   List<TrafficCheck> prerequisites() {
     return switch (this) {
       case SMALL_PACKET, DNS -> List.of();
@@ -60,7 +60,7 @@ enum TrafficCheck {
     };
   }
 
-  /** What a failure means, given that the prerequisites passed. */
+  /** Troubleshooting advice for a failure, given that the prerequisites passed. */
   String hint(Pair pair) {
     String from = pair.from().name();
     String to = pair.to().name();

@@ -3,7 +3,7 @@ package io.weft.overlay.consensus;
 import io.weft.security.identity.NodeId;
 import java.util.List;
 
-/** What the consensus engine is asked to do; one task at a time. */
+/** A task for the consensus engine, which runs one at a time. */
 public sealed interface EngineTask {
   /** Found a cluster of one. */
   public record Bootstrap() implements EngineTask {}
@@ -30,6 +30,6 @@ public sealed interface EngineTask {
   /** Discards the log for a later recovery epoch. The registry-engine event exposes this name. */
   public record EnterEra(long recoveryEpoch) implements EngineTask {}
 
-  /** Take out a voter that is gone for good. */
+  /** Remove a voter that is permanently gone. */
   public record RemoveVoter(NodeId voter) implements EngineTask {}
 }

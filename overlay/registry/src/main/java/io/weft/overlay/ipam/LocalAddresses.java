@@ -155,7 +155,7 @@ public final class LocalAddresses {
     return wanted;
   }
 
-  /** What whoever asks for it is told. */
+  /** The error message for an address that is already in use on this host. */
   public static String inUseHere(IpAddress wanted) {
     return wanted + " is in use on this host; see 'weft endpoints'";
   }

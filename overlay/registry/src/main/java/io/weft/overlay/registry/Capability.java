@@ -2,7 +2,10 @@ package io.weft.overlay.registry;
 
 import java.util.stream.Stream;
 
-/** What each {@code FeatureLevel} allows. A released capability never changes its level. */
+/**
+ * The features that each {@code FeatureLevel} enables. A released capability never changes its
+ * level.
+ */
 public enum Capability {
   BASIC(1, "this command"),
   ADDRESS_LEASES(2, "an address outside this host's blocks"),

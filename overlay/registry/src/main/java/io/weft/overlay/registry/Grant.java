@@ -1,7 +1,7 @@
 package io.weft.overlay.registry;
 
 /**
- * What a token gives to the hosts that join with it.
+ * The role and limits that a token gives to the hosts that join with it.
  *
  * @param maxBlocks a worker's quota of blocks per network and address family; 0 for an admin
  * @param scope unlimited for an admin

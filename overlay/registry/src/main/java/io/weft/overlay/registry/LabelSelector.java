@@ -22,7 +22,7 @@ public record LabelSelector(SortedMap<String, String> labels, List<Expression> e
     expressions = List.copyOf(expressions);
   }
 
-  /** One without expressions. */
+  /** Creates a selector without expressions. */
   public LabelSelector(SortedMap<String, String> labels) {
     this(labels, List.of());
   }

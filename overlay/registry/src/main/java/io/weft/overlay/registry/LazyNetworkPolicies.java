@@ -15,7 +15,7 @@ final class LazyNetworkPolicies {
   private final PersistentMap<String, StoredPolicy> byId;
   private final int enforced;
 
-  /** What {@link #index} holds: an earlier version, until the first use. */
+  /** The policies that {@link #index} holds: an earlier version, until the first use. */
   private PersistentMap<String, StoredPolicy> indexed;
 
   private NetworkPolicies index;

@@ -123,7 +123,10 @@ public record Network(
     return reserved != null && reserved.contains(address);
   }
 
-  /** What a host leases to have this address of the network: a block, or the address alone. */
+  /**
+   * The prefix that a host must lease to use this address: its block, or the address alone if it is
+   * reserved.
+   */
   public IpPrefix leasedWith(IpAddress address) {
     int length = address.isIpv6() ? hostBlockLength6 : hostBlockLength;
     return IpPrefix.around(address, reserves(address) ? address.bits() : length);
@@ -138,7 +141,7 @@ public record Network(
         && (reserved == null || reserves(block) || !reserved.overlaps(block));
   }
 
-  /** These addresses, each with the prefix length of its subnet. */
+  /** Pairs each address with the prefix length of its subnet. */
   public List<IpPrefix> interfaceAddresses(List<InetAddress> ips) {
     return ips.stream()
         .map(

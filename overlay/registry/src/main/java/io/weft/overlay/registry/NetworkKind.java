@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What a network provides to its endpoints. */
+/** The connectivity that a network provides to its endpoints. */
 public enum NetworkKind {
   /** An overlay network whose endpoints may have a route out. */
   OVERLAY,

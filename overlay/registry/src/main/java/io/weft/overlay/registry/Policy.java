@@ -100,7 +100,7 @@ public record Policy(
     return rules(PolicyDirection.EGRESS).stream().anyMatch(Rule::hasDomains);
   }
 
-  /** Its own selector and those of its peers. */
+  /** The policy's selector and those of its peers. */
   public Stream<LabelSelector> selectors() {
     return Stream.concat(Stream.of(select), rules().flatMap(Rule::selectors));
   }

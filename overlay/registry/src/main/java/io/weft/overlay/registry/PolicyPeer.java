@@ -51,7 +51,7 @@ public sealed interface PolicyPeer {
 
   /** Addresses, inside the network or outside it. */
   record Addresses(IpBlock block) implements PolicyPeer {
-    /** They share one nftables rule, which has at most 128 expressions. */
+    /** A block's exceptions share one nftables rule, which has at most 128 expressions. */
     private static final int MAX_EXCEPTIONS = 100;
 
     public Addresses {

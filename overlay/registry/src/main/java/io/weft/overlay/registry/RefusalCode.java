@@ -10,7 +10,7 @@ public enum RefusalCode {
   UNKNOWN,
   /** The name is taken. */
   EXISTS,
-  /** It overlaps with, or equals, one that is in use or in quarantine. */
+  /** The requested resource overlaps with, or equals, one that is in use or in quarantine. */
   CONFLICT,
   /** The pool is exhausted. */
   EXHAUSTED,
@@ -20,7 +20,7 @@ public enum RefusalCode {
   HOST_REVOKED,
   /** The host's role, scope or quota does not allow it. */
   FORBIDDEN,
-  /** It may have been applied already, and its cached result evicted. */
+  /** The command may have been applied already, and its cached result evicted. */
   TOO_LATE,
   /** One of {@link RegistryLimits} is reached. */
   LIMIT

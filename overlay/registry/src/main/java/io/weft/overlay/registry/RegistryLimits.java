@@ -83,7 +83,10 @@ public final class RegistryLimits {
   /** Bytes of one policy in the log. */
   public static final int MAX_POLICY_BYTES = 8192;
 
-  /** The same with domain rules. It fits a command, and 256 of them fit a link's queue. */
+  /**
+   * The size limit of a policy with domain rules. It fits a command, and 256 of them fit a link's
+   * queue.
+   */
   public static final int MAX_DOMAIN_POLICY_BYTES = 49_152;
 
   /** Entries of a domain rule's {@code private}. */

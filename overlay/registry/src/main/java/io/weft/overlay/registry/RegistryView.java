@@ -64,7 +64,7 @@ public interface RegistryView {
   /** The leases that the host may use in the network. */
   List<Lease> leasesOf(String networkId, NodeId holder);
 
-  /** The same in all networks. */
+  /** The leases that the host may use, across all networks. */
   List<Lease> leasesOf(NodeId holder);
 
   /** The lease whose block holds this address, in any state. */

@@ -27,7 +27,7 @@ public record ResourceId(Kind kind, String name) implements Comparable<ResourceI
     return new ResourceId(Kind.SERVICE, name);
   }
 
-  /** The same in both policy formats. */
+  /** The ID of a policy, which does not depend on its format. */
   public static ResourceId of(Policy policy) {
     return new ResourceId(Kind.POLICY, policy.network() + "/" + policy.name());
   }

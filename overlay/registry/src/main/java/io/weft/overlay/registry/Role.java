@@ -2,7 +2,7 @@ package io.weft.overlay.registry;
 
 import java.util.Locale;
 
-/** What a host may do in the cluster. */
+/** A host's level of privilege in the cluster. */
 public enum Role {
   /** May change anything, vote and hold the CA key. */
   ADMIN,

@@ -6,7 +6,10 @@ import io.weft.vxlan.desired.PortRange;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What a load-balanced service selects, and how it balances. An invalid one cannot be built. */
+/**
+ * The definition of a load-balanced service: its backend selector, ports and balancing. An invalid
+ * one cannot be built.
+ */
 public record ServiceSpec(
     LabelSelector selector,
     List<ServicePort> ports,

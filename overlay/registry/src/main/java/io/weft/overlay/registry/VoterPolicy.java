@@ -18,7 +18,7 @@ public record VoterPolicy(int count, long replaceAfterMillis, List<NodeId> pinne
     pinned = pinned.stream().sorted().distinct().toList();
   }
 
-  /** The same with these voters and no others. */
+  /** A copy of this policy pinned to exactly these voters. */
   public VoterPolicy pinnedTo(List<NodeId> voters) {
     return new VoterPolicy(0, replaceAfterMillis, voters);
   }

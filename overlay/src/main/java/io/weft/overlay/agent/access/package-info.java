@@ -1,4 +1,4 @@
-/** What peers may send, by role, and at what rate. */
+/** Authorization and rate limits for peers' messages, by role. */
 @NullMarked
 package io.weft.overlay.agent.access;
 

@@ -15,8 +15,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the parts of a {@code HostCore} share within one step: the time, where effects go, and that
- * the plan is stale.
+ * The services that the controllers of a {@code HostCore} share: the current step's time, its
+ * effects, the signal bus, storage and the work budget. Controllers use these instead of clocks and
+ * I/O, so that they also run in the simulator. Not thread-safe.
  */
 public final class HostContext {
   public static final long NANOS_PER_MILLI = 1_000_000L;
@@ -30,7 +31,7 @@ public final class HostContext {
   private final TreeMap<String, Long> rejected = new TreeMap<>();
   private long planVersion;
 
-  /** As the options have it, but for what rotations of the CA have changed since. */
+  /** This host's current identity: the one it started with, updated by CA rotations. */
   public NodeIdentity identity;
 
   /** The largest overlay packet that this host's tunnels currently carry. */
@@ -66,12 +67,12 @@ public final class HostContext {
     return nowNanos + millis * NANOS_PER_MILLI;
   }
 
-  /** The deadline for a peer's response, which is later while this host is late itself. */
+  /** The deadline for a peer's response, extended while this host is overloaded. */
   public long timeout(long millis) {
     return inMillis(millis * budget.stretch());
   }
 
-  /** Pays for work from the host's budget, unless it has to wait. */
+  /** Charges the work to the host's budget. Returns false if the caller must defer the work. */
   public boolean affords(Work work, int count) {
     return budget.tryStart(nowNanos, work, count);
   }
@@ -86,29 +87,34 @@ public final class HostContext {
     return Objects.requireNonNull(out, "effects requested outside a step");
   }
 
-  /** What brings the registry's copy to the disk, if it has changed. */
+  /**
+   * Registers the action that saves a changed registry replica, which must reach the disk before
+   * state that depends on it.
+   */
   public void registryFirst(Runnable save) {
     saveRegistry = save;
   }
 
-  /** Keeps the endpoints, and before them the registry that their leases and networks are in. */
+  /** Saves the registry replica and then the endpoints, which depend on its leases and networks. */
   public void saveLocal(LocalState state) {
     saveRegistry.run();
     storage.saveLocal(state);
   }
 
-  /** Keeps fewer endpoints than before: those that are left rest on what is on the disk already. */
+  /** Saves the endpoints after a removal. The saved replica already covers those that remain. */
   public void saveFewer(LocalState state) {
     storage.saveLocal(state);
   }
 
-  /** Keeps the registry's copy now: what is asked for next rests on having read it. */
+  /** Saves the registry replica now, ahead of a request that depends on its contents. */
   public void saveRegistry() {
     saveRegistry.run();
     storage.retry();
   }
 
-  /** Exits permanently; its next start reads from the registry that it has left. */
+  /**
+   * Exits after leaving the cluster, saving the replica so that the next start knows of the leave.
+   */
   public void left() {
     saveRegistry();
     out().left();

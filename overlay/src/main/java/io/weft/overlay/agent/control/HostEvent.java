@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param type such as {@code member-failed}
  * @param subject what it happened to: a name, an id, a block
- * @param cause why, in words
- * @param userEvent what a user fired at some host, if that is what it tells; null else
+ * @param cause a human-readable reason
+ * @param userEvent the user event being reported; null for a system event
  */
 public record HostEvent(String type, String subject, String cause, @Nullable UserEvent userEvent) {
-  /** One that no user fired. */
+  /** Creates a system event, as opposed to a user event. */
   public HostEvent(String type, String subject, String cause) {
     this(type, subject, cause, null);
   }

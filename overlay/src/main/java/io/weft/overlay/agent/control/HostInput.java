@@ -57,7 +57,7 @@ public interface HostInput {
   /** A member opened a link. */
   record Accepted(long linkId, NodeId peer, PeerAddress from) implements HostInput {}
 
-  /** Somebody without a certificate opened a link, in order to join. */
+  /** A host without a certificate opened a link, in order to join. */
   record JoinerAccepted(long linkId, PeerAddress from) implements HostInput {}
 
   /** A link is gone. */
@@ -105,13 +105,13 @@ public interface HostInput {
   }
 
   /**
-   * Somebody else had changed what Weft keeps in the kernel; all is as planned again.
+   * The data plane repaired an external change to Weft's kernel state.
    *
-   * @param found what was not, in words
+   * @param found a description of the drift
    */
   record DriftRepaired(String found) implements HostInput {}
 
-  /** Somebody else took these security associations with a peer from the kernel. */
+  /** Another program deleted these security associations with a peer from the kernel. */
   record KeysLost(InetAddress peer, Set<Integer> spis) implements HostInput {}
 
   /** An endpoint's interface was made, or could not be. */
@@ -120,7 +120,7 @@ public interface HostInput {
   /** An endpoint's interface is gone, or could not be removed. */
   record Unwired(String endpointId, @Nullable String error) implements HostInput {}
 
-  /** What went to a peer since the last time. */
+  /** The traffic sent to a peer since the previous report. */
   record Carried(InetAddress peer, long packets, long bytes) implements HostInput {}
 
   /**
@@ -170,7 +170,7 @@ public interface HostInput {
   /** Say that a host that is not there will not come back; asked of a voter. */
   record RemoveHost(NodeId host, Reply<CommandResult.Answer> reply) implements HostInput {}
 
-  /** Shut a host out for good; asked of a voter. */
+  /** Permanently revokes a host. Send this to a voter. */
   record RevokeHost(NodeId host, Reply<CommandResult.Answer> reply) implements HostInput {}
 
   /** Promotes or demotes a host. */

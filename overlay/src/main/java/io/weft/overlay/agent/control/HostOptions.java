@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a host's control plane begins with.
+ * The configuration and restored state that a host's control plane starts with.
  *
  * @param identity who this is
  * @param address where datagrams and links reach this host; its IP is also where tunnels end
@@ -69,8 +69,8 @@ public record HostOptions(
     int maxFeatureLevel) {
 
   /**
-   * A host may begin this many lives within one run, of which its disk does not know: when others
-   * held it gone for good, or tell of records that it never wrote.
+   * The generations reserved for each run of the agent. A host starts a new one without writing to
+   * disk when peers consider it permanently gone, or report records that it never wrote.
    */
   private static final long LIVES_OF_A_RUN = 10_000;
 
@@ -92,7 +92,7 @@ public record HostOptions(
     aliased = List.copyOf(aliased);
   }
 
-  /** What a starting agent finds on its machine. */
+  /** The properties that a starting agent finds on its machine. */
   public record Platform(
       PeerAddress address,
       SortedMap<String, String> labels,
@@ -103,7 +103,7 @@ public record HostOptions(
       int innerMtu,
       String version) {}
 
-  /** What it finds in its data directory; only a founder has a {@code wrappedCaKey} there. */
+  /** The state loaded from the data directory; only a founder has a {@code wrappedCaKey} there. */
   public record Stored(
       NodeIdentity identity,
       long generation,

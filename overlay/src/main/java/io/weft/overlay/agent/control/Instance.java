@@ -4,7 +4,7 @@ import io.weft.gossip.PeerAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a data directory records about its last use.
+ * A data directory's record of its last use.
  *
  * @param epoch 0 until the host moves to another machine; the instance with the highest is the host
  * @param movedFrom the address before the last move
@@ -18,28 +18,28 @@ public record Instance(
     @Nullable PeerAddress movedFrom,
     boolean restored) {
 
-  /** Of a directory that has no record. */
+  /** The instance of a directory that has no record. */
   public static final Instance UNKNOWN = unused(Placement.UNKNOWN);
 
   /** How the last agent left the directory. */
   public enum State {
-    /** It was running when the directory was copied, or it crashed. */
+    /** The agent was running when the directory was copied, or it crashed. */
     RUNNING,
     STOPPED,
-    /** It learned that the host has moved elsewhere. */
+    /** The agent learned that the host has moved elsewhere. */
     SUPERSEDED,
-    /** It learned that its Raft log lacks committed entries. */
+    /** The agent learned that its Raft log lacks committed entries. */
     ROLLED_BACK,
     /** An operator has declared this directory to be the host. */
     ADOPTED
   }
 
-  /** Of a directory that has just been initialized. */
+  /** The instance of a directory that has just been initialized. */
   public static Instance unused(Placement placement) {
     return new Instance(placement, State.STOPPED, 0, null, false);
   }
 
-  /** The same instance in another state. */
+  /** A copy of this instance in the given state. */
   public Instance in(State next) {
     return new Instance(placement, next, epoch, movedFrom, restored);
   }

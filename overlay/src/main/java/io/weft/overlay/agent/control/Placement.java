@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Placement(String machine, String boot, @Nullable PeerAddress address) {
 
-  /** Of a directory that was last used by a build that recorded none. */
+  /** The placement of a directory that was last used by a build that recorded none. */
   public static final Placement UNKNOWN = new Placement("", "", null);
 
   public boolean sameDisk(Placement other) {

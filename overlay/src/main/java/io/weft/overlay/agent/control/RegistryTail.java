@@ -10,7 +10,7 @@ import io.weft.overlay.registry.machine.RegistryState;
 
 /** A replica as a snapshot that was saved before, and the encoded log entries since. */
 public record RegistryTail(SavedRegistry base, Blob entries) {
-  /** The same replica as one snapshot. */
+  /** Applies the entries to the base snapshot and returns the resulting snapshot. */
   public SavedRegistry replay() {
     try {
       RegistryState state = RegistryState.restore(base.state().toByteArray());

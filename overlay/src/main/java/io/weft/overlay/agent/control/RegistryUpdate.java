@@ -4,12 +4,12 @@ import io.weft.overlay.registry.RegistryChange;
 import java.util.List;
 
 /**
- * What this host has just taken in of the registry.
+ * An update that this host has just applied to its registry replica.
  *
- * @param index up to where it is known now
+ * @param index the replica's log index after the update
  * @param timeMillis the log's time, since 1970
- * @param reset whether what was known before is void, because a whole state came or a new recovery
- *     epoch began; then no changes are told, see {@link RegistryChange#all}
+ * @param reset whether earlier state is invalid, because a snapshot arrived or a new recovery epoch
+ *     began; then no changes are listed, see {@link RegistryChange#all}
  */
 public record RegistryUpdate(
     long index, long timeMillis, boolean reset, List<RegistryChange> changes) {

@@ -3,7 +3,7 @@ package io.weft.overlay.agent.control;
 import java.net.InetAddress;
 import java.util.Set;
 
-/** What the data plane reports about the use of tunnels. Peers are tunnel addresses. */
+/** A report from the data plane about the use of tunnels. Peers are tunnel addresses. */
 public sealed interface TrafficInput extends HostInput {
   /** A frame is held until this peer has an outbound key. Repeated while frames keep coming. */
   record Demand(InetAddress peer) implements TrafficInput {}

@@ -5,10 +5,11 @@ import io.weft.security.tunnel.TunnelKeyStatus;
 import java.util.List;
 
 /**
- * What a rotation of this host's tunnel keys has to do.
+ * The peers that a rotation of this host's tunnel keys must cover.
  *
- * @param number it is done with a peer once {@link TunnelKeyStatus#rotation} is no less
- * @param replaced how it stands with the peers that have keys and a link
+ * @param number the rotation is complete for a peer once {@link TunnelKeyStatus#rotation} reaches
+ *     this number
+ * @param replaced the key status of the peers that have keys and a link
  * @param unlinked the others that have not left: frames may pass under former keys, even those of a
  *     former run, until there is a link over which keys have been agreed on
  */

@@ -53,7 +53,7 @@ public final class LeaseRecovery implements Controller {
   private long holderDeadlineNanos;
   private long lookNanos = Long.MIN_VALUE;
 
-  /** What the registry did not give: not asked for again before the next look. */
+  /** The requests that the registry refused, which are not retried until the next check. */
   private final Set<String> refused = new TreeSet<>();
 
   /** The recovery epoch in which this was last looked at. */
@@ -215,7 +215,7 @@ public final class LeaseRecovery implements Controller {
     }
   }
 
-  /** What the registry should be told next, or null. */
+  /** The next command that restores this host's registry state, or null. */
   private @Nullable RegistryCommand missing(RegistryView view) {
     if (view.host(context.self).isEmpty()) {
       return new HostCommands.RegisterHost(context.self, context.options.identity().name());

@@ -110,7 +110,7 @@ public final class InstanceController implements Controller {
     return seen.encode();
   }
 
-  /** What this agent knows of a host. */
+  /** This agent's view of a host's liveness, address and instance epoch. */
   public Sighting sighting(NodeId id) {
     long epoch = cluster.links().fence().epoch(id);
     return gossip

@@ -14,7 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one agent knows about the host whose directory is being started.
+ * One agent's view of the host whose directory is being started.
  *
  * @param firsthand whether the responding agent has that identity itself
  * @param address null if the agent has never heard of the host

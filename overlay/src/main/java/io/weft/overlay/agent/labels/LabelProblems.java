@@ -32,7 +32,7 @@ public final class LabelProblems implements Controller {
 
   private static final int MAX_NAMED = 3;
 
-  /** What a discovery response left out. */
+  /** Reports the labels that a discovery response rejected. */
   public record Served(DiscoveryQuery query, List<Labelled.Rejection> rejections)
       implements HostInput {}
 

@@ -45,7 +45,7 @@ public final class InstanceFence {
     return hello;
   }
 
-  /** What the link core gets for this input; null if it is held back. */
+  /** Returns the input to pass to the link core; null if it is held back. */
   @Nullable LinkInput filter(LinkInput input) {
     switch (input) {
       case LinkInput.Dialed d when moves.containsKey(d.peer()) -> held.put(d.linkId(), d);

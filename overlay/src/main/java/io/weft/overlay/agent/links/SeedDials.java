@@ -20,7 +20,7 @@ final class SeedDials {
   /** Where peers answered, unless they are known to advertise that address. */
   private final TreeMap<NodeId, PeerAddress> answeredAt = new TreeMap<>();
 
-  /** Those of them whose latest dial went to that address. */
+  /** The peers in {@link #answeredAt} whose latest dial went to that address. */
   private final TreeSet<NodeId> redialled = new TreeSet<>();
 
   SeedDials(HostContext context) {

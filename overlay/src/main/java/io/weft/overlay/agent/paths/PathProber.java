@@ -21,7 +21,7 @@ final class PathProber {
   /** This many consecutive misses mean that UDP is blocked, and not just lossy. */
   private static final int BLOCKED_MISSES = 12;
 
-  /** What the peer has announced about its own sending direction. */
+  /** The path that the peer has announced for its own sending direction. */
   enum PeerPath {
     DEFAULT,
     DETOUR,

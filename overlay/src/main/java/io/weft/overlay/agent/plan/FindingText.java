@@ -5,7 +5,7 @@ import io.weft.overlay.planner.Finding;
 import io.weft.security.identity.NodeId;
 import java.util.function.Function;
 
-/** What the planner found, for people. */
+/** Formats the planner's findings for operators. */
 final class FindingText {
   private FindingText() {}
 

@@ -12,7 +12,7 @@ import java.util.List;
 
 /** This host, the members and the registry. Every other view includes it. */
 public interface ClusterQueries {
-  /** What the views read. It is opaque outside this package. */
+  /** The core state that the views read. It is opaque outside this package. */
   QuerySource source();
 
   /** This host's certificate and trusted CAs. */
@@ -35,7 +35,7 @@ public interface ClusterQueries {
     return source().cluster.replica().view();
   }
 
-  /** What currently needs an operator's attention. */
+  /** The problems that currently need an operator's attention. */
   default List<Problem> problems() {
     List<Problem> problems = new ArrayList<>();
     source().controllers.forEach(controller -> controller.problems(problems::add));

@@ -30,7 +30,7 @@ public interface KeyQueries extends ClusterQueries {
     return source().get(TunnelController.class).statuses();
   }
 
-  /** What a rotation of the tunnel keys would have to do, if it began now. */
+  /** The peers that a tunnel key rotation would have to cover if it began now. */
   default TunnelRotation nextTunnelRotation() {
     return source().get(TunnelController.class).nextRotation(registry());
   }

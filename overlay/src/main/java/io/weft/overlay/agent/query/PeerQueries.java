@@ -38,7 +38,7 @@ public interface PeerQueries extends ClusterQueries {
     return source().cluster.directory().host(peer);
   }
 
-  /** What a host has published about its NAT and links. */
+  /** The record that a host has published about its NAT and links. */
   default Reachability reachability(NodeId host) {
     return source().cluster.routing().reachability(host);
   }

@@ -23,7 +23,7 @@ public final class RelayDialer implements Controller {
   /** The head start of a direct dial. */
   private static final long DIRECT_MILLIS = 2_000;
 
-  /** The same, if only the peer's dial can succeed. */
+  /** The head start if only the peer's dial can succeed. */
   private static final long REVERSE_MILLIS = 300;
 
   /** The higher ID waits this much longer, to save a simultaneous handshake. */

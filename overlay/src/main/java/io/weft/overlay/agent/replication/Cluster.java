@@ -12,7 +12,7 @@ import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.machine.RegistryState;
 
-/** What most controllers need to read the cluster's state and to change it. */
+/** The components that most controllers need to read the cluster's state and to change it. */
 public record Cluster(
     HostContext context,
     Directory directory,

@@ -31,7 +31,7 @@ public final class HostAddresses {
         .findFirst();
   }
 
-  /** The same request, with what it must not overlap of the hosts' own addresses. */
+  /** A copy of the request that also avoids the hosts' underlay addresses. */
   public static CreateNetwork avoid(CreateNetwork request, Collection<InetAddress> hosts) {
     TreeSet<IpPrefix> avoided = new TreeSet<>(request.avoid());
     for (InetAddress host : hosts) {

@@ -314,7 +314,7 @@ public final class Proposer implements Controller {
     }
   }
 
-  /** What the voter at the other end still owes will not come: another one is asked soon. */
+  /** Fails the attempts pending at a disconnected voter, so that they are retried. */
   void linkDown(NodeId peer) {
     for (Attempt attempt : List.copyOf(attempts.values())) {
       if (peer.equals(attempt.voter())) {

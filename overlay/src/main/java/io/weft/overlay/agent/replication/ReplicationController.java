@@ -27,15 +27,18 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the replica fed: on a voter by its own engine, elsewhere by watching a voter, which sends
- * what came after an index and then each entry as it is committed. An entry names the one before
- * it, so a gap is seen at once and asked for again.
+ * Keeps the local registry replica current and schedules its writes to disk. A voter applies the
+ * commits of its own Raft engine. Other hosts, unless the {@link RegistryFeed} supplies them, watch
+ * a voter, which sends the entries after a given index and then each new commit. Each message names
+ * the preceding index, so the receiver detects a gap and requests the missing entries.
  */
 public final class ReplicationController implements Controller {
-  /** A watch is renewed so often: a voter that has lost it, or lags, is found out. */
+  /** The interval between watch renewals, which detect a voter that lags or has lost the watch. */
   public static final long RENEW_MILLIS = 5_000;
 
-  /** A voter answers each renewal; one that has not for so long has no majority any more. */
+  /**
+   * Voters respond to each renewal, so this much silence counts as losing contact with the quorum.
+   */
   static final long SILENT_MILLIS = 2 * RENEW_MILLIS;
 
   private final HostContext context;
@@ -46,18 +49,27 @@ public final class ReplicationController implements Controller {
   private final StateHashCheck hashes;
   private final ReplicaSaver saver;
 
-  /** What came after a gap is on its way already when the next message shows the same gap. */
+  /**
+   * The minimum interval between requests to fill a gap, since the missing entries may already be
+   * in flight.
+   */
   static final long REPEAT_MILLIS = 500;
 
-  /** The copy on this host's disk is at most so old, or older by what a write takes. */
+  /** The delay between a change and saving a small replica. */
   public static final long SAVE_AFTER_MILLIS = 500;
 
-  /** A large one may be older, or a host would do little else while much changes. */
+  /**
+   * The longest save delay in a full mesh. Larger replicas wait longer, to bound the cost of
+   * writes.
+   */
   static final long SAVE_LARGE_AFTER_MILLIS = 2_000;
 
   private static final int SAVED_BYTES_A_MILLI = 1_000;
 
-  /** A large cluster's registry changes all the time, mostly for other hosts. */
+  /**
+   * The longest save delay in a sparse mesh, whose registry changes constantly, mostly for other
+   * hosts.
+   */
   private static final long SAVE_SPARSE_AFTER_MILLIS = 10_000;
 
   private static final int SPARSE_SAVED_BYTES_A_MILLI = 20;
@@ -71,10 +83,10 @@ public final class ReplicationController implements Controller {
   private long fedUntilNanos = Long.MIN_VALUE;
   private int turns;
 
-  /** The recovery epoch that somebody told of last and had no proof for. */
+  /** The last recovery epoch announced without proof, kept to avoid repeating the event. */
   private long unproven;
 
-  /** Whether the engine here took part in a majority when this last looked. */
+  /** Whether the local Raft engine was part of a quorum at the last check. */
   private boolean followed;
 
   public ReplicationController(Cluster cluster) {
@@ -187,7 +199,7 @@ public final class ReplicationController implements Controller {
     watchers.publish();
   }
 
-  /** Keeps the registry now, if it changed: something that goes to the disk next rests on it. */
+  /** Saves the replica now if it has unsaved changes. */
   void save() {
     if (saveNanos != Long.MAX_VALUE) {
       saveNanos = Long.MAX_VALUE;
@@ -195,7 +207,7 @@ public final class ReplicationController implements Controller {
     }
   }
 
-  /** How long after a change the copy is written, by the size of the one before. */
+  /** The delay before saving a change, which grows with the size of the last snapshot. */
   private long saveAfterMillis() {
     int bytesPerMilli = topology.isSparse() ? SPARSE_SAVED_BYTES_A_MILLI : SAVED_BYTES_A_MILLI;
     long most = topology.isSparse() ? SAVE_SPARSE_AFTER_MILLIS : SAVE_LARGE_AFTER_MILLIS;
@@ -261,7 +273,9 @@ public final class ReplicationController implements Controller {
     }
   }
 
-  /** A member gives a whole state; the message is the last part of it. */
+  /**
+   * Validates and installs a peer's complete snapshot, of which {@code message} is the last part.
+   */
   private void told(NodeId from, StateSnapshot message, byte[] state) {
     long index = message.getIndex();
     long recoveryEpoch = RecoveryEpoch.of(index);
@@ -291,8 +305,8 @@ public final class ReplicationController implements Controller {
   }
 
   /**
-   * Whether the cluster's CA vouches for a state of a later recovery epoch. That makes voters' logs
-   * void, and takes everything that hosts know of the registry: no member may do so on its own.
+   * Whether the cluster's CA signed this snapshot of a later recovery epoch. Such a snapshot
+   * invalidates the voters' logs and replaces every replica, so a member's claim is not enough.
    */
   private boolean isProven(StateSnapshot message, byte[] state) {
     String statement = RecoveryEpoch.statement(message.getIndex(), state);
@@ -309,7 +323,7 @@ public final class ReplicationController implements Controller {
     }
   }
 
-  /** A voter may have come up, or this host may have become one. */
+  /** Runs a due save, and renews the watch or moves it to another voter. */
   @Override
   public void runDue() {
     if (saveNanos <= context.now()) {

@@ -18,7 +18,7 @@ final class SnapshotParts {
   /** The longest state that is taken in, in bytes: as much as is read back from the disk. */
   static final int MAX_STATE_BYTES = 64 << 20;
 
-  /** States that are kept while somebody may still fetch parts of them. */
+  /** The number of snapshots retained for peers that may still fetch their parts. */
   static final int MAX_KEPT = 2;
 
   private SnapshotParts() {}

@@ -20,12 +20,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Who the registry's voters are, as far as this host knows, and whether it is one itself. */
+/** This host's view of the registry's voters, including whether it is one. */
 public final class Voters {
-  /** What a host's record says of its part in the registry when it is no voter. */
+  /** The registry role that a non-voter advertises. */
   static final String CLIENT = "client";
 
-  /** What a host's record says while it leaves: it is not to be made a voter. */
+  /** The role that a leaving host advertises, so that it is not promoted to voter. */
   public static final String LEAVING = "leaving";
 
   private final Directory directory;
@@ -122,7 +122,7 @@ public final class Voters {
     return status.role() == EngineStatus.Role.LEADER;
   }
 
-  /** What this host tells the others of its part. */
+  /** The registry role that this host advertises. */
   public String ownRole() {
     if (leaving && !engineServes()) {
       return LEAVING;
@@ -254,7 +254,7 @@ public final class Voters {
     return directory.others().stream().anyMatch(Member::present);
   }
 
-  /** The names of the voters that this host has no link to or does not hear, for people. */
+  /** The names of the voters that this host has no link to or does not hear from, for messages. */
   String unreachableVoters() {
     List<NodeId> ids = engineServes() ? status.voterIds() : replica.view().wantedVoters();
     List<String> names = new ArrayList<>();

@@ -25,7 +25,7 @@ final class HostGraph {
     }
   }
 
-  /** What is known of the direct path between two hosts. */
+  /** The evidence for a direct path between two hosts. */
   enum Edge {
     NONE,
     ASSUMED,

@@ -17,7 +17,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** What this host learns from its own clients: open connections, and backends that refuse them. */
+/**
+ * Tracks the service traffic of this host's clients: open connections, and backends that refuse
+ * them.
+ */
 final class ClientTraffic {
   private record Key(String service, String endpointId) {}
 

@@ -243,7 +243,7 @@ public final class ServiceController implements Controller {
     return revision;
   }
 
-  /** What the kernel was last told. */
+  /** The most recently planned services. */
   public List<ServiceNetwork> planned() {
     return Objects.requireNonNullElse(planned, List.of());
   }

@@ -68,7 +68,7 @@ public final class RemoteEndpoints {
                         host, known.of(host).with(id, now == null ? null : scope.admit(now))));
   }
 
-  /** Those of alive and suspect members, and of agents that may be restarting. */
+  /** The endpoints of alive and suspect members, and of agents that may be restarting. */
   public ClusterEndpoints live() {
     return live;
   }

@@ -106,7 +106,7 @@ public final class TakeoverController implements Controller {
         && !(handle == null ? settled.equals(Settled.ALL) : settled.contains(handle));
   }
 
-  /** Somebody may have been shut out, and is to get nothing more. */
+  /** Brings a pending check forward, since a revoked host must receive no more traffic. */
   void registryChanged() {
     if (lookNanos != Long.MAX_VALUE) {
       lookNanos = context.now();
@@ -183,7 +183,7 @@ public final class TakeoverController implements Controller {
 
   /** Only those who are done with; of two at one address the awaited one counts. */
   private Settled beforeTimeout(Roll roll) {
-    // A host that was installed anew is where its former self was, also before gossip tells of it.
+    // A reinstalled host uses its former identity's address, even before gossip reports it.
     for (KnownPeer peer : context.options.former()) {
       NodeId id = peer.id();
       if (id != null && isGone(id)) {

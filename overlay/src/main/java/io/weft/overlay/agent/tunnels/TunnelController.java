@@ -259,8 +259,8 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
   }
 
   /**
-   * Somebody took associations from the kernel. They never come back, as their sequence would begin
-   * anew (INV-SEC-2): others are agreed on, once.
+   * Renegotiates keys, once, after another program deleted associations from the kernel.
+   * Reinstalling them would restart their sequence numbers (INV-SEC-2).
    */
   void lost(InetAddress peerAddress, Set<Integer> spis) {
     for (var entry : new ArrayList<>(tunnels.entrySet())) {

@@ -17,7 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What is to be known of each tunnel's peer in order to find out whether frames get there. */
+/** Collects the details of each tunnel's peer that health probing needs. */
 public final class WatchedPeers {
   private WatchedPeers() {}
 

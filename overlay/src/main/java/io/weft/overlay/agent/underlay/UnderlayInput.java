@@ -8,7 +8,7 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 
-/** What the agent observes about the host and its underlay. */
+/** An observation by the agent about the host or its underlay. */
 public sealed interface UnderlayInput extends HostInput {
 
   /** The underlay interface now leaves room for overlay packets of this size. */

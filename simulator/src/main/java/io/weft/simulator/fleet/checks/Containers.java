@@ -59,7 +59,7 @@ public final class Containers {
     return Optional.ofNullable(byId.get(id));
   }
 
-  /** Those that have an interface on the host, oldest first. */
+  /** The containers that have an interface on the host, oldest first. */
   List<Container> on(FleetHost host) {
     List<Container> found = new ArrayList<>();
     host.kernel().ports().keySet().forEach(id -> byId(id).ifPresent(found::add));

@@ -64,7 +64,7 @@ public final class Convergence {
   }
 
   /**
-   * What does not hold yet; empty once converged.
+   * The conditions that do not hold yet; empty once converged.
    *
    * @param explain false stops at the first finding
    */

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What an endpoint may resolve and reach outside its network, under the revisions from one on. It
- * shares no name or address logic with the product.
+ * Computes the names and addresses outside its network that an endpoint may resolve and reach, from
+ * a given revision onward. It shares no name or address logic with the product.
  */
 final class DomainOracle {
   private static final List<IpPrefix> PRIVATE =

@@ -32,7 +32,7 @@ final class PolicyMonitor {
 
   private record Pair(Container local, PolicyDirection direction, Container peer) {}
 
-  /** What is known of one kernel's tables. */
+  /** The monitor's state for one kernel's tables. */
   private static final class Watched {
     long version = -1;
     long takeoverEndNanos;
@@ -219,7 +219,10 @@ final class PolicyMonitor {
     }
   }
 
-  /** What stale rules pass for an address's former owner, the new owner's host must drop. */
+  /**
+   * Checks that the host of an address's new owner drops the traffic that stale rules allow for its
+   * former owner.
+   */
   private void checkStoppedByPeer(Pair pair, long stale, long passedPeer) {
     Container local = pair.local();
     Container peer = pair.peer();

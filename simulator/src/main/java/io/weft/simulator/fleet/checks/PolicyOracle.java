@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a scenario's policies allow at each committed revision. It evaluates the scenario's own
- * steps, and shares no selector or rule logic with the product.
+ * Computes the traffic that a scenario's policies allow at each committed revision. It evaluates
+ * the scenario's own steps, and shares no selector or rule logic with the product.
  */
 public final class PolicyOracle {
   /** The policies of one revision, by VNI. */

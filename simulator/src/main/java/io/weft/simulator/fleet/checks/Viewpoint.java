@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What the underlay lets one running host reach, whatever its agent believes.
+ * The part of the cluster that the underlay lets one running host reach, whatever its agent
+ * believes.
  *
  * @param hosts the running members that it reaches, including itself
  * @param containers their live containers, oldest first on each host

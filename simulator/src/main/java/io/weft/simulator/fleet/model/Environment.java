@@ -25,7 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What surrounds the hosts of a run: time, the network and its observers. */
+/** The environment shared by the hosts of a run: time, the network and its observers. */
 public class Environment {
   private static final int GOSSIP_PORT = 7940;
 

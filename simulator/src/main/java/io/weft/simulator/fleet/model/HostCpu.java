@@ -51,7 +51,7 @@ public final class HostCpu {
     return usedNanos;
   }
 
-  /** The same at a warm JVM's costs, so that periods compare. */
+  /** The total CPU time at a warm JVM's costs, so that periods are comparable. */
   public long workNanos() {
     return workNanos;
   }

@@ -96,7 +96,7 @@ public final class HostKernel {
   private long dumpedVersion = -1;
   private final TreeSet<String> keysSeen = new TreeSet<>();
 
-  /** Who is told of what must not be. */
+  /** Receives invariant violations. */
   public interface Watch {
     void broken(String invariant, String detail);
   }

@@ -36,7 +36,7 @@ public final class PacketWalk {
   public record Delivered(String endpointId, boolean flooded, Packet packet) implements End {}
 
   /**
-   * What a host has put on the wire for a frame.
+   * The underlay packet that a host has sent for a frame.
    *
    * @param home whether it was sent to the tunnel's own address rather than an explicit hop
    */
@@ -77,7 +77,7 @@ public final class PacketWalk {
     return walk(from, sender, ip, HostKernel.mac(receiver));
   }
 
-  /** The same, to the station that has this address. */
+  /** Follows a frame from a local port to the given destination addresses. */
   public End walk(FleetHost from, HostKernel.Port sender, InetAddress ip, MacAddress mac) {
     HostKernel kernel = from.kernel();
     LinkState port = kernel.link(DeviceNames.port(sender.endpointId()));

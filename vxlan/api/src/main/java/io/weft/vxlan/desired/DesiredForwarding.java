@@ -3,7 +3,7 @@ package io.weft.vxlan.desired;
 import java.util.List;
 
 /**
- * What a data plane does beyond carrying its own keyed tunnels.
+ * A data plane's duties beyond carrying its own keyed tunnels.
  *
  * @param pathProbes whether path probes are received on the ESP port
  * @param onDemand whether frames for a peer without an outbound key are held and reported

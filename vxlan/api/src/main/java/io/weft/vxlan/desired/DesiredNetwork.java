@@ -94,7 +94,7 @@ public record DesiredNetwork(
     return portsByDevice.values();
   }
 
-  /** The same with other ports. */
+  /** A copy of this network with the given local ports. */
   public DesiredNetwork withPorts(PersistentMap<String, LocalPort> ports) {
     return new DesiredNetwork(vni, mtu, ports, fdb, neighbours, floodTo, floodAndLearn, routing);
   }

@@ -20,7 +20,7 @@ public record DesiredPolicy(
     boolean rollbackPossible,
     boolean anyEgress,
     Set<String> restored) {
-  /** Of a host without endpoints. */
+  /** The policy of a host without endpoints. */
   public static final DesiredPolicy NONE = new DesiredPolicy(0, List.of(), true, false);
 
   /** Copies the list. */

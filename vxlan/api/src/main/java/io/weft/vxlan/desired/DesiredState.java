@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * All that one host's data plane should be: a pure function of membership, registry and endpoints
- * (INV-NET-2). Nothing that is not in here exists after a reconcile, as far as it is Weft's.
+ * The desired state of one host's data plane: a pure function of membership, registry and endpoints
+ * (INV-NET-2). Reconciliation removes Weft's kernel objects that it does not list.
  *
  * @param localVtep this host's address on the underlay
  * @param networks the networks present on this host, each VNI once
@@ -34,7 +34,7 @@ public record DesiredState(
     Optional<List<ServiceNetwork>> services,
     PersistentMap<String, RoutedEndpoint> published,
     AddressExpiry expiry) {
-  /** One that has no policy, and lets former keys serve. */
+  /** Creates a state without policy, in which the previous agent's keys remain usable. */
   public DesiredState(
       InetAddress localVtep,
       List<DesiredNetwork> networks,
@@ -53,7 +53,7 @@ public record DesiredState(
         AddressExpiry.NEVER);
   }
 
-  /** One that is complete. */
+  /** Creates a state in which every host's endpoints are known. */
   public DesiredState(
       InetAddress localVtep, List<DesiredNetwork> networks, List<DesiredTunnel> tunnels) {
     this(localVtep, networks, tunnels, Settled.ALL);
@@ -72,7 +72,7 @@ public record DesiredState(
     }
   }
 
-  /** The same, complete about these hosts only. */
+  /** A copy of this state in which only these hosts' endpoints are fully known. */
   public DesiredState settled(Settled hosts) {
     return hosts.equals(settled)
         ? this
@@ -147,7 +147,7 @@ public record DesiredState(
         expiry);
   }
 
-  /** The same with this policy. */
+  /** A copy of this state with the given policy. */
   public DesiredState filtered(DesiredPolicy by) {
     return by.equals(policy)
         ? this
@@ -164,7 +164,7 @@ public record DesiredState(
             expiry);
   }
 
-  /** The same, in which a former run's keys serve no more. */
+  /** A copy of this state that forbids using the previous agent's keys. */
   public DesiredState withoutFormerKeys() {
     return new DesiredState(
         localVtep,
@@ -179,17 +179,17 @@ public record DesiredState(
         expiry);
   }
 
-  /** The same, receiving path probes and relaying these packets. */
+  /** A copy of this state that receives path probes and has the given relay entries. */
   public DesiredState relaying(List<RelayEntry> relays) {
     return with(new DesiredForwarding(true, forwarding.onDemand(), relays));
   }
 
-  /** The same, holding or dropping the frames for peers without an outbound key. */
+  /** A copy of this state that holds, or else drops, frames for peers without an outbound key. */
   public DesiredState onDemand(boolean hold) {
     return with(new DesiredForwarding(forwarding.pathProbes(), hold, forwarding.relays()));
   }
 
-  /** The same state, with these peers' tunnels ready to receive on any path. */
+  /** A copy of this state with these peers' tunnels ready to receive on any path. */
   public DesiredState expectingDetours(Set<InetAddress> peers) {
     if (peers.isEmpty()) {
       return this;
@@ -237,7 +237,7 @@ public record DesiredState(
     return network.routing().hairpin() || servicesOf(network.vni()).isPresent();
   }
 
-  /** Whether an entry that leads to this host goes when nothing here asks for it. */
+  /** Whether all of a host's endpoints are known, so that other entries for it may be deleted. */
   public boolean isSettled(InetAddress vtep) {
     return settled.contains(vtep);
   }
@@ -254,7 +254,7 @@ public record DesiredState(
             .allMatch(i -> networks.get(i).differsOnlyInEndpoints(other.networks.get(i)));
   }
 
-  /** Nothing at all: what a host looks like after Weft has left it. */
+  /** A state without networks or tunnels, as after the host has left. */
   public static DesiredState empty(InetAddress localVtep) {
     return new DesiredState(localVtep, List.of(), List.of());
   }

@@ -59,7 +59,7 @@ public record DesiredTunnel(
     }
   }
 
-  /** The same path under other keys. */
+  /** A copy of this tunnel with the given security associations. */
   public DesiredTunnel withKeys(List<SecurityAssociation> in, @Nullable SecurityAssociation out) {
     return new DesiredTunnel(peer, udpPort, encapsulation, in, out, path, expectsDetour, scope);
   }
@@ -69,13 +69,13 @@ public record DesiredTunnel(
     return encapsulation == Encapsulation.ESP_IN_UDP || path instanceof TunnelPath.Hop;
   }
 
-  /** The same keys on another path. */
+  /** A copy of this tunnel on the given path, keeping its keys. */
   public DesiredTunnel withPath(TunnelPath next) {
     return new DesiredTunnel(
         peer, udpPort, encapsulation, inbound, outbound, next, expectsDetour, scope);
   }
 
-  /** The same tunnel, ready to receive on any path. */
+  /** A copy of this tunnel that is ready to receive on any path. */
   public DesiredTunnel expectingDetour() {
     return new DesiredTunnel(peer, udpPort, encapsulation, inbound, outbound, path, true, scope);
   }

@@ -35,7 +35,7 @@ public record FilterNetwork(
   public static final String UNCONFIRMED = "unconfirmed";
 
   /**
-   * What policy knows of an endpoint.
+   * The attributes of an endpoint that policy enforcement uses.
    *
    * @param localId its ID if it is on this host
    * @param allowed further addresses that it may use

@@ -37,7 +37,7 @@ public record Frontend(
     SOURCE_HASH,
     LEAST_CONNECTIONS;
 
-    /** As the CLI and the API spell it. */
+    /** The name in the CLI and the API. */
     public String label() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -33,7 +33,7 @@ public record IpBlock(IpPrefix cidr, List<IpPrefix> except) {
     return cidr.contains(address) && except.stream().noneMatch(hole -> hole.contains(address));
   }
 
-  /** The same addresses as disjoint prefixes. */
+  /** This block's addresses as disjoint prefixes. */
   public Stream<IpPrefix> prefixes() {
     List<IpPrefix> holes = except.stream().filter(cidr::overlaps).toList();
     if (holes.isEmpty()) {

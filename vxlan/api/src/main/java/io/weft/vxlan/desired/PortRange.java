@@ -17,7 +17,7 @@ public record PortRange(Protocol protocol, int first, int last) {
 
   private static final Pattern PROTOCOL_LAST = Pattern.compile("^([0-9-]+)/(tcp|udp|sctp)$");
 
-  /** What a filter can tell apart; ICMP is that of both IPv4 and IPv6. */
+  /** The protocols that a filter can match. ICMP includes ICMPv6. */
   public enum Protocol {
     TCP(6),
     UDP(17),

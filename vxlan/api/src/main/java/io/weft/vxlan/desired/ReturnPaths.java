@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What replies to a client with a preserved address need to leave through the host that it called.
+ * The state that routes replies to a client with a preserved address back through the host that it
+ * called.
  *
  * @param backends the target ports of this host's backends, in rotation or not
  * @param remoteGateways by IPv4 address

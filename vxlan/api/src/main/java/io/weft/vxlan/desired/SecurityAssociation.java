@@ -16,7 +16,8 @@ import javax.crypto.spec.HKDFParameterSpec;
  * @param spi chosen by the receiver, at least 256 as an unsigned number (RFC 4303, section 2.1)
  * @param key32 the AES-256 key, 32 octets
  * @param salt4 the salt of the nonce, 4 octets
- * @param processors so many of the sender's processors have one {@link #ofProcessor of their own}
+ * @param processors how many of the sender's CPUs have an association {@link #ofProcessor of their
+ *     own}
  */
 @SuppressWarnings("ArrayRecordComponent") // copied on the way in and out, compared by content
 public record SecurityAssociation(int spi, byte[] key32, byte[] salt4, int processors) {
@@ -36,14 +37,14 @@ public record SecurityAssociation(int spi, byte[] key32, byte[] salt4, int proce
     salt4 = salt4.clone();
   }
 
-  /** One that serves all processors. */
+  /** Creates an association that all CPUs share. */
   public SecurityAssociation(int spi, byte[] key32, byte[] salt4) {
     this(spi, key32, salt4, 0);
   }
 
   /**
-   * That of one processor, counted from 0: with one of the next SPIs, and with a key and a salt of
-   * its own by HKDF-SHA256 (RFC 5869), as it counts its packets by itself (INV-SEC-2).
+   * Derives the association of one CPU, numbered from 0. Each CPU has its own sequence numbers, so
+   * it gets its own SPI, and its own key and salt by HKDF-SHA256 (RFC 5869, INV-SEC-2).
    */
   public SecurityAssociation ofProcessor(int processor) {
     Objects.checkIndex(processor, processors);
@@ -63,7 +64,7 @@ public record SecurityAssociation(int spi, byte[] key32, byte[] salt4, int proce
     return spi | Integer.MIN_VALUE;
   }
 
-  /** Its own SPI and those of all SAs derived from it. */
+  /** This association's SPI and those of all SAs derived from it. */
   public IntStream spis() {
     return IntStream.concat(
         IntStream.rangeClosed(0, processors).map(i -> spi + i), IntStream.of(udpSpi(spi)));

@@ -21,7 +21,7 @@ public record Settled(boolean byDefault, List<InetAddress> exceptions) {
     exceptions = List.copyOf(exceptions);
   }
 
-  /** These and no others. */
+  /** Marks only the given hosts as settled. */
   public static Settled only(Collection<InetAddress> hosts) {
     return new Settled(false, List.copyOf(hosts));
   }

@@ -1,4 +1,4 @@
-/** What the data plane of one host should look like: plain records, no behaviour of the kernel. */
+/** The desired state of one host's data plane, as plain records that never touch the kernel. */
 @NullMarked
 package io.weft.vxlan.desired;
 

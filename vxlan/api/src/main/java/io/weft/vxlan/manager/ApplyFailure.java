@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Something that could not be brought to the desired state.
  *
  * @param device the device that it is about; null when it is about the tunnels to peers
- * @param text one line for people
+ * @param text a one-line message for operators
  * @param remedy a command that fixes it, if one is known
  */
 public record ApplyFailure(@Nullable String device, String text, @Nullable String remedy) {

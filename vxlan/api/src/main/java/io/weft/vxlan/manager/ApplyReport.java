@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What applying a desired state did.
+ * The result of applying a desired state.
  *
- * @param found what was not as desired and was changed, in words; empty when all was
- * @param damage the part of it that was not as the state before had it either: the work of others
+ * @param found descriptions of the differences that were corrected
+ * @param damage the differences caused by external changes rather than by a new plan
  * @param failures what could not be done; the next apply tries it again
- * @param lostKeys SPIs of associations that somebody else took away, by peer: they never come back
- *     (INV-SEC-2), new ones must be agreed
- * @param keysPending the peers whose associations could not all be put to work yet
+ * @param lostKeys SPIs of associations that another program deleted, by peer. They are never
+ *     reinstalled (INV-SEC-2), so new ones must be negotiated
+ * @param keysPending the peers whose associations could not all be activated yet
  */
 public record ApplyReport(
     List<String> found,
@@ -50,7 +50,7 @@ public record ApplyReport(
     this(found, damage, failures, Map.of(), Set.of());
   }
 
-  /** The same with more failures. */
+  /** A copy of this report with additional failures. */
   public ApplyReport and(List<ApplyFailure> more) {
     if (more.isEmpty()) {
       return this;
@@ -60,7 +60,7 @@ public record ApplyReport(
     return new ApplyReport(found, damage, all, lostKeys, keysPending);
   }
 
-  /** What both did, one after the other. */
+  /** Merges this report with a later one. */
   public ApplyReport and(ApplyReport other) {
     if (other.equals(UNCHANGED)) {
       return this;

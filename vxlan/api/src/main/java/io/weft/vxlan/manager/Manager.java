@@ -3,8 +3,9 @@ package io.weft.vxlan.manager;
 import io.weft.vxlan.desired.DesiredState;
 
 /**
- * Reconciles one kind of kernel state. It has no thread, clock or retry loop: {@code Managers}
- * calls it. Its first pass adopts what the previous agent left (INV-NET-4).
+ * Reconciles one kind of kernel state. {@code Managers} runs the passes and retries failed ones. An
+ * implementation may also queue work for later passes (see {@link #needsPolling}) or own a
+ * background thread. Its first pass adopts the state that the previous agent left (INV-NET-4).
  */
 public interface Manager {
   /**

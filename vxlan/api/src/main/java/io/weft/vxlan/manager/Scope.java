@@ -2,7 +2,10 @@ package io.weft.vxlan.manager;
 
 /** How much of the kernel a pass reads. Each scope includes those before it. */
 public enum Scope {
-  /** What the plan or a link or neighbour notification has changed. The cost follows the change. */
+  /**
+   * Only the state that the plan or a link or neighbour notification has changed. The cost follows
+   * the change.
+   */
   CHANGES,
   /** Also the state that does not grow with the endpoints: XFRM, tables, routes and sysctls. */
   DRIFT,

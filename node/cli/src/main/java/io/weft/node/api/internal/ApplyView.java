@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an apply changed, or would change.
+ * The changes that applying a manifest made, or would make.
  *
  * @param unmanaged the resources on its networks that stay without an owner, as "KIND NAME"; null
  *     before 0.4.0

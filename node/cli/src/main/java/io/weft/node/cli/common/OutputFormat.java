@@ -5,6 +5,6 @@ public enum OutputFormat {
   table,
   /** One JSON object in one line. */
   json,
-  /** The same object as YAML. */
+  /** The JSON output's object, written as YAML. */
   yaml
 }

@@ -86,7 +86,7 @@ public record RecoveryEpoch(
     return index / SPAN * SPAN;
   }
 
-  /** What the CA signs so that hosts of an earlier epoch accept this snapshot. */
+  /** The text that the CA signs so that hosts of an earlier epoch accept this snapshot. */
   public static String statement(long index, byte[] state) {
     return "weft registry at %d: %s".formatted(index, Blob.sha256(state));
   }

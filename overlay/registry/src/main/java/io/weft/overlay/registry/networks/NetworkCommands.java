@@ -139,7 +139,7 @@ public final class NetworkCommands {
           composeOrigin);
     }
 
-    /** The same with a {@link Network#composeKey}. */
+    /** A copy of this command with a {@link Network#composeKey}. */
     public CreateNetwork withComposeKey(String key) {
       return new CreateNetwork(
           name,

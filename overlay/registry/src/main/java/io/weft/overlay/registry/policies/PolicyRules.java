@@ -102,7 +102,7 @@ public final class PolicyRules {
         .orElse(null);
   }
 
-  /** The same name in the same network is the same policy, whatever its format. */
+  /** Stores a policy, replacing any with the same name and network, whatever its format. */
   private static PolicyIndex put(PolicyIndex index, Policy policy, StoredPolicy stored) {
     if (index.byId().containsKey(policy.id())) {
       return index.with(stored);
@@ -144,7 +144,7 @@ public final class PolicyRules {
     return null;
   }
 
-  /** What is wrong with the policy itself, or null. */
+  /** Validates the policy in isolation; returns null if it is valid. */
   static @Nullable Refused check(Policy policy, StoredPolicy stored) {
     Refused bad =
         policy.kubernetes() && KUBERNETES_NAME.matcher(policy.name()).matches()

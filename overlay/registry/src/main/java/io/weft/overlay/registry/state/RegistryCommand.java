@@ -25,7 +25,7 @@ public interface RegistryCommand {
   /** Emits this command's events after it succeeded. */
   default void announce(CommandOutcome outcome) {}
 
-  /** What to tell the user after a timeout, when the command may still commit. */
+  /** The advice for the user after a timeout, when the command may still commit. */
   default String retryAdvice() {
     return "check with 'weft events'; it is safe to retry";
   }

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * What departed hosts leave behind: keys to replace, and tombstones for pruned identities. Empty at
- * feature level 1, whose snapshots cannot hold it.
+ * The state that departed hosts leave behind: keys to replace, and tombstones for pruned
+ * identities. Empty at feature level 1, whose snapshots cannot hold it.
  */
 public final class Revocations {
 
