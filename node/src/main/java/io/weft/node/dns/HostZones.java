@@ -1,6 +1,7 @@
 package io.weft.node.dns;
 
 import io.weft.node.api.view.HostZonesView.HostZoneView;
+import io.weft.overlay.agent.control.Backoff;
 import io.weft.overlay.dns.Zone;
 import io.weft.vxlan.driver.DataPlane;
 import java.io.IOException;
@@ -34,7 +35,7 @@ final class HostZones implements AutoCloseable {
   private volatile List<DnsState.Exposed> wanted = List.of();
   private volatile List<HostZoneView> status = List.of();
   private @Nullable Future<?> timer;
-  private long retryMillis = FIRST_RETRY_MILLIS;
+  private final Backoff retry = new Backoff(FIRST_RETRY_MILLIS, DataPlane.RESYNC.toMillis());
 
   HostZones(Function<DnsState.Exposed, Resolver> listen) {
     this.listen = listen;
@@ -72,8 +73,12 @@ final class HostZones implements AutoCloseable {
         zones.isEmpty()
             ? null
             : thread.schedule(
-                this::reconcile, failed ? retryMillis : resyncMillis, TimeUnit.MILLISECONDS);
-    retryMillis = failed ? Math.min(2 * retryMillis, resyncMillis) : FIRST_RETRY_MILLIS;
+                this::reconcile, failed ? retry.millis() : resyncMillis, TimeUnit.MILLISECONDS);
+    if (failed) {
+      retry.increase();
+    } else {
+      retry.reset();
+    }
   }
 
   private HostZoneView serve(DnsState.Exposed zone) {

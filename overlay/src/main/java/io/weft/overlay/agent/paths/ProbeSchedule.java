@@ -1,6 +1,7 @@
 package io.weft.overlay.agent.paths;
 
 import io.weft.gossip.budget.Work;
+import io.weft.overlay.agent.control.Backoff;
 import io.weft.overlay.agent.control.HostContext;
 
 /** Times a peer's probe rounds: a fast burst when something changes, then a backoff. */
@@ -24,7 +25,7 @@ final class ProbeSchedule {
   private long dueNanos;
   private long sentNanos = Long.MIN_VALUE;
   private long earliestNanos = Long.MIN_VALUE;
-  private long intervalMillis = BURST_MILLIS;
+  private final Backoff interval = new Backoff(BURST_MILLIS, SEARCH_MILLIS);
   private int rounds;
   private boolean wasFine;
 
@@ -53,15 +54,15 @@ final class ProbeSchedule {
     sentNanos = context.now();
     earliestNanos = context.timeout(BURST_MILLIS);
     if (rounds < (fine ? SHORT_BURST_ROUNDS : BURST_ROUNDS)) {
-      intervalMillis = BURST_MILLIS;
+      interval.reset();
     } else if (challenged) {
-      intervalMillis = CHALLENGE_MILLIS;
+      interval.set(CHALLENGE_MILLIS);
     } else if (fine || rounds == SEARCH_ROUNDS) {
-      intervalMillis = KEEPALIVE_MILLIS;
+      interval.set(KEEPALIVE_MILLIS);
     } else {
-      intervalMillis = Math.min(2 * intervalMillis, SEARCH_MILLIS);
+      interval.increase();
     }
-    long millis = Math.min(intervalMillis * context.budget.stretch(), KEEPALIVE_MILLIS);
+    long millis = Math.min(interval.millis() * context.budget.stretch(), KEEPALIVE_MILLIS);
     dueNanos = context.inMillis(millis + context.random.nextLong(millis / 10));
   }
 

@@ -1,7 +1,9 @@
 package io.weft.overlay.agent.paths;
 
+import io.weft.overlay.agent.control.Backoff;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +18,8 @@ final class Selection {
 
   private static final double MARGIN = 0.2;
   private static final double MIN_MARGIN_MILLIS = 5;
-  private static final long MIN_HOLD_NANOS = 2_000_000_000L;
-  private static final long MAX_HOLD_NANOS = 16_000_000_000L;
+  private static final long MIN_HOLD_MILLIS = 2_000;
+  private static final long MAX_HOLD_MILLIS = 16_000;
 
   /** A switch this soon after an upgrade doubles the hold-down time. */
   private static final long FLAP_NANOS = 30_000_000_000L;
@@ -25,7 +27,7 @@ final class Selection {
   private Candidate current;
   private @Nullable Candidate challenger;
   private long challengeEndsNanos;
-  private long holdNanos = MIN_HOLD_NANOS;
+  private final Backoff hold = new Backoff(MIN_HOLD_MILLIS, MAX_HOLD_MILLIS);
   private long stableAtNanos = Long.MIN_VALUE;
   private String reason = "";
 
@@ -71,7 +73,7 @@ final class Selection {
       challenger = null;
     } else if (challenger == null || !better.contains(challenger)) {
       challenger = better.getFirst();
-      challengeEndsNanos = now + holdNanos;
+      challengeEndsNanos = now + TimeUnit.MILLISECONDS.toNanos(hold.millis());
     } else if (now >= challengeEndsNanos
         && challenger.history.samples() >= CAREFUL_PROBES
         && challenger.history.misses(now) == 0) {
@@ -105,7 +107,11 @@ final class Selection {
   }
 
   void select(long now, Candidate next, String why) {
-    holdNanos = now < stableAtNanos ? Math.min(2 * holdNanos, MAX_HOLD_NANOS) : MIN_HOLD_NANOS;
+    if (now < stableAtNanos) {
+      hold.increase();
+    } else {
+      hold.reset();
+    }
     current = next;
     challenger = null;
     reason = why;

@@ -4,6 +4,7 @@ import io.weft.collect.PersistentMap;
 import io.weft.gossip.Member;
 import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.agent.access.RpcTopic;
+import io.weft.overlay.agent.control.Backoff;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -81,7 +82,7 @@ public final class OwnerConfirmations implements Controller {
     final long generation;
     long appliedSequence;
     long confirmedSequence;
-    long retryMillis = MIN_RETRY_MILLIS;
+    final Backoff retry = new Backoff(MIN_RETRY_MILLIS, MAX_RETRY_MILLIS);
     long dueNanos = Long.MIN_VALUE;
 
     Peer(NodeId id, long generation) {
@@ -395,7 +396,7 @@ public final class OwnerConfirmations implements Controller {
     boolean confirmed = Arrays.equals(response, CONFIRMED);
     if (confirmed || Arrays.equals(response, HOLDING)) {
       if (confirmed || last > peer.appliedSequence) {
-        peer.retryMillis = MIN_RETRY_MILLIS;
+        peer.retry.reset();
       }
       peer.appliedSequence = last;
       if (opens && peer.equals(peers.get(peer.id))) {
@@ -405,8 +406,8 @@ public final class OwnerConfirmations implements Controller {
     if (confirmed) {
       peer.confirmedSequence = last;
     }
-    peer.dueNanos = context.inMillis(peer.retryMillis);
-    peer.retryMillis = Math.min(2 * peer.retryMillis, MAX_RETRY_MILLIS);
+    peer.dueNanos = context.inMillis(peer.retry.millis());
+    peer.retry.increase();
     dueNanos = Math.min(dueNanos, context.inMillis(1));
   }
 

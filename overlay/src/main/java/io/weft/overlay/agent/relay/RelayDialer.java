@@ -2,6 +2,7 @@ package io.weft.overlay.agent.relay;
 
 import io.weft.gossip.budget.Work;
 import io.weft.gossip.link.PeerLink;
+import io.weft.overlay.agent.control.Backoff;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -47,7 +48,7 @@ public final class RelayDialer implements Controller {
     boolean confirmed;
     List<RelayRoute> tried = List.of();
     long triedNanos = sinceNanos;
-    long retryMillis = MIN_RETRY_MILLIS;
+    final Backoff retry = new Backoff(MIN_RETRY_MILLIS, MAX_RETRY_MILLIS);
   }
 
   private final HostContext context;
@@ -141,7 +142,7 @@ public final class RelayDialer implements Controller {
     int hops = workingHops(peer);
     boolean works = hops != Integer.MAX_VALUE;
     if (works) {
-      outage.retryMillis = MIN_RETRY_MILLIS;
+      outage.retry.reset();
       if (hops == 1 || !elapsed(outage.triedNanos, SHORTEN_MILLIS)) {
         return;
       }
@@ -152,16 +153,16 @@ public final class RelayDialer implements Controller {
     List<RelayRoute> routes =
         routing.routes(peer).stream().filter(route -> route.relays().size() < hops).toList();
     if (!outage.tried.containsAll(routes)) {
-      outage.retryMillis = MIN_RETRY_MILLIS;
-    } else if (!elapsed(outage.triedNanos, outage.retryMillis)) {
+      outage.retry.reset();
+    } else if (!elapsed(outage.triedNanos, outage.retry.millis())) {
       return;
     } else {
-      outage.retryMillis = Math.min(2 * outage.retryMillis, MAX_RETRY_MILLIS);
+      outage.retry.increase();
     }
     context.budget.charge(context.now(), Work.PROBE, routes.size());
     outage.tried = routes;
     outage.triedNanos = context.now();
-    review.at(context.inMillis(outage.retryMillis));
+    review.at(context.inMillis(outage.retry.millis()));
     for (RelayRoute route : routes) {
       forwarder.send(
           SourceRoute.of(context.self, route, peer).packet(PacketType.ECHO_REQUEST, outage.echoId));

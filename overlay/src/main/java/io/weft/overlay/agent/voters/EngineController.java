@@ -4,6 +4,7 @@ import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.access.PeerAccess;
+import io.weft.overlay.agent.control.Backoff;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -51,8 +52,8 @@ public final class EngineController implements Controller {
   /** After this long without a leader, this voter may have been removed. */
   static final long LOST_MILLIS = 20_000;
 
-  /** Caps the backoff of leave requests at 32 s. */
-  static final int MAX_DOUBLINGS = 4;
+  /** Caps the backoff of leave requests. */
+  private static final long MAX_RETRY_MILLIS = 32_000;
 
   private final HostContext context;
   private final PeerAccess access;
@@ -86,7 +87,7 @@ public final class EngineController implements Controller {
   private long checkNanos;
   private long notBeforeNanos;
   private long leaderSeenNanos;
-  private int failedLeaves;
+  private final Backoff retry = new Backoff(RETRY_MILLIS, MAX_RETRY_MILLIS);
 
   /** A host that neither votes nor is to vote needs no timer for its checks. */
   private boolean bystander;
@@ -275,9 +276,13 @@ public final class EngineController implements Controller {
       voters.voteUnknown(gainsVote(task) && !voters.engineServes());
       leaderSeenNanos = context.now(); // allow time to find a leader
     }
-    failedLeaves = !ok && task instanceof EngineTask.LeaveVoters ? failedLeaves + 1 : 0;
+    if (!ok && task instanceof EngineTask.LeaveVoters) {
+      retry.increase();
+    } else {
+      retry.reset();
+    }
     if (error != null) {
-      notBeforeNanos = context.inMillis(RETRY_MILLIS << Math.min(failedLeaves, MAX_DOUBLINGS));
+      notBeforeNanos = context.inMillis(retry.millis());
       context.event("registry-engine", task.getClass().getSimpleName(), error);
     }
   }
