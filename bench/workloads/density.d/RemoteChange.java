@@ -26,7 +26,7 @@ import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.VxlanFactory;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import io.weft.vxlan.reconcile.IncrementalReconciler;
 import io.weft.vxlan.reconcile.Reconciler;
 import java.lang.management.ManagementFactory;
@@ -135,7 +135,7 @@ final class RemoteChange implements AutoCloseable {
     DesiredState desired =
         policies.addTo(planner.plan(endpoints), registry, registry.policyIndex(), _ -> netns);
     zone = zone.rebuild(registry.networks(), endpoints);
-    var filtered = enforcer.apply(desired, Scope.CHANGES);
+    var filtered = enforcer.apply(desired, ReconcileDepth.CHANGES);
     var report = reconciler.reconcile(desired);
     if (!filtered.complete() || !report.converged() || report.plan().changes().isEmpty()) {
       throw new IllegalStateException("not applied: " + filtered.failures() + report.failures());
@@ -162,7 +162,7 @@ final class RemoteChange implements AutoCloseable {
   @Override
   public void close() {
     // An empty policy ends the process that holds the tables.
-    namespace.run(() -> enforcer.apply(DesiredState.empty(vtep(0)), Scope.DRIFT));
+    namespace.run(() -> enforcer.apply(DesiredState.empty(vtep(0)), ReconcileDepth.DRIFT));
     kernel.close();
   }
 

@@ -12,7 +12,7 @@ import io.weft.vxlan.kernel.Sysctl;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +59,7 @@ public final class BridgeSysctls implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, Scope scope) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
     Map<String, LinkState> links = host.snapshot().links();
     List<Bridge> bridges = new ArrayList<>();
     List<Integer> reversed = new ArrayList<>();
@@ -96,7 +96,7 @@ public final class BridgeSysctls implements Manager {
                 inherited && !ipv6 ? Optional.empty() : Optional.of(ipv6)));
       }
     }
-    if (scope != Scope.CHANGES || !bridges.equals(applied)) {
+    if (scope != ReconcileDepth.CHANGES || !bridges.equals(applied)) {
       applied = bridges;
       bridges.forEach(this::write);
       // For clients of localhost. The gateway's rules guard it, and it goes with the gateway.

@@ -16,7 +16,7 @@ import io.weft.vxlan.kernel.Sysctl;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,9 +49,9 @@ public final class GatewayBridges implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, Scope scope) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
     List<GatewayRules> gateways = access.guarded();
-    if (scope == Scope.CHANGES && gateways.equals(applied)) {
+    if (scope == ReconcileDepth.CHANGES && gateways.equals(applied)) {
       return ApplyReport.UNCHANGED;
     }
     applied = gateways;

@@ -20,7 +20,7 @@ import io.weft.vxlan.kernel.Sysctl;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.net.Inet6Address;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,14 +68,14 @@ public final class HostAccess implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, Scope scope) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
     List<GatewayRules> before = gateways;
     gateways = gatewaysOf(desired);
     idle &= gateways.isEmpty();
     boolean sameClients = !trackClients(desired.published());
     // The uplink guard drops the traffic of whoever enabled forwarding, so that cannot wait.
     boolean current =
-        scope == Scope.CHANGES
+        scope == ReconcileDepth.CHANGES
             && sameClients
             && gateways.equals(before)
             && !forwarding.superseded();

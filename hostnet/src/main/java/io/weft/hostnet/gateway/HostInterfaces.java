@@ -16,7 +16,7 @@ import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -60,10 +60,10 @@ public final class HostInterfaces implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, Scope scope) {
-    if (scope == Scope.CHANGES
+  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
+    if (scope == ReconcileDepth.CHANGES
         || !access.inForce()
-        || (scope == Scope.DRIFT && access.links().equals(intact))) {
+        || (scope == ReconcileDepth.DRIFT && access.links().equals(intact))) {
       return ApplyReport.UNCHANGED;
     }
     addresses.clear();

@@ -21,7 +21,7 @@ import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -88,8 +88,8 @@ public final class HostIsolation implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, Scope scope) {
-    if (!installed && unsupported != null && scope != Scope.RESYNC) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
+    if (!installed && unsupported != null && scope != ReconcileDepth.RESYNC) {
       throw unsupported; // a kernel that lacks a module runs modprobe at each attempt
     }
     try {

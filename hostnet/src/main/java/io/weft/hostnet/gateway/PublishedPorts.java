@@ -26,7 +26,7 @@ import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.List;
@@ -68,7 +68,7 @@ public final class PublishedPorts implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, Scope scope) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
     Set<String> dirty = new TreeSet<>();
     Set<PortMapping> changed = new HashSet<>();
     desired
@@ -86,7 +86,7 @@ public final class PublishedPorts implements Manager {
     planned = desired.published();
     Map<Integer, List<IpPrefix>> before = subnets;
     subnets = gatewaySubnets(desired);
-    if (scope != Scope.CHANGES || !subnets.equals(before)) {
+    if (scope != ReconcileDepth.CHANGES || !subnets.equals(before)) {
       planned.keySet().stream().filter(id -> hasPorts(planned.get(id))).forEach(dirty::add);
       dirty.addAll(tables.keySet());
     }

@@ -15,7 +15,7 @@ import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +43,7 @@ public final class AddressFence implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, Scope scope) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
     try {
       return reconcile(desired.expiry())
           ? ApplyReport.repaired(List.of("the table " + TABLE.name() + " was modified or deleted"))

@@ -130,13 +130,13 @@ public final class DomainGrants {
         answer, (grants, grant) -> grants.touch(grant, until) || grants.extend(grant, until));
   }
 
-  private boolean forAll(Answer answer, BiPredicate<EndpointGrants, Grant> step) {
+  private boolean forAll(Answer answer, BiPredicate<EndpointGrants, DnsGrant> step) {
     boolean all = true;
     for (String id : answer.endpointIds()) {
       EndpointGrants grants = endpoints.get(id);
       if (grants != null) {
         for (InetAddress address : answer.addresses()) {
-          all &= step.test(grants, new Grant(answer.name(), address));
+          all &= step.test(grants, new DnsGrant(answer.name(), address));
         }
       }
     }

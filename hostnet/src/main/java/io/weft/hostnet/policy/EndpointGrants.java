@@ -39,12 +39,12 @@ final class EndpointGrants {
   private final SetContents contents;
 
   /** Least recently answered first. */
-  private final SequencedMap<Grant, Lease> leases = new LinkedHashMap<>();
+  private final SequencedMap<DnsGrant, Lease> leases = new LinkedHashMap<>();
 
-  private final Set<Grant> uncommitted = new HashSet<>();
+  private final Set<DnsGrant> uncommitted = new HashSet<>();
 
   /** Removed by the last sweep. The next restores those that a connection used in between. */
-  private final List<Grant> removed = new ArrayList<>();
+  private final List<DnsGrant> removed = new ArrayList<>();
 
   private Allowlist allowlist = Allowlist.NONE;
   private List<String> devices = List.of();
@@ -69,7 +69,7 @@ final class EndpointGrants {
     }
   }
 
-  void restore(Map<Grant, Long> expiries) {
+  void restore(Map<DnsGrant, Long> expiries) {
     expiries.entrySet().stream()
         .sorted(Map.Entry.comparingByValue())
         .forEach(e -> put(e.getKey(), e.getValue()));
@@ -80,7 +80,7 @@ final class EndpointGrants {
   }
 
   /** Marks a grant as just answered, and returns whether the kernel needs no change for it. */
-  boolean touch(Grant grant, long until) {
+  boolean touch(DnsGrant grant, long until) {
     Lease lease = leases.get(grant);
     if (lease == null) {
       return allowlist.opening(grant.name(), grant.address()).isEmpty();
@@ -90,7 +90,7 @@ final class EndpointGrants {
   }
 
   /** Adds or extends a grant, and returns false if there is no room. */
-  boolean extend(Grant grant, long until) {
+  boolean extend(DnsGrant grant, long until) {
     Lease lease = leases.get(grant);
     if (lease == null && isFull()) {
       return false;
@@ -101,7 +101,7 @@ final class EndpointGrants {
     return true;
   }
 
-  private void put(Grant grant, long expiry) {
+  private void put(DnsGrant grant, long expiry) {
     List<Allowlist.Entry> entries = allowlist.opening(grant.name(), grant.address());
     if (entries.isEmpty() && !allowlist.equals(Allowlist.NONE)) {
       remove(grant);
@@ -122,7 +122,7 @@ final class EndpointGrants {
     uncommitted.add(grant);
   }
 
-  private void remove(Grant grant) {
+  private void remove(DnsGrant grant) {
     release(leases.remove(grant));
     uncommitted.remove(grant);
   }
@@ -140,7 +140,7 @@ final class EndpointGrants {
   /** Renews the grants in use, removes the expired ones, and evicts down to the low-water mark. */
   void sweep(long now, Predicate<InetAddress> used, Predicate<InetAddress> open) {
     long until = now + DomainGrants.GRACE.toNanos();
-    List<Grant> raced = removed.stream().filter(grant -> open.test(grant.address())).toList();
+    List<DnsGrant> raced = removed.stream().filter(grant -> open.test(grant.address())).toList();
     removed.clear();
     new LinkedHashMap<>(leases)
         .forEach(
@@ -165,18 +165,18 @@ final class EndpointGrants {
     }
   }
 
-  private void retire(Grant grant) {
+  private void retire(DnsGrant grant) {
     remove(grant);
     removed.add(grant);
   }
 
   /** Oldest first within each of: a name's surplus, a wildcard's surplus, and the rest. */
-  private Stream<Grant> evictionOrder() {
+  private Stream<DnsGrant> evictionOrder() {
     Map<String, Integer> perName = new HashMap<>();
     Map<String, Integer> perPattern = new HashMap<>();
-    List<Grant> nameSurplus = new ArrayList<>();
-    List<Grant> patternSurplus = new ArrayList<>();
-    List<Grant> rest = new ArrayList<>();
+    List<DnsGrant> nameSurplus = new ArrayList<>();
+    List<DnsGrant> patternSurplus = new ArrayList<>();
+    List<DnsGrant> rest = new ArrayList<>();
     for (var entry : leases.reversed().entrySet().stream().skip(RECENT).toList()) {
       if (perName.merge(entry.getKey().name(), 1, Integer::sum) > NAME_SHARE) {
         nameSurplus.add(entry.getKey());
@@ -199,7 +199,7 @@ final class EndpointGrants {
     if (isFull()) {
       scannedFull = now;
     }
-    return Stream.concat(leases.keySet().stream(), removed.stream()).map(Grant::address);
+    return Stream.concat(leases.keySet().stream(), removed.stream()).map(DnsGrant::address);
   }
 
   int size() {

@@ -40,7 +40,7 @@ final class GrantRecords {
   /** Sixteen opaque bytes, in a type that nft(8) can print and parse. */
   private static final Field BLOCK = Field.source(true);
 
-  private final Map<SetElement, Map<Grant, Long>> byOwner = new HashMap<>();
+  private final Map<SetElement, Map<DnsGrant, Long>> byOwner = new HashMap<>();
 
   GrantRecords(Collection<SetElement> found) {
     Map<ByteBuffer, String> names = new HashMap<>();
@@ -66,7 +66,7 @@ final class GrantRecords {
         if (Arrays.equals(digest(name), nameDigest)) {
           byOwner
               .computeIfAbsent(owner, _ -> new LinkedHashMap<>())
-              .put(new Grant(name, address), expiry);
+              .put(new DnsGrant(name, address), expiry);
         }
       }
     }
@@ -78,7 +78,7 @@ final class GrantRecords {
   }
 
   /** Its grants and their expiries. */
-  Map<Grant, Long> of(String endpointId) {
+  Map<DnsGrant, Long> of(String endpointId) {
     return byOwner.getOrDefault(owner(endpointId), Map.of());
   }
 
@@ -107,7 +107,7 @@ final class GrantRecords {
     return SetElement.of(OWNERS, Arrays.copyOf(digest, BLOCK.bytes()));
   }
 
-  static void encode(String endpointId, Grant grant, long expiry, Consumer<SetElement> out) {
+  static void encode(String endpointId, DnsGrant grant, long expiry, Consumer<SetElement> out) {
     byte[] nameDigest = digest(grant.name());
     out.accept(
         SetElement.of(

@@ -25,7 +25,7 @@ public final class InstalledGrants {
                 answer.addresses().stream()
                     .allMatch(
                         ip ->
-                            expiries.getOrDefault(new Grant(answer.name(), ip), now) - now
+                            expiries.getOrDefault(new DnsGrant(answer.name(), ip), now) - now
                                 > needed));
   }
 }

@@ -12,7 +12,7 @@ import io.weft.vxlan.desired.PortFilter;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -59,10 +59,10 @@ public final class PolicyEnforcer {
   }
 
   /** Applies what has changed, and repairs drift. */
-  public ApplyReport apply(DesiredState planned, Scope scope) {
+  public ApplyReport apply(DesiredState planned, ReconcileDepth scope) {
     DesiredPolicy desired = budget.fit(planned.policy());
     DesiredState state = planned.filtered(desired);
-    if (onHost != null && scope == Scope.RESYNC) {
+    if (onHost != null && scope == ReconcileDepth.RESYNC) {
       onHost.retryRejected();
     }
     boolean wasHostSide = hostSide();
@@ -124,10 +124,10 @@ public final class PolicyEnforcer {
   }
 
   /** Probes rarely, since a kernel that lacks a module runs modprobe each time. */
-  private void followModules(DesiredState state, Scope scope) {
+  private void followModules(DesiredState state, ReconcileDepth scope) {
     if (kernel.bridgeTables() && !kernel.hostSide()) {
       boolean loaded = BrNetfilterModule.isLoaded();
-      if (loaded != brNetfilterLoaded || scope == Scope.RESYNC) {
+      if (loaded != brNetfilterLoaded || scope == ReconcileDepth.RESYNC) {
         brNetfilterLoaded = loaded;
         kernel = kernel.tracking(probe.get().conntrack());
       }

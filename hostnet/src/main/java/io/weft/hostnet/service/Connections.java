@@ -12,7 +12,7 @@ import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.manager.ApplyFailure;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -65,8 +65,8 @@ final class Connections {
   }
 
   /** Starts the purges. A failed one is costly, so only a resync repeats it. */
-  void update(List<ServiceNetwork> networks, Scope scope) {
-    if (scope == Scope.RESYNC && !failures().isEmpty()) {
+  void update(List<ServiceNetwork> networks, ReconcileDepth scope) {
+    if (scope == ReconcileDepth.RESYNC && !failures().isEmpty()) {
       retrying = true;
       applied = List.of();
       udpChecked = false;

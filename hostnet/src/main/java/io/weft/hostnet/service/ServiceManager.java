@@ -10,7 +10,7 @@ import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -60,9 +60,9 @@ public final class ServiceManager implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, Scope scope) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
     List<ServiceNetwork> networks = desired.services().orElse(null);
-    if (networks == null || (networks.isEmpty() && idle && scope != Scope.RESYNC)) {
+    if (networks == null || (networks.isEmpty() && idle && scope != ReconcileDepth.RESYNC)) {
       return ApplyReport.UNCHANGED.and(connections.failures());
     }
     idle = false;
@@ -75,7 +75,7 @@ public final class ServiceManager implements Manager {
       rendered = networks;
     }
     Map<String, LinkState> now = host.snapshot().links();
-    boolean dirty = changed || scope != Scope.CHANGES || !now.equals(links);
+    boolean dirty = changed || scope != ReconcileDepth.CHANGES || !now.equals(links);
     links = now;
     if (dirty) {
       requireBrNetfilter(networks);

@@ -10,7 +10,7 @@ import io.weft.vxlan.driver.RawLink;
 import io.weft.vxlan.driver.TwoHosts;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -81,7 +81,7 @@ class HostIsolationTest {
     for (TwoHosts.Host host : both()) {
       try (Kernel kernel = LinuxKernel.open(host.namespace)) {
         new BridgeSysctls(kernel, new HostAccess(kernel, 7943, new ModelForwardingState()))
-            .apply(desired, Scope.CHANGES);
+            .apply(desired, ReconcileDepth.CHANGES);
       }
     }
     assertHostsAffected(both(), false);

@@ -43,7 +43,7 @@ import io.weft.vxlan.kernel.VethSpec;
 import io.weft.vxlan.kernel.VxlanFactory;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import io.weft.vxlan.reconcile.Reconciler;
 import java.net.InetAddress;
 import java.util.List;
@@ -103,11 +103,11 @@ abstract class HostNetworkingContract {
                 new EndpointRoutes(host)));
   }
 
-  void apply(Scope scope) {
+  void apply(ReconcileDepth scope) {
     assertThat(attempt(scope)).isEmpty();
   }
 
-  Map<String, ApplyFailure> attempt(Scope scope) {
+  Map<String, ApplyFailure> attempt(ReconcileDepth scope) {
     var local =
         PersistentMap.index(
             ports.values().stream().map(FilterNetwork.Port::port).toList(), LocalPort::deviceName);
@@ -177,11 +177,11 @@ abstract class HostNetworkingContract {
     attach(1);
     attach(2);
     inside.change(new KernelChange.SetUp("eth2", false));
-    apply(Scope.CHANGES);
+    apply(ReconcileDepth.CHANGES);
     assertThat(managers.needsPolling()).isTrue();
     assertThat(inside.routes()).extracting(Route::device).containsOnly("eth1");
     inside.change(new KernelChange.SetUp("eth2", true));
-    apply(Scope.DRIFT);
+    apply(ReconcileDepth.DRIFT);
     assertThat(inside.routes()).extracting(Route::device).containsOnly("eth1", "eth2");
     assertThat(managers.needsPolling()).isFalse();
   }
@@ -192,11 +192,11 @@ abstract class HostNetworkingContract {
     attach(2);
     inside.change(new KernelChange.SetUp("eth2", false));
     for (int i = 0; i < Managers.PROMPT_RETRIES; i++) {
-      apply(Scope.DRIFT);
+      apply(ReconcileDepth.DRIFT);
     }
     assertThat(managers.needsPolling()).isFalse();
     inside.change(new KernelChange.SetUp("eth2", true));
-    apply(Scope.RESYNC);
+    apply(ReconcileDepth.RESYNC);
     assertThat(inside.routes()).extracting(Route::device).containsOnly("eth1", "eth2");
   }
 
@@ -207,9 +207,9 @@ abstract class HostNetworkingContract {
     routing =
         new DesiredRouting(null, Map.of(lan, InetAddress.ofLiteral("fd07::9")), GATEWAY.subnets());
     inside.ensure(new Sysctl(true, "eth1", "disable_ipv6"), 1);
-    assertThat(attempt(Scope.CHANGES)).containsOnlyKeys(EndpointRoutes.NAME);
+    assertThat(attempt(ReconcileDepth.CHANGES)).containsOnlyKeys(EndpointRoutes.NAME);
     inside.ensure(new Sysctl(true, "eth1", "disable_ipv6"), 0);
-    apply(Scope.CHANGES);
+    apply(ReconcileDepth.CHANGES);
     assertThat(inside.routes()).extracting(Route::destination).containsExactly(lan);
   }
 
@@ -218,7 +218,7 @@ abstract class HostNetworkingContract {
     attach(1);
     attach(2);
     routing = ROUTED;
-    apply(Scope.CHANGES);
+    apply(ReconcileDepth.CHANGES);
     List<Route> routes = inside.routes();
     List<RoutingRule> rules = rules(inside);
     assertThat(routes).hasSize(10);
@@ -226,7 +226,7 @@ abstract class HostNetworkingContract {
     new RouteReconciler().apply(inside, routes, rules);
     assertThat(inside.routes()).isEmpty();
     assertThat(rules(inside)).isEmpty();
-    apply(Scope.RESYNC);
+    apply(ReconcileDepth.RESYNC);
     assertThat(inside.routes()).containsExactlyInAnyOrderElementsOf(routes);
     assertThat(rules(inside)).containsExactlyInAnyOrderElementsOf(rules);
   }
@@ -239,12 +239,12 @@ abstract class HostNetworkingContract {
     RoutingRule foreign =
         RoutingRule.fromAddress(KernelIds.ENDPOINT_RULE_SUBNET, 99, ROUTER, false);
     inside.change(new KernelChange.PutRule(foreign));
-    apply(Scope.CHANGES);
+    apply(ReconcileDepth.CHANGES);
     host.change(new KernelChange.DeleteLink(DeviceNames.port(second)));
     ports = ports.without(second);
     routing = PLAIN;
     restart();
-    apply(Scope.CHANGES);
+    apply(ReconcileDepth.CHANGES);
     assertThat(rules(inside)).containsExactly(foreign);
     assertThat(inside.routes()).isEmpty();
     assertThat(host.routes()).isEmpty();
@@ -254,14 +254,14 @@ abstract class HostNetworkingContract {
   void anInheritedRouteStaysUntilEveryHostHasReported_INV_NET_4() {
     attach(1);
     routing = ROUTED;
-    apply(Scope.CHANGES);
+    apply(ReconcileDepth.CHANGES);
     restart();
     settled = Settled.only(List.of());
     routing = new DesiredRouting(GATEWAY, Map.of(), GATEWAY.subnets());
-    apply(Scope.RESYNC);
+    apply(ReconcileDepth.RESYNC);
     assertThat(inside.routes()).extracting(Route::destination).contains(LAN);
     settled = Settled.ALL;
-    apply(Scope.CHANGES);
+    apply(ReconcileDepth.CHANGES);
     assertThat(inside.routes()).extracting(Route::destination).doesNotContain(LAN);
   }
 
@@ -271,31 +271,31 @@ abstract class HostNetworkingContract {
     routing = ROUTED;
     for (int port : List.of(53, 40_000)) {
       preserve(id, port);
-      apply(Scope.CHANGES);
+      apply(ReconcileDepth.CHANGES);
       assertThat(rules(inside)).extracting(RoutingRule::sourcePort).containsOnly(0, port);
     }
     ports = ports.without(id);
-    apply(Scope.CHANGES);
+    apply(ReconcileDepth.CHANGES);
     assertThat(rules(inside)).isEmpty();
   }
 
   @Test
   void aGatewayOpensItsBridgeIsRepairedAndClosesItAgain() {
-    apply(Scope.CHANGES);
+    apply(ReconcileDepth.CHANGES);
     assertThat(hasIpv6()).isFalse();
     routing = ROUTED;
-    apply(Scope.CHANGES);
+    apply(ReconcileDepth.CHANGES);
     assertGateway();
     host.ensure(new Sysctl(true, "wfb7", "disable_ipv6"), 1);
     host.ensure(new Sysctl(false, "wfb7", "forwarding"), 0);
     assertThat(host.routes(100)).hasSize(1);
-    apply(Scope.DRIFT);
+    apply(ReconcileDepth.DRIFT);
     assertGateway();
     host.change(new KernelChange.DeleteLink("wfb7"));
-    apply(Scope.CHANGES);
+    apply(ReconcileDepth.CHANGES);
     assertGateway();
     routing = PLAIN;
-    apply(Scope.CHANGES);
+    apply(ReconcileDepth.CHANGES);
     assertThat(hasIpv6()).isFalse();
     assertThat(host.addresses()).isEmpty();
     assertThat(host.routes(100)).isEmpty();
@@ -322,11 +322,11 @@ abstract class HostNetworkingContract {
     host.change(
         new KernelChange.CreateVeth(
             new VethSpec("wfs7", "", 1400, "wfs7p", null, VethSpec.SAME_NAMESPACE)));
-    apply(Scope.CHANGES);
+    apply(ReconcileDepth.CHANGES);
     restart();
     for (boolean unknown : List.of(true, false)) {
       services = unknown ? Optional.empty() : Optional.of(List.of());
-      apply(Scope.CHANGES);
+      apply(ReconcileDepth.CHANGES);
       assertThat(hasIpv6()).isEqualTo(unknown);
       assertThat(host.link(port).orElseThrow().port().hairpin()).isEqualTo(unknown);
     }
@@ -339,14 +339,14 @@ abstract class HostNetworkingContract {
 
   @Test
   void firewalldGetsAReversePathWhileTheNetworkHasIpv6() {
-    apply(Scope.CHANGES);
+    apply(ReconcileDepth.CHANGES);
     startFirewalld();
-    apply(Scope.DRIFT);
+    apply(ReconcileDepth.DRIFT);
     assertThat(rules(host)).extracting(RoutingRule::mark).containsExactly(0x7700_0007);
     assertThat(host.routes(0x7700_0007)).extracting(Route::device).containsExactly("wfb7");
     restart();
     routing = DesiredRouting.NONE;
-    apply(Scope.CHANGES);
+    apply(ReconcileDepth.CHANGES);
     assertThat(rules(host)).isEmpty();
     assertThat(hasIpv6()).isFalse();
   }
@@ -366,7 +366,7 @@ abstract class HostNetworkingContract {
                         PortRange.Protocol.TCP,
                         new HostPort(IpAddress.parse("127.0.0.1"), 8081),
                         80))));
-    apply(Scope.CHANGES);
+    apply(ReconcileDepth.CHANGES);
     return Table.inet("weft-ports-" + DeviceNames.port(id));
   }
 
@@ -375,15 +375,15 @@ abstract class HostNetworkingContract {
     Table table = publish(attach(1));
     var written = host.nftables().list(table).orElseThrow();
     host.resync();
-    apply(Scope.RESYNC);
+    apply(ReconcileDepth.RESYNC);
     assertThat(repairs).isEmpty();
     host.nftables().commit(table, false, TableEditor::flush);
     host.resync();
-    apply(Scope.RESYNC);
+    apply(ReconcileDepth.RESYNC);
     assertThat(repairs).singleElement().asString().contains(table.name());
     assertThat(host.nftables().list(table)).contains(written);
     published = PersistentMap.empty();
-    apply(Scope.CHANGES);
+    apply(ReconcileDepth.CHANGES);
     assertThat(host.nftables().list(table)).isEmpty();
   }
 
@@ -394,7 +394,7 @@ abstract class HostNetworkingContract {
     publisher.detach(id);
     host.change(new KernelChange.DeleteLink(DeviceNames.port(id)));
     ports = ports.without(id);
-    apply(Scope.DRIFT);
+    apply(ReconcileDepth.DRIFT);
     assertThat(host.nftables().list(table)).isEmpty();
   }
 
@@ -405,7 +405,7 @@ abstract class HostNetworkingContract {
     var written = host.nftables().list(table).orElseThrow();
     published = PersistentMap.empty();
     restart();
-    apply(Scope.RESYNC);
+    apply(ReconcileDepth.RESYNC);
     assertThat(host.nftables().list(table)).contains(written);
     assertThat(host.sysctl(new Sysctl(false, "wfb7", "route_localnet"))).hasValue(1);
     publisher.detach(id);
@@ -418,15 +418,15 @@ abstract class HostNetworkingContract {
     attach(1);
     mtu = 1450;
     settled = Settled.only(List.of());
-    apply(Scope.DRIFT);
+    apply(ReconcileDepth.DRIFT);
     assertThat(inside.link("eth1").map(LinkState::mtu)).contains(1400);
     assertThat(inside.routes())
         .extracting(Route::destination)
         .containsAll(EndpointInterface.DISCOVERY_ROUTES);
     settled = Settled.ALL;
-    apply(Scope.CHANGES);
+    apply(ReconcileDepth.CHANGES);
     assertThat(managers.needsPolling()).isTrue();
-    apply(Scope.DRIFT);
+    apply(ReconcileDepth.DRIFT);
     assertThat(inside.link("eth1").map(LinkState::mtu)).contains(1450);
     assertThat(managers.needsPolling()).isFalse();
   }
@@ -435,17 +435,17 @@ abstract class HostNetworkingContract {
   void anMtuThatCannotBeLoweredIsReportedAndLeftToTheResync() {
     managers = new Managers(List.of(new EndpointMtus(host)));
     String id = attach(1);
-    apply(Scope.DRIFT);
+    apply(ReconcileDepth.DRIFT);
     MacAddress mac = inside.link("eth1").orElseThrow().mac();
     inside.change(new KernelChange.SetMac("eth1", MacAddress.parse("02:00:00:00:99:99")));
     mtu = 1300;
     for (int i = 1; i < Managers.PROMPT_RETRIES; i++) {
-      apply(Scope.DRIFT);
+      apply(ReconcileDepth.DRIFT);
     }
-    assertThat(attempt(Scope.DRIFT).get(EndpointMtus.NAME)).asString().contains(id);
+    assertThat(attempt(ReconcileDepth.DRIFT).get(EndpointMtus.NAME)).asString().contains(id);
     assertThat(managers.needsPolling()).isFalse();
     inside.change(new KernelChange.SetMac("eth1", mac));
-    apply(Scope.RESYNC);
+    apply(ReconcileDepth.RESYNC);
     assertThat(inside.link("eth1").map(LinkState::mtu)).contains(1300);
   }
 

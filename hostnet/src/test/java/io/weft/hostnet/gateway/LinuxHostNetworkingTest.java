@@ -13,7 +13,7 @@ import io.weft.vxlan.kernel.Namespaces;
 import io.weft.vxlan.kernel.PathRoutes;
 import io.weft.vxlan.kernel.Route;
 import io.weft.vxlan.kernel.RoutingRule;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -80,21 +80,21 @@ class LinuxHostNetworkingTest extends HostNetworkingContract {
     sh(
         outer,
         "ip link add wfh7 up type veth peer name far; ip link set far up; ip a add 10.7.0.8/16 dev wfh7");
-    apply(Scope.CHANGES);
+    apply(ReconcileDepth.CHANGES);
     assertThat(sh(outer, "ip route")).containsPattern("10.7.128.0/17 dev wfb7 .* src 10.7.0.8");
     for (NetworkNamespace namespace : List.of(outer, inner)) {
       restart();
-      assertThat(changes(namespace, () -> apply(Scope.RESYNC))).isEmpty();
+      assertThat(changes(namespace, () -> apply(ReconcileDepth.RESYNC))).isEmpty();
     }
   }
 
   @Test
   void forwardingThatAnotherProgramTurnsOffIsRestored() throws Exception {
     routing = ROUTED;
-    apply(Scope.CHANGES);
-    apply(Scope.DRIFT);
+    apply(ReconcileDepth.CHANGES);
+    apply(ReconcileDepth.DRIFT);
     sh(outer, "echo 0 > /proc/sys/net/ipv4/conf/wfb7/forwarding");
-    apply(Scope.DRIFT);
+    apply(ReconcileDepth.DRIFT);
     assertThat(sh(outer, "cat /proc/sys/net/ipv4/conf/wfb7/forwarding")).startsWith("1");
   }
 
@@ -104,10 +104,10 @@ class LinuxHostNetworkingTest extends HostNetworkingContract {
     String rules = "nft list chain inet weft-access forward";
     String guard = "iif \"lan\" meta nfproto ipv4 .*drop";
     routing = ROUTED;
-    apply(Scope.CHANGES);
+    apply(ReconcileDepth.CHANGES);
     assertThat(sh(outer, rules)).containsPattern(guard);
     sh(outer, "echo 1 > /proc/sys/net/ipv4/ip_forward");
-    apply(Scope.CHANGES);
+    apply(ReconcileDepth.CHANGES);
     assertThat(sh(outer, rules)).doesNotContainPattern(guard);
     assertThat(sh(outer, "cat /proc/sys/net/ipv4/conf/lan/forwarding")).startsWith("1");
   }
@@ -121,7 +121,7 @@ class LinuxHostNetworkingTest extends HostNetworkingContract {
         inner,
         "t=%d; ip route add 10.7.0.0/16 dev eth1 table $t proto 187; ip rule add from 10.7.0.1 lookup $t priority 7939"
             .formatted(794_000_000 + inside.link("eth1").orElseThrow().index()));
-    assertThat(changes(inner, () -> apply(Scope.CHANGES)))
+    assertThat(changes(inner, () -> apply(ReconcileDepth.CHANGES)))
         .containsExactly(
             NEW_ROUTE, NEW_ROUTE, NEW_ROUTE, NEW_RULE, NEW_RULE, NEW_RULE, NEW_RULE, DELETED_RULE);
     assertThat(rules(inside)).extracting(RoutingRule::protocol).containsOnly(Route.PROTECTED);
@@ -156,7 +156,7 @@ ip rule add to 198.51.100.9 ipproto 17 dport 7943 lookup 7943 priority 7943
       assertThat(connects("127.0.0.1", 8080)).isTrue();
       sh(outer, "nft flush ruleset; echo 0 > /proc/sys/net/ipv4/conf/wfb7/route_localnet");
       assertThat(connects("127.0.0.1", 8080)).isFalse();
-      apply(Scope.DRIFT);
+      apply(ReconcileDepth.DRIFT);
       assertThat(connects("127.0.0.1", 8081)).isTrue();
       assertThat(connects("10.7.0.9", 8080)).isTrue();
       assertThat(connects("fd07::9", 8080)).isTrue();
@@ -168,12 +168,12 @@ ip rule add to 198.51.100.9 ipproto 17 dport 7943 lookup 7943 priority 7943
   void theHostsEndOfADefaultRouteIsRepaired() throws Exception {
     sh(outer, "echo 1 > /proc/sys/net/ipv6/conf/all/forwarding");
     String id = attach(1);
-    apply(Scope.CHANGES);
+    apply(ReconcileDepth.CHANGES);
     outer.run(() -> access.addDefaultRoute(id, Namespaces.path(inner), 1400, true));
     assertRepaired("wfg" + id);
     sh(inner, "ip address flush dev weftgw");
     sh(outer, "ip address flush dev wfg" + id);
-    assertThat(attempt(Scope.DRIFT).get(HostInterfaces.NAME)).asString().contains(id);
+    assertThat(attempt(ReconcileDepth.DRIFT).get(HostInterfaces.NAME)).asString().contains(id);
   }
 
   @Test
@@ -191,13 +191,13 @@ ip rule add to 198.51.100.9 ipproto 17 dport 7943 lookup 7943 priority 7943
     assertThat(before).contains(".", ":");
     for (String damage : List.of("ip link set down dev ", "ip address flush dev ")) {
       for (boolean restarted : List.of(false, true)) {
-        apply(Scope.DRIFT);
+        apply(ReconcileDepth.DRIFT);
         assertThat(repairs).isEmpty();
         sh(outer, damage + device);
         if (restarted) {
           restart();
         }
-        apply(Scope.DRIFT);
+        apply(ReconcileDepth.DRIFT);
         assertThat(sh(outer, show)).as(damage).isEqualTo(before);
       }
     }

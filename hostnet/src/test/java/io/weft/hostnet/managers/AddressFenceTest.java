@@ -9,7 +9,7 @@ import io.weft.vxlan.driver.TwoHosts;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.manager.ApplyReport;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.io.IOException;
 import java.net.InetAddress;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +37,7 @@ class AddressFenceTest {
     try (Kernel kernel = LinuxKernel.open(hosts.one.namespace)) {
       ApplyReport report =
           hosts.one.namespace.call(
-              () -> new AddressFence(kernel.nftables()).apply(desired, Scope.DRIFT));
+              () -> new AddressFence(kernel.nftables()).apply(desired, ReconcileDepth.DRIFT));
       assertThat(report.failures()).isEmpty();
     }
     assertThat(hosts.echo(false, new byte[8], passes ? 50 : 1)).as("%s", expiry).isEqualTo(passes);

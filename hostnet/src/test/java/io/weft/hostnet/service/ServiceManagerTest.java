@@ -20,7 +20,7 @@ import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.driver.Managers;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.manager.ApplyReport;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import io.weft.vxlan.testing.ModelKernel;
 import java.net.InetAddress;
 import java.util.List;
@@ -103,7 +103,7 @@ class ServiceManagerTest {
     apply(plan(B));
     assertThat(managers.degraded()).containsOnlyKeys("services");
     assertThat(zones()).containsExactly(ZONE);
-    managers.apply(plan(B), Scope.RESYNC);
+    managers.apply(plan(B), ReconcileDepth.RESYNC);
     assertThat(managers.degraded()).isEmpty();
     assertThat(zones()).isEmpty();
   }
@@ -126,7 +126,7 @@ class ServiceManagerTest {
   }
 
   private ApplyReport apply(DesiredState plan) {
-    return filter.apply(plan).and(managers.apply(plan, Scope.CHANGES));
+    return filter.apply(plan).and(managers.apply(plan, ReconcileDepth.CHANGES));
   }
 
   private void track(IpPort client, int zone) {

@@ -77,7 +77,7 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.driver.DataPlane;
 import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.Kernel;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -256,7 +256,7 @@ final class AgentAssembly {
             plane.kind(),
             scope -> {
               worker.kernelChanged(scope);
-              if (scope == Scope.DRIFT) {
+              if (scope == ReconcileDepth.DRIFT) {
                 monitor.wake();
               }
             }));
@@ -343,7 +343,7 @@ final class AgentAssembly {
     try {
       try {
         wiring.attached().forEach(host.ports()::detach);
-        host.managers().apply(DesiredState.empty(advertised), Scope.DRIFT);
+        host.managers().apply(DesiredState.empty(advertised), ReconcileDepth.DRIFT);
       } finally {
         plane.apply(DesiredState.empty(advertised)); // keys would outlive this process
       }

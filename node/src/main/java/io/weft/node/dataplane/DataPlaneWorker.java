@@ -19,7 +19,7 @@ import io.weft.vxlan.driver.Managers;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import io.weft.vxlan.relay.SidebandMessage;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -78,7 +78,7 @@ public final class DataPlaneWorker implements AutoCloseable {
   private final PassSchedule schedule = new PassSchedule(System.nanoTime());
   private final TrafficSampler traffic;
   private final Thread thread;
-  private ObjLongConsumer<Scope> timings = (_, _) -> {};
+  private ObjLongConsumer<ReconcileDepth> timings = (_, _) -> {};
   private Runnable urgent = () -> {};
   private @Nullable Plan current;
   private Set<InetAddress> keysPending = Set.of();
@@ -121,7 +121,7 @@ public final class DataPlaneWorker implements AutoCloseable {
   }
 
   /** Sets the receiver of each pass's duration in nanoseconds; call it before {@link #start}. */
-  public void onPass(ObjLongConsumer<Scope> receiver) {
+  public void onPass(ObjLongConsumer<ReconcileDepth> receiver) {
     timings = receiver;
   }
 
@@ -163,7 +163,7 @@ public final class DataPlaneWorker implements AutoCloseable {
   }
 
   /** Requests a pass. Thread-safe. */
-  public void kernelChanged(Scope scope) {
+  public void kernelChanged(ReconcileDepth scope) {
     schedule.notified(System.nanoTime(), scope);
     wakeups.release();
   }
@@ -333,7 +333,7 @@ public final class DataPlaneWorker implements AutoCloseable {
     }
     Plan plan = current;
     long start = System.nanoTime();
-    Scope scope = schedule.take(start, fresh != null);
+    ReconcileDepth scope = schedule.take(start, fresh != null);
     if (plan == null || scope == null) {
       return;
     }
@@ -343,7 +343,7 @@ public final class DataPlaneWorker implements AutoCloseable {
     schedule.finished(end, managers.needsRetry(), fresh != null || managers.needsPolling());
   }
 
-  private void apply(Plan plan, boolean fresh, Scope scope) {
+  private void apply(Plan plan, boolean fresh, ReconcileDepth scope) {
     List<PlanFailure> failures = new ArrayList<>();
     List<String> lines = new ArrayList<>();
     Set<InetAddress> pendingBefore = keysPending;

@@ -5,7 +5,7 @@ import io.weft.linux.ffi.LibcException;
 import io.weft.linux.netlink.Netlink;
 import io.weft.linux.netlink.NetlinkWatch;
 import io.weft.vxlan.driver.DriverKind;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -18,28 +18,28 @@ public final class KernelEvents implements AutoCloseable {
   private static final long DEBOUNCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final List<NetlinkWatch> watches = new ArrayList<>();
-  private final Consumer<Scope> listener;
+  private final Consumer<ReconcileDepth> listener;
 
-  public KernelEvents(DriverKind driver, Consumer<Scope> listener) {
+  public KernelEvents(DriverKind driver, Consumer<ReconcileDepth> listener) {
     this.listener = listener;
     watch(
         Netlink.PROTOCOL_ROUTE,
         NetlinkWatch.LINKS | NetlinkWatch.NEIGHBOURS | NetlinkWatch.NETCONF,
-        Scope.CHANGES);
+        ReconcileDepth.CHANGES);
     watch(
         Netlink.PROTOCOL_ROUTE,
         NetlinkWatch.LINKS | NetlinkWatch.ADDRESSES | NetlinkWatch.ROUTING | NetlinkWatch.NETCONF,
-        Scope.DRIFT);
-    watch(Netlink.PROTOCOL_NETFILTER, NetlinkWatch.NFTABLES, Scope.DRIFT);
+        ReconcileDepth.DRIFT);
+    watch(Netlink.PROTOCOL_NETFILTER, NetlinkWatch.NFTABLES, ReconcileDepth.DRIFT);
     if (driver == DriverKind.KERNEL) {
       watch(
           Netlink.PROTOCOL_XFRM,
           NetlinkWatch.XFRM_POLICIES | NetlinkWatch.XFRM_STATES,
-          Scope.DRIFT);
+          ReconcileDepth.DRIFT);
     }
   }
 
-  private void watch(int protocol, int groups, Scope scope) {
+  private void watch(int protocol, int groups, ReconcileDepth scope) {
     try {
       watches.add(
           NetlinkWatch.open(

@@ -1,7 +1,7 @@
 package io.weft.node.dataplane;
 
 import io.weft.vxlan.driver.DataPlane;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +39,8 @@ final class PassSchedule {
     resyncNanos = now + DataPlane.RESYNC.toNanos();
   }
 
-  synchronized void notified(long now, Scope scope) {
-    if (scope == Scope.CHANGES) {
+  synchronized void notified(long now, ReconcileDepth scope) {
+    if (scope == ReconcileDepth.CHANGES) {
       entriesChanged = !retrying; // or a failing change could trigger itself
     } else {
       checkNanos = Math.min(checkNanos, Math.max(now, checkedNanos + DRIFT_NANOS));
@@ -48,13 +48,14 @@ final class PassSchedule {
   }
 
   /** The pass to run now, or null. */
-  synchronized @Nullable Scope take(long now, boolean newPlan) {
-    Scope scope = newPlan || entriesChanged || now >= guardNanos ? Scope.CHANGES : null;
+  synchronized @Nullable ReconcileDepth take(long now, boolean newPlan) {
+    ReconcileDepth scope =
+        newPlan || entriesChanged || now >= guardNanos ? ReconcileDepth.CHANGES : null;
     entriesChanged = false;
     if (now >= checkNanos + (newPlan ? YIELD_NANOS : 0)) {
-      scope = Scope.DRIFT;
+      scope = ReconcileDepth.DRIFT;
       if (now >= resyncNanos) {
-        scope = Scope.RESYNC;
+        scope = ReconcileDepth.RESYNC;
         resyncNanos = now + DataPlane.RESYNC.toNanos();
       }
       checkedNanos = now;

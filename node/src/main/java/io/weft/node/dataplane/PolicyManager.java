@@ -10,7 +10,7 @@ import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -37,7 +37,7 @@ final class PolicyManager implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, Scope scope) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
     ApplyReport report = enforcer.apply(desired, scope);
     stale = enforcer.isStale(desired);
     SortedMap<String, String> limited = enforcer.overLimit();

@@ -29,7 +29,7 @@ import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.manager.ApplyReport;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -124,16 +124,16 @@ public final class HostDown {
       endpoints.forEach(id -> kernel.change(new KernelChange.SetUp(DeviceNames.port(id), false)));
       removeTunnels(config);
       DesiredState nothing = DesiredState.empty(InetAddress.getLoopbackAddress());
-      new ServiceManager(kernel, () -> false).apply(nothing, Scope.DRIFT);
+      new ServiceManager(kernel, () -> false).apply(nothing, ReconcileDepth.DRIFT);
       WeftConfig settings = config.settings();
       try (var state = new LinuxForwardingState(Path.of(settings.socket() + ".forwarding"))) {
         // The gateways went with their bridges.
-        new HostAccess(kernel, settings.vxlan().port(), state).apply(nothing, Scope.DRIFT);
+        new HostAccess(kernel, settings.vxlan().port(), state).apply(nothing, ReconcileDepth.DRIFT);
       }
       PolicyEnforcer.stopHelper();
       // Attached endpoints may have a gateway, where their egress policy must still hold.
       if (endpoints.isEmpty()) {
-        new PolicyEnforcer(kernel, KernelSupport::probe).apply(nothing, Scope.DRIFT);
+        new PolicyEnforcer(kernel, KernelSupport::probe).apply(nothing, ReconcileDepth.DRIFT);
         HostIsolation.remove();
         AddressFence.remove();
       }

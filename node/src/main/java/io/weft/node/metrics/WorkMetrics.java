@@ -2,7 +2,7 @@ package io.weft.node.metrics;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +31,7 @@ public final class WorkMetrics {
   }
 
   /** Records the nanoseconds that each pass took. */
-  public static ObjLongConsumer<Scope> passes(MeterRegistry registry) {
+  public static ObjLongConsumer<ReconcileDepth> passes(MeterRegistry registry) {
     return (scope, nanos) ->
         RaftMetrics.histogram(
                 registry,

@@ -17,7 +17,7 @@ import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramSocket;
@@ -75,9 +75,9 @@ public final class Ipv6Proxy implements Manager, AutoCloseable {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, Scope scope) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
     Map<ProxyFlows.Port, Frontend> wanted = desired.services().map(this::ports).orElse(applied);
-    if (scope != Scope.CHANGES || !wanted.keySet().equals(applied.keySet())) {
+    if (scope != ReconcileDepth.CHANGES || !wanted.keySet().equals(applied.keySet())) {
       servers.clear();
     }
     if (!wanted.equals(applied)) {

@@ -15,7 +15,7 @@ import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.PortRange.Protocol;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.manager.ApplyFailure;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -42,8 +42,9 @@ final class ProxyRedirect implements AutoCloseable {
     this.host = host;
   }
 
-  List<ApplyFailure> apply(Map<Port, Integer> next, Scope scope) {
-    if (!next.equals(targets) || (scope == Scope.RESYNC && purge.isCompletedExceptionally())) {
+  List<ApplyFailure> apply(Map<Port, Integer> next, ReconcileDepth scope) {
+    if (!next.equals(targets)
+        || (scope == ReconcileDepth.RESYNC && purge.isCompletedExceptionally())) {
       table.apply(next, rules -> render(rules, next));
       Set<Port> affected = new HashSet<>(targets.keySet());
       affected.addAll(next.keySet());

@@ -11,7 +11,7 @@ import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -50,7 +50,7 @@ public final class TrafficSampler implements Manager, AutoCloseable {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, Scope scope) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
     TrafficReader.Needs next = desired.services().map(TrafficReader.Needs::of).orElse(needs);
     if (!next.equals(needs)) {
       needs = next;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.testing.Netns;
 import io.weft.vxlan.driver.DriverKind;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -43,7 +43,7 @@ class KernelEventsTest {
                     new KernelEvents(
                         DriverKind.KERNEL,
                         scope -> {
-                          if (scope == Scope.DRIFT) {
+                          if (scope == ReconcileDepth.DRIFT) {
                             drift.countDown();
                           }
                         }))) {

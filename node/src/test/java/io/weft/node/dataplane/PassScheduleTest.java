@@ -2,7 +2,7 @@ package io.weft.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,7 +13,7 @@ class PassScheduleTest {
 
   @Test
   void anIdleHostRunsMostlyCheapPasses() {
-    List<Scope> passes = new ArrayList<>();
+    List<ReconcileDepth> passes = new ArrayList<>();
     while (schedule.nextPassNanos() <= 60_000 * MILLI) {
       long now = schedule.nextPassNanos();
       passes.add(schedule.take(now, false));
@@ -21,16 +21,20 @@ class PassScheduleTest {
     }
     assertThat(passes)
         .hasSize(40)
-        .filteredOn(scope -> scope != Scope.CHANGES)
-        .containsExactly(Scope.DRIFT, Scope.DRIFT, Scope.DRIFT, Scope.RESYNC);
+        .filteredOn(scope -> scope != ReconcileDepth.CHANGES)
+        .containsExactly(
+            ReconcileDepth.DRIFT,
+            ReconcileDepth.DRIFT,
+            ReconcileDepth.DRIFT,
+            ReconcileDepth.RESYNC);
   }
 
   @Test
   void aStormOfPlansAndNotificationsNeitherStarvesNorFloodsTheDriftCheck() {
     List<Long> checks = new ArrayList<>();
     for (long millis = 0; millis < 4_000; millis += 10) {
-      schedule.notified(millis * MILLI, Scope.DRIFT);
-      if (schedule.take(millis * MILLI, true) == Scope.DRIFT) {
+      schedule.notified(millis * MILLI, ReconcileDepth.DRIFT);
+      if (schedule.take(millis * MILLI, true) == ReconcileDepth.DRIFT) {
         checks.add(millis);
       }
       schedule.finished(millis * MILLI, false, true);
@@ -40,9 +44,9 @@ class PassScheduleTest {
 
   @Test
   void aNotificationDuringAPassCausesAnother() {
-    schedule.notified(5_000 * MILLI, Scope.DRIFT);
-    assertThat(schedule.take(5_000 * MILLI, false)).isEqualTo(Scope.DRIFT);
-    schedule.notified(5_001 * MILLI, Scope.DRIFT);
+    schedule.notified(5_000 * MILLI, ReconcileDepth.DRIFT);
+    assertThat(schedule.take(5_000 * MILLI, false)).isEqualTo(ReconcileDepth.DRIFT);
+    schedule.notified(5_001 * MILLI, ReconcileDepth.DRIFT);
     schedule.finished(5_002 * MILLI, false, false);
     assertThat(schedule.nextPassNanos()).isEqualTo(6_000 * MILLI);
   }
@@ -50,8 +54,8 @@ class PassScheduleTest {
   @Test
   void aFailureIsRetriedByTheTimerAndNotByItsOwnNotifications() {
     schedule.finished(0, true, false);
-    schedule.notified(MILLI, Scope.CHANGES);
+    schedule.notified(MILLI, ReconcileDepth.CHANGES);
     assertThat(schedule.take(MILLI, false)).isNull();
-    assertThat(schedule.take(1_000 * MILLI, false)).isEqualTo(Scope.DRIFT);
+    assertThat(schedule.take(1_000 * MILLI, false)).isEqualTo(ReconcileDepth.DRIFT);
   }
 }

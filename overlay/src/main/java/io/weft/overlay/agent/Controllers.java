@@ -46,7 +46,7 @@ import io.weft.overlay.agent.relay.ReachabilityController;
 import io.weft.overlay.agent.relay.RelayDialer;
 import io.weft.overlay.agent.relay.RelayDiscovery;
 import io.weft.overlay.agent.relay.RelayedLinks;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.replication.RegistryController;
 import io.weft.overlay.agent.replication.RegistryFeed;
 import io.weft.overlay.agent.replication.ReplicationController;
@@ -77,7 +77,7 @@ final class Controllers {
 
   /** In the order in which data flows: membership, then the registry, then the plan. */
   static List<Controller> of(
-      Cluster cluster,
+      ClusterContext cluster,
       GossipCore gossip,
       GossipKeyring keyring,
       KeyExchange exchange,

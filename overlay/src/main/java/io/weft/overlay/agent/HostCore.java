@@ -15,7 +15,7 @@ import io.weft.overlay.agent.control.Scheduler;
 import io.weft.overlay.agent.membership.GossipController;
 import io.weft.overlay.agent.query.HostQueries;
 import io.weft.overlay.agent.query.QuerySource;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeyring;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HostCore implements HostQueries {
   private final HostContext context;
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final QuerySource source;
   private final Map<Class<?>, Controller> byType = new LinkedHashMap<>();
   private final Scheduler scheduler;
@@ -64,7 +64,7 @@ public final class HostCore implements HostQueries {
       RecordSigner signer,
       RandomGenerator random,
       GossipCodec codec,
-      Function<Cluster, List<Controller>> extra)
+      Function<ClusterContext, List<Controller>> extra)
       throws MalformedRegistryException {
     var identity = options.identity();
     // INV-SEC-2: two starts from copies of one disk may have the same generation, never one key.
@@ -83,7 +83,7 @@ public final class HostCore implements HostQueries {
             random,
             codec);
     context = new HostContext(options, random, gossip.budget());
-    cluster = Cluster.of(context, gossip);
+    cluster = ClusterContext.of(context, gossip);
     List<Controller> controllers =
         new ArrayList<>(Controllers.of(cluster, gossip, keyring, exchange, signer));
     controllers.addAll(extra.apply(cluster));

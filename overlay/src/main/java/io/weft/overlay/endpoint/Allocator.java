@@ -117,7 +117,7 @@ final class Allocator {
     LocalEndpoint existing = table.of(request.owner());
     Network network = host.registry().network(request.network()).orElse(null);
     Refusal refusal =
-        existing != null ? OrderCheck.differs(request, existing) : check(request, network);
+        existing != null ? AttachValidator.differs(request, existing) : check(request, network);
     if (refusal != null) {
       reply.refused(refusal);
     } else if (existing != null) {
@@ -129,7 +129,7 @@ final class Allocator {
   }
 
   private @Nullable Refusal check(Allocate request, @Nullable Network network) {
-    Refusal invalid = OrderCheck.invalid(request.id(), request.metadata());
+    Refusal invalid = AttachValidator.invalid(request.id(), request.metadata());
     if (invalid != null) {
       return invalid;
     }
@@ -168,7 +168,7 @@ final class Allocator {
               + " is in use by this host's gateway; choose another, or keep fixed addresses in a reserved range");
     }
     for (LocalEndpoint other : table.rivals(request.id(), request.metadata().name())) {
-      Refusal taken = OrderCheck.taken(request, other);
+      Refusal taken = AttachValidator.taken(request, other);
       if (taken != null) {
         return taken;
       }

@@ -37,7 +37,7 @@ final class Attachments {
   }
 
   void attach(AttachOrder order, Reply<LocalEndpoint> reply) {
-    Refusal invalid = OrderCheck.invalid(order);
+    Refusal invalid = AttachValidator.invalid(order);
     if (invalid == null) {
       invalid = unsupported(order);
     }
@@ -61,7 +61,7 @@ final class Attachments {
             order.id(),
             order.network(),
             EndpointRequest.Families.ALL,
-            OrderCheck.wanted(order),
+            AttachValidator.wanted(order),
             order.ip6(),
             List.of(),
             order.metadata(),

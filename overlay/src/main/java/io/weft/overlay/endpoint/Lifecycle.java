@@ -175,7 +175,7 @@ final class Lifecycle {
       return;
     }
     EndpointRecord record = request.metadata().applyTo(before.record());
-    Refusal refusal = OrderCheck.invalid(record.id(), request.metadata());
+    Refusal refusal = AttachValidator.invalid(record.id(), request.metadata());
     if (refusal == null && !record.equals(before.record())) {
       refusal = ScopeCheck.metadata(host, request.owner(), record.id(), request.metadata());
       refusal = refusal != null ? refusal : table.quota().checkSize(before.record(), record);

@@ -94,7 +94,7 @@ public final class MetadataBudget {
       }
     }
     return new Metadata(
-        OrderCheck.isName(full.name()) ? full.name() : Metadata.anonymous(id).name(),
+        AttachValidator.isName(full.name()) ? full.name() : Metadata.anonymous(id).name(),
         labels,
         aliases(full),
         // Discovery defaults to the lowest port.
@@ -148,7 +148,7 @@ public final class MetadataBudget {
     for (String alias : full.aliases()) {
       boolean fits = bytes(alias) <= left && aliases.size() < RecordLimits.MAX_ALIASES;
       if (fits
-          && OrderCheck.isName(alias)
+          && AttachValidator.isName(alias)
           && !alias.equals(full.name())
           && !aliases.contains(alias)) {
         aliases.add(alias);

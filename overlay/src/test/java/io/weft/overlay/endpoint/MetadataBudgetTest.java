@@ -75,7 +75,7 @@ class MetadataBudgetTest {
   void anyContainerYieldsValidMetadata() {
     Metadata fit =
         MetadataBudget.fit(ID, noisy("n".repeat(300)), NetworkPolicies.NONE, Integer.MAX_VALUE);
-    assertThat(OrderCheck.invalid(ID, fit)).isNull();
+    assertThat(AttachValidator.invalid(ID, fit)).isNull();
     assertThat(LabelLimits.BASIC.allows(fit.labels())).isTrue();
     assertThat(fit.labels())
         .containsEntry("app", "db")

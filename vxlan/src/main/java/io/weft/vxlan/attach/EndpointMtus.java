@@ -9,7 +9,7 @@ import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,12 +73,12 @@ public final class EndpointMtus implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, Scope scope) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
     track(desired);
-    if (scope == Scope.RESYNC) {
+    if (scope == ReconcileDepth.RESYNC) {
       queue.putAll(failed);
     }
-    int updates = scope == Scope.CHANGES ? 0 : Math.min(queue.size(), UPDATES_PER_PASS);
+    int updates = scope == ReconcileDepth.CHANGES ? 0 : Math.min(queue.size(), UPDATES_PER_PASS);
     for (int i = 0; i < updates; i++) {
       var next = queue.pollFirstEntry();
       attempt(next.getKey(), next.getValue());

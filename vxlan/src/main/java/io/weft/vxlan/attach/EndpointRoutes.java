@@ -18,7 +18,7 @@ import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -130,14 +130,14 @@ public final class EndpointRoutes implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, Scope scope) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
     track(desired);
     boolean adopt = !settled && desired.settled().byDefault();
     settled = desired.settled().byDefault();
-    if (scope != Scope.CHANGES) {
+    if (scope != ReconcileDepth.CHANGES) {
       new TreeMap<>(unresolved).forEach(this::place);
     }
-    if (adopt || scope == Scope.RESYNC) {
+    if (adopt || scope == ReconcileDepth.RESYNC) {
       namespaces.forEach(
           (id, namespace) -> {
             namespace.mayHaveRoutes |= adopt; // those of the previous agent
@@ -146,11 +146,12 @@ public final class EndpointRoutes implements Manager {
             }
           });
     }
-    int audits = adopt || scope != Scope.CHANGES ? AUDITS_PER_PASS : 0;
+    int audits = adopt || scope != ReconcileDepth.CHANGES ? AUDITS_PER_PASS : 0;
     for (int i = 0; i < audits && !unaudited.isEmpty(); i++) {
       dirty.add(unaudited.removeFirst());
     }
-    dirty.removeIf(id -> reconcile(id) || (scope != Scope.CHANGES && retriesExhausted(id)));
+    dirty.removeIf(
+        id -> reconcile(id) || (scope != ReconcileDepth.CHANGES && retriesExhausted(id)));
     return ApplyReport.UNCHANGED.and(List.copyOf(failures.values()));
   }
 

@@ -8,7 +8,7 @@ import io.weft.vxlan.kernel.Sysctl;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,8 +60,8 @@ public final class NeighbourLimits implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, Scope scope) {
-    if (tables.isEmpty() || scope == Scope.RESYNC) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
+    if (tables.isEmpty() || scope == ReconcileDepth.RESYNC) {
       tables = host.neighbourTables(); // the dump lists every device
     }
     // Each local endpoint may resolve every endpoint of its network.

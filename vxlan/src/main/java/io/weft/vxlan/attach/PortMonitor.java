@@ -8,7 +8,7 @@ import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -62,8 +62,8 @@ public final class PortMonitor implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, Scope scope) {
-    if (scope == Scope.RESYNC) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
+    if (scope == ReconcileDepth.RESYNC) {
       host.resync();
       ports = Map.of();
     }

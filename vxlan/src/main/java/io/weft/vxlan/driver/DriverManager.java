@@ -3,7 +3,7 @@ package io.weft.vxlan.driver;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,13 +29,13 @@ public final class DriverManager implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, Scope scope) {
-    if (scope == Scope.RESYNC) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
+    if (scope == ReconcileDepth.RESYNC) {
       plane.resync();
     }
     plane.deferTapPorts(rulesInherited.getAsBoolean());
     boolean endpoints =
-        scope == Scope.CHANGES && last != null && desired.differsOnlyInEndpoints(last);
+        scope == ReconcileDepth.CHANGES && last != null && desired.differsOnlyInEndpoints(last);
     last = desired;
     return endpoints ? plane.applyEndpoints(desired) : plane.apply(desired);
   }

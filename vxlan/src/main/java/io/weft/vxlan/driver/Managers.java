@@ -5,7 +5,7 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,17 +25,17 @@ public final class Managers {
   private final Map<String, Integer> failedChecks = new TreeMap<>();
 
   /** The least scope of the next pass, for each manager whose last one failed or was skipped. */
-  private final Map<String, Scope> owed = new TreeMap<>();
+  private final Map<String, ReconcileDepth> owed = new TreeMap<>();
 
   private volatile PersistentMap<String, ApplyFailure> degraded = PersistentMap.empty();
 
   public Managers(List<Manager> managers) {
     this.managers = List.copyOf(managers);
-    managers.forEach(manager -> owe(manager, Scope.DRIFT));
+    managers.forEach(manager -> owe(manager, ReconcileDepth.DRIFT));
   }
 
   /** Runs one pass. The report has the failures of the critical managers only. */
-  public ApplyReport apply(DesiredState desired, Scope scope) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
     managers.forEach(manager -> owe(manager, scope));
     ApplyReport total = ApplyReport.UNCHANGED;
     DesiredState admitted = desired;
@@ -58,12 +58,12 @@ public final class Managers {
     return total;
   }
 
-  private void owe(Manager manager, Scope scope) {
+  private void owe(Manager manager, ReconcileDepth scope) {
     owed.merge(manager.name(), scope, (a, b) -> a.compareTo(b) > 0 ? a : b);
   }
 
   private ApplyReport run(Manager manager, DesiredState desired) {
-    Scope scope = Objects.requireNonNull(owed.put(manager.name(), Scope.DRIFT));
+    ReconcileDepth scope = Objects.requireNonNull(owed.put(manager.name(), ReconcileDepth.DRIFT));
     try {
       ApplyReport report = manager.apply(desired, scope);
       if (report.complete() && report.keysPending().isEmpty()) {
@@ -80,10 +80,10 @@ public final class Managers {
     }
   }
 
-  private ApplyReport degrade(Manager manager, ApplyReport report, Scope scope) {
+  private ApplyReport degrade(Manager manager, ApplyReport report, ReconcileDepth scope) {
     if (report.complete()) {
       failedChecks.remove(manager.name());
-    } else if (scope != Scope.CHANGES) {
+    } else if (scope != ReconcileDepth.CHANGES) {
       failedChecks.merge(manager.name(), 1, Integer::sum);
     }
     ApplyFailure cause = report.complete() ? null : report.failures().getFirst();

@@ -11,7 +11,7 @@ import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.Namespaces;
 import io.weft.vxlan.kernel.NeighbourTable;
 import io.weft.vxlan.kernel.Sysctl;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import io.weft.vxlan.testing.ModelKernel;
 import java.net.InetAddress;
 import java.util.List;
@@ -35,13 +35,13 @@ class NeighbourLimitsTest {
     Sysctl hard = Sysctl.neighbourThreshold(false, 3);
     host.ensure(soft, 9000);
     NeighbourLimits limits = new NeighbourLimits(host);
-    limits.apply(endpoints(10), Scope.CHANGES);
+    limits.apply(endpoints(10), ReconcileDepth.CHANGES);
     assertThat(host.sysctl(hard)).hasValue(1024);
-    assertThat(limits.apply(endpoints(70), Scope.CHANGES).failures()).isEmpty();
-    limits.apply(endpoints(10), Scope.CHANGES);
+    assertThat(limits.apply(endpoints(70), ReconcileDepth.CHANGES).failures()).isEmpty();
+    limits.apply(endpoints(10), ReconcileDepth.CHANGES);
     assertThat(host.sysctl(hard)).hasValue(8192);
     host.ensure(hard, 1024);
-    limits.apply(endpoints(70), Scope.RESYNC);
+    limits.apply(endpoints(70), ReconcileDepth.RESYNC);
     assertThat(host.sysctl(hard)).hasValue(8192);
     assertThat(host.sysctl(soft)).hasValue(9000);
   }

@@ -7,7 +7,7 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,7 @@ class ManagersTest {
       }
 
       @Override
-      public ApplyReport apply(DesiredState desired, Scope scope) {
+      public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
         calls.add(name + " " + scope);
         if (name.equals(failing)) {
           throw new IllegalStateException("refused");
@@ -50,7 +50,7 @@ class ManagersTest {
     };
   }
 
-  private List<String> pass(String fail, Scope scope) {
+  private List<String> pass(String fail, ReconcileDepth scope) {
     failing = fail;
     calls.clear();
     assertThat(managers.apply(PLAN, scope).failures()).isEmpty();
@@ -59,13 +59,13 @@ class ManagersTest {
 
   @Test
   void anOptionalFailureIsReportedAndRetriedWithoutFailingThePlan() {
-    assertThat(pass("optional", Scope.CHANGES)).hasSize(3);
+    assertThat(pass("optional", ReconcileDepth.CHANGES)).hasSize(3);
     assertThat(managers.degraded())
         .containsExactly(Map.entry("optional", new ApplyFailure(null, "refused")));
     assertThat(managers.problems(text -> "<" + text + ">"))
         .containsExactly(Manager.Degradation.fail("dataplane-incomplete", "<refused>"));
     assertThat(managers.needsRetry()).isTrue();
-    assertThat(pass("", Scope.CHANGES))
+    assertThat(pass("", ReconcileDepth.CHANGES))
         .containsExactly("optional DRIFT", "policy CHANGES", "driver CHANGES");
     assertThat(managers.degraded()).isEmpty();
     assertThat(managers.needsRetry()).isFalse();
@@ -75,26 +75,26 @@ class ManagersTest {
   void aLastingOptionalFailureStaysReportedWithoutPolling() {
     for (int i = 0; i < Managers.PROMPT_RETRIES; i++) {
       assertThat(managers.needsRetry()).isTrue();
-      pass("optional", Scope.DRIFT);
+      pass("optional", ReconcileDepth.DRIFT);
     }
     assertThat(managers.needsRetry()).isFalse();
     assertThat(managers.degraded()).containsOnlyKeys("optional");
-    assertThat(pass("", Scope.CHANGES)).contains("optional DRIFT");
+    assertThat(pass("", ReconcileDepth.CHANGES)).contains("optional DRIFT");
   }
 
   @Test
   void aDriverExceptionDoesNotSkipLaterManagers() {
     failing = "driver";
     Managers two = new Managers(List.of(manager("driver"), manager("optional")));
-    assertThatThrownBy(() -> two.apply(PLAN, Scope.DRIFT)).hasMessage("refused");
+    assertThatThrownBy(() -> two.apply(PLAN, ReconcileDepth.DRIFT)).hasMessage("refused");
     assertThat(calls).containsExactly("driver DRIFT", "optional DRIFT");
   }
 
   @Test
   void aCriticalExceptionEndsThePassAndTheSkippedManagerKeepsItsScope() {
-    assertThatThrownBy(() -> pass("policy", Scope.RESYNC)).hasMessage("refused");
+    assertThatThrownBy(() -> pass("policy", ReconcileDepth.RESYNC)).hasMessage("refused");
     assertThat(calls).containsExactly("optional RESYNC", "policy RESYNC");
-    assertThat(pass("", Scope.CHANGES))
+    assertThat(pass("", ReconcileDepth.CHANGES))
         .containsExactly("optional CHANGES", "policy DRIFT", "driver RESYNC");
   }
 }

@@ -18,7 +18,7 @@ import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.LocalPort;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -418,7 +418,7 @@ class PolicyEnforcerTest {
     rig.enforce(DB);
     db.sh("nft flush ruleset");
     assertDelivery(other, db, 53, true);
-    host.scope = Scope.CHANGES;
+    host.scope = ReconcileDepth.CHANGES;
     rig.sync();
     assertEnforced();
   }
@@ -448,7 +448,7 @@ class PolicyEnforcerTest {
     assertThat(host.enforcer.hostSide()).isFalse();
     assertDelivery(db, other, 53, true);
     conntrack = true;
-    host.scope = Scope.RESYNC;
+    host.scope = ReconcileDepth.RESYNC;
     rig.sync();
     assertThat(host.enforcer.hostSide()).isTrue();
     assertThat(db.sh("nft list tables")).isEmpty();

@@ -50,7 +50,7 @@ import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.Neighbour;
 import io.weft.vxlan.kernel.PortSettings;
 import io.weft.vxlan.manager.ApplyReport;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -90,7 +90,7 @@ final class PolicyRig implements AutoCloseable {
     final NetworkNamespace namespace = newNamespace();
     Kernel kernel = namespace.call(CachedKernel::openForLinks);
     final PolicyPlanner planner = new PolicyPlanner();
-    Scope scope = Scope.DRIFT;
+    ReconcileDepth scope = ReconcileDepth.DRIFT;
     @Nullable List<ServiceNetwork> services;
     private ServiceManager balancer;
     PolicyEnforcer enforcer = start();

@@ -40,7 +40,7 @@ import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.driver.DataPlaneConfig;
 import io.weft.vxlan.driver.Managers;
 import io.weft.vxlan.manager.ApplyFailure;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -481,13 +481,14 @@ class PublishedPortsTest {
       DesiredState desired =
           new DesiredState(InetAddress.getLoopbackAddress(), networks, List.of())
               .withServices(Optional.of(List.of(services(frontends, preserve))));
-      assertThat(gateways.apply(desired, Scope.DRIFT).failures()).isEmpty();
+      assertThat(gateways.apply(desired, ReconcileDepth.DRIFT).failures()).isEmpty();
       node.hairpin();
       node.services = desired.services().orElseThrow();
       DesiredPolicy policy = policy(preserve);
       node.apply(policy, true);
-      proxyFailures = proxy.apply(desired, Scope.DRIFT).failures();
-      assertThat(routes.apply(desired.filtered(policy), Scope.CHANGES).failures()).isEmpty();
+      proxyFailures = proxy.apply(desired, ReconcileDepth.DRIFT).failures();
+      assertThat(routes.apply(desired.filtered(policy), ReconcileDepth.CHANGES).failures())
+          .isEmpty();
     }
 
     private ServiceNetwork services(List<Frontend> frontends, boolean preserve) {

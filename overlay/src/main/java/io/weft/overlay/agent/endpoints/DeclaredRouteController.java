@@ -7,7 +7,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.endpoint.EndpointRequest;
@@ -40,7 +40,7 @@ public final class DeclaredRouteController implements Controller {
   private PersistentMap<ResourceId, DeclaredRoute> seen = PersistentMap.empty();
   private long dueNanos = Long.MAX_VALUE;
 
-  public DeclaredRouteController(Cluster cluster, EndpointController local) {
+  public DeclaredRouteController(ClusterContext cluster, EndpointController local) {
     context = cluster.context();
     replica = cluster.replica();
     this.local = local;

@@ -2,7 +2,7 @@ package io.weft.overlay.agent.endpoints;
 
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.ipam.LocalAddresses;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
@@ -33,7 +33,7 @@ final class LeaseAttempt {
   private static final long TIMEOUT_MILLIS = 10_000;
   private static final int MAX_NAMED = 4;
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final RangeExchange exchange;
   private final Network network;
   private final RegistryCommand command;
@@ -48,7 +48,7 @@ final class LeaseAttempt {
   private @Nullable String busy;
 
   LeaseAttempt(
-      Cluster cluster,
+      ClusterContext cluster,
       RangeExchange exchange,
       Network network,
       RegistryCommand command,

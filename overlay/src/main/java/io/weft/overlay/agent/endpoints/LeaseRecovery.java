@@ -6,7 +6,7 @@ import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.endpoint.EndpointController;
@@ -59,7 +59,8 @@ public final class LeaseRecovery implements Controller {
   /** The recovery epoch in which this was last looked at. */
   private long recoveryEpoch;
 
-  public LeaseRecovery(Cluster cluster, EndpointController endpoints, RangeExchange exchange) {
+  public LeaseRecovery(
+      ClusterContext cluster, EndpointController endpoints, RangeExchange exchange) {
     this.exchange = exchange;
     this.context = cluster.context();
     this.replica = cluster.replica();

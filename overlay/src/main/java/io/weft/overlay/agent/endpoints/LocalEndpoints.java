@@ -6,7 +6,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.agent.underlay.MtuController;
@@ -35,7 +35,7 @@ public final class LocalEndpoints implements Controller, EndpointHost {
   public record KeepReserved(Owner owner, Reply<Boolean> reply) implements HostInput {}
 
   private final HostContext context;
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final RangeExchange exchange;
   private final RegistryReplica replica;
   private final Proposer proposer;
@@ -43,7 +43,7 @@ public final class LocalEndpoints implements Controller, EndpointHost {
   private final EndpointController lifecycle;
   private final EndpointWriter writer;
 
-  public LocalEndpoints(Cluster cluster, RangeExchange exchange, MtuController mtu) {
+  public LocalEndpoints(ClusterContext cluster, RangeExchange exchange, MtuController mtu) {
     this.mtu = mtu;
     this.cluster = cluster;
     this.exchange = exchange;

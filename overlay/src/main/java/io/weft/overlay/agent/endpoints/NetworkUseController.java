@@ -6,7 +6,7 @@ import io.weft.overlay.agent.access.RpcTopic;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostInput;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.rpc.RpcController;
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.records.EndpointRecord;
@@ -57,10 +57,10 @@ public final class NetworkUseController implements Controller {
     }
   }
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final EndpointController local;
 
-  public NetworkUseController(Cluster cluster, EndpointController local) {
+  public NetworkUseController(ClusterContext cluster, EndpointController local) {
     this.cluster = cluster;
     this.local = local;
   }

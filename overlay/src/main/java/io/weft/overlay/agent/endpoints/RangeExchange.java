@@ -10,7 +10,7 @@ import io.weft.overlay.agent.proto.RangeRequest;
 import io.weft.overlay.agent.proto.RangeResponse;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.rpc.RpcController;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.HostState;
@@ -42,10 +42,10 @@ public final class RangeExchange implements Controller {
       ServiceCommands.CreateService command, Reply<CommandResult.Answer> reply)
       implements HostInput {}
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final RpcController rpc;
 
-  public RangeExchange(Cluster cluster, RpcController rpc) {
+  public RangeExchange(ClusterContext cluster, RpcController rpc) {
     this.rpc = rpc;
     this.cluster = cluster;
   }

@@ -7,7 +7,7 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Ignored;
 import io.weft.overlay.agent.control.RegistryUpdate;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LocalEndpoint;
@@ -45,14 +45,14 @@ public final class TemporaryNetworkController implements Controller {
     boolean removing;
   }
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
   private final EndpointController endpoints;
   private final Set<String> held = new TreeSet<>();
   private final Map<String, Tracked> tracked = new TreeMap<>();
   private long checkNanos;
 
-  public TemporaryNetworkController(Cluster cluster, EndpointController endpoints) {
+  public TemporaryNetworkController(ClusterContext cluster, EndpointController endpoints) {
     this.cluster = cluster;
     this.context = cluster.context();
     this.endpoints = endpoints;

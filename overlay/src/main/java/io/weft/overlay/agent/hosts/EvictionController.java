@@ -8,7 +8,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.links.Links;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.registry.Host;
@@ -24,7 +24,7 @@ public final class EvictionController implements Controller {
   private final Directory directory;
   private final Links links;
 
-  public EvictionController(Cluster cluster) {
+  public EvictionController(ClusterContext cluster) {
     this.context = cluster.context();
     this.replica = cluster.replica();
     this.directory = cluster.directory();

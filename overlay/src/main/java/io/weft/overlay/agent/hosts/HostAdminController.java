@@ -7,7 +7,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.keys.CaController;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.replication.LocalCa;
 import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.agent.replication.Voters;
@@ -53,7 +53,7 @@ public final class HostAdminController implements Controller {
   private final LocalCa localCa;
   private long warmupEndNanos;
 
-  public HostAdminController(Cluster cluster) {
+  public HostAdminController(ClusterContext cluster) {
     this.context = cluster.context();
     this.directory = cluster.directory();
     this.voters = cluster.voters();

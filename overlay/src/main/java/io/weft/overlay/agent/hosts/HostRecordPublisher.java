@@ -4,7 +4,7 @@ import io.weft.gossip.core.GossipInput;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.keys.KeyringController;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.records.RecordCodec;
 import io.weft.overlay.records.UdpPeers;
@@ -14,12 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Publishes this host's current {@link HostRecord}. */
 public final class HostRecordPublisher implements Controller {
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final Supplier<UdpPeers> udp;
   private final KeyringController keys;
   private @Nullable HostRecord published;
 
-  public HostRecordPublisher(Cluster cluster, Supplier<UdpPeers> udp, KeyringController keys) {
+  public HostRecordPublisher(
+      ClusterContext cluster, Supplier<UdpPeers> udp, KeyringController keys) {
     this.cluster = cluster;
     this.udp = udp;
     this.keys = keys;

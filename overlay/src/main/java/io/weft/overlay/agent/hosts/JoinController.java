@@ -21,7 +21,7 @@ import io.weft.overlay.agent.proto.JoinRequest;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
 import io.weft.overlay.agent.proto.Seed;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.replication.HostAddresses;
 import io.weft.overlay.agent.replication.LocalCa;
 import io.weft.overlay.agent.replication.Proposer;
@@ -100,7 +100,8 @@ public final class JoinController implements Controller {
   private long nextForwardId = 1;
   private int inFlight;
 
-  public JoinController(Cluster cluster, KeyringController keyring, InstanceController instances) {
+  public JoinController(
+      ClusterContext cluster, KeyringController keyring, InstanceController instances) {
     this.instances = instances;
     this.context = cluster.context();
     this.access = cluster.access();

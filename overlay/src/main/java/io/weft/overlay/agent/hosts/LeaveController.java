@@ -6,7 +6,7 @@ import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.agent.replication.Voters;
 import io.weft.overlay.agent.state.RegistryReplica;
@@ -67,7 +67,7 @@ public final class LeaveController implements Controller {
   private final PendingRelease pendingRelease;
   private @Nullable Reply<NodeId> reply;
 
-  public LeaveController(Cluster cluster, EndpointController endpoints) {
+  public LeaveController(ClusterContext cluster, EndpointController endpoints) {
     this.context = cluster.context();
     this.voters = cluster.voters();
     this.replica = cluster.replica();

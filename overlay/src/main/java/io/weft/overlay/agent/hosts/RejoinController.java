@@ -8,7 +8,7 @@ import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Ignored;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.endpoint.EndpointController;
@@ -46,7 +46,7 @@ public final class RejoinController implements Controller {
   private long retryNanos;
 
   public RejoinController(
-      Cluster cluster, EndpointController endpoints, LeaveController departure) {
+      ClusterContext cluster, EndpointController endpoints, LeaveController departure) {
     this.context = cluster.context();
     this.replica = cluster.replica();
     this.proposer = cluster.proposer();

@@ -6,7 +6,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Ignored;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Host;
@@ -30,7 +30,7 @@ public final class RoleController implements Controller {
 
   private record Pending(HostInput.SetGrant request, long deadlineNanos) {}
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
   private final Deque<Pending> queue = new ArrayDeque<>();
   private long checkNanos;
@@ -38,7 +38,7 @@ public final class RoleController implements Controller {
   /** One proposal at a time, because two demotions that are each safe may not be so together. */
   private boolean proposing;
 
-  public RoleController(Cluster cluster) {
+  public RoleController(ClusterContext cluster) {
     this.cluster = cluster;
     this.context = cluster.context();
   }

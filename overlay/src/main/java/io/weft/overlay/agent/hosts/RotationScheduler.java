@@ -7,7 +7,7 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Ignored;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.keys.ExpiryController;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
@@ -27,7 +27,7 @@ public final class RotationScheduler implements Controller {
   private static final long CHECK_MILLIS = 1_000;
 
   private final HostContext context;
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostAdminController admin;
   private final ExpiryController expiry;
 
@@ -38,7 +38,8 @@ public final class RotationScheduler implements Controller {
   private boolean startingCa;
   private boolean startingGossip;
 
-  public RotationScheduler(Cluster cluster, HostAdminController admin, ExpiryController expiry) {
+  public RotationScheduler(
+      ClusterContext cluster, HostAdminController admin, ExpiryController expiry) {
     this.context = cluster.context();
     this.cluster = cluster;
     this.admin = admin;

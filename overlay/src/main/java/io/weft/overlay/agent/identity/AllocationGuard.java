@@ -5,7 +5,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.request.Refusal;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -30,7 +30,7 @@ public final class AllocationGuard implements Controller {
           "connect it to the voters");
 
   private final HostContext context;
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final InstanceController instances;
   private final RollbackDetector rollback;
   private final Consumer<Signal.MayAllocate> next;
@@ -47,7 +47,7 @@ public final class AllocationGuard implements Controller {
   private boolean usedUnverified;
 
   public AllocationGuard(
-      Cluster cluster,
+      ClusterContext cluster,
       InstanceController instances,
       RollbackDetector rollback,
       Consumer<Signal.MayAllocate> next) {

@@ -15,7 +15,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.proto.JoinReply;
 import io.weft.overlay.agent.proto.Move;
 import io.weft.overlay.agent.proto.SightingRequest;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
 import java.nio.charset.StandardCharsets;
@@ -31,13 +31,13 @@ public final class InstanceController implements Controller {
   private static final long EVENT_PAUSE_MILLIS = 60_000;
 
   private final HostContext context;
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final GossipCore gossip;
   private final RecordSigner signer;
   private final TreeMap<NodeId, Long> quietUntilNanos = new TreeMap<>();
   private Instance instance = Instance.UNKNOWN;
 
-  public InstanceController(Cluster cluster, GossipCore gossip, RecordSigner signer) {
+  public InstanceController(ClusterContext cluster, GossipCore gossip, RecordSigner signer) {
     this.context = cluster.context();
     this.cluster = cluster;
     this.gossip = gossip;

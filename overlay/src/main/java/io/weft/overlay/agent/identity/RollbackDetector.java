@@ -7,7 +7,7 @@ import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.proto.Hello;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.registry.cluster.RecoveryEpoch;
 import io.weft.security.identity.NodeId;
@@ -25,7 +25,7 @@ public final class RollbackDetector implements Controller {
   private static final int MAX_TIMES = 4096;
 
   private final HostContext context;
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final RegistryReplica replica;
   private final InstanceController instances;
 
@@ -42,7 +42,7 @@ public final class RollbackDetector implements Controller {
   private boolean greeted;
   private boolean probing;
 
-  public RollbackDetector(Cluster cluster, InstanceController instances) {
+  public RollbackDetector(ClusterContext cluster, InstanceController instances) {
     this.context = cluster.context();
     this.cluster = cluster;
     this.replica = cluster.replica();

@@ -10,7 +10,7 @@ import io.weft.overlay.agent.control.Ignored;
 import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.replication.LocalCa;
 import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.agent.replication.Voters;
@@ -61,7 +61,7 @@ public final class CaController implements Controller {
   private boolean retiring;
   private int turns;
 
-  public CaController(Cluster cluster) {
+  public CaController(ClusterContext cluster) {
     this.context = cluster.context();
     this.access = cluster.access();
     this.links = cluster.links();

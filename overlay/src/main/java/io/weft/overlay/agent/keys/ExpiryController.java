@@ -4,7 +4,7 @@ import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Problem;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.replication.LocalCa;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.NodeIdentity;
@@ -34,7 +34,7 @@ public final class ExpiryController implements Controller {
   private long checkNanos = Long.MIN_VALUE;
   private long pauseMillis = CHECK_MILLIS;
 
-  public ExpiryController(Cluster cluster, CaController certificates) {
+  public ExpiryController(ClusterContext cluster, CaController certificates) {
     this.context = cluster.context();
     this.access = cluster.access();
     this.localCa = cluster.localCa();

@@ -5,7 +5,7 @@ import io.weft.gossip.MemberState;
 import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.agent.replication.Voters;
 import io.weft.overlay.agent.state.Directory;
@@ -60,7 +60,7 @@ public final class KeyRotationController implements Controller {
   private long lostSince = NEVER;
   private boolean proposing;
 
-  public KeyRotationController(Cluster cluster, KeyringController controller) {
+  public KeyRotationController(ClusterContext cluster, KeyringController controller) {
     this.context = cluster.context();
     this.access = cluster.access();
     this.directory = cluster.directory();

@@ -12,7 +12,7 @@ import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.proto.KeyringAsk;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
@@ -95,7 +95,7 @@ public final class KeyringController implements Controller {
   /** The last observed count of datagrams with unknown keys. */
   private long unknownSeen;
 
-  public KeyringController(Cluster cluster, GossipKeyring keyring) {
+  public KeyringController(ClusterContext cluster, GossipKeyring keyring) {
     this.context = cluster.context();
     this.access = cluster.access();
     this.keyring = keyring;

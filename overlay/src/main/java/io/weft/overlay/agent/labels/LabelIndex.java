@@ -6,7 +6,7 @@ import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.labels.Labelled;
 import io.weft.overlay.planner.PlacedEndpoint;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 public final class LabelIndex implements Controller {
   private static final long STARTUP_MILLIS = 15_000;
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
   private final EndpointController local;
   private final Map<String, PlacedEndpoint> labelled = new TreeMap<>();
@@ -38,7 +38,7 @@ public final class LabelIndex implements Controller {
   private long startedNanos = Long.MAX_VALUE;
   private long revision;
 
-  public LabelIndex(Cluster cluster, EndpointController local) {
+  public LabelIndex(ClusterContext cluster, EndpointController local) {
     this.cluster = cluster;
     context = cluster.context();
     this.local = local;

@@ -5,7 +5,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.input.InputText;
 import io.weft.overlay.labels.DiscoveryQuery;
 import io.weft.overlay.labels.LabelServices;
@@ -44,7 +44,7 @@ public final class LabelProblems implements Controller {
 
   private record Report(Set<Omission> omissions, long untilNanos) {}
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
   private final LabelIndex index;
   private final UnattachedContainers unattached;
@@ -53,7 +53,7 @@ public final class LabelProblems implements Controller {
   private long revision;
   private long dueNanos = Long.MAX_VALUE;
 
-  public LabelProblems(Cluster cluster, LabelIndex index) {
+  public LabelProblems(ClusterContext cluster, LabelIndex index) {
     this.cluster = cluster;
     context = cluster.context();
     this.index = index;

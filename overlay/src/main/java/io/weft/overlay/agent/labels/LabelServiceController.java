@@ -3,7 +3,7 @@ package io.weft.overlay.agent.labels;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Problem;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.labels.LabelServices;
 import io.weft.overlay.records.LabelGroup;
 import io.weft.overlay.registry.Host;
@@ -36,7 +36,7 @@ public final class LabelServiceController implements Controller {
 
   private record Failure(String cause, long retryNanos) {}
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
   private final LabelIndex index;
   private final Set<String> pending = new TreeSet<>();
@@ -47,7 +47,7 @@ public final class LabelServiceController implements Controller {
   private long revision;
   private long dueNanos = Long.MAX_VALUE;
 
-  public LabelServiceController(Cluster cluster, LabelIndex index) {
+  public LabelServiceController(ClusterContext cluster, LabelIndex index) {
     this.cluster = cluster;
     context = cluster.context();
     this.index = index;

@@ -2,7 +2,7 @@ package io.weft.overlay.agent.labels;
 
 import io.weft.gossip.core.GossipInput;
 import io.weft.overlay.agent.control.HostInput;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.records.LabelGroup;
 import io.weft.overlay.registry.Host;
 import java.nio.charset.StandardCharsets;
@@ -22,10 +22,10 @@ public final class UnattachedContainers {
   /** All of this host's, for one tool. */
   public record Listed(LabelGroup tool, List<String> names) implements HostInput {}
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final Map<LabelGroup, String> own = new EnumMap<>(LabelGroup.class);
 
-  UnattachedContainers(Cluster cluster) {
+  UnattachedContainers(ClusterContext cluster) {
     this.cluster = cluster;
   }
 

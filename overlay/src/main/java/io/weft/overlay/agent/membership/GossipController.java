@@ -19,7 +19,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.relay.GossipAuthenticator;
 import io.weft.overlay.agent.relay.GossipRouter;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.replication.Voters;
 import io.weft.overlay.agent.routing.Reachability;
 import io.weft.overlay.agent.routing.Routing;
@@ -180,7 +180,7 @@ public final class GossipController implements Controller {
       };
 
   public GossipController(
-      Cluster cluster,
+      ClusterContext cluster,
       GossipAuthenticator authenticator,
       GossipCore core,
       BiConsumer<NodeId, InetAddress> sources,

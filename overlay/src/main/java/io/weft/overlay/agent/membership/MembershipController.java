@@ -13,7 +13,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.records.EndpointReader;
 import io.weft.overlay.service.HealthRecord;
@@ -22,12 +22,12 @@ import java.util.List;
 /** Joins the seeds, and turns gossip events into operator events, wanted links and signals. */
 public final class MembershipController implements Controller {
   private final HostContext context;
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final GossipCore gossip;
   private final NameConflicts nameConflicts = new NameConflicts();
   private final Coalescer changes;
 
-  public MembershipController(Cluster cluster, GossipCore gossip) {
+  public MembershipController(ClusterContext cluster, GossipCore gossip) {
     this.context = cluster.context();
     this.cluster = cluster;
     this.gossip = gossip;

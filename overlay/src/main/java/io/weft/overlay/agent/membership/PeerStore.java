@@ -9,7 +9,7 @@ import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.links.Links;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
@@ -57,7 +57,7 @@ public final class PeerStore implements Controller {
    */
   private List<KnownPeer> saved;
 
-  public PeerStore(Cluster cluster) {
+  public PeerStore(ClusterContext cluster) {
     this.context = cluster.context();
     this.directory = cluster.directory();
     this.replica = cluster.replica();

@@ -9,7 +9,7 @@ import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.plan.PlanController;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.tunnels.TunnelController;
 import io.weft.overlay.dns.HostProbe;
@@ -61,7 +61,7 @@ public final class NameController implements Controller {
     }
   }
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
   private final Directory directory;
   private final EndpointController local;
@@ -75,7 +75,10 @@ public final class NameController implements Controller {
   private long revision;
 
   public NameController(
-      Cluster cluster, EndpointController local, TunnelController tunnels, PlanController plans) {
+      ClusterContext cluster,
+      EndpointController local,
+      TunnelController tunnels,
+      PlanController plans) {
     this.plans = plans;
     this.cluster = cluster;
     this.local = local;

@@ -6,7 +6,7 @@ import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.records.HostRecord;
@@ -43,14 +43,14 @@ public final class AliasController implements Controller {
     REPLACED
   }
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
   private final Directory directory;
   private final Set<NodeId> aliased;
   private Map<InetAddress, List<NodeId>> formerClaims = Map.of();
   private boolean unsaved;
 
-  public AliasController(Cluster cluster) {
+  public AliasController(ClusterContext cluster) {
     this.cluster = cluster;
     context = cluster.context();
     directory = cluster.directory();

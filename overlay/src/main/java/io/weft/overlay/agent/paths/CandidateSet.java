@@ -3,7 +3,7 @@ package io.weft.overlay.agent.paths;
 import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.paths.proto.CandidateOffer;
 import io.weft.overlay.agent.paths.proto.UdpAddress;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,14 +15,14 @@ import java.util.Objects;
 final class CandidateSet {
   private static final int MAX_LEARNED = 2;
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final NodeId peer;
   private final Candidate home;
   private final Deque<Candidate> learned = new ArrayDeque<>();
   private final List<Candidate> offered = new ArrayList<>();
   private List<Candidate> all = List.of();
 
-  CandidateSet(Cluster cluster, NodeId peer, Candidate home) {
+  CandidateSet(ClusterContext cluster, NodeId peer, Candidate home) {
     this.cluster = cluster;
     this.peer = peer;
     this.home = home;
@@ -100,7 +100,7 @@ final class CandidateSet {
   }
 
   /** The peer's ESP port where its links are dialled, such as a cloud host's public address. */
-  static PeerAddress dialled(Cluster cluster, NodeId peer, PeerAddress home) {
+  static PeerAddress dialled(ClusterContext cluster, NodeId peer, PeerAddress home) {
     return cluster
         .directory()
         .member(peer)

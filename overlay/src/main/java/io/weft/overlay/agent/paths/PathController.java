@@ -9,7 +9,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.paths.proto.CandidateOffer;
 import io.weft.overlay.agent.paths.proto.PathMessage;
 import io.weft.overlay.agent.proto.RegistryMessage;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.tunnels.TunnelController;
 import io.weft.overlay.agent.underlay.UnderlayInput;
@@ -43,7 +43,7 @@ public final class PathController implements Controller {
   /** On a detour, the old keys may still work where the new ones would not. */
   private static final long DETOUR_KEY_HOLD_MILLIS = 60_000;
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
   private final TunnelController tunnels;
   private final OwnAddresses local;
@@ -64,7 +64,7 @@ public final class PathController implements Controller {
   private long routingRevision;
   private long localRevision;
 
-  public PathController(Cluster cluster, GossipKeyring keyring, TunnelController tunnels) {
+  public PathController(ClusterContext cluster, GossipKeyring keyring, TunnelController tunnels) {
     this.cluster = cluster;
     context = cluster.context();
     this.tunnels = tunnels;

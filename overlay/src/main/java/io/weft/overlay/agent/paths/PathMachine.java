@@ -4,7 +4,7 @@ import io.weft.gossip.IpText;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.control.HostContext;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.records.HostRecord;
@@ -42,7 +42,7 @@ final class PathMachine {
 
   final NodeId peer;
   final PathEvidence evidence;
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
   private final Routing routing;
   private final PathMachines host;
@@ -53,7 +53,7 @@ final class PathMachine {
   private String requestReason = "";
   private @Nullable PathProber prober;
 
-  PathMachine(Cluster cluster, PathMachines host, NodeId peer, HostRecord record) {
+  PathMachine(ClusterContext cluster, PathMachines host, NodeId peer, HostRecord record) {
     this.cluster = cluster;
     context = cluster.context();
     routing = cluster.routing();

@@ -3,7 +3,7 @@ package io.weft.overlay.agent.paths;
 import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.paths.proto.CircuitSetup;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.tunnels.TunnelController;
 import io.weft.overlay.records.DriverKind;
@@ -30,7 +30,7 @@ final class PathMachines {
   private static final long DISCOVERY_MILLIS = 5_000;
   private static final int MAX_OBSERVERS = 4;
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
   private final TunnelController tunnels;
   private final ProbeTransport transport;
@@ -50,7 +50,7 @@ final class PathMachines {
   private Map<InetAddress, PeerAddress> sources = Map.of();
 
   PathMachines(
-      Cluster cluster,
+      ClusterContext cluster,
       TunnelController tunnels,
       ProbeTransport transport,
       ExpectedDetours expected,

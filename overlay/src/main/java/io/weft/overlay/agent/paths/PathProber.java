@@ -6,7 +6,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.paths.proto.CandidateOffer;
 import io.weft.overlay.agent.paths.proto.CircuitSetup;
 import io.weft.overlay.agent.paths.proto.ProbeRequest;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.security.identity.NodeId;
 import java.util.List;
 
@@ -31,7 +31,7 @@ final class PathProber {
   /** The best usable candidate. A relayed one is exactly what its last setup confirmed. */
   record Best(Candidate candidate, Neighbour firstHop, List<Integer> spis) {}
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
   private final PathMachines host;
   private final ProbeTransport transport;
@@ -51,7 +51,8 @@ final class PathProber {
   private long requestedUntilNanos = Long.MIN_VALUE;
   private long offerNanos = Long.MIN_VALUE;
 
-  PathProber(Cluster cluster, PathMachines host, ProbeTransport transport, PathMachine machine) {
+  PathProber(
+      ClusterContext cluster, PathMachines host, ProbeTransport transport, PathMachine machine) {
     this.cluster = cluster;
     context = cluster.context();
     this.host = host;

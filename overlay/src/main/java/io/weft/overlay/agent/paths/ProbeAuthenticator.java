@@ -3,7 +3,7 @@ package io.weft.overlay.agent.paths;
 import com.google.protobuf.ByteString;
 import io.weft.overlay.agent.access.PairwiseKeys;
 import io.weft.overlay.agent.paths.proto.ProbeRequest;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.PairwiseMac;
 import io.weft.security.keyring.GossipKeyring;
@@ -24,13 +24,13 @@ final class ProbeAuthenticator {
   private static final int TAG_AT = TAGGED.size() + NodeId.BYTES;
   private static final int SEALED_AT = TAG_AT + PairwiseMac.TAG_BYTES;
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final GossipKeyring keyring;
 
   /** Never seals. It has its own replay windows, because any member can advance those of gossip. */
   private @Nullable GossipKeyring opener;
 
-  ProbeAuthenticator(Cluster cluster, GossipKeyring keyring) {
+  ProbeAuthenticator(ClusterContext cluster, GossipKeyring keyring) {
     this.cluster = cluster;
     this.keyring = keyring;
   }

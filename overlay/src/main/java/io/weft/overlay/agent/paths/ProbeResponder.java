@@ -5,7 +5,7 @@ import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.access.Budget;
 import io.weft.overlay.agent.paths.proto.ProbeRequest;
 import io.weft.overlay.agent.paths.proto.ProbeResponse;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.routing.RelayRoute;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
@@ -15,14 +15,14 @@ import java.util.List;
 final class ProbeResponder {
   private static final int MAX_ROUTE = RelayRoute.MAX_RELAYS + 2;
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final ProbeAuthenticator authenticator;
   private final ProbeTransport transport;
   private final PathMachines machines;
   private final Circuits circuits;
 
   ProbeResponder(
-      Cluster cluster,
+      ClusterContext cluster,
       ProbeAuthenticator authenticator,
       ProbeTransport transport,
       PathMachines machines,

@@ -12,7 +12,7 @@ import io.weft.overlay.agent.paths.proto.ProbeRequest;
 import io.weft.overlay.agent.paths.proto.ProbeResponse;
 import io.weft.overlay.agent.paths.proto.UdpAddress;
 import io.weft.overlay.agent.proto.RegistryMessage;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.Opened;
 import java.net.InetAddress;
@@ -34,13 +34,13 @@ final class ProbeTransport {
 
   private record Pending(Neighbour to, long expiresNanos, Consumer<ProbeResponse> callback) {}
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
   private final ProbeAuthenticator authenticator;
   private final OwnAddresses local;
   private final LinkedHashMap<Long, Pending> pending = new LinkedHashMap<>();
 
-  ProbeTransport(Cluster cluster, ProbeAuthenticator authenticator, OwnAddresses local) {
+  ProbeTransport(ClusterContext cluster, ProbeAuthenticator authenticator, OwnAddresses local) {
     this.cluster = cluster;
     context = cluster.context();
     this.authenticator = authenticator;

@@ -11,7 +11,7 @@ import io.weft.overlay.agent.control.RegistryUpdate;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.paths.PathController;
 import io.weft.overlay.agent.policy.OwnerConfirmations;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.agent.topology.Topology;
@@ -68,7 +68,7 @@ public final class PlanController implements Controller {
   private final UnreachablePeers unreachable = new UnreachablePeers();
 
   public PlanController(
-      Cluster cluster,
+      ClusterContext cluster,
       TunnelController tunnels,
       TakeoverController takeover,
       EndpointController local,

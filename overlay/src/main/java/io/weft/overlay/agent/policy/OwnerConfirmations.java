@@ -10,7 +10,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.rpc.RpcController;
 import io.weft.overlay.agent.tunnels.OnDemandTunnels;
 import io.weft.overlay.agent.tunnels.TakeoverController;
@@ -91,7 +91,7 @@ public final class OwnerConfirmations implements Controller {
     }
   }
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
   private final TunnelController tunnels;
   private final TakeoverController takeover;
@@ -120,7 +120,7 @@ public final class OwnerConfirmations implements Controller {
   private long dueNanos = Long.MAX_VALUE;
 
   public OwnerConfirmations(
-      Cluster cluster,
+      ClusterContext cluster,
       TunnelController tunnels,
       TakeoverController takeover,
       UnconfirmedReleases releases) {

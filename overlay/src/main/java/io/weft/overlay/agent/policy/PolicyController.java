@@ -5,7 +5,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyIndex;
@@ -54,7 +54,7 @@ public final class PolicyController implements Controller {
 
   private PolicyIndex checked = PolicyIndex.EMPTY;
 
-  public PolicyController(Cluster cluster) {
+  public PolicyController(ClusterContext cluster) {
     context = cluster.context();
     replica = cluster.replica();
   }

@@ -3,21 +3,21 @@ package io.weft.overlay.agent.query;
 import io.weft.gossip.core.GossipCore;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
 /** The mutable parts of the core, which the views read and their callers cannot reach. */
 public final class QuerySource {
-  final Cluster cluster;
+  final ClusterContext cluster;
   final HostContext context;
   final GossipCore gossip;
   final List<Controller> controllers;
   private final Map<Class<?>, Controller> byType;
 
   public QuerySource(
-      Cluster cluster,
+      ClusterContext cluster,
       GossipCore gossip,
       List<Controller> controllers,
       Map<Class<?>, Controller> byType) {

@@ -13,7 +13,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.proto.RelayPacket;
 import io.weft.overlay.agent.proto.RelayPacket.PacketType;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.security.identity.NodeId;
@@ -40,7 +40,7 @@ public final class Forwarder implements Controller {
   private final Directory directory;
   private final GossipAuthenticator authenticator;
 
-  public Forwarder(Cluster cluster, GossipAuthenticator authenticator) {
+  public Forwarder(ClusterContext cluster, GossipAuthenticator authenticator) {
     this.context = cluster.context();
     this.access = cluster.access();
     this.links = cluster.links();

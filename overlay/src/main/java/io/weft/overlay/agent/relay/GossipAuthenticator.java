@@ -6,7 +6,7 @@ import io.weft.overlay.agent.access.Budget;
 import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.PairwiseMac;
@@ -71,7 +71,7 @@ public final class GossipAuthenticator {
   /** While this host's replica is stale: the members that have sent a valid tag. */
   private final Set<NodeId> tagging = new TreeSet<>();
 
-  public GossipAuthenticator(Cluster cluster, GossipKeyring keyring) {
+  public GossipAuthenticator(ClusterContext cluster, GossipKeyring keyring) {
     this.context = cluster.context();
     this.access = cluster.access();
     this.directory = cluster.directory();

@@ -13,7 +13,7 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.proto.RelayPacket.PacketType;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.routing.Reachability;
 import io.weft.overlay.agent.routing.RelayRoute;
 import io.weft.overlay.agent.routing.Routing;
@@ -54,7 +54,8 @@ public final class GossipRouter {
   private long udpSilentNanos = Long.MIN_VALUE;
   private int udpTimeouts;
 
-  public GossipRouter(Cluster cluster, GossipAuthenticator authenticator, Forwarder forwarder) {
+  public GossipRouter(
+      ClusterContext cluster, GossipAuthenticator authenticator, Forwarder forwarder) {
     this.context = cluster.context();
     this.links = cluster.links();
     this.routing = cluster.routing();

@@ -1,7 +1,7 @@
 package io.weft.overlay.agent.relay;
 
 import io.weft.overlay.agent.control.HostContext;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ final class HomeRelays {
 
   private static final String PURPOSE = "home relays";
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final Routing routing;
   private final Review review;
   private final TreeSet<NodeId> chosen = new TreeSet<>();
@@ -29,7 +29,7 @@ final class HomeRelays {
 
   private long nextSearchNanos = Long.MIN_VALUE;
 
-  HomeRelays(Cluster cluster, Review review) {
+  HomeRelays(ClusterContext cluster, Review review) {
     this.cluster = cluster;
     this.routing = cluster.routing();
     this.review = review;

@@ -8,7 +8,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.routing.Reachability;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.records.DriverKind;
@@ -26,7 +26,7 @@ public final class ReachabilityController implements Controller {
   /** A false suspicion may mean that a firewall drops unsolicited packets. */
   private static final long SUSPECTED_MILLIS = 3_600_000;
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
   private final Routing routing;
   private final RelayDialer dialer;
@@ -47,7 +47,7 @@ public final class ReachabilityController implements Controller {
   private Reachability published = Reachability.DEFAULT;
   private long nextPublishNanos = Long.MIN_VALUE;
 
-  public ReachabilityController(Cluster cluster, RelayDialer dialer, GossipRouter gossip) {
+  public ReachabilityController(ClusterContext cluster, RelayDialer dialer, GossipRouter gossip) {
     this.cluster = cluster;
     this.context = cluster.context();
     this.routing = cluster.routing();

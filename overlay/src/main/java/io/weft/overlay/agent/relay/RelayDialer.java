@@ -8,7 +8,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.proto.RelayPacket.PacketType;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.routing.RelayRoute;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.security.identity.NodeId;
@@ -60,7 +60,7 @@ public final class RelayDialer implements Controller {
   private TreeMap<NodeId, Outage> outages = new TreeMap<>();
   private List<NodeId> unreachable = List.of();
 
-  public RelayDialer(Cluster cluster, Forwarder forwarder, RelayedLinks relayed) {
+  public RelayDialer(ClusterContext cluster, Forwarder forwarder, RelayedLinks relayed) {
     this.context = cluster.context();
     this.links = cluster.links();
     this.routing = cluster.routing();

@@ -8,7 +8,7 @@ import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.proto.RelayPacket.PacketType;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.routing.RelayRoute;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.security.identity.NodeId;
@@ -44,7 +44,7 @@ public final class RelayDiscovery implements Controller {
   private TreeMap<NodeId, Search> searches = new TreeMap<>();
   private long nextAdoptionNanos = Long.MIN_VALUE;
 
-  public RelayDiscovery(Cluster cluster, Forwarder forwarder) {
+  public RelayDiscovery(ClusterContext cluster, Forwarder forwarder) {
     this.context = cluster.context();
     this.links = cluster.links();
     this.routing = cluster.routing();

@@ -13,7 +13,7 @@ import io.weft.overlay.agent.links.LinkOutput;
 import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.proto.RelayPacket;
 import io.weft.overlay.agent.proto.RelayPacket.PacketType;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.security.identity.NodeId;
@@ -80,7 +80,7 @@ public final class RelayedLinks implements Controller {
   private final Review review;
   private long nextLinkId = LinkOutput.FIRST_RELAYED_ID;
 
-  public RelayedLinks(Cluster cluster, Forwarder forwarder) {
+  public RelayedLinks(ClusterContext cluster, Forwarder forwarder) {
     this.context = cluster.context();
     this.access = cluster.access();
     this.links = cluster.links();

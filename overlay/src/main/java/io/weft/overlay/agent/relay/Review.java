@@ -1,15 +1,15 @@
 package io.weft.overlay.agent.relay;
 
 import io.weft.gossip.budget.Work;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 
 /** Schedules a controller's pass over its peers: when links or routes change, or at a deadline. */
 final class Review {
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private long revision;
   private long dueNanos = Long.MAX_VALUE;
 
-  Review(Cluster cluster) {
+  Review(ClusterContext cluster) {
     this.cluster = cluster;
   }
 

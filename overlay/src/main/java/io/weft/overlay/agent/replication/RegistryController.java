@@ -22,11 +22,11 @@ public final class RegistryController implements Controller {
   private static final int MAX_POLICIES_COUNTED = 100;
 
   private final HostContext context;
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final Coalescer changes;
   private final Coalescer policies;
 
-  public RegistryController(Cluster cluster) {
+  public RegistryController(ClusterContext cluster) {
     this.context = cluster.context();
     this.cluster = cluster;
     changes = new Coalescer(context);

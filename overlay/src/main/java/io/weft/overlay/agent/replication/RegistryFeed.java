@@ -41,7 +41,7 @@ public final class RegistryFeed implements Controller {
 
   private record Origin(OwnerKey key, FeedBatch newest) {}
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
   private final RegistryReplica replica;
   private final ReplicationController replication;
@@ -56,7 +56,8 @@ public final class RegistryFeed implements Controller {
   private long heartbeatNanos = Long.MIN_VALUE;
   private long hashesNanos = Long.MIN_VALUE;
 
-  public RegistryFeed(Cluster cluster, ReplicationController replication, RecordSigner signer) {
+  public RegistryFeed(
+      ClusterContext cluster, ReplicationController replication, RecordSigner signer) {
     this.cluster = cluster;
     this.context = cluster.context();
     this.replica = cluster.replica();

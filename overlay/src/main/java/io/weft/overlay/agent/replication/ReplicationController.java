@@ -89,7 +89,7 @@ public final class ReplicationController implements Controller {
   /** Whether the local Raft engine was part of a quorum at the last check. */
   private boolean followed;
 
-  public ReplicationController(Cluster cluster) {
+  public ReplicationController(ClusterContext cluster) {
     this.context = cluster.context();
     this.topology = cluster.topology();
     this.voters = cluster.voters();

@@ -30,7 +30,7 @@ public final class UpgradeController implements Controller {
   private long checkNanos = Long.MIN_VALUE;
   private boolean raising;
 
-  public UpgradeController(Cluster cluster) {
+  public UpgradeController(ClusterContext cluster) {
     this.context = cluster.context();
     this.links = cluster.links();
     this.topology = cluster.topology();

@@ -23,13 +23,13 @@ final class WatchServer {
 
   private record Watcher(long sentIndex, long untilNanos) {}
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
   private final RegistryReplica replica;
   private final TreeMap<NodeId, Watcher> watchers = new TreeMap<>();
   private final SnapshotParts.Sender outgoing = new SnapshotParts.Sender();
 
-  WatchServer(Cluster cluster) {
+  WatchServer(ClusterContext cluster) {
     this.cluster = cluster;
     this.context = cluster.context();
     this.replica = cluster.replica();

@@ -5,7 +5,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Ignored;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
@@ -28,14 +28,14 @@ public final class AbsenceController implements Controller {
 
   private record Seen(long renewal, long removeNanos) {}
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
   private final Set<NodeId> removing = new TreeSet<>();
   private Map<NodeId, Seen> seen = Map.of();
   private long term;
   private long checkNanos = Long.MAX_VALUE;
 
-  public AbsenceController(Cluster cluster) {
+  public AbsenceController(ClusterContext cluster) {
     this.cluster = cluster;
     context = cluster.context();
   }

@@ -5,7 +5,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.hosts.WorkerCommands;
 import io.weft.overlay.request.Refusal;
@@ -38,7 +38,7 @@ public final class RenewalController implements Controller {
 
   private record Sent(long nanos, long wallMillis) {}
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
   private final Deque<Signal.MayAllocate> waiting = new ArrayDeque<>();
   private @Nullable EphemeralTimes times;
@@ -48,7 +48,7 @@ public final class RenewalController implements Controller {
   private long startedNanos;
   private long checkNanos = Long.MAX_VALUE;
 
-  public RenewalController(Cluster cluster) {
+  public RenewalController(ClusterContext cluster) {
     this.cluster = cluster;
     context = cluster.context();
   }

@@ -4,7 +4,7 @@ import io.weft.gossip.core.GossipEvent;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.state.RemoteEndpoints;
 import io.weft.overlay.records.EndpointReader;
 import io.weft.security.identity.NodeId;
@@ -18,7 +18,7 @@ import java.util.TreeSet;
 public final class ScopeAudit implements Controller {
   private static final long CHECK_MILLIS = 15_000;
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final RemoteEndpoints endpoints;
 
   /** The workers to check, with the IDs that were hidden at the last check. */
@@ -26,7 +26,7 @@ public final class ScopeAudit implements Controller {
 
   private long checkNanos = Long.MAX_VALUE;
 
-  public ScopeAudit(Cluster cluster) {
+  public ScopeAudit(ClusterContext cluster) {
     this.cluster = cluster;
     endpoints = cluster.directory().endpoints();
   }

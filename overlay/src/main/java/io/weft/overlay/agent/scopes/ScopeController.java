@@ -10,7 +10,7 @@ import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.control.RegistryUpdate;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Approval;
@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * leave gossip, so no other controller sees a claim outside a scope (INV-SEC-7).
  */
 public final class ScopeController implements Controller {
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
   private final GossipCore gossip;
   private final EndpointController local;
@@ -46,7 +46,7 @@ public final class ScopeController implements Controller {
 
   private final TreeSet<NodeId> relabelled = new TreeSet<>();
 
-  public ScopeController(Cluster cluster, GossipCore gossip, EndpointController local) {
+  public ScopeController(ClusterContext cluster, GossipCore gossip, EndpointController local) {
     this.cluster = cluster;
     this.gossip = gossip;
     this.local = local;

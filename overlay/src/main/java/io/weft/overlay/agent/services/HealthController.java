@@ -5,7 +5,7 @@ import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
@@ -68,7 +68,7 @@ public final class HealthController implements Controller {
   private @Nullable Map<String, BackendState> engine;
   private long nextNanos = Long.MAX_VALUE;
 
-  public HealthController(Cluster cluster, EndpointController local) {
+  public HealthController(ClusterContext cluster, EndpointController local) {
     context = cluster.context();
     this.local = local;
   }

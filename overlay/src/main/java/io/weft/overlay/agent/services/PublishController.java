@@ -5,7 +5,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.endpoint.EndpointRequest;
@@ -32,7 +32,7 @@ public final class PublishController implements Controller {
   private final Map<String, String> failures = new TreeMap<>();
   private long dueNanos = Long.MAX_VALUE;
 
-  public PublishController(Cluster cluster, EndpointController local) {
+  public PublishController(ClusterContext cluster, EndpointController local) {
     context = cluster.context();
     replica = cluster.replica();
     this.local = local;

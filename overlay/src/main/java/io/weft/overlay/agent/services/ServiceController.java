@@ -10,7 +10,7 @@ import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.control.RegistryUpdate;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.plan.PlanController;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.tunnels.TakeoverController;
 import io.weft.overlay.agent.underlay.UnderlayInput;
@@ -58,7 +58,7 @@ public final class ServiceController implements Controller {
 
   private record RecordKey(NodeId host, String key) {}
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
   private final GossipCore gossip;
   private final EndpointController local;
@@ -86,7 +86,7 @@ public final class ServiceController implements Controller {
   private boolean stale;
 
   public ServiceController(
-      Cluster cluster,
+      ClusterContext cluster,
       GossipCore gossip,
       EndpointController local,
       PlanController plans,

@@ -11,7 +11,7 @@ import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
 import io.weft.overlay.agent.proto.TunnelUse;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.topology.Topology;
 import io.weft.security.identity.NodeId;
@@ -50,7 +50,7 @@ public final class OnDemandTunnels implements Controller {
 
   private long sweepNanos = Long.MAX_VALUE;
 
-  public OnDemandTunnels(Cluster cluster, TunnelController tunnels) {
+  public OnDemandTunnels(ClusterContext cluster, TunnelController tunnels) {
     this.context = cluster.context();
     this.directory = cluster.directory();
     this.links = cluster.links();

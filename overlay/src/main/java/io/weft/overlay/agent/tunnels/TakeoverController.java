@@ -8,7 +8,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.agent.topology.Topology;
@@ -59,7 +59,7 @@ public final class TakeoverController implements Controller {
   private long retainUntilNanos = Long.MAX_VALUE;
   private boolean formerKeys = true;
 
-  public TakeoverController(Cluster cluster, TunnelController tunnels) {
+  public TakeoverController(ClusterContext cluster, TunnelController tunnels) {
     this.context = cluster.context();
     this.directory = cluster.directory();
     this.topology = cluster.topology();

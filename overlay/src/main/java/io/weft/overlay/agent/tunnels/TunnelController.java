@@ -11,7 +11,7 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.control.TunnelRotation;
 import io.weft.overlay.agent.links.Links;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.agent.topology.Topology;
@@ -95,7 +95,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
 
   private long epoch;
 
-  public TunnelController(Cluster cluster, KeyExchange exchange) {
+  public TunnelController(ClusterContext cluster, KeyExchange exchange) {
     this.context = cluster.context();
     this.directory = cluster.directory();
     this.links = cluster.links();

@@ -5,7 +5,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Network;
@@ -32,7 +32,7 @@ public final class MtuController implements Controller {
   /** A narrow path is still probed at the size that failed, to notice when it widens. */
   private record Limit(int passes, int failed) {}
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
   private SortedMap<NodeId, Limit> limits = new TreeMap<>();
   private List<DesiredNetwork> networks = List.of();
@@ -40,7 +40,7 @@ public final class MtuController implements Controller {
   private int formerMtu;
   private long formerUntilNanos = Long.MIN_VALUE;
 
-  public MtuController(Cluster cluster) {
+  public MtuController(ClusterContext cluster) {
     this.cluster = cluster;
     context = cluster.context();
     linkMtu = context.options.innerMtu();

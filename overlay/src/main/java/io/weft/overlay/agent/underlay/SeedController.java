@@ -4,14 +4,14 @@ import io.weft.gossip.core.GossipInput;
 import io.weft.gossip.link.LinkInput;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 
 /** Contacts seeds at their new addresses. */
 public final class SeedController implements Controller {
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
 
-  public SeedController(Cluster cluster) {
+  public SeedController(ClusterContext cluster) {
     this.cluster = cluster;
   }
 

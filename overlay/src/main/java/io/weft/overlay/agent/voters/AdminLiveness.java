@@ -3,7 +3,7 @@ package io.weft.overlay.agent.voters;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.overlay.agent.control.HostContext;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
@@ -18,7 +18,7 @@ import java.util.TreeSet;
  * workers an admin's own link overrides it (INV-SEC-6).
  */
 final class AdminLiveness {
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
 
   /** When each failed or unknown host was first noticed. */
@@ -29,7 +29,7 @@ final class AdminLiveness {
 
   private boolean disputed;
 
-  AdminLiveness(Cluster cluster) {
+  AdminLiveness(ClusterContext cluster) {
     this.cluster = cluster;
     context = cluster.context();
   }

@@ -2,7 +2,7 @@ package io.weft.overlay.agent.voters;
 
 import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.HostContext;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.security.identity.NodeId;
@@ -26,7 +26,7 @@ final class BrokenPaths {
   private List<NodeId> affectedVoters = List.of();
   private long stableNanos;
 
-  BrokenPaths(Cluster cluster) {
+  BrokenPaths(ClusterContext cluster) {
     this.context = cluster.context();
     this.access = cluster.access();
     this.replica = cluster.replica();

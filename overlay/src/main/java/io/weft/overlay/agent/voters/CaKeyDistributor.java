@@ -2,7 +2,7 @@ package io.weft.overlay.agent.voters;
 
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Ignored;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.replication.LocalCa;
 import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.agent.replication.Voters;
@@ -25,7 +25,7 @@ final class CaKeyDistributor {
   private final VoterController controller;
   private boolean proposing;
 
-  CaKeyDistributor(Cluster cluster, VoterController controller) {
+  CaKeyDistributor(ClusterContext cluster, VoterController controller) {
     this.context = cluster.context();
     this.voters = cluster.voters();
     this.replica = cluster.replica();

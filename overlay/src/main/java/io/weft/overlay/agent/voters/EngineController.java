@@ -14,7 +14,7 @@ import io.weft.overlay.agent.control.Ignored;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.control.Storage;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.agent.replication.Voters;
 import io.weft.overlay.agent.state.Directory;
@@ -95,7 +95,7 @@ public final class EngineController implements Controller {
   private boolean idle;
   private long idleAfterNanos;
 
-  public EngineController(Cluster cluster, VoterController controller) {
+  public EngineController(ClusterContext cluster, VoterController controller) {
     this.context = cluster.context();
     this.access = cluster.access();
     this.directory = cluster.directory();

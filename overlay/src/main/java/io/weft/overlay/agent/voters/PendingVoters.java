@@ -2,7 +2,7 @@ package io.weft.overlay.agent.voters;
 
 import io.weft.gossip.Member;
 import io.weft.overlay.agent.control.Problem;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.security.identity.NodeId;
 import java.util.List;
 import java.util.SortedMap;
@@ -14,11 +14,11 @@ final class PendingVoters {
   /** Not scaled by the election timeout: a slow promotion also leaves the registry exposed. */
   private static final long GRACE_MILLIS = 10_000;
 
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final SortedMap<NodeId, Long> sinceNanos = new TreeMap<>();
   private long graceNanos;
 
-  PendingVoters(Cluster cluster) {
+  PendingVoters(ClusterContext cluster) {
     this.cluster = cluster;
   }
 

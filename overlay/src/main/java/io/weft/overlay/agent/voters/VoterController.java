@@ -6,7 +6,7 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Ignored;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.replication.Proposer;
 import io.weft.overlay.agent.replication.Voters;
 import io.weft.overlay.agent.routing.Routing;
@@ -41,7 +41,7 @@ public final class VoterController implements Controller {
   private final AdminLiveness liveness;
   private boolean proposing;
 
-  public VoterController(Cluster cluster) {
+  public VoterController(ClusterContext cluster) {
     this.context = cluster.context();
     this.liveness = new AdminLiveness(cluster);
     this.directory = cluster.directory();

@@ -4,7 +4,7 @@ import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.security.identity.NodeId;
 import java.util.Set;
@@ -12,9 +12,9 @@ import java.util.TreeSet;
 
 /** Keeps the links that Raft needs in a sparse mesh. */
 public final class VoterLinks implements Controller {
-  private final Cluster cluster;
+  private final ClusterContext cluster;
 
-  public VoterLinks(Cluster cluster) {
+  public VoterLinks(ClusterContext cluster) {
     this.cluster = cluster;
   }
 

@@ -26,7 +26,7 @@ import io.weft.vxlan.kernel.VxlanFactory;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
-import io.weft.vxlan.manager.Scope;
+import io.weft.vxlan.manager.ReconcileDepth;
 import io.weft.vxlan.reconcile.IncrementalReconciler;
 import io.weft.vxlan.reconcile.ReconcileReport;
 import io.weft.vxlan.reconcile.Reconciler;
@@ -176,14 +176,14 @@ public final class HostKernel {
   List<PlanFailure> apply(DesiredState desired) {
     holdsFrames = desired.forwarding().onDemand();
     features.route(desired);
-    ApplyReport report = pass(desired, Scope.CHANGES);
+    ApplyReport report = pass(desired, ReconcileDepth.CHANGES);
     if (audited && report.complete() && ++plans % PLANS_PER_RESYNC == 0) {
       checkResync(desired);
     }
     return report.failures().stream().map(f -> new PlanFailure(f.device(), f.text())).toList();
   }
 
-  private ApplyReport pass(DesiredState desired, Scope scope) {
+  private ApplyReport pass(DesiredState desired, ReconcileDepth scope) {
     ApplyReport report = managers.apply(desired, scope);
     managers.degraded().forEach((name, cause) -> watch.broken("INV-NET-3", name + ": " + cause));
     return report;
@@ -192,9 +192,10 @@ public final class HostKernel {
   /** INV-NET-3: after the drift check that follows a plan, a resync has nothing to repair. */
   private void checkResync(DesiredState desired) {
     resyncing = true;
-    List<Object> found = new ArrayList<>(pass(desired, Scope.DRIFT).damage());
+    List<Object> found = new ArrayList<>(pass(desired, ReconcileDepth.DRIFT).damage());
     long generation = kernel.nftables().generation();
-    found.addAll(kernel.changesDuring(() -> found.addAll(pass(desired, Scope.RESYNC).failures())));
+    found.addAll(
+        kernel.changesDuring(() -> found.addAll(pass(desired, ReconcileDepth.RESYNC).failures())));
     if (kernel.nftables().generation() != generation) {
       found.add("an nftables table that differs");
     }
@@ -212,7 +213,7 @@ public final class HostKernel {
     }
 
     @Override
-    public ApplyReport apply(DesiredState desired, Scope scope) {
+    public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
       return filtered ? features.filter().apply(desired, ownedCopy) : ApplyReport.UNCHANGED;
     }
   }
@@ -224,7 +225,7 @@ public final class HostKernel {
     }
 
     @Override
-    public ApplyReport apply(DesiredState desired, Scope scope) {
+    public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
       // Keys and paths advance only with plans, so that auditing a host does not change its
       // tunnels.
       return resyncing

@@ -20,7 +20,7 @@ import io.weft.overlay.agent.paths.proto.PathMessage;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.StateSnapshot;
 import io.weft.overlay.agent.proto.Submit;
-import io.weft.overlay.agent.replication.Cluster;
+import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.routing.Reachability;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.EndpointRecord;
@@ -81,12 +81,12 @@ public final class RogueWorker implements Controller {
   private static final long ROUND_MILLIS = 500;
 
   private final Machine host;
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final HostContext context;
   private long dueNanos = Long.MAX_VALUE;
   private int round;
 
-  RogueWorker(Machine host, Cluster cluster) {
+  RogueWorker(Machine host, ClusterContext cluster) {
     this.host = host;
     this.cluster = cluster;
     context = cluster.context();

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Validates requests to attach an endpoint. */
-final class OrderCheck {
+final class AttachValidator {
   /** Digits of the id that name the endpoint's device, and the endpoint itself if nothing else. */
   static final int DEVICE_DIGITS = RecordLimits.MIN_ENDPOINT_ID_DIGITS;
 
@@ -20,7 +20,7 @@ final class OrderCheck {
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*");
 
-  private OrderCheck() {}
+  private AttachValidator() {}
 
   static boolean isName(String name) {
     return name.length() <= RecordLimits.MAX_TEXT && NAME.matcher(name).matches();
@@ -56,7 +56,8 @@ final class OrderCheck {
           "the endpoint's id '%s' is not %d to %d lowercase hexadecimal digits"
               .formatted(id, DEVICE_DIGITS, RecordLimits.MAX_ENDPOINT_ID_DIGITS));
     }
-    if (!isName(metadata.name()) || !metadata.aliases().stream().allMatch(OrderCheck::isName)) {
+    if (!isName(metadata.name())
+        || !metadata.aliases().stream().allMatch(AttachValidator::isName)) {
       return new Refusal(
           Refusal.Kind.INVALID,
           ("an endpoint's alias or name must be 1 to %d letters, digits, '.', '_' or '-', starting"

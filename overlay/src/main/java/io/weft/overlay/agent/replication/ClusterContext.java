@@ -13,7 +13,7 @@ import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.machine.RegistryState;
 
 /** The components that most controllers need to read the cluster's state and to change it. */
-public record Cluster(
+public record ClusterContext(
     HostContext context,
     Directory directory,
     RegistryReplica replica,
@@ -24,7 +24,7 @@ public record Cluster(
     Voters voters,
     Proposer proposer,
     LocalCa localCa) {
-  public static Cluster of(HostContext context, GossipCore gossip)
+  public static ClusterContext of(HostContext context, GossipCore gossip)
       throws MalformedRegistryException {
     HostOptions.SavedRegistry saved = context.options.registry();
     RegistryReplica replica =
@@ -38,7 +38,7 @@ public record Cluster(
     Links links = new Links(context, replica, routing);
     Topology topology = new Topology(context, directory, replica, links, access);
     Voters voters = new Voters(context.self, directory, links, topology, replica, access);
-    return new Cluster(
+    return new ClusterContext(
         context,
         directory,
         replica,

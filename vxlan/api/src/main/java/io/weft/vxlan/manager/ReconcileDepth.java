@@ -1,7 +1,7 @@
 package io.weft.vxlan.manager;
 
 /** How much of the kernel a pass reads. Each scope includes those before it. */
-public enum Scope {
+public enum ReconcileDepth {
   /**
    * Only the state that the plan or a link or neighbour notification has changed. The cost follows
    * the change.

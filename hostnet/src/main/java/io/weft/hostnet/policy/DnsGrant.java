@@ -3,4 +3,4 @@ package io.weft.hostnet.policy;
 import java.net.InetAddress;
 
 /** An address that an endpoint received for a name, which is lowercase without a trailing dot. */
-record Grant(String name, InetAddress address) {}
+record DnsGrant(String name, InetAddress address) {}
