@@ -82,7 +82,7 @@
                 **/jcajce/provider/symmetric/AES.class,
                 **/jcajce/provider/symmetric/ChaCha.class
               </includes>
-              <!-- Only the agent's audit log needs Jackson. -->
+              <!-- Only the agent's audit log needs Jackson. NodeId's annotation is for the application's copy. -->
               <excludes>META-INF/**,io/weft/security/audit/**</excludes>
             </configuration>
           </execution>
@@ -131,6 +131,26 @@
             </filter>
           </filters>
         </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.moditect</groupId>
+        <artifactId>moditect-maven-plugin</artifactId>
+        <version>1.3.0.Final</version>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>add-module-info</goal>
+            </goals>
+            <configuration>
+              <jvmVersion>base</jvmVersion>
+              <overwriteExistingFiles>true</overwriteExistingFiles>
+              <module>
+                <moduleInfoFile>${project.basedir}/module-info.java</moduleInfoFile>
+              </module>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -1,5 +1,6 @@
 package io.weft.security.identity;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -80,7 +81,8 @@ public final class NodeId implements Comparable<NodeId> {
     return first;
   }
 
-  /** 64 lowercase hexadecimal digits. */
+  /** 64 lowercase hexadecimal digits, which is also the JSON form. */
+  @JsonValue
   public String hex() {
     return HEX.formatHex(bytes());
   }

@@ -1,0 +1,45 @@
+/** The descriptor of weft-gossip-shaded. It is added after shading, so it uses relocated names. */
+module io.weft.gossip {
+  requires java.logging;
+  // JDK 21 keeps its elliptic curves here, and jlink adds no security provider by default.
+  requires jdk.crypto.ec;
+  requires jdk.unsupported;
+  requires static jdk.jfr;
+
+  exports io.weft.gossip;
+  exports io.weft.gossip.budget;
+  exports io.weft.gossip.coordinate;
+  exports io.weft.gossip.core;
+  exports io.weft.gossip.embed;
+  exports io.weft.gossip.link;
+  exports io.weft.gossip.signing;
+  exports io.weft.gossip.testing;
+  exports io.weft.gossip.transport;
+  exports io.weft.gossip.transport.netty;
+  exports io.weft.gossip.wire;
+  exports io.weft.gossip.wire.proto;
+  exports io.weft.security;
+  exports io.weft.security.custody;
+  exports io.weft.security.files;
+  exports io.weft.security.identity;
+  exports io.weft.security.keyring;
+  exports io.weft.security.secret;
+  exports io.weft.security.testing;
+  exports io.weft.security.tls;
+  exports io.weft.security.token;
+  exports io.weft.security.tunnel;
+
+  // Signatures of the API name ByteString, EventLoopGroup and SslContext.
+  exports io.weft.shaded.com.google.protobuf;
+  exports io.weft.shaded.io.netty.channel;
+  exports io.weft.shaded.io.netty.handler.ssl;
+
+  // Serializers such as Gson read the fields of Member and NodeId.
+  opens io.weft.gossip;
+  opens io.weft.security.identity;
+
+  uses io.weft.shaded.org.slf4j.spi.SLF4JServiceProvider;
+
+  provides io.weft.shaded.org.slf4j.spi.SLF4JServiceProvider with
+      io.weft.shaded.org.slf4j.jul.JULServiceProvider;
+}
