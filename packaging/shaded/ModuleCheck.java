@@ -20,7 +20,8 @@ final class ModuleCheck {
   public static void main(String[] args) throws IOException {
     checkExports(Membership.class.getModule().getDescriptor());
     var anyPort = new PeerAddress(InetAddress.getLoopbackAddress(), 0);
-    try (var web = Membership.builder("web", ClusterSecret.generate("check")).bind(anyPort).start()) {
+    try (var web =
+        Membership.builder("web", ClusterSecret.generate("check")).bind(anyPort).start()) {
       var mapper = new ObjectMapper();
       List<Member> members = web.members();
       String json = mapper.writeValueAsString(members);
@@ -37,7 +38,8 @@ final class ModuleCheck {
     }
     var exported = module.exports().stream().map(ModuleDescriptor.Exports::source).toList();
     for (String name : module.packages()) {
-      boolean api = !name.startsWith(SHADED) || IN_SIGNATURES.contains(name.substring(SHADED.length()));
+      boolean api =
+          !name.startsWith(SHADED) || IN_SIGNATURES.contains(name.substring(SHADED.length()));
       if (api != exported.contains(name)) {
         throw new AssertionError(
             "packaging/shaded/gossip/module-info.java must " + (api ? "export " : "hide ") + name);

@@ -22,7 +22,8 @@ import java.util.function.Consumer;
  * @param retransmitMultiplier each update is sent this times ceil(log10(members + 1)) times
  * @param syncIntervalMillis time between anti-entropy exchanges with a random member
  * @param datagramBudgetBytes maximum datagram size before encryption (INV-SYN-3)
- * @param deadRetentionMillis how long a member that left is retained; failed members never expire
+ * @param deadRetentionMillis how long a member that left is retained; for failed members, see
+ *     {@code Builder.expireAfter}
  * @param tombstoneMillis how long a deleted record's tombstone is retained
  * @param supersededMillis how long a previous generation's records stay visible after the last
  *     republished record arrived

@@ -160,6 +160,7 @@ final class AntiEntropy {
       }
     }
     addDeltas(draft, lacking);
+    members.expired().sample(random).forEach(draft::add); // last, so that they displace nothing
     if (!draft.isEmpty()) {
       outbox.sendDraft(
           step, peer, replyAddress(route, sender), draft, new Body.Delta(draft.digests()));

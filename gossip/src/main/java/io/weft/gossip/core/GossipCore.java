@@ -222,6 +222,17 @@ public final class GossipCore {
     broadcasts.joinedLongAgo();
   }
 
+  /**
+   * Forgets members this long after they failed or left, and does not list those that were already
+   * gone when this node learned of them. The default, {@link Long#MAX_VALUE}, disables both.
+   */
+  public void expireAfterNanos(long nanos) {
+    if (nanos <= 0) {
+      throw new IllegalArgumentException("the expiry time must be positive, not " + nanos + " ns");
+    }
+    members.expireAfter(nanos);
+  }
+
   /** Stops retrying a seed. */
   public void forgetSeed(PeerAddress address) {
     reconnector.forgetSeed(address);

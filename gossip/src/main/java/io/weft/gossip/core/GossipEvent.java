@@ -46,7 +46,7 @@ public sealed interface GossipEvent {
    */
   record MemberRenewed(Member member, String cause) implements GossipEvent {}
 
-  /** A member was removed from the table, after the retention time or to make room. */
+  /** A member was removed from the table, after the retention or expiry time, or to make room. */
   record MemberForgotten(Member member, String cause) implements GossipEvent {}
 
   /** Another member's record changed; {@code value} is null for a deletion. */

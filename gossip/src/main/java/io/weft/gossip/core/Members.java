@@ -32,12 +32,15 @@ final class Members {
   /** Anti-entropy cannot make a suspect of a member heard from within this many probe intervals. */
   static final int EVIDENCE_INTERVALS = 4;
 
+  private static final long NEVER = Long.MAX_VALUE;
+
   private final GossipConfig config;
   private final RecordStore store;
   private final Disseminator updates;
   private final IdTable<MemberEntry> table = new IdTable<>();
   private final MemberIndex index;
   private final Departed departed = new Departed();
+  private final ExpiredMembers expired;
   private final CounterLimits counterLimits;
   private final SuspicionTimes times;
   private final ProbeHints hints;
@@ -47,6 +50,7 @@ final class Members {
   private final SignedGenerations generations;
   private final UnverifiedMembers unverified;
   private long droppedWhenFull;
+  private long expiryNanos = NEVER;
 
   Members(
       GossipConfig config,
@@ -63,6 +67,7 @@ final class Members {
     this.config = config;
     this.times = new SuspicionTimes(config);
     this.counterLimits = new CounterLimits(item.generation());
+    this.expired = new ExpiredMembers(item.id());
     this.hints = hints;
     this.index = new MemberIndex(buckets, schedule);
     this.store = store;
@@ -124,6 +129,14 @@ final class Members {
     return departed;
   }
 
+  ExpiredMembers expired() {
+    return expired;
+  }
+
+  void expireAfter(long nanos) {
+    expiryNanos = nanos;
+  }
+
   /** Number of items about new members dropped because the table was full. */
   long droppedWhenFull() {
     return droppedWhenFull;
@@ -154,7 +167,7 @@ final class Members {
     // An accusation learned through anti-entropy may be old, so its accuser does not count.
     MemberItem reported = source == Source.ANTI_ENTROPY ? item.with(item.state(), null) : item;
     if (entry == null) {
-      if (!departed.isOver(item)) {
+      if (!departed.isOver(item) && !expired.rejects(item)) {
         add(step, reported, sender);
       }
       return;
@@ -220,11 +233,18 @@ final class Members {
     if (capped && item.state() != MemberState.ALIVE) {
       return;
     }
+    if (expiryNanos != NEVER
+        && (item.state() == MemberState.FAILED || item.state() == MemberState.LEFT)) {
+      // Items carry no age. If each new member restarted the timer, churn would prevent expiry.
+      keepTombstone(item);
+      return;
+    }
     if ((capped && unverified.isFull(step)) || !makeRoom(step, item)) {
       droppedWhenFull++;
       return;
     }
     departed.remove(item.id());
+    expired.remove(item.id());
     MemberEntry entry = new MemberEntry(item);
     table.put(item.id(), entry);
     step.out().memberChanged(item.id());
@@ -395,14 +415,27 @@ final class Members {
     }
   }
 
-  /** Moves members that left to {@link Departed} after the retention time. */
+  /** Replaces members with tombstones after the retention or expiry time. */
   void forgetDeparted(Step step) {
     long retention = config.deadRetentionMillis() * Step.NANOS_PER_MILLI;
     for (MemberEntry e : List.copyOf(index.gone())) {
-      if (e.item.state() == MemberState.LEFT
-          && step.nowNanos() - e.absence().sinceNanos >= retention) {
+      long absentNanos = step.nowNanos() - e.absence().sinceNanos;
+      if (e.item.state() == MemberState.LEFT && absentNanos >= retention) {
         forget(step, e, "left, and the retention time expired");
+      } else if (absentNanos >= expiryNanos) {
+        forget(step, e, "did not return within the expiry time");
+        keepTombstone(e.item);
       }
+    }
+  }
+
+  private void keepTombstone(MemberItem item) {
+    departed.remove(item.id());
+    expired.remove(item.id());
+    if (item.state() == MemberState.LEFT) {
+      departed.add(item);
+    } else {
+      expired.add(item);
     }
   }
 

@@ -79,6 +79,9 @@ final class Reconnector {
 
   /** Called each probe interval. */
   void tick(Step step) {
+    members
+        .expired()
+        .selectPings((to, item) -> remember(prober.ping(step, to, new MemberEntry(item))));
     long changes = members.index().changes();
     if (settledAt != changes) {
       pingFailed(step);

@@ -12,12 +12,14 @@ import io.weft.gossip.transport.netty.PortTakenException;
 import io.weft.security.keyring.GossipKeyring;
 import io.weft.security.secret.ClusterSecret;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,8 @@ public final class Builder {
   private @Nullable PeerAddress advertised;
   private GossipConfig config = GossipConfig.defaults();
   private MemberRuntime runtime = new SystemRuntime();
+  private long expiryNanos = Long.MAX_VALUE;
+  private boolean leaveOnClose;
 
   Builder(String name, ClusterSecret secret) {
     this.name = name;
@@ -58,7 +62,8 @@ public final class Builder {
   /**
    * Adds seeds as "host" or "host:port". Each is resolved to all its addresses at the start and
    * every five seconds. A seed is retried indefinitely while no live member has its address. The
-   * list may include this member, and the first member needs none.
+   * list may include this member, and the first member needs none. A name that does not resolve yet
+   * is logged and retried.
    */
   public Builder seeds(String... hosts) {
     seeds.addAll(List.of(hosts));
@@ -77,6 +82,27 @@ public final class Builder {
     return this;
   }
 
+  /**
+   * Forgets a member and its records this long after it failed or left. Members that were gone
+   * before this one joined are never listed. An expired member that is still alive rejoins once it
+   * is reachable. By default, failed members stay listed. Use the same setting on every member.
+   *
+   * @throws IllegalArgumentException unless the time is positive
+   */
+  public Builder expireAfter(Duration absence) {
+    if (!absence.isPositive()) {
+      throw new IllegalArgumentException("the expiry time must be positive, not " + absence);
+    }
+    expiryNanos = TimeUnit.NANOSECONDS.convert(absence);
+    return this;
+  }
+
+  /** Sets whether {@link Membership#close} first announces a departure. Defaults to false. */
+  public Builder leaveOnClose(boolean leave) {
+    leaveOnClose = leave;
+    return this;
+  }
+
   /** Replaces the real threads, clock and network. The simulator calls this. */
   public Builder runtime(MemberRuntime newRuntime) {
     runtime = newRuntime;
@@ -87,11 +113,12 @@ public final class Builder {
    * Binds the port and starts contacting the seeds in the background.
    *
    * @throws PortTakenException if the port is in use or the address is not local
-   * @throws UnknownHostException if there are seeds and none resolves
+   * @throws UnknownHostException never; it is declared so that callers that catch it compile
    * @throws IllegalArgumentException if a setting is invalid
    */
   public Membership start() throws UnknownHostException {
-    Map<String, List<PeerAddress>> resolved = SeedNames.resolve(runtime, seeds);
+    Map<String, List<PeerAddress>> resolved =
+        SeedNames.resolve(runtime, seeds, /* required= */ false);
     SortedMap<String, String> checkedLabels = new GossipInput.SetLabels(labels).labels();
     MemberRuntime.Binding binding = runtime.bind(name, secret, bind);
     Transport transport = binding.transport();
@@ -143,6 +170,7 @@ public final class Builder {
             generation,
             binding.signer(),
             random);
+    gossip.expireAfterNanos(expiryNanos);
     CompletableFuture<Boolean> left = new CompletableFuture<>();
     Listeners listeners = new Listeners(runtime);
     MemberCore core =
@@ -162,7 +190,7 @@ public final class Builder {
     loop.start();
     loop.join(resolved);
     Membership membership =
-        new Membership(transport, listeners, loop, left, config.leaveLingerMillis());
+        new Membership(transport, listeners, loop, left, config.leaveLingerMillis(), leaveOnClose);
     runtime.started(membership);
     return membership;
   }

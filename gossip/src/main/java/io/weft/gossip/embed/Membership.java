@@ -69,6 +69,7 @@ public final class Membership implements AutoCloseable {
   private final MemberLoop loop;
   private final CompletableFuture<?> left;
   private final long leaveMillis;
+  private final boolean leaveOnClose;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   Membership(
@@ -76,12 +77,14 @@ public final class Membership implements AutoCloseable {
       Listeners listeners,
       MemberLoop loop,
       CompletableFuture<?> left,
-      long lingerMillis) {
+      long lingerMillis,
+      boolean leaveOnClose) {
     this.transport = transport;
     this.listeners = listeners;
     this.loop = loop;
     this.left = left;
     this.leaveMillis = lingerMillis + LEAVE_WAIT_MILLIS;
+    this.leaveOnClose = leaveOnClose;
   }
 
   /**
@@ -103,7 +106,7 @@ public final class Membership implements AutoCloseable {
    */
   public void join(String... hosts) throws UnknownHostException {
     loop.checkOpen();
-    loop.join(SeedNames.resolve(loop.runtime(), List.of(hosts)));
+    loop.join(SeedNames.resolve(loop.runtime(), List.of(hosts), /* required= */ true));
   }
 
   /** Returns the local member. */
@@ -302,19 +305,36 @@ public final class Membership implements AutoCloseable {
 
   /** Announces the departure, which blocks for about a second, and closes. */
   public void leave() {
+    announceLeave();
+    stop(/* leave= */ false);
+  }
+
+  private void announceLeave() {
     loop.checkOpen();
     loop.put((core, now) -> core.step(now, new GossipInput.Leave()));
     loop.runtime().await(left, leaveMillis);
-    close();
   }
 
   /**
-   * Stops without notifying peers, which detect a failure unless this member has left. Listeners
-   * still receive queued events. Idempotent.
+   * Stops this member. Peers detect a failure, unless it has left or {@link Builder#leaveOnClose}
+   * is set. Listeners still receive queued events. Idempotent.
    */
   @Override
   public void close() {
-    if (closed.compareAndSet(false, true)) {
+    stop(leaveOnClose);
+  }
+
+  private void stop(boolean leave) {
+    if (!closed.compareAndSet(false, true)) {
+      return;
+    }
+    try {
+      if (leave) {
+        announceLeave();
+      }
+    } catch (IllegalStateException e) {
+      // The loop has failed and has reported why. It can announce nothing.
+    } finally {
       loop.close(); // first, because it uses the transport
       transport.close();
     }

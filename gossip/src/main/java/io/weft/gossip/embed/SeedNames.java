@@ -34,10 +34,10 @@ final class SeedNames {
   /**
    * Resolves seeds on the caller's thread. An unknown one has no addresses.
    *
-   * @throws UnknownHostException if all are unknown
+   * @throws UnknownHostException if an address is {@code required} and all are unknown
    */
-  static Map<String, List<PeerAddress>> resolve(MemberRuntime runtime, List<String> seeds)
-      throws UnknownHostException {
+  static Map<String, List<PeerAddress>> resolve(
+      MemberRuntime runtime, List<String> seeds, boolean required) throws UnknownHostException {
     Map<String, List<PeerAddress>> found = new LinkedHashMap<>();
     List<UnknownHostException> unknown = new ArrayList<>();
     for (String seed : seeds) {
@@ -48,7 +48,7 @@ final class SeedNames {
         unknown.add(e);
       }
     }
-    if (!seeds.isEmpty() && unknown.size() == seeds.size()) {
+    if (required && !seeds.isEmpty() && unknown.size() == seeds.size()) {
       throw unknown.getFirst();
     }
     unknown.forEach(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.gossip.GossipConfig;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
@@ -359,6 +360,8 @@ class MembershipTest {
 
   @Test
   void invalidArgumentsAreRejectedInOneLine() {
+    assertThatThrownBy(() -> member("m").expireAfter(Duration.ZERO))
+        .hasMessage("the expiry time must be positive, not PT0S");
     assertThatThrownBy(() -> member("no name").start())
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("'no name' is not a valid member name");
@@ -366,7 +369,7 @@ class MembershipTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("use host:port");
     assertThatThrownBy(
-            () -> member("m").runtime(resolver(Map.of())).seeds("no-such-host.invalid").start())
+            () -> start(member("m").runtime(resolver(Map.of()))).join("no-such-host.invalid"))
         .isInstanceOf(UnknownHostException.class)
         .hasMessageContaining("cannot resolve 'no-such-host.invalid'");
   }
@@ -381,6 +384,32 @@ class MembershipTest {
         return List.of(names.get(seed));
       }
     };
+  }
+
+  @Test
+  void theFirstMemberStartsBeforeItsOnlySeedResolves() throws Exception {
+    Map<String, PeerAddress> names = new ConcurrentHashMap<>();
+    Membership first = start(member("first").runtime(resolver(names)).seeds("peers"));
+    names.put("peers", start(member("second")).self().address());
+    until(() -> alive(first) == 2);
+  }
+
+  @Test
+  void closeLeavesIfConfigured() throws Exception {
+    Membership peer = start(member("peer"));
+    Membership leaver = start(member("leaver").leaveOnClose(true).seeds(addressOf(peer)));
+    until(() -> alive(peer) == 2 && alive(leaver) == 2);
+    leaver.close();
+    until(() -> stateOf(peer, "leaver") == MemberState.LEFT);
+  }
+
+  @Test
+  void membersRoundTripThroughAPlainObjectMapper() throws Exception {
+    List<Member> members = start(member("web").label("zone", "a")).members();
+    ObjectMapper mapper = new ObjectMapper();
+    String json = mapper.writeValueAsString(members);
+    assertThat(mapper.readTree(json).at("/0/id").asText()).isEqualTo(members.getFirst().id().hex());
+    assertThat(mapper.readValue(json, Member[].class)).containsExactlyElementsOf(members);
   }
 
   @Test
