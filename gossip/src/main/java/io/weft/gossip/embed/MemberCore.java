@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Datagrams carry whatever fits. A joining member briefly links to its seeds to fetch the full
  * state. Otherwise a member keeps links, one to every peer, only while a record or its version list
- * exceeds a datagram. A cluster with small records therefore uses no TCP.
+ * exceeds a datagram. A cluster with small records therefore uses TCP only for direct requests.
  */
 final class MemberCore {
   /** Datagram overhead around a record, including the public key and signature. */
@@ -53,6 +53,7 @@ final class MemberCore {
   private final Transport transport;
   private final ChangeFeed feed;
   private final RecordSizes own;
+  private final RequestLinks requests;
   private final Deque<Runnable> work = new ArrayDeque<>();
   private final TreeMap<NodeId, Long> linkOf = new TreeMap<>();
   private final TreeMap<Long, NodeId> peerOf = new TreeMap<>();
@@ -104,11 +105,12 @@ final class MemberCore {
 
         @Override
         public void close(long linkId) {
-          transport.close(linkId);
+          requests().drain(linkId);
         }
 
         @Override
         public void linkUp(NodeId peer, long linkId) {
+          requests().activate(linkId);
           if (linkOf.put(peer, linkId) == null) {
             enqueueGossip(new GossipInput.LinkUp(peer));
             if (!own.needLinks() && linkId % 2 == 0) { // outbound, so to a seed
@@ -119,6 +121,7 @@ final class MemberCore {
 
         @Override
         public void refused(NodeId peer) {
+          requests().unreachable(peer, "it refused the connection");
           enqueueGossip(new GossipInput.LinkRefused(peer));
         }
 
@@ -142,12 +145,17 @@ final class MemberCore {
     this.keyring = keyring;
     this.transport = transport;
     this.feed = new ChangeFeed(gossip, listener);
+    this.requests = new RequestLinks(gossip, transport, this::dialSoon, this::countDropped);
     this.own = new RecordSizes(config.datagramBudgetBytes() - FRAME_BYTES);
     setSize(LABELS, OwnerQuota.bytes(gossip.self().labels()));
   }
 
   GossipCore gossip() {
     return gossip;
+  }
+
+  RequestCore requests() {
+    return requests.core();
   }
 
   /** The events that bring a new listener up to date. */
@@ -171,6 +179,7 @@ final class MemberCore {
 
   long nextDeadlineNanos() {
     long next = Math.min(gossip.nextDeadlineNanos(), links.nextDeadlineNanos());
+    next = Math.min(next, requests().nextDeadlineNanos());
     for (long end : seedLinks.values()) {
       next = Math.min(next, end);
     }
@@ -178,6 +187,7 @@ final class MemberCore {
   }
 
   void runDue(long nowNanos) {
+    requests().runDue(nowNanos);
     if (gossip.nextDeadlineNanos() <= nowNanos) {
       step(nowNanos, new GossipInput.Timer());
     }
@@ -192,7 +202,7 @@ final class MemberCore {
     if (end > nowNanos) {
       return false;
     }
-    if (!own.needLinks()) {
+    if (!own.needLinks() && !requests.keeps(peer)) {
       enqueueLink(new LinkInput.Unwant(peer));
     }
     return true;
@@ -250,19 +260,26 @@ final class MemberCore {
   /** Registers an inbound or outbound link. */
   void linked(long nowNanos, long linkId, NodeId peer, LinkInput input) {
     peerOf.put(linkId, peer);
+    requests().opened(linkId, peer);
     step(nowNanos, input);
   }
 
   void closed(long nowNanos, LinkInput.Closed link) {
     peerOf.remove(link.linkId());
-    step(nowNanos, link);
+    enqueueLink(link);
+    requests().closed(link.linkId(), link.cause());
+    drain(nowNanos);
   }
 
   void message(long nowNanos, long linkId, Channel channel, byte[] payload) {
     NodeId peer = peerOf.get(linkId);
-    if (peer == null || channel != Channel.GOSSIP) {
+    if (peer != null && channel == Channel.REQUEST) {
+      requests.receive(nowNanos, linkId, peer, payload);
+      drain(nowNanos);
+    } else if (peer == null || channel != Channel.GOSSIP) {
       countDropped("FOREIGN_MESSAGE");
     } else {
+      requests.onGossip(linkId, payload);
       step(nowNanos, new GossipInput.LinkMessage(peer, payload));
     }
   }
@@ -283,11 +300,15 @@ final class MemberCore {
     work.addLast(() -> links.step(now, input, linkEffects));
   }
 
-  private void drain(long nowNanos) {
+  /** Runs the queued inputs, and sends the queued requests and responses. */
+  void drain(long nowNanos) {
     now = nowNanos;
-    for (Runnable next = work.pollFirst(); next != null; next = work.pollFirst()) {
-      next.run();
-    }
+    do {
+      for (Runnable next = work.pollFirst(); next != null; next = work.pollFirst()) {
+        next.run();
+      }
+      requests.flush(nowNanos);
+    } while (!work.isEmpty());
     feed.flush();
   }
 
@@ -306,9 +327,15 @@ final class MemberCore {
     }
     if (event instanceof GossipEvent.MemberForgotten || member.state() == MemberState.LEFT) {
       enqueueLink(new LinkInput.Unwant(member.id()));
-    } else if (own.needLinks()) {
+      requests.left(member.id());
+    } else if (own.needLinks() || requests.keeps(member.id())) {
       want(member);
     }
+  }
+
+  private void dialSoon(Member member) {
+    enqueueLink(new LinkInput.Want(member.id(), member.address()));
+    work.addLast(() -> links.expedite(now, member.id()));
   }
 
   private void want(Member member) {
@@ -329,7 +356,7 @@ final class MemberCore {
       if (member.id().equals(gossip.self().id()) || member.state() == MemberState.LEFT) {
         continue;
       }
-      if (before) {
+      if (before && !requests.keeps(member.id())) {
         enqueueLink(new LinkInput.Unwant(member.id()));
       } else {
         want(member);

@@ -4,6 +4,8 @@ import io.weft.gossip.Member;
 import io.weft.gossip.Query;
 import io.weft.gossip.QueryFilter;
 import io.weft.gossip.QueryResult;
+import io.weft.gossip.Request;
+import io.weft.gossip.RequestException;
 import io.weft.gossip.RoundTrip;
 import io.weft.gossip.UserEvent;
 import io.weft.gossip.core.GossipEvent;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -49,9 +52,9 @@ import org.jspecify.annotations.Nullable;
  * same name is a new generation of the same member, and supersedes the old one immediately.
  * Concurrent members need distinct names, or they compete for one identity.
  *
- * <p><b>Network.</b> UDP and TCP share one port. TCP is used briefly to the seeds, and by members
- * with more than about 100 records, or with a record or labels above about 700 bytes. Nothing is
- * sent before {@link Builder#start}.
+ * <p><b>Network.</b> UDP and TCP share one port. TCP is used briefly to the seeds, for direct
+ * requests, and by members with more than about 100 records, or with a record or labels above about
+ * 700 bytes. Nothing is sent before {@link Builder#start}.
  *
  * <p><b>Threads.</b> There is one daemon thread for the protocol, two Netty threads, and a virtual
  * thread per busy listener. All methods are thread-safe and may be called from listeners. On an
@@ -67,6 +70,7 @@ public final class Membership implements AutoCloseable {
   private final Transport transport;
   private final Listeners listeners;
   private final MemberLoop loop;
+  private final DirectRequests requests;
   private final CompletableFuture<?> left;
   private final long leaveMillis;
   private final boolean leaveOnClose;
@@ -82,6 +86,7 @@ public final class Membership implements AutoCloseable {
     this.transport = transport;
     this.listeners = listeners;
     this.loop = loop;
+    this.requests = new DirectRequests(loop);
     this.left = left;
     this.leaveMillis = lingerMillis + LEAVE_WAIT_MILLIS;
     this.leaveOnClose = leaveOnClose;
@@ -264,12 +269,52 @@ public final class Membership implements AutoCloseable {
    * @param handler returns at most 1,024 bytes
    */
   public void answer(String name, Function<Query, byte @Nullable []> handler) {
+    answerAsync(name, query -> CompletableFuture.completedFuture(handler.apply(query)));
+  }
+
+  /**
+   * Like {@link #answer}, for a handler that responds later, such as after a {@link #request} of
+   * its own. The reply has no payload if the stage fails. A call counts as running until its stage
+   * completes or the query times out.
+   */
+  public void answerAsync(
+      String name, Function<Query, ? extends CompletionStage<byte @Nullable []>> handler) {
     QueryHandler running = new QueryHandler(handler, loop);
     loop.call(
         core -> {
           core.handle(name, running);
           return true;
         });
+  }
+
+  /**
+   * Sends a request to one member, which may be this one, over their TLS link. The first request
+   * opens the link, and later ones take one round trip. A request is delivered at most once, and
+   * concurrent requests are not ordered. Cancelling the future does not withdraw the request.
+   *
+   * @param name selects the member's {@link #handle handler}; as for an event
+   * @param payload at most {@value Request#MAX_PAYLOAD_BYTES} bytes
+   * @param timeout 1 ms to 24 h, including the time to connect
+   * @return the response, or a failure with {@link RequestException}, which says whether the
+   *     request may have been delivered. At most 4,096 requests with 64 MiB may be open to one
+   *     member
+   * @throws IllegalArgumentException if an argument is invalid
+   */
+  public CompletableFuture<byte[]> request(
+      NodeId to, String name, byte[] payload, Duration timeout) {
+    return requests.request(to, name, payload, timeout);
+  }
+
+  /**
+   * Sets or replaces the handler for {@link #request requests} of this name. Each call runs on its
+   * own virtual thread. If it throws or its stage fails, the requester receives the exception's
+   * text.
+   *
+   * @param handler returns a stage that completes with at most {@value Request#MAX_PAYLOAD_BYTES}
+   *     bytes
+   */
+  public void handle(String name, Function<Request, ? extends CompletionStage<byte[]>> handler) {
+    requests.handle(name, handler);
   }
 
   private CompletableFuture<GossipEvent.OfUser> send(LongFunction<GossipInput> input) {

@@ -2,7 +2,10 @@ package io.weft.gossip.embed;
 
 import io.weft.gossip.Query;
 import io.weft.gossip.core.GossipInput;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -11,11 +14,12 @@ import org.jspecify.annotations.Nullable;
 final class QueryHandler implements Predicate<Query> {
   static final int MAX_RUNNING = 64;
 
-  private final Function<Query, byte @Nullable []> application;
+  private final Function<Query, ? extends CompletionStage<byte @Nullable []>> application;
   private final MemberLoop loop;
   private final Semaphore permits = new Semaphore(MAX_RUNNING);
 
-  QueryHandler(Function<Query, byte @Nullable []> application, MemberLoop loop) {
+  QueryHandler(
+      Function<Query, ? extends CompletionStage<byte @Nullable []>> application, MemberLoop loop) {
     this.application = application;
     this.loop = loop;
   }
@@ -26,25 +30,32 @@ final class QueryHandler implements Predicate<Query> {
     if (!permits.tryAcquire()) {
       return false;
     }
-    loop.runtime()
-        .spawn(
-            "weft-query",
-            () -> {
-              try {
-                GossipInput answer = answer(query);
-                loop.put((core, now) -> core.step(now, answer));
-              } finally {
-                permits.release();
-              }
-            });
+    loop.runtime().spawn("weft-query", () -> run(query));
     return true;
   }
 
-  private GossipInput answer(Query query) {
+  private void run(Query query) {
+    CompletableFuture<byte @Nullable []> result = loop.runtime().newFuture();
+    Handlers.<byte @Nullable []>call(
+            loop.runtime(), "query", query.name(), () -> application.apply(query))
+        .whenComplete((payload, error) -> result.complete(payload));
+    if (!result.isDone()) { // a stage that never completes must not keep its permit
+      var unused = result.completeOnTimeout(null, query.timeoutMillis(), TimeUnit.MILLISECONDS);
+    }
+    var unused =
+        result.thenAccept(
+            payload -> {
+              permits.release();
+              GossipInput answer = answer(query, payload);
+              loop.put((core, now) -> core.step(now, answer));
+            });
+  }
+
+  private GossipInput answer(Query query, byte @Nullable [] payload) {
     try {
-      return GossipInput.Answer.of(query, application.apply(query));
-    } catch (RuntimeException | Error e) {
-      loop.runtime().uncaught("query-handler-failed query=\"" + query.name() + "\"", e);
+      return GossipInput.Answer.of(query, payload);
+    } catch (IllegalArgumentException tooLarge) {
+      Handlers.report(loop.runtime(), "query", query.name(), tooLarge);
       return GossipInput.Answer.of(query, null);
     }
   }

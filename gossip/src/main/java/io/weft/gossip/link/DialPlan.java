@@ -137,6 +137,7 @@ final class DialPlan {
     target.waiting = false;
     target.dialId = nextLinkId;
     nextLinkId += 2;
+    target.lastDialNanos = now;
     target.dialDeadlineNanos = now + DIAL_TIMEOUT_MILLIS * NANOS_PER_MILLI;
     dials.put(target.dialId, target);
     reindex(target);

@@ -35,6 +35,9 @@ public final class LinkCore {
   /** Evidence shortens the backoff only this often, since a live peer's TCP port may be closed. */
   static final long EVIDENCE_INTERVAL_MILLIS = 5_000;
 
+  /** Minimum time between the dials that {@link #expedite} causes. */
+  static final long EXPEDITED_DIAL_MILLIS = 250;
+
   static final int MAX_SEEDS = 64;
 
   private record OpenLink(long id, boolean dialledByUs, long sinceNanos) {}
@@ -111,6 +114,17 @@ public final class LinkCore {
   public long linkOf(NodeId peer) {
     OpenLink link = open.get(peer);
     return link == null ? -1 : link.id();
+  }
+
+  /** Cuts a wanted peer's backoff short, because an application is waiting for the link. */
+  public void expedite(long nowNanos, NodeId peer) {
+    Target target = wanted.get(peer);
+    if (target != null && target.waiting && target.dialId < 0) {
+      long soon =
+          Math.max(
+              nowNanos, target.lastDialNanos + EXPEDITED_DIAL_MILLIS * DialPlan.NANOS_PER_MILLI);
+      plan.dialAt(target, Math.min(soon, target.notBeforeNanos));
+    }
   }
 
   /** Stops dialling a seed. */

@@ -23,6 +23,7 @@ final class Target {
   long dialId = -1;
 
   long dialDeadlineNanos;
+  long lastDialNanos = Long.MIN_VALUE;
 
   /** Whether, and when, evidence of liveness last shortened the backoff. */
   boolean evidenceUsed;

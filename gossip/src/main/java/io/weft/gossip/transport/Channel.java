@@ -13,7 +13,9 @@ public enum Channel {
   /** Control traffic that members forward for each other. */
   RELAY(6),
   /** ESP packets, where UDP is blocked. */
-  FRAMES(7);
+  FRAMES(7),
+  /** Direct requests between embedded members. */
+  REQUEST(8);
 
   private final int code;
 
@@ -36,6 +38,7 @@ public enum Channel {
       case 5 -> JOIN;
       case 6 -> RELAY;
       case 7 -> FRAMES;
+      case 8 -> REQUEST;
       default -> null;
     };
   }

@@ -13,6 +13,7 @@ import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -65,7 +66,7 @@ class QueryHandlerTest {
               } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
               }
-              return null;
+              return CompletableFuture.completedFuture(null);
             },
             loop);
     for (int i = 0; i < QueryHandler.MAX_RUNNING; i++) {

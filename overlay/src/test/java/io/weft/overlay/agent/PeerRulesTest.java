@@ -39,6 +39,7 @@ class PeerRulesTest {
   private static final Set<Enum<?>> ADMINS_ONLY =
       Set.of(
           Channel.JOIN,
+          Channel.REQUEST,
           BodyCase.ENTRIES,
           BodyCase.SNAPSHOT,
           BodyCase.STATE_HASHES,

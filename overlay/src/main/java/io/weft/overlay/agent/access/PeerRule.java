@@ -28,7 +28,7 @@ public record PeerRule(Role role, @Nullable Budget budget) {
       case FRAMES -> MEMBERS; // the data plane filters and polices them
       case RAFT -> limited(Budget.REQUESTS); // EngineController lets a former voter only leave
       case TUNNEL -> limited(Budget.COSTLY_MESSAGES);
-      case JOIN -> ADMINS; // unused between members
+      case JOIN, REQUEST -> ADMINS; // unused between agents
     };
   }
 

@@ -21,7 +21,7 @@ final class MessageWeights {
    */
   static int weight(Channel channel, byte[] bytes) {
     return switch (channel) {
-      case GOSSIP, RAFT, TUNNEL, FRAMES -> bytes.length;
+      case GOSSIP, RAFT, TUNNEL, FRAMES, REQUEST -> bytes.length;
       case JOIN -> JOIN_WEIGHT;
       case RELAY -> relayedWeight(bytes);
       case REGISTRY -> {

@@ -1,0 +1,129 @@
+package io.weft.gossip.embed;
+
+import io.weft.gossip.Member;
+import io.weft.gossip.MemberState;
+import io.weft.gossip.core.GossipCore;
+import io.weft.gossip.transport.Channel;
+import io.weft.gossip.transport.Transport;
+import io.weft.gossip.wire.Body;
+import io.weft.gossip.wire.Decoded;
+import io.weft.gossip.wire.Envelope;
+import io.weft.gossip.wire.GossipCodec;
+import io.weft.security.identity.NodeId;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Runs a {@link RequestCore} on the member's links. A link that has carried requests is kept until
+ * its peer leaves, because closing an idle one could fail a request that the peer has just sent.
+ */
+final class RequestLinks implements RequestCore.Effects {
+  /** The link on which a member reaches itself. The transport's IDs are positive. */
+  private static final long LOOPBACK = 0;
+
+  /** Far above the failure detector's sequence numbers. */
+  private static final long PROBE_SEQUENCE = 1L << 62;
+
+  private final GossipCodec codec = new GossipCodec(1);
+  private final RequestCore core = new RequestCore(this);
+  private final GossipCore gossip;
+  private final Transport transport;
+  private final Consumer<Member> dial;
+  private final Consumer<String> dropped;
+  private final Set<NodeId> kept = new TreeSet<>();
+  private final Deque<byte[]> loopback = new ArrayDeque<>();
+
+  RequestLinks(
+      GossipCore gossip, Transport transport, Consumer<Member> dial, Consumer<String> dropped) {
+    this.gossip = gossip;
+    this.transport = transport;
+    this.dial = dial;
+    this.dropped = dropped;
+    core.opened(LOOPBACK, gossip.self().id());
+    core.activate(LOOPBACK);
+  }
+
+  RequestCore core() {
+    return core;
+  }
+
+  /** Whether requests need the link to this peer. */
+  boolean keeps(NodeId peer) {
+    return kept.contains(peer);
+  }
+
+  void left(NodeId peer) {
+    kept.remove(peer);
+    core.unreachable(peer, "it has left");
+  }
+
+  void receive(long nowNanos, long linkId, NodeId peer, byte[] frame) {
+    kept.add(peer);
+    core.receive(nowNanos, linkId, frame);
+  }
+
+  void flush(long nowNanos) {
+    core.flush();
+    while (!loopback.isEmpty()) {
+      core.receive(nowNanos, LOOPBACK, loopback.removeFirst());
+      core.flush();
+    }
+  }
+
+  @Override
+  public boolean connect(NodeId peer) {
+    Optional<Member> member = gossip.member(peer).filter(m -> m.state() != MemberState.LEFT);
+    if (member.isPresent()) {
+      kept.add(peer);
+      dial.accept(member.get());
+    }
+    return member.isPresent();
+  }
+
+  @Override
+  public void send(long linkId, byte[] frame) {
+    if (linkId == LOOPBACK) {
+      loopback.addLast(frame);
+    } else {
+      transport.send(linkId, Channel.REQUEST, frame);
+    }
+  }
+
+  /**
+   * Follows the hello with a gossip ping. Releases up to 0.4.0 ignore the request channel but
+   * acknowledge the ping, and a link is ordered, so an ack before any hello identifies them.
+   */
+  @Override
+  public void probe(long linkId) {
+    if (linkId != LOOPBACK) {
+      Body ping = Body.Ping.to(null, PROBE_SEQUENCE + linkId);
+      transport.send(
+          linkId, Channel.GOSSIP, codec.encode(new Envelope(null, ping, List.of(), List.of())));
+    }
+  }
+
+  /** Checks whether a gossip message acknowledges the link's {@link #probe}. */
+  void onGossip(long linkId, byte[] payload) {
+    if (core.awaitsHello(linkId)
+        && codec.decode(payload) instanceof Decoded.Message message
+        && message.envelope().body() instanceof Body.Ack ack
+        && ack.sequence() == PROBE_SEQUENCE + linkId) {
+      core.unsupported(linkId);
+    }
+  }
+
+  @Override
+  public void close(long linkId) {
+    transport.close(linkId);
+  }
+
+  @Override
+  public void dropped(String cause) {
+    dropped.accept(cause);
+  }
+}
