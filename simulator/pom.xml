@@ -33,6 +33,17 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.google.jimfs</groupId>
+      <artifactId>jimfs</artifactId>
+    </dependency>
+    <!-- Without these, javac warns about the Guava types in Jimfs's classes. -->
+    <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <version>${errorprone.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- For the JUnit extension: whoever uses it has JUnit. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>

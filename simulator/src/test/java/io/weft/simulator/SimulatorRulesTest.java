@@ -34,6 +34,10 @@ import java.util.concurrent.Executors;
     packages = "io.weft.simulator",
     importOptions = ImportOption.DoNotIncludeTests.class)
 class SimulatorRulesTest {
+  /** The simulated disk implements these. */
+  private static final String FILE_CHANNELS =
+      ".*\\.(FileChannel(\\$MapMode)?|FileLock|(Read|Writ|Seek)ableByteChannel|ClosedChannelException)";
+
   /** These give applications the JDK's executor and clock types, in virtual time. */
   private static final String JDK_ADAPTERS =
       ".*\\.(application\\.Virtual\\w+|junit\\.Host)(\\$.*)?";
@@ -71,9 +75,10 @@ class SimulatorRulesTest {
   static final ArchRule sees_no_real_network =
       noClasses()
           .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage(
-              "io.netty..", "java.nio.channels..", "io.weft.gossip.transport.netty..")
+          .dependOnClassesThat(
+              JavaClass.Predicates.resideInAnyPackage(
+                      "io.netty..", "java.nio.channels..", "io.weft.gossip.transport.netty..")
+                  .and(not(nameMatching(FILE_CHANNELS))))
           .because("all that hosts exchange must go through virtual time");
 
   @ArchTest

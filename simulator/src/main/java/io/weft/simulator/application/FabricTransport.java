@@ -10,6 +10,7 @@ import io.weft.simulator.network.Fabric;
 import io.weft.simulator.network.FabricHost;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A member's port on the simulated network. It refuses connections until it is started. */
@@ -19,6 +20,7 @@ public final class FabricTransport implements Transport, FabricHost {
   private final int host;
   private final NodeId id;
   private @Nullable TransportListener listener;
+  private @Nullable VirtualProcess process;
 
   public FabricTransport(Environment environment, Journal journal, int host) {
     this.fabric = environment.fabric();
@@ -79,7 +81,10 @@ public final class FabricTransport implements Transport, FabricHost {
 
   @Override
   public Door door() {
-    return listener == null ? Door.CLOSED : Door.OPEN;
+    if (listener == null) {
+      return Door.CLOSED;
+    }
+    return process != null && process.paused() ? Door.FROZEN : Door.OPEN;
   }
 
   @Override
@@ -87,14 +92,24 @@ public final class FabricTransport implements Transport, FabricHost {
     return id;
   }
 
-  /** The fabric delivers nothing to a stopped host. */
-  private TransportListener listener() {
-    return Objects.requireNonNull(listener);
+  /** Makes input wait while this process is paused. */
+  void pauseWith(VirtualProcess owner) {
+    process = owner;
+  }
+
+  private void deliver(Consumer<TransportListener> input) {
+    Objects.requireNonNull(process)
+        .whenRunning(
+            () -> {
+              if (listener != null) {
+                input.accept(listener);
+              }
+            });
   }
 
   @Override
   public void datagram(PeerAddress from, int port, byte[] bytes) {
-    listener().datagram(from, bytes);
+    deliver(receiver -> receiver.datagram(from, bytes));
   }
 
   @Override
@@ -104,31 +119,31 @@ public final class FabricTransport implements Transport, FabricHost {
 
   @Override
   public void dialed(long linkId, NodeId peer) {
-    listener().dialed(linkId, peer);
+    deliver(receiver -> receiver.dialed(linkId, peer));
   }
 
   @Override
   public void dialFailed(long linkId, String cause) {
-    listener().dialFailed(linkId, cause);
+    deliver(receiver -> receiver.dialFailed(linkId, cause));
   }
 
   @Override
   public void accepted(long linkId, NodeId peer, PeerAddress from) {
-    listener().accepted(linkId, peer, from);
+    deliver(receiver -> receiver.accepted(linkId, peer, from));
   }
 
   @Override
   public void joinerAccepted(long linkId, PeerAddress from) {
-    listener().acceptedAnonymous(linkId, from);
+    deliver(receiver -> receiver.acceptedAnonymous(linkId, from));
   }
 
   @Override
   public void message(long linkId, Channel channel, byte[] bytes) {
-    listener().message(linkId, channel, bytes);
+    deliver(receiver -> receiver.message(linkId, channel, bytes));
   }
 
   @Override
   public void closed(long linkId, String cause) {
-    listener().closed(linkId, cause);
+    deliver(receiver -> receiver.closed(linkId, cause));
   }
 }

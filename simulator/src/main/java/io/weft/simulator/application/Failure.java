@@ -21,6 +21,10 @@ public record Failure(Violation violation, Throwable cause) {
           "com.google.common.",
           "io.weft.gossip.",
           "io.weft.simulator.application.",
+          "io.weft.simulator.checker.",
+          "io.weft.simulator.disk.",
+          "io.weft.simulator.junit.History",
+          "io.weft.simulator.shaded.",
           "io.weft.simulator.script.");
 
   /** Names an exception by its type and the line of user code that caused it. */

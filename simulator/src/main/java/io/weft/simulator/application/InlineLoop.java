@@ -37,7 +37,8 @@ final class InlineLoop implements MemberRuntime.Loop {
         queue.getFirst().run();
         queue.removeFirst();
       }
-      alarm.fireBy(Math.max(deadlineNanos.getAsLong(), process.environment().world().nowNanos()));
+      long now = process.hardware().nanoTime();
+      alarm.fireBy(process.hardware().after(Math.max(deadlineNanos.getAsLong(), now) - now));
     } catch (RuntimeException | Error e) {
       closed = true;
       process.stepper().fail("the membership failed", e);
@@ -45,9 +46,7 @@ final class InlineLoop implements MemberRuntime.Loop {
   }
 
   private void wake() {
-    if (process.alive()) {
-      execute(timer);
-    }
+    process.whenRunning(() -> execute(timer));
   }
 
   @Override

@@ -27,6 +27,7 @@ public final class Stepper {
   /** Whether application code or a check is on the stack, so that time cannot advance. */
   private boolean inCallback;
 
+  private boolean taskKilled;
   private long lastTaskNanos;
   private int tasksAtOneTime;
 
@@ -95,6 +96,15 @@ public final class Stepper {
     }
   }
 
+  /** Ignores what the current task throws from now on, because its host has crashed under it. */
+  void killTask() {
+    taskKilled = true;
+  }
+
+  boolean taskKilled() {
+    return taskKilled;
+  }
+
   boolean inCallback() {
     return inCallback;
   }
@@ -121,6 +131,7 @@ public final class Stepper {
       fail(e);
     } finally {
       inCallback = false;
+      taskKilled = false;
     }
   }
 
@@ -157,7 +168,7 @@ public final class Stepper {
 
   /** Ends the run, even if user code catches the exception. */
   public void fail(String name, Throwable cause) {
-    if (failure == null) {
+    if (failure == null && !taskKilled) {
       String detail = Objects.requireNonNullElse(cause.getMessage(), cause.toString()).strip();
       failure = new Failure(new Violation(name, world.nowNanos(), detail), cause);
       world.halt();

@@ -4,21 +4,20 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
 
-/** Wall-clock time that starts at the same instant in every run. */
+/** A host's wall clock, which starts at the same instant in every run. */
 final class VirtualClock extends Clock {
-  private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
 
-  private final Stepper stepper;
+  private final VirtualHardware hardware;
   private final ZoneId zone;
 
-  VirtualClock(Stepper stepper, ZoneId zone) {
-    this.stepper = stepper;
+  VirtualClock(VirtualHardware hardware, ZoneId zone) {
+    this.hardware = hardware;
     this.zone = zone;
   }
 
   @Override
   public Instant instant() {
-    return START.plusNanos(stepper.nowNanos());
+    return hardware.now();
   }
 
   @Override
@@ -28,6 +27,6 @@ final class VirtualClock extends Clock {
 
   @Override
   public Clock withZone(ZoneId other) {
-    return new VirtualClock(stepper, other);
+    return new VirtualClock(hardware, other);
   }
 }

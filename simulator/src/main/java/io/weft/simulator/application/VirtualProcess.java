@@ -3,6 +3,10 @@ package io.weft.simulator.application;
 import io.weft.simulator.fleet.model.Environment;
 import java.time.Clock;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** A host's process from its start to its crash, which discards everything that it scheduled. */
@@ -11,10 +15,33 @@ public final class VirtualProcess {
   private final Stepper stepper;
   private final int host;
   private final int start;
+  private final VirtualHardware hardware;
+  private final Set<Timer> timers = new LinkedHashSet<>();
+  private final List<Runnable> backlog = new ArrayList<>();
+  private boolean paused;
   private boolean alive = true;
 
+  /** A task that is due at a time on the host's monotonic clock. */
+  private final class Timer {
+    final long dueNanos;
+    final Runnable task;
+
+    Timer(long dueNanos, Runnable task) {
+      this.dueNanos = dueNanos;
+      this.task = task;
+    }
+
+    void fire() {
+      if (timers.remove(this)) {
+        whenRunning(() -> stepper.runTask(task));
+      }
+    }
+  }
+
   /** {@code start} counts the host's starts, so that each has its own random numbers. */
-  public VirtualProcess(Environment environment, Stepper stepper, int host, int start) {
+  public VirtualProcess(
+      Environment environment, Stepper stepper, VirtualHardware hardware, int host, int start) {
+    this.hardware = hardware;
     this.environment = environment;
     this.stepper = stepper;
     this.host = host;
@@ -37,6 +64,40 @@ public final class VirtualProcess {
     return alive;
   }
 
+  public VirtualHardware hardware() {
+    return hardware;
+  }
+
+  boolean paused() {
+    return paused;
+  }
+
+  /** Stops or continues the process, as SIGSTOP and SIGCONT do. */
+  public void pause(boolean on) {
+    paused = on;
+    environment.fabric().links().freeze(host, on);
+    if (!on) {
+      backlog.forEach(event -> environment.world().after(0, () -> whenRunning(event)));
+      backlog.clear();
+    }
+  }
+
+  /** Handles an event now, or after a pause, or never if the process crashes first. */
+  void whenRunning(Runnable event) {
+    if (paused) {
+      backlog.add(event);
+    } else if (alive) {
+      event.run();
+    }
+  }
+
+  /** Reschedules the pending tasks after a change of the clock's rate. */
+  public void clockRateChanged() {
+    List<Timer> pending = List.copyOf(timers);
+    timers.clear();
+    pending.forEach(timer -> after(timer.dueNanos - hardware.nanoTime(), timer.task));
+  }
+
   void kill() {
     alive = false;
   }
@@ -53,15 +114,10 @@ public final class VirtualProcess {
 
   /** Schedules application code. */
   void after(long delayNanos, Runnable task) {
-    environment
-        .world()
-        .at(
-            stepper.after(delayNanos),
-            () -> {
-              if (alive) {
-                stepper.runTask(task);
-              }
-            });
+    Timer timer =
+        new Timer(hardware.nanoTime() + Math.clamp(delayNanos, 0, Long.MAX_VALUE / 2), task);
+    timers.add(timer);
+    environment.world().at(hardware.after(delayNanos), timer::fire);
   }
 
   RandomGenerator stream(String purpose) {
@@ -69,7 +125,7 @@ public final class VirtualProcess {
   }
 
   public Clock newClock() {
-    return new VirtualClock(stepper, ZoneOffset.UTC);
+    return new VirtualClock(hardware, ZoneOffset.UTC);
   }
 
   public RandomGenerator newRandom() {

@@ -59,7 +59,7 @@ public final class VirtualRuntime implements MemberRuntime {
 
   /** Empty unless it is started and not closed. */
   public Optional<Membership> membership() {
-    return transport != null && transport.door() == FabricHost.Door.OPEN
+    return transport != null && transport.door() != FabricHost.Door.CLOSED
         ? Optional.ofNullable(membership)
         : Optional.empty();
   }
@@ -73,7 +73,7 @@ public final class VirtualRuntime implements MemberRuntime {
 
   @Override
   public long nanoTime() {
-    return stepper.nowNanos();
+    return process.hardware().nanoTime();
   }
 
   @Override
@@ -108,6 +108,7 @@ public final class VirtualRuntime implements MemberRuntime {
           "host " + process.host() + " already has a membership: close it first");
     }
     FabricTransport port = new FabricTransport(environment, stepper.journal(), process.host());
+    port.pauseWith(process);
     transport = port;
     return new Binding(
         port.identity(), new CheapSigner(port.identity()), port, random.nextLong(Long.MAX_VALUE));
@@ -155,7 +156,7 @@ public final class VirtualRuntime implements MemberRuntime {
       String detail = event.member().name() + key + ": " + event.cause();
       environment
           .observer()
-          .event(nanoTime(), event.getClass().getSimpleName(), process.host(), detail);
+          .event(stepper.nowNanos(), event.getClass().getSimpleName(), process.host(), detail);
     }
   }
 }

@@ -45,7 +45,7 @@ public final class VirtualScheduler extends AbstractExecutorService
     }
 
     void enqueue(long delayNanos) {
-      dueNanos = stepper.after(delayNanos);
+      dueNanos = process.hardware().nanoTime() + Math.clamp(delayNanos, 0, Long.MAX_VALUE / 2);
       queued.add(this);
       process.after(delayNanos, this::fire);
     }
@@ -93,7 +93,7 @@ public final class VirtualScheduler extends AbstractExecutorService
 
     @Override
     public long getDelay(TimeUnit unit) {
-      return unit.convert(dueNanos - stepper.nowNanos(), TimeUnit.NANOSECONDS);
+      return unit.convert(dueNanos - process.hardware().nanoTime(), TimeUnit.NANOSECONDS);
     }
 
     @Override

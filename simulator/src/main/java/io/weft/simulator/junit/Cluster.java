@@ -13,7 +13,6 @@ import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * The faults and time of one simulated run. Hosts are numbered from 1. Faults take effect at once
@@ -79,9 +78,7 @@ public abstract class Cluster {
 
   /** Cuts only the path between two hosts, in both directions. */
   public final void disconnect(int one, int other) {
-    if (targets(one, other).size() < 2) {
-      throw new IllegalArgumentException("name two different hosts, not " + one + " twice");
-    }
+    checkPair(one, other);
     List<List<Integer>> groups = List.of(except(List.of(one)), except(List.of(other)));
     run.faults().inject(new FaultSpec.Partition(elapsed().toMillis(), 0, groups, false));
   }
@@ -100,7 +97,62 @@ public abstract class Cluster {
     run.faults().inject(new FaultSpec.Loss(elapsed().toMillis(), 0, targets(host), rate));
   }
 
-  /** Kills these hosts' processes, as SIGKILL does. They stay down until {@link #restart}. */
+  /**
+   * Holds the messages from one host to another, including those in flight, until {@link #release}.
+   * Connections still open and stay open.
+   */
+  public final void hold(int from, int to) {
+    checkPair(from, to);
+    run.faults().hold(from, to);
+  }
+
+  /** Ends a {@link #hold}. Its messages arrive, in order, as soon as time advances. */
+  public final void release(int from, int to) {
+    checkPair(from, to);
+    run.faults().release(from, to);
+  }
+
+  /**
+   * Pauses these hosts' processes, as SIGSTOP or a long garbage collection does. Their tasks and
+   * incoming messages wait until {@link #resume}, while their clocks keep running. Hosts that are
+   * down are skipped.
+   */
+  public final void pause(int... hosts) {
+    targets(hosts).stream().filter(run.testbed()::running).forEach(run.faults()::pause);
+  }
+
+  /** Ends a {@link #pause}. Overdue tasks run as soon as time advances. */
+  public final void resume(int... hosts) {
+    targets(hosts).forEach(run.faults()::resume);
+  }
+
+  /**
+   * Steps a host's wall clock by whole milliseconds, backwards if negative. Timers are unaffected.
+   * The offset survives restarts, until {@link #heal}.
+   */
+  public final void jumpClock(int host, Duration offset) {
+    long byMillis =
+        offset.isNegative() ? -millis(offset.negated()) : offset.isZero() ? 0 : millis(offset);
+    run.faults().inject(new FaultSpec.ClockJump(elapsed().toMillis(), targets(host), byMillis));
+  }
+
+  /**
+   * Multiplies the speed of a host's clock and timers. {@link #heal} restores the speed, and leaves
+   * the time gained or lost.
+   *
+   * @param rate from 0.1 to 10; 1.02 gains 20 ms a second
+   */
+  public final void driftClock(int host, double rate) {
+    if (!(rate >= 0.1 && rate <= 10)) {
+      throw new IllegalArgumentException("the clock rate must be from 0.1 to 10, not " + rate);
+    }
+    run.faults().inject(new FaultSpec.ClockDrift(elapsed().toMillis(), 0, targets(host), rate));
+  }
+
+  /**
+   * Kills these hosts' processes, as SIGKILL does, and loses or tears the unsynced writes on their
+   * {@linkplain Host#disk disks}. They stay down until {@link #restart}.
+   */
   public final void crash(int... hosts) {
     targets(hosts).forEach(run.faults()::crash);
   }
@@ -111,7 +163,10 @@ public abstract class Cluster {
     stepper.checkControl();
   }
 
-  /** Ends all network faults and all random faults. Hosts stopped by {@link #crash} stay down. */
+  /**
+   * Ends all network, clock and random faults, and all pauses. Hosts stopped by {@link #crash} stay
+   * down.
+   */
   public final void heal() {
     stepper.checkControl();
     run.faults().heal();
@@ -122,13 +177,13 @@ public abstract class Cluster {
    * Schedules overlapping faults, one now and then about one every ten seconds, and returns at
    * once. All end within the duration. If the script ends first, the run continues until then.
    *
-   * @param kinds none for all kinds
+   * @param kinds none for partitions, delay, loss and crashes; {@code Fault.values()} for all
    */
   public final void randomFaults(Duration duration, Fault... kinds) {
     stepper.checkControl();
-    Fault[] chosen = kinds.length == 0 ? Fault.values() : kinds;
+    List<Fault> chosen = kinds.length == 0 ? Fault.DEFAULTS : List.of(kinds);
     run.randomFaults()
-        .schedule(millis(duration), Stream.of(chosen).map(fault -> fault.kind).toList());
+        .schedule(millis(duration), chosen.stream().map(fault -> fault.kind).toList());
   }
 
   /** Lets virtual time pass. */
@@ -167,6 +222,12 @@ public abstract class Cluster {
             throw new AssertionError("does not hold");
           }
         });
+  }
+
+  private void checkPair(int one, int other) {
+    if (targets(one, other).size() < 2) {
+      throw new IllegalArgumentException("name two different hosts, not " + one + " twice");
+    }
   }
 
   private List<Integer> except(List<Integer> hosts) {

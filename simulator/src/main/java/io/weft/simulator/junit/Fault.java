@@ -1,6 +1,7 @@
 package io.weft.simulator.junit;
 
 import io.weft.simulator.scenario.RandomKind;
+import java.util.List;
 
 /** A kind of {@linkplain Cluster#randomFaults random fault}. */
 public enum Fault {
@@ -14,8 +15,26 @@ public enum Fault {
   DELAY(RandomKind.DELAY),
   /** Drops 5% to 80% of some hosts' packets. */
   LOSS(RandomKind.LOSS),
-  /** Crashes some hosts, and restarts them later. */
-  CRASH(RandomKind.CRASH);
+  /** Crashes some hosts, which lose or tear their unsynced writes, and restarts them later. */
+  CRASH(RandomKind.CRASH),
+  /**
+   * Crashes some hosts {@linkplain MemberCluster#crashAtSync during their next sync}, and restarts
+   * them later. Weft's agents crash at once.
+   */
+  CRASH_AT_SYNC(RandomKind.FULL_DISK),
+  /** Pauses some hosts' processes. */
+  PAUSE(RandomKind.PAUSE),
+  /**
+   * Sets some hosts' wall clocks up to two minutes ahead or behind, until the random faults end.
+   */
+  CLOCK_JUMP(RandomKind.CLOCK_JUMP),
+  /** Runs some hosts' clocks and timers up to 5% fast or slow. */
+  CLOCK_DRIFT(RandomKind.CLOCK_DRIFT),
+  /** Holds the messages that some hosts send, and releases them later. */
+  HOLD(RandomKind.REORDER);
+
+  /** Changing this list would change the faults of every seed that users have recorded. */
+  static final List<Fault> DEFAULTS = List.of(PARTITION, ONE_WAY, BRIDGE, DELAY, LOSS, CRASH);
 
   final RandomKind kind;
 

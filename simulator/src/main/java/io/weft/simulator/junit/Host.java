@@ -3,6 +3,7 @@ package io.weft.simulator.junit;
 import io.weft.gossip.embed.Builder;
 import io.weft.simulator.application.VirtualRuntime;
 import io.weft.simulator.application.VirtualScheduler;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.random.RandomGenerator;
@@ -42,7 +43,16 @@ public final class Host {
     return runtime.builder();
   }
 
-  /** Returns the virtual time, which is the same on all hosts. */
+  /**
+   * Returns the root directory of the host's disk, which outlives its processes. A crash keeps what
+   * {@code FileChannel.force}, {@code SYNC} or {@code DSYNC} made durable, and may lose or tear
+   * other writes. A rename or deletion is durable once its directory is forced.
+   */
+  public Path disk() {
+    return runtime.process().hardware().disk();
+  }
+
+  /** Returns the host's wall clock. All hosts' clocks agree until a clock fault. */
   public Clock clock() {
     return clock;
   }

@@ -1,6 +1,7 @@
 package io.weft.simulator.junit;
 
 import io.weft.gossip.embed.Membership;
+import io.weft.simulator.script.FaultInjector;
 import io.weft.simulator.script.MemberTestbed;
 import io.weft.simulator.script.ScriptRun;
 
@@ -18,10 +19,26 @@ public final class MemberCluster extends Cluster {
   }
 
   private final MemberTestbed testbed;
+  private final FaultInjector faults;
 
   MemberCluster(ScriptRun<MemberTestbed> run) {
     super(run);
     testbed = run.testbed();
+    faults = run.faults();
+  }
+
+  /**
+   * Makes each of these hosts {@linkplain #crash crash} when one of its tasks next syncs a file or
+   * directory, before the sync takes effect. An {@code Error} unwinds that task without failing the
+   * test.
+   */
+  public void crashAtSync(int... hosts) {
+    targets(hosts).forEach(faults::crashAtSync);
+  }
+
+  /** Returns an empty history of operations on keys that each start with this value. */
+  public <S> History<S> history(S initial) {
+    return new History<>(initial, testbed.stepper()::nowNanos);
   }
 
   /**

@@ -29,6 +29,7 @@ public final class Fabric {
   final RandomGenerator[] randoms;
   private final PathFaults faults;
   private final FabricLinks links;
+  private final HeldMessages held;
 
   /**
    * Creates a network.
@@ -46,6 +47,7 @@ public final class Fabric {
     this.addressing = addressing;
     randoms = new RandomGenerator[size];
     faults = new PathFaults(size);
+    held = new HeldMessages(world, size);
     Map<String, Latencies> tables = new TreeMap<>();
     for (int from = 0; from < size; from++) {
       randoms[from] = world.random().stream("network", from);
@@ -62,6 +64,10 @@ public final class Fabric {
 
   public FabricLinks links() {
     return links;
+  }
+
+  public HeldMessages held() {
+    return held;
   }
 
   public PathFaults faults() {
@@ -141,7 +147,9 @@ public final class Fabric {
     world.after(
         delay,
         () -> {
-          if (faults.udpPasses(from, to)
+          if (held.holds(from, to)) {
+            held.add(from, to, () -> deliver(from, arrival, bytes, 0));
+          } else if (faults.udpPasses(from, to)
               && arrival.destination().ip().equals(addressing.address(to).ip())) {
             switch (hosts[to].door()) {
               case DEAD, CLOSED -> {}

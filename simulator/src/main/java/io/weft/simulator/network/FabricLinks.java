@@ -284,10 +284,14 @@ public final class FabricLinks {
     return link.lastArrivalNanos[end];
   }
 
-  /** Delivers the oldest message in flight, unless the link is cut. */
+  /** Delivers the oldest message in flight, unless the link is cut or held. */
   private void arrive(FabricLink link, int end) {
     if (link.cut) {
       link.stalled[end]++;
+      return;
+    }
+    if (fabric.held().holds(link.hosts[end], link.hosts[1 - end])) {
+      fabric.held().add(link.hosts[end], link.hosts[1 - end], () -> arrive(link, end));
       return;
     }
     FabricLink.Sent sent = link.onTheWay(end).removeFirst();

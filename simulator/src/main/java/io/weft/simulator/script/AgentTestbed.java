@@ -8,6 +8,7 @@ import io.weft.simulator.fleet.RunObserver;
 import io.weft.simulator.fleet.Violation;
 import io.weft.simulator.fleet.model.Environment;
 import io.weft.simulator.fleet.model.Fleet;
+import io.weft.simulator.fleet.model.HostClock;
 import io.weft.simulator.fleet.run.Rehearsal;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.Scenario;
@@ -106,8 +107,19 @@ public final class AgentTestbed implements Testbed {
   }
 
   @Override
-  public void crash(int host) {
+  public List<String> crash(int host) {
     fleet.host(host).crash(false);
+    return List.of();
+  }
+
+  @Override
+  public void pause(int host, boolean on) {
+    fleet.host(host).turns().pause(on);
+  }
+
+  @Override
+  public HostClock clock(int host) {
+    return fleet.host(host).clock();
   }
 
   @Override

@@ -1,6 +1,9 @@
 package io.weft.simulator.script;
 
 import io.weft.simulator.fleet.faults.NetworkFaults;
+import io.weft.simulator.network.HeldMessages;
+import io.weft.simulator.scenario.FaultHosts;
+import io.weft.simulator.scenario.FaultKind;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.FaultText;
 import java.util.ArrayList;
@@ -9,22 +12,34 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Injects and lifts a run's faults, and remembers when each was active. */
+/**
+ * Injects and lifts a run's faults, and remembers when each was active. Each method that injects a
+ * fault returns what lifts it.
+ */
 public final class FaultInjector {
   private static final long NANOS_PER_MILLI = 1_000_000;
+  private static final String HOLD = "hold";
+  private static final String CRASH = FaultKind.CRASH.key();
+  private static final String PAUSE = FaultKind.PAUSE.key();
 
   private final Testbed testbed;
   private final NetworkFaults network;
   private final List<Span> spans = new ArrayList<>();
-  private final Map<Integer, Span> crashed = new TreeMap<>();
+  private final Map<Integer, List<Double>> clockRates = new TreeMap<>();
 
   private final class Span {
-    final FaultSpec fault;
+    final String kind;
+    final List<Integer> hosts;
+    final Runnable undo;
     final long fromNanos = testbed.stepper().nowNanos();
     long untilNanos = -1;
+    String text;
 
-    Span(FaultSpec fault) {
-      this.fault = fault;
+    Span(String kind, List<Integer> hosts, String text, Runnable undo) {
+      this.kind = kind;
+      this.hosts = hosts;
+      this.text = text;
+      this.undo = undo;
     }
 
     /** Returns false if it had ended before. */
@@ -35,6 +50,12 @@ public final class FaultInjector {
       untilNanos = testbed.stepper().nowNanos();
       return true;
     }
+
+    void lift() {
+      if (end()) {
+        undo.run();
+      }
+    }
   }
 
   FaultInjector(Testbed testbed) {
@@ -42,67 +63,135 @@ public final class FaultInjector {
     this.network = new NetworkFaults(testbed.environment());
   }
 
-  private Span begin(FaultSpec fault) {
-    Span span = new Span(fault);
+  private Span begin(FaultSpec fault, Runnable undo) {
+    return begin(new Span(fault.kind().key(), FaultHosts.of(fault), FaultText.brief(fault), undo));
+  }
+
+  private Span begin(Span span) {
     spans.add(span);
-    testbed
-        .stepper()
-        .journal()
-        .add(0, "injected " + FaultText.brief(fault) + " as fault", spans.size());
+    testbed.stepper().journal().add(0, "injected " + span.text + " as fault", spans.size());
     return span;
   }
 
-  /** Injects a network fault now, and returns what lifts it. */
-  public Runnable inject(FaultSpec fault) {
-    Span span = begin(fault);
-    testbed.injecting(fault);
-    network.apply(fault, true);
-    return () -> lift(span);
+  private List<Span> active(String kind, Integer... hosts) {
+    return spans.stream()
+        .filter(
+            span ->
+                span.untilNanos < 0 && span.kind.equals(kind) && span.hosts.equals(List.of(hosts)))
+        .toList();
   }
 
-  private void lift(Span span) {
-    if (span.end()) {
-      network.apply(span.fault, false);
+  private long nowMillis() {
+    return testbed.stepper().nowNanos() / NANOS_PER_MILLI;
+  }
+
+  /** Injects a network or clock fault. */
+  public Runnable inject(FaultSpec fault) {
+    Span span = begin(fault, () -> apply(fault, false));
+    if (fault instanceof FaultSpec.Partition partition && partition.oneWay()) {
+      span.text += ", one way";
+    }
+    testbed.injecting(fault);
+    apply(fault, true);
+    return span::lift;
+  }
+
+  private void apply(FaultSpec fault, boolean on) {
+    switch (fault) {
+      case FaultSpec.ClockJump jump ->
+          jump.hosts()
+              .forEach(host -> testbed.clock(host).jump(on ? jump.byMillis() : -jump.byMillis()));
+      case FaultSpec.ClockDrift drift ->
+          drift.hosts().forEach(host -> drift(host, drift.rate(), on));
+      default -> network.apply(fault, on);
     }
   }
 
-  /** Lifts the network faults. */
-  public void heal() {
-    spans.stream().filter(span -> !(span.fault instanceof FaultSpec.Crash)).forEach(this::lift);
+  /** Recomputes the product, because dividing would not restore the exact rate. */
+  private void drift(int host, Double rate, boolean on) {
+    List<Double> rates =
+        clockRates.computeIfAbsent(host, _ -> new ArrayList<>(List.of(testbed.clock(host).rate())));
+    if (on) {
+      rates.add(rate);
+    } else {
+      rates.remove(rate);
+    }
+    testbed.setClockRate(host, rates.stream().reduce(1.0, (a, b) -> a * b));
   }
 
-  /** Crashes a host, and returns what restarts it unless a later crash or restart intervenes. */
-  public Runnable crash(int host) {
-    endCrash(host);
+  public Runnable hold(int from, int to) {
+    HeldMessages held = testbed.environment().fabric().held();
+    testbed.injecting(new FaultSpec.Isolate(nowMillis(), 0, List.of(from)));
+    held.hold(from, to, true);
+    String text = "hold {from: " + from + ", to: " + to + "}";
+    return begin(new Span(HOLD, List.of(from, to), text, () -> held.hold(from, to, false)))::lift;
+  }
+
+  public void release(int from, int to) {
+    active(HOLD, from, to).forEach(Span::lift);
+  }
+
+  /** Pauses a running host until the last of its overlapping pauses ends. */
+  public Runnable pause(int host) {
+    FaultSpec fault = new FaultSpec.Pause(nowMillis(), 0, List.of(host));
+    testbed.injecting(fault);
+    if (active(PAUSE, host).isEmpty()) {
+      testbed.pause(host, true);
+    }
     Span span =
         begin(
-            new FaultSpec.Crash(
-                testbed.stepper().nowNanos() / NANOS_PER_MILLI, 0, List.of(host), false, false));
-    crashed.put(host, span);
-    if (testbed.running(host)) {
-      testbed.injecting(span.fault);
-      testbed.crash(host);
-    }
+            fault,
+            () -> {
+              if (active(PAUSE, host).isEmpty()) {
+                testbed.pause(host, false);
+              }
+            });
+    return span::lift;
+  }
+
+  public void resume(int host) {
+    active(PAUSE, host).forEach(Span::lift);
+  }
+
+  /** Lifts all faults but crashes. */
+  public void heal() {
+    spans.stream().filter(span -> !span.kind.equals(CRASH)).forEach(Span::lift);
+  }
+
+  /** Crashes a host. Lifting restarts it, unless a later crash or restart intervenes. */
+  public Runnable crash(int host) {
+    return beginCrash(host, "")::lift;
+  }
+
+  /** Crashes a host during its next sync, unless the fault is lifted first. */
+  public Runnable crashAtSync(int host) {
+    List<Span> crashed = new ArrayList<>();
+    testbed.crashAtSync(host, () -> crashed.add(beginCrash(host, " during a sync")));
     return () -> {
-      if (span.end()) {
-        restart(host);
-      }
+      testbed.crashAtSync(host, null);
+      crashed.forEach(Span::lift);
     };
+  }
+
+  private Span beginCrash(int host, String moment) {
+    resume(host);
+    active(CRASH, host).forEach(Span::end);
+    FaultSpec fault = new FaultSpec.Crash(nowMillis(), 0, List.of(host), false, false);
+    Span span = begin(fault, () -> restart(host));
+    span.text += moment;
+    if (testbed.running(host)) {
+      testbed.injecting(fault);
+      testbed.crash(host).forEach(loss -> span.text += "; " + loss);
+    }
+    return span;
   }
 
   public void restart(int host) {
     if (testbed.running(host)) {
       crash(host);
     }
-    endCrash(host);
+    active(CRASH, host).forEach(Span::end);
     testbed.start(host);
-  }
-
-  private void endCrash(int host) {
-    Span span = crashed.remove(host);
-    if (span != null) {
-      span.end();
-    }
   }
 
   /** Reports the faults to the observer, now that their ends are known, and describes each. */
@@ -110,20 +199,14 @@ public final class FaultInjector {
     List<String> lines = new ArrayList<>();
     for (Span span : spans) {
       span.end();
-      String text =
-          FaultText.brief(span.fault)
-              + (span.fault instanceof FaultSpec.Partition p && p.oneWay() ? ", one way" : "");
-      testbed
-          .environment()
-          .observer()
-          .fault(span.fromNanos, span.untilNanos, span.fault.kind().key(), text);
+      testbed.environment().observer().fault(span.fromNanos, span.untilNanos, span.kind, span.text);
       lines.add(
           String.format(
               Locale.ROOT,
               "%.3f s to %.3f s: %s",
               span.fromNanos / 1e9,
               span.untilNanos / 1e9,
-              text));
+              span.text));
     }
     return lines;
   }

@@ -4,10 +4,12 @@ import io.weft.gossip.Member;
 import io.weft.gossip.embed.Membership;
 import io.weft.simulator.application.FabricTransport;
 import io.weft.simulator.application.Stepper;
+import io.weft.simulator.application.VirtualHardware;
 import io.weft.simulator.application.VirtualProcess;
 import io.weft.simulator.application.VirtualRuntime;
 import io.weft.simulator.fleet.RunObserver;
 import io.weft.simulator.fleet.model.Environment;
+import io.weft.simulator.fleet.model.HostClock;
 import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.ScenarioHost;
 import java.util.List;
@@ -16,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Hosts that run the test's applications. */
 public final class MemberTestbed implements Testbed {
@@ -24,6 +27,7 @@ public final class MemberTestbed implements Testbed {
   private final Map<Integer, Consumer<VirtualRuntime>> installed = new TreeMap<>();
   private final Map<Integer, VirtualRuntime> running = new TreeMap<>();
   private final Map<Integer, Integer> starts = new TreeMap<>();
+  private final Map<Integer, VirtualHardware> hardware = new TreeMap<>();
 
   public MemberTestbed(Scenario scenario, RunObserver observer) {
     environment = Environment.withoutAgents(scenario, observer);
@@ -69,16 +73,47 @@ public final class MemberTestbed implements Testbed {
     int start = starts.getOrDefault(host, 0) + 1;
     starts.put(host, start);
     VirtualRuntime runtime =
-        new VirtualRuntime(new VirtualProcess(environment, stepper, host, start));
+        new VirtualRuntime(new VirtualProcess(environment, stepper, hardware(host), host, start));
     running.put(host, runtime);
     environment.observer().event(stepper.nowNanos(), "started", host, "");
     stepper.runApplication(() -> main.accept(runtime));
   }
 
   @Override
-  public void crash(int host) {
+  public List<String> crash(int host) {
     Objects.requireNonNull(running.remove(host)).crash();
     environment.observer().event(stepper.nowNanos(), "stopped", host, "");
+    return hardware(host).crash();
+  }
+
+  private VirtualHardware hardware(int host) {
+    return hardware.computeIfAbsent(
+        host,
+        _ ->
+            new VirtualHardware(
+                stepper, environment.world().random().stream("application-disk", host)));
+  }
+
+  @Override
+  public void crashAtSync(int host, @Nullable Runnable crash) {
+    hardware(host).crashAtSync(crash);
+  }
+
+  @Override
+  public void pause(int host, boolean on) {
+    Objects.requireNonNull(running.get(host)).process().pause(on);
+  }
+
+  @Override
+  public HostClock clock(int host) {
+    return hardware(host).clock();
+  }
+
+  @Override
+  public void setClockRate(int host, double rate) {
+    Testbed.super.setClockRate(host, rate);
+    Optional.ofNullable(running.get(host))
+        .ifPresent(runtime -> runtime.process().clockRateChanged());
   }
 
   @Override

@@ -7,7 +7,9 @@ import io.weft.simulator.scenario.Scenarios;
 import io.weft.simulator.world.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,11 +74,26 @@ public final class RandomFaults {
 
   private void inject(FaultSpec fault, long forMillis) {
     List<Runnable> undo =
-        fault instanceof FaultSpec.Crash crash
-            ? crash.hosts().stream().filter(testbed::running).map(injector::crash).toList()
-            : List.of(injector.inject(fault));
+        switch (fault) {
+          case FaultSpec.Crash f -> onRunning(f.hosts(), injector::crash);
+          case FaultSpec.Pause f -> onRunning(f.hosts(), injector::pause);
+          // Scenarios lack the next two faults, so a plan stores each as its closest relative.
+          case FaultSpec.FullDisk f -> onRunning(f.hosts(), injector::crashAtSync);
+          case FaultSpec.Reorder f -> f.hosts().stream().flatMap(this::holdAllFrom).toList();
+          default -> List.of(injector.inject(fault));
+        };
     lifts.addAll(undo);
     world.after(forMillis * NANOS_PER_MILLI, () -> undo.forEach(Runnable::run));
+  }
+
+  private List<Runnable> onRunning(List<Integer> hosts, Function<Integer, Runnable> fault) {
+    return hosts.stream().filter(testbed::running).map(fault).toList();
+  }
+
+  private Stream<Runnable> holdAllFrom(int from) {
+    return testbed.environment().scenario().hosts().stream()
+        .filter(to -> to.number() != from)
+        .map(to -> injector.hold(from, to.number()));
   }
 
   /** Lifts the active faults and drops the pending ones. */

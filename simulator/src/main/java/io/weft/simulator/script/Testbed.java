@@ -3,8 +3,10 @@ package io.weft.simulator.script;
 import io.weft.gossip.Member;
 import io.weft.simulator.application.Stepper;
 import io.weft.simulator.fleet.model.Environment;
+import io.weft.simulator.fleet.model.HostClock;
 import io.weft.simulator.scenario.FaultSpec;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The hosts that a script controls: application processes, or Weft's agents. */
 public interface Testbed extends AutoCloseable {
@@ -16,7 +18,27 @@ public interface Testbed extends AutoCloseable {
 
   void start(int host);
 
-  void crash(int host);
+  /** Returns a description of each loss on the host's disk. */
+  List<String> crash(int host);
+
+  /**
+   * Runs the crash inside the application's next sync, or at once if there is no application. Null
+   * cancels it.
+   */
+  default void crashAtSync(int host, @Nullable Runnable crash) {
+    if (crash != null) {
+      crash.run();
+    }
+  }
+
+  /** Pauses or resumes a running host. Calls alternate. */
+  void pause(int host, boolean on);
+
+  HostClock clock(int host);
+
+  default void setClockRate(int host, double rate) {
+    clock(host).run(stepper().nowNanos(), rate);
+  }
 
   /** A host's member list; empty if it has none. Reading it does not affect the run. */
   List<Member> members(int host);

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <S> the object's state
  */
-final class WglSearch<S> {
-  sealed interface Result {
+public final class WglSearch<S> {
+  public sealed interface Result {
     /** A linearization exists. */
     record Found() implements Result {}
 
@@ -91,7 +91,7 @@ final class WglSearch<S> {
    * @param calls at least one, in any order
    * @param maxStates the state limit
    */
-  WglSearch(SequentialModel<S> model, List<Call> calls, int maxStates) {
+  public WglSearch(SequentialModel<S> model, List<Call> calls, int maxStates) {
     this.model = model;
     this.maxStates = maxStates;
     this.state = model.initial();
@@ -117,7 +117,7 @@ final class WglSearch<S> {
     }
   }
 
-  Result run() {
+  public Result run() {
     Event at = front.after;
     while (returnsLeft > 0) {
       if (at != null && !at.isReturn) {

@@ -10,16 +10,17 @@ public final class HostClock {
   private long baseWorldNanos;
   private long baseLocalNanos;
   private double rate;
-  private long wallOffsetMillis;
+  private final long wallOffsetMillis;
+  private long jumpedMillis;
 
-  HostClock(long originNanos, double rate) {
+  public HostClock(long originNanos, double rate) {
     this.baseLocalNanos = originNanos;
     this.rate = rate;
     this.wallOffsetMillis = Identities.EPOCH_MILLIS - originNanos / NANOS_PER_MILLI;
   }
 
   /** Converts simulation time to the local monotonic time. */
-  long monotonic(long worldNanos) {
+  public long monotonic(long worldNanos) {
     long passed = worldNanos - baseWorldNanos;
     return baseLocalNanos + (rate == 1 ? passed : (long) (passed * rate));
   }
@@ -42,11 +43,16 @@ public final class HostClock {
 
   /** Converts simulation time to local Unix time. */
   long wallMillis(long worldNanos) {
-    return wallOffsetMillis + monotonic(worldNanos) / NANOS_PER_MILLI;
+    return wallOffsetMillis + jumpedMillis + monotonic(worldNanos) / NANOS_PER_MILLI;
   }
 
   public void jump(long byMillis) {
-    wallOffsetMillis += byMillis;
+    jumpedMillis += byMillis;
+  }
+
+  /** The sum of all jumps. */
+  public long jumpedMillis() {
+    return jumpedMillis;
   }
 
   public double rate() {
