@@ -35,18 +35,19 @@ final class QueryHandler implements Predicate<Query> {
   }
 
   private void run(Query query) {
-    CompletableFuture<byte @Nullable []> result = loop.runtime().newFuture();
+    CompletableFuture<GossipInput> result = loop.runtime().newFuture();
     Handlers.<byte @Nullable []>call(
             loop.runtime(), "query", query.name(), () -> application.apply(query))
-        .whenComplete((payload, error) -> result.complete(payload));
+        .whenComplete((payload, error) -> result.complete(answer(query, payload)));
     if (!result.isDone()) { // a stage that never completes must not keep its permit
-      var unused = result.completeOnTimeout(null, query.timeoutMillis(), TimeUnit.MILLISECONDS);
+      var unused =
+          result.completeOnTimeout(
+              answer(query, null), query.timeoutMillis(), TimeUnit.MILLISECONDS);
     }
     var unused =
         result.thenAccept(
-            payload -> {
+            answer -> {
               permits.release();
-              GossipInput answer = answer(query, payload);
               loop.put((core, now) -> core.step(now, answer));
             });
   }

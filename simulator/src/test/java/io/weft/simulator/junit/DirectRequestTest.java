@@ -95,7 +95,7 @@ class DirectRequestTest {
         cluster -> {
           cluster.delay(2, ofMillis(50));
           request(1, 2, "echo", SMALL).join();
-          cluster.advance(ofSeconds(120));
+          cluster.advance(Duration.ofMinutes(2));
           for (int from : new int[] {1, 2, 1}) {
             Duration start = cluster.elapsed();
             assertThat(request(from, 3 - from, "echo", SMALL).join()).isEqualTo(SMALL);
@@ -153,7 +153,7 @@ class DirectRequestTest {
         cluster -> {
           request(1, 2, "echo", SMALL).join();
           cluster.crash(2);
-          cluster.advance(ofSeconds(300));
+          cluster.advance(Duration.ofMinutes(5));
           cluster.restart(2);
           assertThat(members.on(1).request(ids.get(1), "echo", SMALL, ofMillis(300)).join())
               .isEqualTo(SMALL);
