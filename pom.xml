@@ -76,6 +76,7 @@
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-io.version>2.22.0</commons-io.version>
     <errorprone.version>2.49.0</errorprone.version>
+    <byte-buddy.version>1.18.3</byte-buddy.version>
     <fabric8.version>7.9.0</fabric8.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <guava.version>33.8.0-jre</guava.version>
@@ -96,6 +97,7 @@
     <protobuf.version>4.37.1</protobuf.version>
     <protoc.version>4.36.2</protoc.version> <!-- 4.37 generates code that fails -Xlint:fallthrough -->
     <slf4j.version>2.0.20</slf4j.version>
+    <spotbugs-annotations.version>4.0.2</spotbugs-annotations.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <!-- Tests run much code a few times each: the optimising compiler would cost more than it gains. -->

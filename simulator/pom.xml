@@ -44,6 +44,18 @@
       <version>${errorprone.version}</version>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>net.bytebuddy</groupId>
+      <artifactId>byte-buddy-agent</artifactId>
+      <version>${byte-buddy.version}</version>
+    </dependency>
+    <!-- Without these, javac warns about Byte Buddy's class files. -->
+    <dependency>
+      <groupId>com.github.spotbugs</groupId>
+      <artifactId>spotbugs-annotations</artifactId>
+      <version>${spotbugs-annotations.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- For the JUnit extension: whoever uses it has JUnit. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -96,6 +96,10 @@
               <shadedPattern>io.weft.simulator.shaded.com.google.thirdparty</shadedPattern>
             </relocation>
             <relocation>
+              <pattern>net.bytebuddy</pattern>
+              <shadedPattern>io.weft.simulator.shaded.net.bytebuddy</shadedPattern>
+            </relocation>
+            <relocation>
               <pattern>org.slf4j</pattern>
               <shadedPattern>io.weft.simulator.shaded.org.slf4j</shadedPattern>
             </relocation>

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Advances virtual time for a test, runs its checks, and keeps the first failure. */
@@ -15,6 +16,7 @@ public final class Stepper {
   private static final long TICK_NANOS = 10_000_000;
   private static final long MAX_BLOCK_NANOS = Duration.ofHours(1).toNanos();
   private static final int MAX_TASKS_AT_ONE_TIME = 100_000;
+  private static final int MAX_POLLS_AT_ONE_TIME = 10_000_000;
 
   private record Check(String name, Runnable assertion) {}
 
@@ -28,6 +30,12 @@ public final class Stepper {
   private boolean inCallback;
 
   private boolean taskKilled;
+  /** The process whose code is running; null for the script's own. */
+  private @Nullable VirtualProcess current;
+
+  private @Nullable Throwable origin;
+  private long lastPollNanos;
+  private int polls;
   private long lastTaskNanos;
   private int tasksAtOneTime;
 
@@ -38,7 +46,64 @@ public final class Stepper {
 
   public long nowNanos() {
     threads.check();
+    countPoll();
     return world.nowNanos();
+  }
+
+  /** Fails a busy wait, by count instead of by real time. */
+  void countPoll() {
+    polls = lastPollNanos == world.nowNanos() ? polls + 1 : 0;
+    lastPollNanos = world.nowNanos();
+    if (polls > MAX_POLLS_AT_ONE_TIME) {
+      polls = 0;
+      throw abort("time cannot advance while code polls the clock or a future: use the scheduler");
+    }
+  }
+
+  /**
+   * Runs a script with the JDK's timers, threads and waits intercepted.
+   *
+   * @param log gets each console line and its host, or 0 for the script
+   */
+  public void runScript(Runnable script, @Nullable ObjIntConsumer<String> log) {
+    threads.watch(
+        new VirtualJdk(this)::intercept,
+        log == null ? null : line -> log.accept(line, currentHost()),
+        script);
+  }
+
+  private int currentHost() {
+    return current == null ? 0 : current.host();
+  }
+
+  /** Schedules a task for the running process, or else for the script, which never crashes. */
+  void schedule(long delayNanos, Runnable task) {
+    journal.add(currentHost(), "scheduled a task with a delay in ns of", delayNanos);
+    if (current == null) {
+      world.at(after(delayNanos), () -> runTask(null, task));
+    } else {
+      current.after(delayNanos, task);
+    }
+  }
+
+  /** Attributes an {@link #abort} during the task to an earlier stack. */
+  void onBehalfOf(Throwable caller, Runnable task) {
+    origin = caller;
+    try {
+      task.run();
+    } finally {
+      origin = null;
+    }
+  }
+
+  /** Fails the run at the caller's line. Returns an error, which retry loops do not catch. */
+  AssertionError abort(String message) {
+    IllegalStateException cause = new IllegalStateException(message);
+    if (origin != null) {
+      cause.setStackTrace(origin.getStackTrace());
+    }
+    fail(cause);
+    return new AssertionError(message, cause);
   }
 
   public Journal journal() {
@@ -123,20 +188,23 @@ public final class Stepper {
   }
 
   /** Runs application code. An exception fails the run. */
-  public void runApplication(Runnable task) {
+  public void runApplication(@Nullable VirtualProcess process, Runnable task) {
+    current = process;
+    polls = 0;
     inCallback = true;
     try {
-      threads.watch(task);
+      task.run();
     } catch (RuntimeException | Error e) {
       fail(e);
     } finally {
       inCallback = false;
       taskKilled = false;
+      current = null;
     }
   }
 
   /** Runs application code as an event of the world. */
-  void runTask(Runnable task) {
+  void runTask(@Nullable VirtualProcess process, Runnable task) {
     tasksAtOneTime = lastTaskNanos == world.nowNanos() ? tasksAtOneTime + 1 : 0;
     lastTaskNanos = world.nowNanos();
     if (tasksAtOneTime > MAX_TASKS_AT_ONE_TIME) {
@@ -146,7 +214,7 @@ public final class Stepper {
               "tasks keep scheduling tasks, so time cannot advance: add a delay"));
       return;
     }
-    runApplication(task);
+    runApplication(process, task);
     runChecks();
   }
 

@@ -1,19 +1,18 @@
 package io.weft.simulator.application;
 
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Detects application code that leaves the simulation's thread. */
 public final class ThreadGuard {
-  /** The JDK calls {@code childValue} on the creating thread, so detection does not race. */
-  private static final InheritableThreadLocal<Optional<ThreadGuard>> WATCHING =
-      new InheritableThreadLocal<>() {
-        @Override
-        protected Optional<ThreadGuard> childValue(Optional<ThreadGuard> parent) {
-          parent.ifPresent(ThreadGuard::threadCreated);
-          return Optional.empty();
-        }
-      };
+  private static final String PROPERTY = "weft.intercept";
+  private static final Map<Thread, BiPredicate<String, Object[]>> WATCHED =
+      new ConcurrentHashMap<>();
+  private static @Nullable JdkHooks hooks;
 
   private final Thread owner = Thread.currentThread();
   private volatile @Nullable IllegalStateException foreignCall;
@@ -35,16 +34,61 @@ public final class ThreadGuard {
     }
   }
 
-  void watch(Runnable application) {
-    WATCHING.set(Optional.of(this));
+  /** Intercepts this thread's JDK calls during a run. Other threads are unaffected. */
+  void watch(BiPredicate<JdkCall, Object[]> calls, @Nullable Consumer<String> log, Runnable run) {
+    if ("false".equals(System.getProperty(PROPERTY))) {
+      run.run();
+      return;
+    }
+    JdkHooks installed = install();
+    ConsoleTap console = log == null ? null : new ConsoleTap(log);
+    var outer =
+        WATCHED.put(
+            owner,
+            (tag, values) -> {
+              if (!tag.startsWith(ConsoleTap.TAG)) {
+                return calls.test(JdkCall.valueOf(tag), values);
+              }
+              if (console != null) {
+                console.written(tag, values);
+              }
+              return false;
+            });
     try {
-      application.run();
+      if (console == null) {
+        run.run();
+      } else {
+        console.during(installed, run);
+      }
     } finally {
-      WATCHING.remove();
+      WATCHED.compute(owner, (_, _) -> outer);
     }
   }
 
-  private void threadCreated() {
+  private static synchronized JdkHooks install() {
+    if (hooks == null) {
+      try {
+        dispatch("", new Object[0]); // links it now, because class loading may call a hook
+        JdkHooks created = new JdkHooks(ThreadGuard::dispatch);
+        created.intercept(JdkCall.sites());
+        hooks = created;
+      } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+        throw new IllegalStateException(
+            "cannot intercept the JDK's timers and threads: run on a full JDK with -XX:+EnableDynamicAgentLoading, or leave them unchecked with -D"
+                + PROPERTY
+                + "=false",
+            e);
+      }
+    }
+    return hooks;
+  }
+
+  private static boolean dispatch(String tag, Object[] values) {
+    var handler = WATCHED.get(Thread.currentThread());
+    return handler != null && handler.test(tag, values);
+  }
+
+  void threadCreated() {
     creation =
         new IllegalStateException(
             "the application created a thread" + Failure.location(new Throwable()));

@@ -33,7 +33,7 @@ public final class VirtualProcess {
 
     void fire() {
       if (timers.remove(this)) {
-        whenRunning(() -> stepper.runTask(task));
+        whenRunning(() -> stepper.runTask(VirtualProcess.this, task));
       }
     }
   }

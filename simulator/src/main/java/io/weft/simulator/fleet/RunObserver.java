@@ -25,6 +25,9 @@ public interface RunObserver {
    */
   default void event(long atNanos, String kind, int host, String detail) {}
 
+  /** Reports what the service in a user's test did. */
+  default void service(ServiceStep step) {}
+
   /** Whether to call {@link #view}, which is expensive in large fleets. */
   default boolean wantsViews() {
     return true;

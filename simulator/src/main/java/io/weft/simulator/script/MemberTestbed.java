@@ -76,7 +76,7 @@ public final class MemberTestbed implements Testbed {
         new VirtualRuntime(new VirtualProcess(environment, stepper, hardware(host), host, start));
     running.put(host, runtime);
     environment.observer().event(stepper.nowNanos(), "started", host, "");
-    stepper.runApplication(() -> main.accept(runtime));
+    stepper.runApplication(runtime.process(), () -> main.accept(runtime));
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.weft.simulator.application.Journal;
 import io.weft.simulator.application.Stepper;
 import io.weft.simulator.application.ThreadGuard;
 import io.weft.simulator.fleet.RunResult;
+import io.weft.simulator.fleet.ServiceStep;
 import io.weft.simulator.fleet.model.Environment;
 import io.weft.simulator.fleet.run.Stopwatch;
 import io.weft.simulator.scenario.FaultSpec;
@@ -78,14 +79,8 @@ public final class ScriptRun<T extends Testbed> {
     if (environment.observer().wantsViews()) {
       stepper.always("recording the report", this::recordViews);
     }
-    try {
-      body.run(this);
-      world.runUntil(world.nowNanos()); // the last step may have scheduled tasks
-      // Otherwise a script that ends early would pass without its faults.
-      stepper.advanceUntil(() -> false, randomFaults.endNanos() - world.nowNanos());
-    } catch (Exception | Error e) {
-      stepper.fail(e);
-    }
+    stepper.runScript(
+        () -> runToEnd(body), environment.observer().wantsViews() ? this::recordLog : null);
     world.halt();
     RunResult result =
         new RunResult(
@@ -102,6 +97,25 @@ public final class ScriptRun<T extends Testbed> {
             List.of());
     return new Outcome(
         result, stepper.failure(), randomFaults.plan(), stepper.journal(), stepper.threads());
+  }
+
+  private void runToEnd(Body<T> body) {
+    Stepper stepper = testbed.stepper();
+    World world = environment.world();
+    try {
+      body.run(this);
+      world.runUntil(world.nowNanos()); // the last step may have scheduled tasks
+      // Otherwise a script that ends early would pass without its faults.
+      stepper.advanceUntil(() -> false, randomFaults.endNanos() - world.nowNanos());
+    } catch (Exception | Error e) {
+      stepper.fail(e);
+    }
+  }
+
+  private void recordLog(String line, int host) {
+    environment
+        .observer()
+        .service(new ServiceStep(environment.world().nowNanos(), host, 0, "log", "", line));
   }
 
   private void recordViews() {

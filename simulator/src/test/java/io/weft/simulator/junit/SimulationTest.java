@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -150,10 +151,14 @@ class SimulationTest {
         .contains("not deterministic", "created a thread at SimulationTest.java:");
     assertThat(
             failureOf(
-                host ->
-                    CompletableFuture.supplyAsync(host.clock()::millis, Thread::startVirtualThread)
-                        .exceptionally(_ -> 0L)
-                        .join()))
+                host -> {
+                  var call =
+                      CompletableFuture.supplyAsync(
+                          host.clock()::millis, Thread::startVirtualThread);
+                  while (call.state() == Future.State.RUNNING) {
+                    Thread.onSpinWait();
+                  }
+                }))
         .contains("not deterministic", "called into the simulation");
   }
 

@@ -1,0 +1,176 @@
+package io.weft.simulator.application;
+
+import static java.lang.constant.ConstantDescs.CD_Long;
+import static java.lang.constant.ConstantDescs.CD_Object;
+import static java.lang.constant.ConstantDescs.CD_long;
+import static java.lang.constant.ConstantDescs.CD_void;
+
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeTransform;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.MethodTransform;
+import java.lang.classfile.TypeKind;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.MethodTypeDesc;
+import java.lang.instrument.ClassFileTransformer;
+import java.lang.instrument.Instrumentation;
+import java.lang.instrument.UnmodifiableClassException;
+import java.lang.invoke.MethodHandles;
+import java.lang.reflect.AccessFlag;
+import java.lang.reflect.Field;
+import java.security.ProtectionDomain;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import net.bytebuddy.agent.ByteBuddyAgent;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Inserts a callback at the start of JDK methods, through a Java agent.
+ *
+ * <p>The callback gets a tag and an array: the receiver (null if static), the arguments and any
+ * requested fields. Integral values arrive as {@code Long}. If it returns true, the method returns
+ * at once, with its receiver as the result if it has one.
+ */
+final class JdkHooks {
+  private static final ClassDesc CALLBACK = ClassDesc.of(BiPredicate.class.getName());
+  private static final String FIELD = "callback";
+
+  private final Instrumentation instrumentation = ByteBuddyAgent.install();
+
+  /** JDK classes cannot see the simulator, so a generated class in java.base holds the callback. */
+  private final ClassDesc bridge;
+
+  /**
+   * The methods to intercept.
+   *
+   * @param methods a regular expression for the name and descriptor
+   */
+  record Site(String tag, String methods, List<Field> fields) {}
+
+  JdkHooks(BiPredicate<String, Object[]> callback) throws ReflectiveOperationException {
+    Class<?> neighbor = Class.forName("java.util.concurrent.locks.LockSupport");
+    instrumentation.redefineModule(
+        neighbor.getModule(),
+        Set.of(),
+        Map.of(),
+        Map.of(neighbor.getPackageName(), Set.of(JdkHooks.class.getModule())),
+        Set.of(),
+        Map.of());
+    // Several class loaders may each have a copy of the simulator.
+    bridge = ClassDesc.of(neighbor.getPackageName(), "WeftHook" + System.identityHashCode(this));
+    int flags = ClassFile.ACC_PUBLIC | ClassFile.ACC_STATIC | ClassFile.ACC_VOLATILE;
+    MethodHandles.privateLookupIn(neighbor, MethodHandles.lookup())
+        .defineClass(ClassFile.of().build(bridge, type -> type.withField(FIELD, CALLBACK, flags)))
+        .getField(FIELD)
+        .set(null, callback);
+  }
+
+  /** Throws unless every site was found and rewritten. */
+  void intercept(Map<Class<?>, List<Site>> sites) {
+    List<Rewriter> rewriters =
+        sites.entrySet().stream()
+            .flatMap(type -> type.getValue().stream().map(s -> new Rewriter(type.getKey(), s)))
+            .toList();
+    // They stay registered, or another agent's retransformation would remove the hooks.
+    rewriters.forEach(rewriter -> instrumentation.addTransformer(rewriter, true));
+    try {
+      instrumentation.retransformClasses(sites.keySet().toArray(Class<?>[]::new));
+    } catch (UnmodifiableClassException e) {
+      throw new IllegalStateException(e);
+    }
+    for (Rewriter rewriter : rewriters) {
+      if (!rewriter.applied) { // the JVM ignores a transformer's exceptions
+        throw new IllegalStateException(
+            "cannot intercept " + rewriter.site.methods() + " in " + rewriter.owner);
+      }
+    }
+  }
+
+  private final class Rewriter implements ClassFileTransformer {
+    private final Class<?> owner;
+    private final Site site;
+    private boolean applied;
+
+    Rewriter(Class<?> owner, Site site) {
+      this.owner = owner;
+      this.site = site;
+    }
+
+    @Override
+    public byte @Nullable [] transform(
+        ClassLoader loader, String name, Class<?> type, ProtectionDomain domain, byte[] bytes) {
+      if (type != owner) {
+        return null;
+      }
+      ClassTransform addPrologues =
+          (builder, element) -> {
+            if (element instanceof MethodModel method && matches(method)) {
+              builder.transformMethod(
+                  method, MethodTransform.transformingCode(new Prologue(bridge, site, method)));
+            } else {
+              builder.with(element);
+            }
+          };
+      var model = ClassFile.of().parse(bytes);
+      byte[] rewritten = ClassFile.of().transformClass(model, addPrologues);
+      applied = model.methods().stream().anyMatch(this::matches);
+      return rewritten;
+    }
+
+    private boolean matches(MethodModel method) {
+      return (method.methodName().stringValue() + method.methodType().stringValue())
+          .matches(site.methods());
+    }
+  }
+
+  private record Prologue(ClassDesc bridge, Site site, MethodModel method)
+      implements CodeTransform {
+    @Override
+    public void atStart(CodeBuilder code) {
+      MethodTypeDesc type = method.methodTypeSymbol();
+      ClassDesc owner = method.parent().orElseThrow().thisClass().asSymbol();
+      code.getstatic(bridge, FIELD, CALLBACK).loadConstant(site.tag());
+      code.loadConstant(1 + type.parameterCount() + site.fields().size()).anewarray(CD_Object);
+      if (!method.flags().has(AccessFlag.STATIC)) {
+        code.dup().iconst_0().aload(0).aastore();
+      }
+      int index = 1;
+      for (int i = 0; i < type.parameterCount(); i++) {
+        TypeKind kind = TypeKind.from(type.parameterType(i));
+        store(code.dup().loadConstant(index++).loadLocal(kind, code.parameterSlot(i)), kind);
+      }
+      for (Field field : site.fields()) {
+        ClassDesc fieldType = field.getType().describeConstable().orElseThrow();
+        code.dup().loadConstant(index++).aload(0).getfield(owner, field.getName(), fieldType);
+        store(code, TypeKind.from(fieldType));
+      }
+      code.invokeinterface(
+          CALLBACK, "test", MethodTypeDesc.of(TypeKind.BOOLEAN.upperBound(), CD_Object, CD_Object));
+      if (type.returnType().equals(CD_void)) {
+        code.ifThen(CodeBuilder::return_);
+      } else if (type.returnType().equals(owner)) {
+        code.ifThen(skip -> skip.aload(0).areturn());
+      } else {
+        code.pop();
+      }
+    }
+
+    private static void store(CodeBuilder code, TypeKind kind) {
+      if (kind != TypeKind.REFERENCE) {
+        code.conversion(kind, TypeKind.LONG)
+            .invokestatic(CD_Long, "valueOf", MethodTypeDesc.of(CD_Long, CD_long));
+      }
+      code.aastore();
+    }
+
+    @Override
+    public void accept(CodeBuilder code, CodeElement element) {
+      code.with(element);
+    }
+  }
+}

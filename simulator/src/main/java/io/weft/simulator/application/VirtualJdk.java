@@ -1,0 +1,168 @@
+package io.weft.simulator.application;
+
+import java.lang.StackWalker.StackFrame;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.concurrent.locks.StampedLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a {@link JdkCall} of the simulation's thread in virtual time, or fails the run. The decision
+ * depends on the call and its stack, never on elapsed time, so machine load cannot change it.
+ */
+final class VirtualJdk {
+  private static final Executor COMMON_POOL = new CompletableFuture<>().defaultExecutor();
+
+  /** Code whose threads and waits are not part of the service's behavior. */
+  private static final List<String> INFRASTRUCTURE =
+      List.of(
+          "java.io.PrintStream",
+          "java.lang.ClassLoader",
+          "java.lang.ref.",
+          "java.nio.Bits",
+          "java.util.logging.",
+          "sun.security.",
+          "ch.qos.logback.",
+          "org.apache.log4j.",
+          "org.apache.logging.",
+          "org.jboss.logmanager.",
+          "org.tinylog.",
+          "org.apache.maven.surefire.",
+          "org.gradle.",
+          "org.mockito.internal.creation.bytebuddy.TypeCaching",
+          "io.atomix.",
+          "io.weft.overlay.");
+
+  private final Stepper stepper;
+
+  VirtualJdk(Stepper stepper) {
+    this.stepper = stepper;
+  }
+
+  /** Returns true if the JDK's own code must be skipped. {@link JdkHooks} describes the values. */
+  boolean intercept(JdkCall call, Object[] values) {
+    if (harmless(call, values) || (call != JdkCall.POLL && calledByInfrastructure())) {
+      return false;
+    }
+    return switch (call) {
+      case OR_TIMEOUT ->
+          schedule(
+              nanos(values, 1), () -> future(values).completeExceptionally(new TimeoutException()));
+      case COMPLETE_ON_TIMEOUT ->
+          schedule(nanos(values, 2), () -> future(values).complete(values[1]));
+      case DELAYED_EXECUTE -> delay((Runnable) values[1], (long) values[2], (Executor) values[3]);
+      case FORK_JOIN_EXECUTE ->
+          COMMON_POOL.equals(values[0]) && values[1] instanceof Runnable task && schedule(0, task);
+      case JOIN -> {
+        stepper.block(future(values)::isDone);
+        yield false;
+      }
+      case TIMED_GET -> {
+        if (!stepper.block(future(values)::isDone, (long) values[1])) {
+          throwUnchecked(new TimeoutException()); // get() declares it
+        }
+        yield false;
+      }
+      case POLL -> {
+        stepper.countPoll();
+        yield false;
+      }
+      case SLEEP -> {
+        stepper.block(() -> false, (long) values[1]);
+        yield true;
+      }
+      case STAGE_FAILED -> {
+        stepper.fail((Throwable) values[1]);
+        yield false;
+      }
+      case START_THREAD -> {
+        stepper.threads().threadCreated();
+        yield false;
+      }
+      case USE_POOL ->
+          throw stepper.abort(
+              "a thread pool or parallel stream runs outside the simulation: use the host's scheduler()");
+      case USE_TIMER ->
+          throw stepper.abort("this timer runs in real time: use the host's scheduler()");
+      case WAIT, PARK ->
+          throw stepper.abort(
+              "this call would block the thread that all hosts share: use a callback, or await() in the script");
+    };
+  }
+
+  private static boolean harmless(JdkCall call, Object[] values) {
+    return (call == JdkCall.STAGE_FAILED && !(values[1] instanceof AssertionError))
+        || (call == JdkCall.PARK && values.length > 1 && contendedLock(values[1]));
+  }
+
+  /** Another thread, such as a parallel test, holds such a lock and will release it. */
+  private static boolean contendedLock(@Nullable Object blocker) {
+    if (blocker == null) {
+      return false;
+    }
+    Class<?> lock = blocker.getClass().getNestHost();
+    return lock == ReentrantLock.class
+        || lock == StampedLock.class
+        || (lock == ReentrantReadWriteLock.class && !holdsReadLock(blocker));
+  }
+
+  /** A reader that asks for the write lock waits for itself. */
+  private static boolean holdsReadLock(Object sync) {
+    try {
+      Method holds = sync.getClass().getSuperclass().getDeclaredMethod("getReadHoldCount");
+      holds.setAccessible(true); // JdkHooks opened the package
+      return (int) holds.invoke(sync) > 0;
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("cannot inspect a ReentrantReadWriteLock", e);
+    }
+  }
+
+  private static boolean calledByInfrastructure() {
+    return StackWalker.getInstance()
+        .walk(
+            frames ->
+                frames
+                    .takeWhile(frame -> !frame.getClassName().equals(Stepper.class.getName()))
+                    .anyMatch(VirtualJdk::isInfrastructure));
+  }
+
+  private static boolean isInfrastructure(StackFrame frame) {
+    String type = frame.getClassName();
+    String method = frame.getMethodName();
+    return method.equals("<clinit>") // runs once per JVM, so it must not become part of one run
+        // Releasing a lock may wake a virtual thread, which submits it to the JDK's pool.
+        || (type.equals("java.lang.VirtualThread") && !method.matches("start|joinNanos"))
+        || INFRASTRUCTURE.stream().anyMatch(type::startsWith);
+  }
+
+  private boolean delay(Runnable task, long delayNanos, Executor executor) {
+    // If the executor turns out to be real, the caller's line is no longer on the stack.
+    Throwable origin = new Throwable();
+    return schedule(delayNanos, () -> stepper.onBehalfOf(origin, () -> executor.execute(task)));
+  }
+
+  private boolean schedule(long delayNanos, Runnable task) {
+    stepper.schedule(delayNanos, task);
+    return true;
+  }
+
+  private static long nanos(Object[] values, int index) {
+    return ((TimeUnit) values[index + 1]).toNanos((long) values[index]);
+  }
+
+  @SuppressWarnings("unchecked")
+  private static CompletableFuture<Object> future(Object[] values) {
+    return (CompletableFuture<Object>) values[0];
+  }
+
+  @SuppressWarnings("unchecked")
+  private static <E extends Exception> void throwUnchecked(Exception error) throws E {
+    throw (E) error;
+  }
+}
