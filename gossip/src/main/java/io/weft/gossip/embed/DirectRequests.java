@@ -50,6 +50,7 @@ final class DirectRequests {
     }
     loop.checkOpen();
     byte[] copy = payload.clone();
+    runtime.trace("request sent", name, to, copy);
     int millis = (int) timeout.toMillis();
     CompletableFuture<Outcome> ended =
         loop.submit(
@@ -68,8 +69,27 @@ final class DirectRequests {
     var unused =
         ended.whenComplete( // the caller's callbacks may block on the loop
             (outcome, error) ->
-                runtime.spawn("weft-response", () -> complete(result, name, outcome)));
+                runtime.spawn(
+                    "weft-response",
+                    () -> {
+                      trace("response", "request failed", name, to, outcome);
+                      complete(result, name, outcome);
+                    }));
     return result;
+  }
+
+  private void trace(
+      String success, String failure, String name, NodeId peer, @Nullable Outcome outcome) {
+    switch (outcome) {
+      case Response response -> runtime.trace(success, name, peer, response.payload());
+      case Failure f ->
+          runtime.trace(
+              failure,
+              name,
+              null,
+              f.detail() + (f.mayHaveBeenDelivered() ? "" : " (not delivered)"));
+      case null -> runtime.trace(failure, name, null, "this membership has stopped");
+    }
   }
 
   /** Adds the member's name to a failure. */
@@ -108,12 +128,14 @@ final class DirectRequests {
           runtime.spawn(
               "weft-request",
               () -> {
+                runtime.trace("request", name, request.from(), request.payload());
                 CompletionStage<byte[]> stage =
                     Handlers.call(runtime, "request", name, () -> application.apply(request));
                 threads.release();
                 stage.whenComplete(
                     (payload, error) -> {
                       Outcome outcome = outcome(payload, error);
+                      trace("response sent", "handler failed", name, request.from(), outcome);
                       loop.put(batched((core, now) -> core.requests().respond(inbound, outcome)));
                     });
               });

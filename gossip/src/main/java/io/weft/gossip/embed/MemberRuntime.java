@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The threads, time, randomness and network of a {@link Membership}. The simulator implements this
@@ -68,4 +69,13 @@ public interface MemberRuntime {
 
   /** Called just before {@link Builder#start} returns. */
   default void started(Membership membership) {}
+
+  /**
+   * Observes the application's traffic, for the simulator's report.
+   *
+   * @param step such as "request sent", or "request" when it arrives
+   * @param peer the other member, if there is just one
+   * @param detail a payload, a query's result or the cause of a failure
+   */
+  default void trace(String step, String name, @Nullable NodeId peer, @Nullable Object detail) {}
 }

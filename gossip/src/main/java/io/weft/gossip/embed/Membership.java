@@ -212,9 +212,10 @@ public final class Membership implements AutoCloseable {
    */
   public long event(String name, byte[] payload) {
     GossipInput.FireEvent event = new GossipInput.FireEvent(0, name, payload);
+    loop.runtime().trace("event sent", name, null, payload);
     return switch (loop.await(send(t -> new GossipInput.FireEvent(t, name, event.payload())))) {
       case GossipEvent.Fired fired -> fired.ltime();
-      case GossipEvent.OfUser refused -> throw new IllegalStateException(refused.cause());
+      case GossipEvent.OfUser refused -> throw refusal("event refused", name, refused);
     };
   }
 
@@ -250,13 +251,16 @@ public final class Membership implements AutoCloseable {
   public CompletableFuture<QueryResult> query(
       String name, byte[] payload, QueryFilter whom, Duration timeout) {
     GossipInput.Ask ask = new GossipInput.Ask(0, name, payload, whom, timeout.toMillis());
+    loop.runtime().trace("query sent", name, null, payload);
     return send(t -> new GossipInput.Ask(t, name, ask.payload(), whom, ask.timeoutMillis()))
         .thenApplyAsync( // the caller's callbacks may block on the loop
             event ->
                 switch (event) {
-                  case GossipEvent.QueryEnded ended -> ended.result();
-                  case GossipEvent.OfUser refused ->
-                      throw new IllegalStateException(refused.cause());
+                  case GossipEvent.QueryEnded ended -> {
+                    loop.runtime().trace("query ended", name, null, ended.result());
+                    yield ended.result();
+                  }
+                  case GossipEvent.OfUser refused -> throw refusal("query refused", name, refused);
                 },
             task -> loop.runtime().spawn("weft-query-result", task));
   }
@@ -315,6 +319,11 @@ public final class Membership implements AutoCloseable {
    */
   public void handle(String name, Function<Request, ? extends CompletionStage<byte[]>> handler) {
     requests.handle(name, handler);
+  }
+
+  private IllegalStateException refusal(String step, String name, GossipEvent.OfUser refused) {
+    loop.runtime().trace(step, name, null, refused.cause());
+    return new IllegalStateException(refused.cause());
   }
 
   private CompletableFuture<GossipEvent.OfUser> send(LongFunction<GossipInput> input) {

@@ -35,10 +35,11 @@ final class QueryHandler implements Predicate<Query> {
   }
 
   private void run(Query query) {
+    loop.runtime().trace("query", query.name(), query.from(), query.payload());
     CompletableFuture<GossipInput> result = loop.runtime().newFuture();
     Handlers.<byte @Nullable []>call(
             loop.runtime(), "query", query.name(), () -> application.apply(query))
-        .whenComplete((payload, error) -> result.complete(answer(query, payload)));
+        .whenComplete((payload, error) -> { loop.runtime().trace("answer sent", query.name(), query.from(), payload); result.complete(answer(query, payload)); });
     if (!result.isDone()) { // a stage that never completes must not keep its permit
       var unused =
           result.completeOnTimeout(

@@ -26,10 +26,14 @@ public final class FabricTransport implements Transport, FabricHost {
     this.fabric = environment.fabric();
     this.journal = journal;
     this.host = host;
+    this.id = identityOf(environment, host);
+  }
+
+  static NodeId identityOf(Environment environment, int host) {
     // IDs decide the order of members, so they vary with the seed.
     byte[] bytes = new byte[NodeId.BYTES];
     environment.world().random().stream("identity", host).nextBytes(bytes);
-    this.id = NodeId.ofBytes(bytes);
+    return NodeId.ofBytes(bytes);
   }
 
   @Override

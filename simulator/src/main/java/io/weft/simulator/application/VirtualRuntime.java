@@ -6,6 +6,7 @@ import io.weft.gossip.embed.Builder;
 import io.weft.gossip.embed.MemberRuntime;
 import io.weft.gossip.embed.Membership;
 import io.weft.gossip.testing.CheapSigner;
+import io.weft.security.identity.NodeId;
 import io.weft.security.secret.ClusterSecret;
 import io.weft.simulator.fleet.model.Environment;
 import io.weft.simulator.network.FabricHost;
@@ -150,7 +151,17 @@ public final class VirtualRuntime implements MemberRuntime {
     started.listen(this::report); // also without a report, so that recording changes no run
   }
 
+  @Override
+  public void trace(String step, String name, @Nullable NodeId peer, @Nullable Object detail) {
+    if (environment.observer().wantsViews() && process.alive()) {
+      new ServiceTrace(environment, process.host()).add(step, name, peer, detail);
+    }
+  }
+
   private void report(GossipEvent event) {
+    if (event instanceof GossipEvent.UserEventSeen seen) {
+      trace("event", seen.event().name(), seen.event().from(), seen.event().payload());
+    }
     if (environment.observer().wantsViews()) {
       String key = event instanceof GossipEvent.RecordChanged change ? " " + change.key() : "";
       String detail = event.member().name() + key + ": " + event.cause();

@@ -144,6 +144,8 @@ public final class HtmlReport {
     recording
         .lanes()
         .forEach(c -> lanes.addArray().add(seconds(c.atNanos())).add(c.host()).add(c.state()));
+    data.putPOJO("steps", recording.steps());
+    data.put("stepsLeftOut", recording.stepsLeftOut());
     data.putPOJO("sides", recording.sides());
     data.putPOJO("leaders", recording.leaders(endNanos));
     data.putPOJO("writes", recording.writes());

@@ -1,7 +1,10 @@
 package io.weft.simulator.report;
 
 import io.weft.simulator.fleet.RunObserver;
+import io.weft.simulator.fleet.ServiceStep;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,6 +23,7 @@ public final class Recording implements RunObserver {
   private static final int MAX_EVENTS = 20_000;
   private static final int MAX_VIEWS = 200_000;
   private static final int MAX_ARROWS = 20_000;
+  private static final int MAX_STEPS = 20_000;
   private static final int MAX_WRITES = 20_000;
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
@@ -36,6 +40,8 @@ public final class Recording implements RunObserver {
   private final Map<Boolean, Map<Integer, Latency>> latencies = new TreeMap<>();
   private final Leaders leaders = new Leaders();
   private final List<Write> writes = new ArrayList<>();
+  private final Deque<ServiceStep> steps = new ArrayDeque<>();
+  private long stepsLeftOut;
   private long writesLeftOut;
   private long eventsLeftOut;
   private long arrowsLeftOut;
@@ -200,6 +206,24 @@ public final class Recording implements RunObserver {
     } else {
       writesLeftOut++;
     }
+  }
+
+  /** Keeps the latest steps, because a run ends at its failure. */
+  @Override
+  public void service(ServiceStep step) {
+    steps.addLast(step);
+    if (steps.size() > MAX_STEPS) {
+      steps.removeFirst();
+      stepsLeftOut++;
+    }
+  }
+
+  List<ServiceStep> steps() {
+    return List.copyOf(steps);
+  }
+
+  long stepsLeftOut() {
+    return stepsLeftOut;
   }
 
   List<Leaders.Term> leaders(long endNanos) {

@@ -1,5 +1,6 @@
 package io.weft.simulator.script;
 
+import io.weft.simulator.fleet.ServiceStep;
 import io.weft.simulator.fleet.faults.NetworkFaults;
 import io.weft.simulator.network.HeldMessages;
 import io.weft.simulator.scenario.FaultHosts;
@@ -48,7 +49,26 @@ public final class FaultInjector {
         return false;
       }
       untilNanos = testbed.stepper().nowNanos();
+      report("fault ends");
       return true;
+    }
+
+    /** Places the fault among the service's steps, which may have the same time. */
+    Span report(String step) {
+      if (!testbed.environment().world().halted()) {
+        testbed
+            .environment()
+            .observer()
+            .service(
+                new ServiceStep(
+                    testbed.stepper().nowNanos(),
+                    0,
+                    0,
+                    step,
+                    kind,
+                    text.substring(kind.length()).strip()));
+      }
+      return this;
     }
 
     void lift() {
@@ -93,7 +113,7 @@ public final class FaultInjector {
     }
     testbed.injecting(fault);
     apply(fault, true);
-    return span::lift;
+    return span.report("fault")::lift;
   }
 
   private void apply(FaultSpec fault, boolean on) {
@@ -124,7 +144,9 @@ public final class FaultInjector {
     testbed.injecting(new FaultSpec.Isolate(nowMillis(), 0, List.of(from)));
     held.hold(from, to, true);
     String text = "hold {from: " + from + ", to: " + to + "}";
-    return begin(new Span(HOLD, List.of(from, to), text, () -> held.hold(from, to, false)))::lift;
+    return begin(new Span(HOLD, List.of(from, to), text, () -> held.hold(from, to, false)))
+            .report("fault")
+        ::lift;
   }
 
   public void release(int from, int to) {
@@ -146,7 +168,7 @@ public final class FaultInjector {
                 testbed.pause(host, false);
               }
             });
-    return span::lift;
+    return span.report("fault")::lift;
   }
 
   public void resume(int host) {
@@ -183,7 +205,7 @@ public final class FaultInjector {
       testbed.injecting(fault);
       testbed.crash(host).forEach(loss -> span.text += "; " + loss);
     }
-    return span;
+    return span.report("fault");
   }
 
   public void restart(int host) {
