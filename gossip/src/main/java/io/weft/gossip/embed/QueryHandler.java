@@ -39,7 +39,11 @@ final class QueryHandler implements Predicate<Query> {
     CompletableFuture<GossipInput> result = loop.runtime().newFuture();
     Handlers.<byte @Nullable []>call(
             loop.runtime(), "query", query.name(), () -> application.apply(query))
-        .whenComplete((payload, error) -> { loop.runtime().trace("answer sent", query.name(), query.from(), payload); result.complete(answer(query, payload)); });
+        .whenComplete(
+            (payload, error) -> {
+              loop.runtime().trace("answer sent", query.name(), query.from(), payload);
+              result.complete(answer(query, payload));
+            });
     if (!result.isDone()) { // a stage that never completes must not keep its permit
       var unused =
           result.completeOnTimeout(

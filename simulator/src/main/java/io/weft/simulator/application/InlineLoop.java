@@ -15,11 +15,15 @@ final class InlineLoop implements MemberRuntime.Loop {
   private final Alarm alarm;
   private boolean closed;
 
+  /** The deadline that the alarm was last set for, on the host's clock. */
+  private long armedNanos = Long.MAX_VALUE;
+
   InlineLoop(VirtualProcess process, LongSupplier deadlineNanos, Runnable timer) {
     this.process = process;
     this.deadlineNanos = deadlineNanos;
     this.timer = timer;
     alarm = new Alarm(process.environment().world(), this::wake);
+    process.onClockRateChange(() -> arm(armedNanos));
   }
 
   @Override
@@ -37,16 +41,29 @@ final class InlineLoop implements MemberRuntime.Loop {
         queue.getFirst().run();
         queue.removeFirst();
       }
-      long now = process.hardware().nanoTime();
-      alarm.fireBy(process.hardware().after(Math.max(deadlineNanos.getAsLong(), now) - now));
+      // Under drift or a pause, arming twice would let a mere read change the run.
+      long deadline = deadlineNanos.getAsLong();
+      if (deadline != armedNanos) {
+        arm(deadline);
+      }
     } catch (RuntimeException | Error e) {
       closed = true;
       process.stepper().fail("the membership failed", e);
     }
   }
 
+  private void arm(long deadline) {
+    armedNanos = deadline;
+    long now = process.hardware().nanoTime();
+    alarm.fireBy(process.hardware().after(Math.max(deadline, now) - now));
+  }
+
   private void wake() {
-    process.whenRunning(() -> execute(timer));
+    process.whenRunning(
+        () -> {
+          armedNanos = Long.MAX_VALUE;
+          execute(timer);
+        });
   }
 
   @Override

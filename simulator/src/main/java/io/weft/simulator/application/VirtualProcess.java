@@ -18,6 +18,7 @@ public final class VirtualProcess {
   private final VirtualHardware hardware;
   private final Set<Timer> timers = new LinkedHashSet<>();
   private final List<Runnable> backlog = new ArrayList<>();
+  private final List<Runnable> rateListeners = new ArrayList<>();
   private boolean paused;
   private boolean alive = true;
 
@@ -91,8 +92,13 @@ public final class VirtualProcess {
     }
   }
 
+  void onClockRateChange(Runnable listener) {
+    rateListeners.add(listener);
+  }
+
   /** Reschedules the pending tasks after a change of the clock's rate. */
   public void clockRateChanged() {
+    rateListeners.forEach(Runnable::run);
     List<Timer> pending = List.copyOf(timers);
     timers.clear();
     pending.forEach(timer -> after(timer.dueNanos - hardware.nanoTime(), timer.task));
