@@ -19,7 +19,8 @@ final class EchoLoad {
     new Random(1).nextBytes(payload);
   }
 
-  static void measure(String system, int seconds, Function<byte[], CompletableFuture<byte[]>> echo) {
+  static void measure(
+      String system, int seconds, Function<byte[], CompletableFuture<byte[]>> echo) {
     new EchoLoad(echo, 100).run(16, 2 * seconds);
     for (int[] shape : new int[][] {{100, 64}, {100, 1}, {1 << 20, 4}}) {
       EchoLoad load = new EchoLoad(echo, shape[0]);
@@ -27,8 +28,13 @@ final class EchoLoad {
       long cpu = cpuNanos();
       long start = System.nanoTime();
       long count = load.run(shape[1], seconds);
-      System.out.printf("%-18s %8d %5d %11.0f %15.1f%n", system, shape[0], shape[1],
-          count * 1e9 / (System.nanoTime() - start), (cpuNanos() - cpu) / 1e3 / count);
+      System.out.printf(
+          "%-18s %8d %5d %11.0f %15.1f%n",
+          system,
+          shape[0],
+          shape[1],
+          count * 1e9 / (System.nanoTime() - start),
+          (cpuNanos() - cpu) / 1e3 / count);
     }
   }
 
@@ -51,13 +57,14 @@ final class EchoLoad {
     while (System.nanoTime() < endNanos) {
       CompletableFuture<Void> call = echo.apply(payload).thenAccept(this::check);
       if (call.state() != CompletableFuture.State.SUCCESS) { // otherwise loop, to bound the stack
-        call.whenComplete((_, error) -> {
-          if (error == null) {
-            next(endNanos, client);
-          } else {
-            client.completeExceptionally(error);
-          }
-        });
+        call.whenComplete(
+            (_, error) -> {
+              if (error == null) {
+                next(endNanos, client);
+              } else {
+                client.completeExceptionally(error);
+              }
+            });
         return;
       }
     }

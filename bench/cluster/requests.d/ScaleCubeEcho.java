@@ -34,8 +34,10 @@ final class ScaleCubeEcho {
   }
 
   public static void main(String[] args) {
-    var config = TransportConfig.defaultConfig().transportFactory(new TcpTransportFactory())
-        .messageCodec(args[1].equals("binary") ? new BinaryCodec() : MessageCodec.INSTANCE);
+    var config =
+        TransportConfig.defaultConfig()
+            .transportFactory(new TcpTransportFactory())
+            .messageCodec(args[1].equals("binary") ? new BinaryCodec() : MessageCodec.INSTANCE);
     Transport server = Transport.bindAwait(config);
     Transport client = Transport.bindAwait(config);
     String serverAddress = "127.0.0.1:" + Transport.parsePort(server.address());
@@ -43,11 +45,17 @@ final class ScaleCubeEcho {
     server.listen().subscribe(request -> server.send(clientAddress, request).subscribe());
     var ids = new AtomicLong();
     try {
-      EchoLoad.measure("scalecube " + args[1], Integer.parseInt(args[0]), payload -> {
-        String id = Long.toString(ids.incrementAndGet());
-        return client.requestResponse(serverAddress, Message.withData(payload).correlationId(id).build())
-            .timeout(EchoLoad.TIMEOUT).map(Message::<byte[]>data).toFuture();
-      });
+      EchoLoad.measure(
+          "scalecube " + args[1],
+          Integer.parseInt(args[0]),
+          payload -> {
+            String id = Long.toString(ids.incrementAndGet());
+            return client
+                .requestResponse(serverAddress, Message.withData(payload).correlationId(id).build())
+                .timeout(EchoLoad.TIMEOUT)
+                .map(Message::<byte[]>data)
+                .toFuture();
+          });
     } finally {
       client.stop().then(server.stop()).block();
     }

@@ -17,7 +17,10 @@ final class WeftEcho {
         Thread.sleep(10);
       }
       var to = server.self().id();
-      EchoLoad.measure("weft", Integer.parseInt(args[0]), payload -> client.request(to, "echo", payload, EchoLoad.TIMEOUT));
+      EchoLoad.measure(
+          "weft",
+          Integer.parseInt(args[0]),
+          payload -> client.request(to, "echo", payload, EchoLoad.TIMEOUT));
     }
   }
 }

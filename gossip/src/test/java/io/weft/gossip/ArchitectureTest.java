@@ -88,6 +88,20 @@ class ArchitectureTest {
           .because("the order of hashes is no order: it may differ between runs and machines");
 
   @ArchTest
+  static final ArchRule REQUEST_CORE_HAS_NO_IO_THREADS_OR_CLOCK =
+      noClasses()
+          .that()
+          .haveNameMatching(".*[.]Request(Core|Stream)([$].*)?")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(
+              "io.netty..", "io.weft.gossip.transport..", "java.util.concurrent..", "java.time..")
+          .orShould()
+          .dependOnClassesThat()
+          .belongToAnyOf(System.class, Thread.class)
+          .because("it is a core, and lives in embed only to stay out of the public API");
+
+  @ArchTest
   static final ArchRule GOSSIP_RESTS_ON_SECURITY_ONLY =
       noClasses()
           .should()

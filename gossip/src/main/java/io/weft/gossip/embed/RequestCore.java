@@ -330,8 +330,10 @@ final class RequestCore {
           String why = "its queue of responses is full; keep fewer requests open";
           reject(link, inbound.request, Kind.HANDLER_FAILED, why);
         } else {
-          link.stream.add(
-              new Message(Kind.RESPONSE, inbound.request.id, "", 0, response.payload()));
+          Message message =
+              new Message(Kind.RESPONSE, inbound.request.id, "", 0, response.payload());
+          message.expiresNanos = inbound.deadlineNanos;
+          link.stream.add(message);
         }
       }
     }
@@ -407,13 +409,13 @@ final class RequestCore {
   }
 
   /** Sends what the windows allow, and closes the links that have drained. */
-  void flush() {
+  void flush(long now) {
     while (!dirty.isEmpty()) {
       Link link = dirty.removeFirst();
       if (link.state == State.CLOSED) {
         continue;
       }
-      for (byte[] frame = link.stream.poll(); frame != null; frame = link.stream.poll()) {
+      for (byte[] frame = link.stream.poll(now); frame != null; frame = link.stream.poll(now)) {
         out.send(link.id, frame);
       }
       long queued = link.stream.queuedBytes();

@@ -68,10 +68,10 @@ final class RequestLinks implements RequestCore.Effects {
   }
 
   void flush(long nowNanos) {
-    core.flush();
+    core.flush(nowNanos);
     while (!loopback.isEmpty()) {
       core.receive(nowNanos, LOOPBACK, loopback.removeFirst());
-      core.flush();
+      core.flush(nowNanos);
     }
   }
 

@@ -35,6 +35,10 @@ final class RequestStream {
     final String name;
     final int timeoutMillis;
     final byte[] payload;
+
+    /** When to discard a queued response, so that a slow link carries only those still awaited. */
+    long expiresNanos = Long.MAX_VALUE;
+
     private int sentBytes;
 
     Message(RequestPart.Kind kind, long id, String name, int timeoutMillis, byte[] payload) {
@@ -86,7 +90,9 @@ final class RequestStream {
   }
 
   /** Returns the next frame to send, or null if there is none or the window is full. */
-  byte @Nullable [] poll() {
+  byte @Nullable [] poll(long nowNanos) {
+    discardExpired(small, nowNanos);
+    discardExpired(large, nowNanos);
     boolean hasParts = queuedBytes > 0 && inFlightBytes < WINDOW_BYTES;
     if (!hasParts && uncreditedBytes < CREDIT_BYTES) {
       return null;
@@ -106,6 +112,12 @@ final class RequestStream {
     byte[] bytes = frame.build().toByteArray();
     inFlightBytes += bytes.length;
     return bytes;
+  }
+
+  private void discardExpired(SequencedSet<Message> queue, long nowNanos) {
+    while (!queue.isEmpty() && queue.getFirst().expiresNanos <= nowNanos) {
+      remove(queue.getFirst());
+    }
   }
 
   private RequestPart nextPart(Message message) {
