@@ -446,7 +446,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <argLine>--enable-native-access=ALL-UNNAMED -Xshare:auto ${test.jvm}</argLine>
+          <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xshare:auto ${test.jvm}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <environmentVariables>
             <!-- Agents that tests start end before the optimising compiler would pay. -->

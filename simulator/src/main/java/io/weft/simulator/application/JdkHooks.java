@@ -6,6 +6,7 @@ import static java.lang.constant.ConstantDescs.CD_long;
 import static java.lang.constant.ConstantDescs.CD_void;
 
 import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassHierarchyResolver;
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
@@ -103,7 +104,11 @@ final class JdkHooks {
 
     @Override
     public byte @Nullable [] transform(
-        ClassLoader loader, String name, Class<?> type, ProtectionDomain domain, byte[] bytes) {
+        @Nullable ClassLoader loader,
+        String name,
+        Class<?> type,
+        ProtectionDomain domain,
+        byte[] bytes) {
       if (type != owner) {
         return null;
       }
@@ -117,7 +122,14 @@ final class JdkHooks {
             }
           };
       var model = ClassFile.of().parse(bytes);
-      byte[] rewritten = ClassFile.of().transformClass(model, addPrologues);
+      // A test runner's console stream refers to classes outside the JDK.
+      var resolver = ClassHierarchyResolver.defaultResolver();
+      if (loader != null) {
+        resolver = resolver.orElse(ClassHierarchyResolver.ofResourceParsing(loader));
+      }
+      byte[] rewritten =
+          ClassFile.of(ClassFile.ClassHierarchyResolverOption.of(resolver))
+              .transformClass(model, addPrologues);
       applied = model.methods().stream().anyMatch(this::matches);
       return rewritten;
     }

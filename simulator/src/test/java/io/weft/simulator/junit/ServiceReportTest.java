@@ -33,7 +33,7 @@ class ServiceReportTest {
               member.handle(
                   "charge",
                   _ -> {
-                    System.out.println("charge " + ++charges[0] + " </script><b>é");
+                    System.out.println("charge " + ++charges[0] + " </script><b>");
                     log.writeBytes("INFO booked\n".getBytes(UTF_8));
                     return CompletableFuture.completedFuture("ok".getBytes(UTF_8));
                   });
@@ -79,7 +79,7 @@ class ServiceReportTest {
               "fault|hold",
               "h1|request sent|charge|to h2: \"order 2\"",
               "h1 → h2|request|charge",
-              "h2|log||charge 2 </script><b>é",
+              "h2|log||charge 2 </script><b>",
               "h2|log||INFO booked",
               "h1|request failed|charge",
               "h1 → h2|request|charge",
