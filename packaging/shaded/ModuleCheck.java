@@ -36,7 +36,11 @@ final class ModuleCheck {
     if (module.isAutomatic()) {
       throw new AssertionError("the jar has no module descriptor");
     }
-    var exported = module.exports().stream().map(ModuleDescriptor.Exports::source).toList();
+    var exported =
+        module.exports().stream()
+            .filter(export -> !export.isQualified())
+            .map(ModuleDescriptor.Exports::source)
+            .toList();
     for (String name : module.packages()) {
       boolean api =
           !name.startsWith(SHADED) || IN_SIGNATURES.contains(name.substring(SHADED.length()));

@@ -1,6 +1,7 @@
 /** The descriptor of weft-gossip-shaded. It is added after shading, so it uses relocated names. */
 module io.weft.gossip {
   requires java.logging;
+  requires java.naming;
   // JDK 21 keeps its elliptic curves here, and jlink adds no security provider by default.
   requires jdk.crypto.ec;
   requires jdk.unsupported;
@@ -33,6 +34,22 @@ module io.weft.gossip {
   exports io.weft.shaded.com.google.protobuf;
   exports io.weft.shaded.io.netty.channel;
   exports io.weft.shaded.io.netty.handler.ssl;
+
+  // The JDK instantiates a provider's algorithms by reflection. These are the ones in pom.xml.
+  exports io.weft.shaded.org.bouncycastle.jcajce.provider.asymmetric.ec to
+      java.base;
+  exports io.weft.shaded.org.bouncycastle.jcajce.provider.asymmetric.edec to
+      java.base;
+  exports io.weft.shaded.org.bouncycastle.jcajce.provider.asymmetric.mlkem to
+      java.base;
+  exports io.weft.shaded.org.bouncycastle.jcajce.provider.asymmetric.x509 to
+      java.base;
+  exports io.weft.shaded.org.bouncycastle.jcajce.provider.digest to
+      java.base;
+  exports io.weft.shaded.org.bouncycastle.jcajce.provider.drbg to
+      java.base;
+  exports io.weft.shaded.org.bouncycastle.jcajce.provider.symmetric to
+      java.base;
 
   // Serializers such as Gson read the fields of Member and NodeId.
   opens io.weft.gossip;

@@ -127,6 +127,7 @@
                 <exclude>META-INF/services/reactor.*</exclude>
                 <exclude>META-INF/io.netty.versions.properties</exclude>
                 <exclude>org/bouncycastle/**/*.properties</exclude>
+                <exclude>io/weft/security/audit/**</exclude>
               </excludes>
             </filter>
           </filters>
