@@ -29,7 +29,7 @@ final class Broadcasts {
 
   static final int MAX_RETAINED_PER_OWNER = 128;
 
-  /** New local items are rejected while this many await their first transmission. */
+  /** At most this many local events, and as many queries, await their first transmission. */
   static final int MAX_UNSENT = 64;
 
   /** How long events are retained for catch-up. */
@@ -75,8 +75,9 @@ final class Broadcasts {
     }
   }
 
+  /** Queries precede events, which {@link EventSync} delivers in any case. */
   private static final Comparator<Retained> LEAST_SENT_FIRST =
-      Comparator.<Retained>comparingInt(k -> k.transmits).thenComparingLong(k -> k.order);
+      Comparator.<Retained, Boolean>comparing(k -> k.item.asking() == null).thenComparingInt(k -> k.transmits).thenComparingLong(k -> k.order);
 
   // Keyed by the owner's ID prefix.
   private final TreeMap<Long, DedupWindow> seen = new TreeMap<>();
@@ -111,10 +112,15 @@ final class Broadcasts {
     sinceNanos = Long.MIN_VALUE / 2;
   }
 
-  /** Whether too many local items are unsent. */
-  boolean full(NodeId self) {
+  boolean wasMemberAt(long nanos) {
+    return schedule.joined && nanos >= sinceNanos;
+  }
+
+  /** Whether too many local queries, or else events, are unsent. */
+  boolean full(NodeId self, boolean queries) {
     long waiting =
         retained.getOrDefault(idPrefix(self), new ArrayDeque<>()).stream()
+            .filter(k -> (k.item.asking() != null) == queries)
             .filter(k -> k.transmits == 0 && queued.contains(k))
             .count();
     return waiting >= MAX_UNSENT;
@@ -141,6 +147,12 @@ final class Broadcasts {
     return item;
   }
 
+  /** Creates a local event without a number, so that it cannot overrun a {@link DedupWindow}. */
+  UserItem withoutGossip(NodeId self, long generation, String name, byte[] payload) {
+    witness(clock + 1);
+    return new UserItem(self, generation, 0, clock, 0, name, ByteString.copyFrom(payload), null);
+  }
+
   /** Processes a received item whose owner is a member. */
   Verdict receive(UserItem item) {
     witness(item.ltime());
@@ -150,7 +162,7 @@ final class Broadcasts {
     }
     remember(item);
     long firedNanos = schedule.nowNanos - item.ageMillis() * Step.NANOS_PER_MILLI;
-    if (!schedule.joined || firedNanos < sinceNanos || item.ageMillis() >= ttlMillis(item)) {
+    if (!wasMemberAt(firedNanos) || item.ageMillis() >= ttlMillis(item)) {
       return Verdict.EXPIRED;
     }
     retain(new Retained(item, firedNanos, ++order), true);

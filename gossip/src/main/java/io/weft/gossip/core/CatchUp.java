@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Anti-entropy for user events and queries: peers list their recent items and fetch those they
- * missed.
+ * missed. It is best effort; {@link EventSync} guarantees events among members from 0.5.0 on.
  */
 final class CatchUp {
   /** Limit per response; the rest waits for the next exchange. */

@@ -54,6 +54,7 @@ public final class GossipCore {
   private final AntiEntropy sync;
   private final SyncThrottle syncThrottle;
   private final UserTraffic users;
+  private final EventSync events;
   private final CatchUp catchUp;
   private final Receiver receiver;
 
@@ -141,7 +142,8 @@ public final class GossipCore {
     this.sync =
         new AntiEntropy(config, members, store, buckets, updates, outbox, verifier, pulls, random);
     this.syncThrottle = new SyncThrottle(config, sync, schedule, random);
-    this.users = new UserTraffic(config, members, outbox, broadcasts, schedule);
+    this.events = new EventSync(config, members, outbox, broadcasts, schedule, random);
+    this.users = new UserTraffic(config, members, outbox, broadcasts, events, schedule);
     this.catchUp = new CatchUp(config, members, outbox, broadcasts, random);
     this.leaves = new DeferredLeaves(members);
     this.receiver =
@@ -155,6 +157,7 @@ public final class GossipCore {
             sync,
             syncThrottle,
             users,
+            events,
             catchUp,
             broadcasts,
             verifier,
@@ -455,6 +458,9 @@ public final class GossipCore {
     if (schedule.queryNanos <= step.nowNanos()) {
       users.runDue(step);
     }
+    if (schedule.eventsNanos <= step.nowNanos()) {
+ events.runDue(step);
+}
     if (schedule.staleRecordsNanos <= step.nowNanos()) {
       sync.collect(step);
     }
@@ -491,6 +497,9 @@ public final class GossipCore {
     if (schedule.aging) {
       sync.collect(step);
     }
+    if (schedule.eventStreams) {
+ events.eachInterval(step);
+}
     if (schedule.broadcastsRetained) {
       broadcasts.expire();
     }

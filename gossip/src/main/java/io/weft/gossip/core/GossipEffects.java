@@ -1,5 +1,6 @@
 package io.weft.gossip.core;
 
+import io.weft.gossip.EventGap;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.budget.Work;
 import io.weft.security.identity.NodeId;
@@ -106,6 +107,9 @@ public interface GossipEffects {
 
   /** Sends over the peer's link. Without one, drops the message; the core retries. */
   void sendLink(NodeId to, byte[] payload);
+
+  /** Reports user events that this node will never receive. */
+  default void eventsMissed(EventGap gap) {}
 
   /** Delivers an event, in order and within the step that caused it. */
   void emit(GossipEvent event);

@@ -23,6 +23,7 @@ final class Receiver {
   private final AntiEntropy sync;
   private final SyncThrottle syncThrottle;
   private final UserTraffic users;
+  private final EventSync events;
   private final CatchUp catchUp;
   private final Broadcasts broadcasts;
   private final SignatureVerifier verifier;
@@ -40,6 +41,7 @@ final class Receiver {
       AntiEntropy sync,
       SyncThrottle syncThrottle,
       UserTraffic users,
+      EventSync events,
       CatchUp catchUp,
       Broadcasts broadcasts,
       SignatureVerifier verifier,
@@ -54,6 +56,7 @@ final class Receiver {
     this.sync = sync;
     this.syncThrottle = syncThrottle;
     this.users = users;
+    this.events = events;
     this.catchUp = catchUp;
     this.broadcasts = broadcasts;
     this.verifier = verifier;
@@ -155,7 +158,8 @@ final class Receiver {
     if (!envelope.users().isEmpty()) {
       users.receive(step, sender, envelope.users());
     }
-    if (!leaving) {
+    // A leaving node still hands over the events that it accepted.
+    if (!leaving || envelope.body() instanceof Body.OfEvents) {
       dispatch(step, route, sender, entry, envelope, advanced);
     }
   }
@@ -191,6 +195,11 @@ final class Receiver {
         }
       }
       case Body.Reply r -> users.onReply(step, sender, r);
+      case Body.OfEvents e -> {
+if (entry != null) {
+events.receive(step, entry, e);
+}
+}
       case Body.Holdings h -> catchUp.onHoldings(step, sender, h);
       case Body.Digest d -> {
         catchUp.offer(step, sender);
@@ -219,6 +228,7 @@ final class Receiver {
       case Body.News n -> false;
       case Body.Summary s -> false;
       case Body.Reply r -> false;
+      case Body.OfEvents e -> false;
       case Body.Holdings h -> false;
     };
   }

@@ -32,6 +32,12 @@ final class Schedule {
   /** Earliest deadline in {@link PendingQueries}. */
   long queryNanos = Long.MAX_VALUE;
 
+  /** Next round of {@link EventSync}. */
+  long eventsNanos = Long.MAX_VALUE;
+
+  /** Whether {@link EventSync} knows of any events. */
+  boolean eventStreams;
+
   /** Next deferred exchange in {@link SyncThrottle}. */
   long deferredSyncNanos = Long.MAX_VALUE;
 
@@ -66,7 +72,7 @@ final class Schedule {
   /** The earliest deadline that also applies while leaving. */
   long nextNanos() {
     return Math.min(
-        Math.min(suspicionNanos, deferredSyncNanos), Math.min(staleRecordsNanos, queryNanos));
+        Math.min(suspicionNanos, deferredSyncNanos), Math.min(staleRecordsNanos, Math.min(queryNanos, eventsNanos)));
   }
 
   long nextProberNanos() {

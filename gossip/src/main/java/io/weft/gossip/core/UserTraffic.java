@@ -7,6 +7,7 @@ import io.weft.gossip.MemberState;
 import io.weft.gossip.Query;
 import io.weft.gossip.UserEvent;
 import io.weft.gossip.wire.Body;
+import io.weft.gossip.wire.MemberItem;
 import io.weft.gossip.wire.UserItem;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles user events and queries. {@link Broadcasts} disseminates them, {@link PendingQueries}
- * collects responses, and {@link CatchUp} recovers missed ones.
+ * collects responses, and {@link EventSync} and {@link CatchUp} recover missed ones.
  */
 final class UserTraffic {
   /** Message overhead around a response. */
@@ -29,6 +30,7 @@ final class UserTraffic {
   private final Members members;
   private final Outbox outbox;
   private final Broadcasts broadcasts;
+  private final EventSync events;
   private final PendingQueries queries;
 
   UserTraffic(
@@ -36,21 +38,30 @@ final class UserTraffic {
       Members members,
       Outbox outbox,
       Broadcasts broadcasts,
+      EventSync events,
       Schedule schedule) {
     this.config = config;
     this.members = members;
     this.outbox = outbox;
     this.broadcasts = broadcasts;
+    this.events = events;
     this.queries = new PendingQueries(schedule);
   }
 
   void fire(Step step, GossipInput.FireEvent event) {
-    String why = rejection(UserItem.bytes(event.name(), event.payload().length, null));
+    MemberItem self = members.self();
+    boolean gossipFull = broadcasts.full(self.id(), /* queries= */ false);
+    int bytes = UserItem.bytes(event.name(), event.payload().length, null);
+    String why = rejection(bytes, gossipFull && !events.reachesAll());
+    if (why.isEmpty()) {
+      why = events.rejection(step);
+    }
     if (!why.isEmpty()) {
       step.out().emit(new GossipEvent.NotFired(members.selfView(), event.ticket(), why));
       return;
     }
-    UserItem item = broadcast(event.name(), event.payload(), null);
+    UserItem item = gossipFull ? broadcasts.withoutGossip(self.id(), self.generation(), event.name(), event.payload()) : broadcast(event.name(), event.payload(), null);
+events.publish(step, item);
     step.out()
         .emit(
             new GossipEvent.Fired(
@@ -61,7 +72,7 @@ final class UserTraffic {
   void query(Step step, GossipInput.Ask ask) {
     long timeout = ask.timeoutMillis() == 0 ? defaultTimeoutMillis() : ask.timeoutMillis();
     UserItem.Asking asking = asking(timeout, ask);
-    String why = rejection(UserItem.bytes(ask.name(), ask.payload().length, asking));
+    String why = rejection(UserItem.bytes(ask.name(), ask.payload().length, asking), broadcasts.full(members.self().id(), /* queries= */ true));
     if (why.isEmpty() && queries.full()) {
       why =
           "this member already has "
@@ -104,7 +115,7 @@ final class UserTraffic {
   }
 
   /** Returns an empty string if the item can be sent. */
-  private String rejection(int bytes) {
+  private String rejection(int bytes, boolean queueFull) {
     int limit = Math.min(UserItem.MAX_BYTES, config.datagramBudgetBytes() - Broadcasts.FRAME_BYTES);
     if (bytes > limit) {
       return "the message has "
@@ -114,7 +125,7 @@ final class UserTraffic {
           + " bytes allow at most "
           + limit;
     }
-    return broadcasts.full(members.self().id())
+    return queueFull
         ? "this member already has "
             + Broadcasts.MAX_UNSENT
             + " events queued; try again in a second"
@@ -139,9 +150,8 @@ final class UserTraffic {
               item.generation(), owner.item.generation(), Body.Ping.mark(owner.id()))) {
         continue;
       }
-      switch (broadcasts.receive(item)) {
-        case NEW -> deliver(step, members.view(owner), item, "reported by " + sender.shortForm());
-        case DUPLICATE, EXPIRED -> {}
+      if (broadcasts.receive(item) == Broadcasts.Verdict.NEW && (item.asking() != null || events.admitGossiped(step, item))) {
+        deliver(step, members.view(owner), item, "reported by " + sender.shortForm());
       }
     }
   }

@@ -126,6 +126,44 @@ public sealed interface Body {
   }
 
   /**
+   * A place in the events that one member sent in one generation.
+   *
+   * @param position how many events it had sent
+   * @param number the highest {@link UserItem#number} among them
+   */
+  record EventCursor(NodeId owner, long generation, long position, long number) {}
+
+  /** Replicates user events. */
+  sealed interface OfEvents extends Body {}
+
+  /** Offers the events up to each head. To their owner, it acknowledges them. */
+  record EventOffer(List<EventCursor> heads) implements OfEvents {
+    /** Maximum heads per message. */
+    public static final int MAX_HEADS = 256;
+
+    public EventOffer {
+      heads = List.copyOf(heads);
+    }
+  }
+
+  /** Acknowledges the events up to the head, and requests later ones. */
+  record EventRequest(EventCursor head) implements OfEvents {}
+
+  /**
+   * Part of the response to an {@link EventRequest}.
+   *
+   * @param floor the newest event that is no longer retained
+   * @param base the position before the first of {@code events}
+   * @param end the last position in the whole response
+   */
+  record EventBatch(EventCursor floor, long floorAgeMillis, long base, long end, List<UserItem> events)
+      implements OfEvents {
+    public EventBatch {
+      events = List.copyOf(events);
+    }
+  }
+
+  /**
    * Responds to a digest with the envelope's deltas, and requests the changes beyond {@code wants}.
    */
   record Delta(List<OwnerDigest> wants) implements Body {

@@ -109,6 +109,10 @@ final class FromProto {
   }
 
   private static Body holdings(io.weft.gossip.wire.proto.Holdings h) throws BadFieldException {
+    Body events = EventCodec.decode(h);
+    if (events != null) {
+ return events;
+}
     List<Body.Holdings.Held> held = new ArrayList<>(h.getHeldCount());
     int numbers = 0;
     for (io.weft.gossip.wire.proto.Held one : h.getHeldList()) {
@@ -261,7 +265,7 @@ final class FromProto {
     return digests;
   }
 
-  private static long counter(long value) throws BadFieldException {
+  static long counter(long value) throws BadFieldException {
     if (value < 0 || value > MAX_COUNTER) {
       throw new BadFieldException();
     }

@@ -91,6 +91,7 @@ final class ToProto {
           new Generated(
               Envelope.SUMMARY_FIELD_NUMBER, Summary.newBuilder().addAllSums(s.sums()).build());
       case Body.Reply r -> new Generated(Envelope.REPLY_FIELD_NUMBER, reply(r).build());
+      case Body.OfEvents e -> new Generated(Envelope.HOLDINGS_FIELD_NUMBER, EventCodec.encode(e));
       case Body.Holdings h -> {
         Holdings.Builder holdings = Holdings.newBuilder().setWanted(h.wanted()).setLtime(h.ltime());
         h.held().forEach(held -> holdings.addHeld(held(held)));
@@ -210,7 +211,7 @@ final class ToProto {
     };
   }
 
-  private static ByteString bytes(NodeId id) {
+  static ByteString bytes(NodeId id) {
     return ByteString.copyFrom(id.bytes());
   }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param owner the originating member
  * @param generation the owner's generation when it was sent
- * @param number the owner's sequence number
+ * @param number the owner's sequence number; 0 for an event that is not gossiped
  * @param ltime the owner's Lamport time
  * @param ageMillis a lower bound on its age, which excludes network delay
  * @param asking a query's filter and timeout; null for an event

@@ -295,12 +295,12 @@ class BroadcastsTest {
   @Test
   void onlyPendingLocalEventsCountTowardsTheLimit() {
     for (int i = 0; i < Broadcasts.MAX_UNSENT; i++) {
-      assertThat(broadcasts.full(Items.id(1))).isFalse();
+      assertThat(broadcasts.full(Items.id(1), false)).isFalse();
       fire("e" + i);
     }
-    assertThat(broadcasts.full(Items.id(1))).isTrue();
+    assertThat(broadcasts.full(Items.id(1), false)).isTrue();
     told(1_000);
-    assertThat(broadcasts.full(Items.id(1))).isFalse();
+    assertThat(broadcasts.full(Items.id(1), false)).isFalse();
   }
 
   @Test
