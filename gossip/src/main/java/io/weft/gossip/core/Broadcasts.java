@@ -77,7 +77,9 @@ final class Broadcasts {
 
   /** Queries precede events, which {@link EventSync} delivers in any case. */
   private static final Comparator<Retained> LEAST_SENT_FIRST =
-      Comparator.<Retained, Boolean>comparing(k -> k.item.asking() == null).thenComparingInt(k -> k.transmits).thenComparingLong(k -> k.order);
+      Comparator.<Retained, Boolean>comparing(k -> k.item.asking() == null)
+          .thenComparingInt(k -> k.transmits)
+          .thenComparingLong(k -> k.order);
 
   // Keyed by the owner's ID prefix.
   private final TreeMap<Long, DedupWindow> seen = new TreeMap<>();

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Packs cursors and events into messages. Traffic to or from a restricted member is paced well below
- * its rate limits, because exceeding them would also drop its probes. {@link EventSync} retries
- * whatever the pacing withholds.
+ * Packs cursors and events into messages. Traffic to or from a restricted member is paced well
+ * below its rate limits, because exceeding them would also drop its probes. {@link EventSync}
+ * retries whatever the pacing withholds.
  */
 final class EventOutbox {
   /** Per response or offer; a socket's default buffer holds several such bursts. */
@@ -58,7 +58,7 @@ final class EventOutbox {
   }
 
   /** Sends the next events after a position, or only the floor if none are retained. */
-  void respond(Step step, MemberEntry peer, EventStream stream, long position) {
+  void respond(Step step, MemberEntry peer, EventReplica stream, long position) {
     if (!hasTokens(step, peer, RESERVED_TOKENS)) {
       return;
     }
@@ -77,15 +77,15 @@ final class EventOutbox {
     paced.values().removeIf(bucket -> bucket.tokens(step.nowNanos()) == BURST_TOKENS);
   }
 
-  private static List<List<UserItem>> pack(Step step, EventStream stream, long base, int room) {
+  private static List<List<UserItem>> pack(Step step, EventReplica stream, long base, int room) {
     List<List<UserItem>> batches = new ArrayList<>();
     batches.add(new ArrayList<>());
     int used = 0;
     int count = 0;
-    for (EventStream.Entry entry : stream.after(base)) {
+    for (EventReplica.Entry entry : stream.after(base)) {
       int bytes = bytes(entry.item());
       boolean full = used + bytes > room;
-      if (++count > EventStream.MAX_AHEAD
+      if (++count > EventReplica.MAX_AHEAD
           || bytes > room
           || (full && batches.size() == MAX_MESSAGES)) {
         break;

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds every sender's {@link EventStream} for the catch-up window. A head passes an event only by
+ * Holds every sender's {@link EventReplica} for the catch-up window. A head passes an event only by
  * delivering it or reporting a gap, unless it was sent before this node joined (INV-EVT-1).
  */
 final class EventStore {
@@ -28,7 +28,7 @@ final class EventStore {
   private final Broadcasts broadcasts;
 
   /** By owner and generation. A stream outlives its owner's membership, which may resume. */
-  private final TreeMap<NodeId, TreeMap<Long, EventStream>> streams = new TreeMap<>();
+  private final TreeMap<NodeId, TreeMap<Long, EventReplica>> streams = new TreeMap<>();
 
   private int retained;
 
@@ -45,26 +45,26 @@ final class EventStore {
     return retained > 0;
   }
 
-  @Nullable EventStream find(EventCursor cursor) {
-    TreeMap<Long, EventStream> generations = streams.get(cursor.owner());
+  @Nullable EventReplica find(EventCursor cursor) {
+    TreeMap<Long, EventReplica> generations = streams.get(cursor.owner());
     return generations == null ? null : generations.get(cursor.generation());
   }
 
   /** Returns a peer's stream, or null if the peer or that generation is not known yet. */
-  @Nullable EventStream replica(Step step, NodeId owner, long generation) {
+  @Nullable EventReplica replica(Step step, NodeId owner, long generation) {
     MemberEntry entry = members.get(owner);
     if (entry == null || generation > entry.item.generation()) {
       return null;
     }
-    EventStream stream = open(step, owner, generation, entry.item.name());
+    EventReplica stream = open(step, owner, generation, entry.item.name());
     return find(stream.head()); // null if it was too old to keep
   }
 
-  private EventStream open(Step step, NodeId owner, long generation, String name) {
-    TreeMap<Long, EventStream> generations = streams.computeIfAbsent(owner, o -> new TreeMap<>());
-    EventStream stream =
+  private EventReplica open(Step step, NodeId owner, long generation, String name) {
+    TreeMap<Long, EventReplica> generations = streams.computeIfAbsent(owner, o -> new TreeMap<>());
+    EventReplica stream =
         generations.computeIfAbsent(
-            generation, g -> new EventStream(owner, g, name, step.nowNanos()));
+            generation, g -> new EventReplica(owner, g, name, step.nowNanos()));
     if (generations.size() > MAX_GENERATIONS) {
       retained -= generations.pollFirstEntry().getValue().size();
     }
@@ -75,24 +75,24 @@ final class EventStore {
   List<EventCursor> heads(Step step, long ageMillis) {
     return all()
         .filter(s -> s.head().position() > 0 && s.headFiredNanos() > step.in(-ageMillis))
-        .map(EventStream::head)
+        .map(EventReplica::head)
         .toList();
   }
 
-  EventStream appendOwn(Step step, UserItem item) {
-    EventStream stream = open(step, item.owner(), item.generation(), members.self().name());
-    append(step, stream, new EventStream.Entry(item, step.nowNanos()));
+  EventReplica appendOwn(Step step, UserItem item) {
+    EventReplica stream = open(step, item.owner(), item.generation(), members.self().name());
+    append(step, stream, new EventReplica.Entry(item, step.nowNanos()));
     return stream;
   }
 
   /** Delivers the events of a batch that are next in order, and buffers the rest. */
-  void apply(Step step, NodeId sender, EventStream stream, Body.EventBatch batch) {
+  void apply(Step step, NodeId sender, EventReplica stream, Body.EventBatch batch) {
     if (stream.isBehind(batch.floor())) {
       skip(step, stream, batch.floor(), step.in(-batch.floorAgeMillis()));
     }
     long position = batch.base();
     for (UserItem item : batch.events()) {
-      stream.buffer(++position, new EventStream.Entry(item, step.in(-item.ageMillis())));
+      stream.buffer(++position, new EventReplica.Entry(item, step.in(-item.ageMillis())));
     }
     for (var next = stream.pollNext(); next != null; next = stream.pollNext()) {
       broadcasts.witness(next.item().ltime());
@@ -103,7 +103,7 @@ final class EventStore {
     }
   }
 
-  private void deliver(Step step, NodeId sender, EventStream stream, UserItem item) {
+  private void deliver(Step step, NodeId sender, EventReplica stream, UserItem item) {
     MemberEntry owner = members.get(stream.owner);
     if (owner == null || stream.isInDoubt(item)) {
       reportGap(step, stream, 1);
@@ -115,7 +115,7 @@ final class EventStore {
     step.out().emit(new GossipEvent.UserEventSeen(members.view(owner), event, cause));
   }
 
-  private void skip(Step step, EventStream stream, EventCursor to, long firedNanos) {
+  private void skip(Step step, EventReplica stream, EventCursor to, long firedNanos) {
     retained -= stream.size();
     stream.changedNanos = step.nowNanos();
     long missed = stream.skipTo(to, firedNanos);
@@ -124,15 +124,15 @@ final class EventStore {
     }
   }
 
-  private static void reportGap(Step step, EventStream stream, long count) {
+  private static void reportGap(Step step, EventReplica stream, long count) {
     step.out().eventsMissed(new EventGap(stream.owner, stream.ownerName, count));
   }
 
-  private void append(Step step, EventStream stream, EventStream.Entry entry) {
+  private void append(Step step, EventReplica stream, EventReplica.Entry entry) {
     stream.append(entry);
     stream.changedNanos = step.nowNanos();
     if (++retained >= MAX_RETAINED + EVICTION_BATCH) {
-      EventStream largest = all().max(Comparator.comparingInt(this::evictable)).orElseThrow();
+      EventReplica largest = all().max(Comparator.comparingInt(this::evictable)).orElseThrow();
       for (int i = 0; i < EVICTION_BATCH && largest.size() > 0; i++) {
         dropOldest(largest);
       }
@@ -140,12 +140,12 @@ final class EventStore {
   }
 
   /** Other members' traffic must not evict local events that may be unacknowledged. */
-  private int evictable(EventStream stream) {
+  private int evictable(EventReplica stream) {
     boolean own = stream.owner.equals(members.self().id());
     return stream.size() - (own ? SendWindow.MAX_UNACKNOWLEDGED + EVICTION_BATCH : 0);
   }
 
-  private void dropOldest(EventStream stream) {
+  private void dropOldest(EventReplica stream) {
     stream.dropOldest();
     retained--;
   }
@@ -153,7 +153,7 @@ final class EventStore {
   /** Drops old events, and gives up on those that were offered but that no peer supplied. */
   void expire(Step step) {
     long cutoffNanos = step.in(-Broadcasts.RECENT_MILLIS);
-    for (EventStream stream : all().toList()) {
+    for (EventReplica stream : all().toList()) {
       while (stream.size() > 0 && !stream.firedAfter(stream.floor().position() + 1, cutoffNanos)) {
         dropOldest(stream);
       }
@@ -166,7 +166,7 @@ final class EventStore {
   }
 
   /** Waits twice as long as peers offer a stream, or it would return as a false gap. */
-  private boolean isObsolete(Step step, EventStream stream) {
+  private boolean isObsolete(Step step, EventReplica stream) {
     if (stream.changedNanos > step.in(-2 * UserItem.MAX_AGE_MILLIS)) {
       return false;
     }
@@ -176,7 +176,7 @@ final class EventStore {
         : owner.item.generation() > stream.generation;
   }
 
-  private Stream<EventStream> all() {
+  private Stream<EventReplica> all() {
     return streams.values().stream().flatMap(generations -> generations.values().stream());
   }
 }

@@ -11,9 +11,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes user events reliable (INV-EVT-1). A member offers the heads of its {@link EventStream}s, and
- * a peer that is behind pulls the rest. The sender offers until every peer has acknowledged. Other
- * members offer to random peers, in case the sender is gone or unreachable.
+ * Makes user events reliable (INV-EVT-1). A member offers the heads of its {@link EventReplica}s,
+ * and a peer that is behind pulls the rest. The sender offers until every peer has acknowledged.
+ * Other members offer to random peers, in case the sender is gone or unreachable.
  */
 final class EventSync {
   private static final int MAX_ATTEMPTS = 5;
@@ -31,7 +31,7 @@ final class EventSync {
   private final RandomGenerator random;
   private final EventStore store;
   private final EventOutbox outbox;
-  private final Map<EventStream, Pull> pulls = new LinkedHashMap<>();
+  private final Map<EventReplica, Pull> pulls = new LinkedHashMap<>();
   private @Nullable SendWindow window;
   private long nextRoundNanos = Long.MIN_VALUE / 2;
   private long nextFullOfferNanos = Long.MIN_VALUE;
@@ -73,7 +73,7 @@ final class EventSync {
   }
 
   void publish(Step step, UserItem event) {
-    EventStream stream = store.appendOwn(step, event);
+    EventReplica stream = store.appendOwn(step, event);
     if (window == null || window.stream.generation != stream.generation) {
       window = new SendWindow(members, stream);
     }
@@ -84,7 +84,7 @@ final class EventSync {
   /** Returns whether to deliver an event that arrived by gossip. */
   boolean admitGossiped(Step step, UserItem event) {
     schedule.eventStreams = true;
-    EventStream stream = store.replica(step, event.owner(), event.generation());
+    EventReplica stream = store.replica(step, event.owner(), event.generation());
     return stream != null && stream.admitEarly(event.number());
   }
 
@@ -99,7 +99,7 @@ final class EventSync {
 
   private void onOffer(Step step, MemberEntry peer, EventCursor head) {
     noteAcknowledgement(step, peer, head);
-    EventStream stream = store.replica(step, head.owner(), head.generation());
+    EventReplica stream = store.replica(step, head.owner(), head.generation());
     if (stream == null) {
       return;
     }
@@ -113,14 +113,14 @@ final class EventSync {
 
   private void onRequest(Step step, MemberEntry peer, EventCursor head) {
     noteAcknowledgement(step, peer, head);
-    EventStream stream = store.find(head);
+    EventReplica stream = store.find(head);
     if (stream != null && head.position() < stream.head().position()) {
       outbox.respond(step, peer, stream, head.position());
     }
   }
 
   private void onBatch(Step step, MemberEntry peer, Body.EventBatch batch) {
-    EventStream stream = store.find(batch.floor());
+    EventReplica stream = store.find(batch.floor());
     Pull pull = pulls.get(stream);
     if (stream == null || pull == null) {
       return;
@@ -134,7 +134,7 @@ final class EventSync {
     }
   }
 
-  private void acknowledge(Step step, MemberEntry peer, EventStream stream) {
+  private void acknowledge(Step step, MemberEntry peer, EventReplica stream) {
     if (peer.id().equals(stream.owner)) {
       outbox.offer(step, peer, List.of(stream.head()));
     }
@@ -148,14 +148,14 @@ final class EventSync {
   }
 
   private void pull(
-      Step step, EventStream stream, MemberEntry source, EventCursor target, int attempt) {
+      Step step, EventReplica stream, MemberEntry source, EventCursor target, int attempt) {
     long deadline = step.in(config.gossipIntervalMillis() * attempt * schedule.budget.stretch());
     pulls.put(stream, new Pull(source, stream.head().position(), target, attempt, deadline));
     outbox.request(step, source, stream.head());
     wakeAt(deadline);
   }
 
-  private void endPull(EventStream stream) {
+  private void endPull(EventReplica stream) {
     pulls.remove(stream);
     stream.clearBuffer();
   }
@@ -172,7 +172,7 @@ final class EventSync {
     }
   }
 
-  private void retry(Step step, EventStream stream, Pull pull) {
+  private void retry(Step step, EventReplica stream, Pull pull) {
     int attempt = stream.head().position() > pull.base() ? 1 : pull.attempt() + 1;
     if (pull.deadlineNanos() > step.nowNanos()) {
       wakeAt(pull.deadlineNanos());

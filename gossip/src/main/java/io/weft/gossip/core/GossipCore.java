@@ -459,8 +459,8 @@ public final class GossipCore {
       users.runDue(step);
     }
     if (schedule.eventsNanos <= step.nowNanos()) {
- events.runDue(step);
-}
+      events.runDue(step);
+    }
     if (schedule.staleRecordsNanos <= step.nowNanos()) {
       sync.collect(step);
     }
@@ -498,8 +498,8 @@ public final class GossipCore {
       sync.collect(step);
     }
     if (schedule.eventStreams) {
- events.eachInterval(step);
-}
+      events.eachInterval(step);
+    }
     if (schedule.broadcastsRetained) {
       broadcasts.expire();
     }

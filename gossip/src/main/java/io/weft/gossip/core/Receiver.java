@@ -196,10 +196,10 @@ final class Receiver {
       }
       case Body.Reply r -> users.onReply(step, sender, r);
       case Body.OfEvents e -> {
-if (entry != null) {
-events.receive(step, entry, e);
-}
-}
+        if (entry != null) {
+          events.receive(step, entry, e);
+        }
+      }
       case Body.Holdings h -> catchUp.onHoldings(step, sender, h);
       case Body.Digest d -> {
         catchUp.offer(step, sender);

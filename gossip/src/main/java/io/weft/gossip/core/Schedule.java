@@ -72,7 +72,8 @@ final class Schedule {
   /** The earliest deadline that also applies while leaving. */
   long nextNanos() {
     return Math.min(
-        Math.min(suspicionNanos, deferredSyncNanos), Math.min(staleRecordsNanos, Math.min(queryNanos, eventsNanos)));
+        Math.min(suspicionNanos, deferredSyncNanos),
+        Math.min(staleRecordsNanos, Math.min(queryNanos, eventsNanos)));
   }
 
   long nextProberNanos() {

@@ -35,11 +35,11 @@ final class SendWindow {
     }
   }
 
-  final EventStream stream;
+  final EventReplica stream;
   private final Members members;
   private final TreeMap<NodeId, Peer> peers = new TreeMap<>();
 
-  SendWindow(Members members, EventStream stream) {
+  SendWindow(Members members, EventReplica stream) {
     this.members = members;
     this.stream = stream;
   }

@@ -60,8 +60,11 @@ final class UserTraffic {
       step.out().emit(new GossipEvent.NotFired(members.selfView(), event.ticket(), why));
       return;
     }
-    UserItem item = gossipFull ? broadcasts.withoutGossip(self.id(), self.generation(), event.name(), event.payload()) : broadcast(event.name(), event.payload(), null);
-events.publish(step, item);
+    UserItem item =
+        gossipFull
+            ? broadcasts.withoutGossip(self.id(), self.generation(), event.name(), event.payload())
+            : broadcast(event.name(), event.payload(), null);
+    events.publish(step, item);
     step.out()
         .emit(
             new GossipEvent.Fired(
@@ -72,7 +75,10 @@ events.publish(step, item);
   void query(Step step, GossipInput.Ask ask) {
     long timeout = ask.timeoutMillis() == 0 ? defaultTimeoutMillis() : ask.timeoutMillis();
     UserItem.Asking asking = asking(timeout, ask);
-    String why = rejection(UserItem.bytes(ask.name(), ask.payload().length, asking), broadcasts.full(members.self().id(), /* queries= */ true));
+    String why =
+        rejection(
+            UserItem.bytes(ask.name(), ask.payload().length, asking),
+            broadcasts.full(members.self().id(), /* queries= */ true));
     if (why.isEmpty() && queries.full()) {
       why =
           "this member already has "
@@ -150,7 +156,8 @@ events.publish(step, item);
               item.generation(), owner.item.generation(), Body.Ping.mark(owner.id()))) {
         continue;
       }
-      if (broadcasts.receive(item) == Broadcasts.Verdict.NEW && (item.asking() != null || events.admitGossiped(step, item))) {
+      if (broadcasts.receive(item) == Broadcasts.Verdict.NEW
+          && (item.asking() != null || events.admitGossiped(step, item))) {
         deliver(step, members.view(owner), item, "reported by " + sender.shortForm());
       }
     }

@@ -1,5 +1,6 @@
 package io.weft.gossip.embed;
 
+import io.weft.gossip.EventGap;
 import io.weft.gossip.core.GossipEvent;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -19,20 +20,25 @@ final class Listeners {
   private final AtomicLong lost = new AtomicLong();
 
   private final class Mailbox {
-    private final Queue<GossipEvent> queue = new ArrayDeque<>();
+    private final Queue<Object> queue = new ArrayDeque<>();
     private final Object key;
-    private final Consumer<GossipEvent> listener;
+    private final Class<?> type;
+    private final Consumer<Object> listener;
     private final int capacity;
     private boolean draining;
     private boolean removed;
 
-    Mailbox(Object key, Consumer<GossipEvent> listener, int capacity) {
+    <E> Mailbox(Object key, Class<E> type, Consumer<E> listener, int capacity) {
       this.key = key;
-      this.listener = listener;
+      this.type = type;
+      this.listener = event -> listener.accept(type.cast(event));
       this.capacity = capacity;
     }
 
-    synchronized void put(GossipEvent event) {
+    synchronized void put(Object event) {
+      if (!type.isInstance(event)) {
+        return;
+      }
       if (queue.size() >= capacity) {
         lost.incrementAndGet();
         return;
@@ -48,14 +54,14 @@ final class Listeners {
       removed = true;
     }
 
-    private synchronized @Nullable GossipEvent next() {
-      GossipEvent event = removed ? null : queue.poll();
+    private synchronized @Nullable Object next() {
+      Object event = removed ? null : queue.poll();
       draining = event != null;
       return event;
     }
 
     private void drain() {
-      for (GossipEvent event = next(); event != null; event = next()) {
+      for (Object event = next(); event != null; event = next()) {
         try {
           listener.accept(event);
         } catch (RuntimeException | Error e) {
@@ -71,9 +77,17 @@ final class Listeners {
 
   /** Registers a listener under a key. Call it on the loop, unless {@code known} is empty. */
   void add(Object key, Consumer<GossipEvent> listener, List<GossipEvent> known) {
-    Mailbox mailbox = new Mailbox(key, listener, MAX_QUEUED + known.size());
+    Mailbox mailbox = new Mailbox(key, GossipEvent.class, listener, MAX_QUEUED + known.size());
     mailboxes.add(mailbox); // first, because a listener may remove itself on its first event
     known.forEach(mailbox::put);
+  }
+
+  void addForGaps(Consumer<EventGap> listener) {
+    mailboxes.add(new Mailbox(listener, EventGap.class, listener, MAX_QUEUED));
+  }
+
+  void deliverGap(EventGap gap) {
+    mailboxes.forEach(m -> m.put(gap));
   }
 
   boolean remove(Object key) {

@@ -1,5 +1,6 @@
 package io.weft.gossip.embed;
 
+import io.weft.gossip.EventGap;
 import io.weft.gossip.GossipConfig;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
@@ -63,6 +64,7 @@ final class MemberCore {
   private final TreeMap<NodeId, Long> seedLinks = new TreeMap<>();
 
   private final UserRequests users = new UserRequests(this::enqueueGossip);
+  private Consumer<EventGap> gaps = gap -> {};
   private long now;
 
   private final GossipEffects gossipEffects =
@@ -88,6 +90,12 @@ final class MemberCore {
         @Override
         public boolean restoresRecords() {
           return false;
+        }
+
+        @Override
+        public void eventsMissed(EventGap gap) {
+          dropped.merge("EVENTS_MISSED", gap.count(), Long::sum);
+          gaps.accept(gap);
         }
 
         @Override
@@ -171,6 +179,10 @@ final class MemberCore {
       all.put("MALFORMED_COORDINATE", gossip.refusedCoordinates());
     }
     return all;
+  }
+
+  void reportGapsTo(Consumer<EventGap> listener) {
+    gaps = listener;
   }
 
   void countDropped(String cause) {

@@ -1,5 +1,6 @@
 package io.weft.gossip.embed;
 
+import io.weft.gossip.EventGap;
 import io.weft.gossip.Member;
 import io.weft.gossip.Query;
 import io.weft.gossip.QueryFilter;
@@ -154,7 +155,8 @@ public final class Membership implements AutoCloseable {
   /**
    * Removes a listener and discards its queued events. A delivery that has begun still completes.
    *
-   * @param listener the object that was passed to {@link #listen} or {@link #listenEvents}
+   * @param listener the object that was passed to {@link #listen}, {@link #listenEvents} or {@link
+   *     #listenGaps}
    * @return whether it was registered
    */
   public boolean removeListener(Consumer<?> listener) {
@@ -199,16 +201,20 @@ public final class Membership implements AutoCloseable {
   }
 
   /**
-   * Broadcasts an event. Every current member, including this one, receives it once through {@link
-   * #listenEvents}, typically within about a second. A member that was unreachable for under five
-   * minutes catches up on the last 1,024 events (128 per sender). Delivery is not acknowledged; use
-   * {@link #query} for that.
+   * Broadcasts an event. Once accepted, it arrives exactly once through {@link #listenEvents} on
+   * every member, including this one, that is connected or returns within the catch-up window: five
+   * minutes, or the cluster's last 16,384 events. A member that returns later learns of the gap
+   * through {@link #listenGaps}.
+   *
+   * <p>Events may arrive out of order. They are held in memory, so one is lost if this member stops
+   * before any peer has it.
    *
    * @param name 1 to 128 bytes of UTF-8, without control characters
    * @param payload at most 512 bytes together with the name
    * @return the event's Lamport time; see {@link UserEvent#ltime}
    * @throws IllegalArgumentException if the name or payload is invalid
-   * @throws IllegalStateException if too many events are queued; retry after a second
+   * @throws IllegalStateException if events are sent faster than peers receive them; retry after a
+   *     second
    */
   public long event(String name, byte[] payload) {
     GossipInput.FireEvent event = new GossipInput.FireEvent(0, name, payload);
@@ -233,6 +239,19 @@ public final class Membership implements AutoCloseable {
           }
         },
         List.of());
+  }
+
+  /**
+   * Registers a listener for user events that this member missed and can no longer fetch. Use it to
+   * rebuild whatever the events maintain, such as a cache. It runs on its own thread.
+   */
+  public void listenGaps(Consumer<EventGap> listener) {
+    loop.call(
+        core -> {
+          listeners.addForGaps(listener);
+          core.reportGapsTo(listeners::deliverGap);
+          return true;
+        });
   }
 
   /**
@@ -333,8 +352,8 @@ public final class Membership implements AutoCloseable {
 
   /**
    * Returns drop counts by cause: {@code BAD_TAG} (encrypted with another secret), {@code
-   * WRONG_CLUSTER}, {@code REPLAY}, {@code MALFORMED_...}, and {@code INBOX_FULL} or {@code
-   * LISTENER_FULL} for local overload.
+   * WRONG_CLUSTER}, {@code REPLAY}, {@code MALFORMED_...}, {@code EVENTS_MISSED} (see {@link
+   * #listenGaps}), and {@code INBOX_FULL} or {@code LISTENER_FULL} for local overload.
    */
   public SortedMap<String, Long> dropped() {
     SortedMap<String, Long> counts = loop.call(MemberCore::dropped);

@@ -156,7 +156,8 @@ public sealed interface Body {
    * @param base the position before the first of {@code events}
    * @param end the last position in the whole response
    */
-  record EventBatch(EventCursor floor, long floorAgeMillis, long base, long end, List<UserItem> events)
+  record EventBatch(
+      EventCursor floor, long floorAgeMillis, long base, long end, List<UserItem> events)
       implements OfEvents {
     public EventBatch {
       events = List.copyOf(events);

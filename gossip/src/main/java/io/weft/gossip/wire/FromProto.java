@@ -111,8 +111,8 @@ final class FromProto {
   private static Body holdings(io.weft.gossip.wire.proto.Holdings h) throws BadFieldException {
     Body events = EventCodec.decode(h);
     if (events != null) {
- return events;
-}
+      return events;
+    }
     List<Body.Holdings.Held> held = new ArrayList<>(h.getHeldCount());
     int numbers = 0;
     for (io.weft.gossip.wire.proto.Held one : h.getHeldList()) {

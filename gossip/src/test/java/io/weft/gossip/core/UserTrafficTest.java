@@ -205,7 +205,9 @@ class UserTrafficTest {
     busy.seconds(60);
     double ratio = (busy.datagrams - busyBefore) / (double) (quiet.datagrams - quietBefore);
     assertThat(ratio).isBetween(0.95, 1.05);
-    assertThat(bodies).isNotEmpty().noneMatch(Body.Holdings.class::isInstance);
+    assertThat(bodies)
+        .isNotEmpty()
+        .noneMatch(b -> b instanceof Body.Holdings || b instanceof Body.OfEvents);
   }
 
   @Test
@@ -222,7 +224,7 @@ class UserTrafficTest {
     cluster.seconds(60);
     assertThat(cluster.converged()).isTrue();
     assertThat(bodies).hasAtLeastOneElementOfType(Body.Digest.class);
-    assertThat(bodies).noneMatch(Body.Holdings.class::isInstance);
+    assertThat(bodies).noneMatch(b -> b instanceof Body.Holdings || b instanceof Body.OfEvents);
   }
 
   @Test

@@ -41,7 +41,10 @@ class GossipCodecTest {
     assertThat(parsed.getUsersCount()).isEqualTo(envelope.users().size());
     assertThat(parsed.getSender().isEmpty()).isEqualTo(envelope.sender() == null);
     assertThat(parsed.getBodyCase().name().replace("_", ""))
-        .isEqualToIgnoringCase(envelope.body().getClass().getSimpleName());
+        .isEqualToIgnoringCase(
+            envelope.body() instanceof Body.OfEvents
+                ? "Holdings"
+                : envelope.body().getClass().getSimpleName());
     assertThat(parsed.toByteArray()).isEqualTo(protobuf);
   }
 

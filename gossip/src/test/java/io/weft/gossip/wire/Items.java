@@ -103,7 +103,22 @@ public final class Items {
         kind == Body.Reply.Kind.ANSWER ? bytes(random, 1_024) : ByteString.EMPTY);
   }
 
+  private static Body ofEvents(Random random) {
+    var at =
+        new Body.EventCursor(
+            id(random.nextInt(5)), random.nextInt(4), random.nextInt(9), random.nextInt(9));
+    var event = new UserItem(at.owner(), at.generation(), 0, 1, 0, "e", bytes(random, 300), null);
+    return switch (random.nextInt(3)) {
+      case 0 -> new Body.EventOffer(List.of(at));
+      case 1 -> new Body.EventRequest(at);
+      default -> new Body.EventBatch(at, random.nextInt(9), random.nextInt(9), 9, List.of(event));
+    };
+  }
+
   private static Body holdings(Random random) {
+    if (random.nextBoolean()) {
+      return ofEvents(random);
+    }
     List<Body.Holdings.Held> held = new ArrayList<>();
     for (int i = random.nextInt(4); i > 0; i--) {
       held.add(

@@ -153,6 +153,7 @@ class PeerRulesTest {
             "Summary",
             "Reply",
             "Holdings",
+            "OfEvents",
             "Delta");
   }
 

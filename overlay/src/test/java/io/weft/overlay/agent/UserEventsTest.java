@@ -11,8 +11,11 @@ import io.weft.gossip.UserEvent;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.tunnels.TakeoverController;
+import io.weft.overlay.config.TopologyConfig;
+import io.weft.overlay.registry.Grant;
 import io.weft.overlay.request.Refusal;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,8 +23,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Users' events and queries among hosts. */
 class UserEventsTest {
@@ -77,6 +83,51 @@ class UserEventsTest {
               });
     }
     assertThat(world.get(2).planVersion).isEqualTo(plans);
+  }
+
+  @Tag("ci")
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void floodsArriveExactlyOnceWithinWorkersRateLimits_INV_EVT_1(boolean sparse) {
+    if (sparse) {
+      world.topology = new TopologyConfig(2, 10_000);
+    }
+    world.grown(4).joined(5, 1, Grant.WORKER);
+    world.joined(6, 1, Grant.WORKER);
+    world.run(sparse ? 80_000 : 5_000);
+    for (int i = 0; i < 20_000; i++) {
+      firing(i % 2 == 0 ? 1 : 6, "e" + i, 400);
+      world.run(i % 20 == 0 ? 20 : 0);
+    }
+    world.run(30_000);
+    List<String> accepted = new ArrayList<>();
+    for (SimHost sender : List.of(world.get(1), world.get(6))) {
+      List<String> own =
+          userEvents(sender).stream()
+              .filter(e -> e.from().equals(sender.id))
+              .map(UserEvent::name)
+              .toList();
+      assertThat(own.size()).isGreaterThan(2_000);
+      accepted.addAll(own);
+    }
+    accepted.sort(null);
+    for (SimHost host : world.live()) {
+      assertThat(userEvents(host).stream().map(UserEvent::name).sorted().toList())
+          .isEqualTo(accepted);
+      assertThat(host.core().rejected()).doesNotContainKey("RATE_LIMITED");
+      assertThat(host.saw("user-events-missed")).isFalse();
+    }
+  }
+
+  @Test
+  void aHostThatReturnsTooLateReportsTheGap() {
+    world.grown(3);
+    world.network.cut(3);
+    world.await(firing(1, "deploy", 100)).granted();
+    world.run(330_000);
+    world.network.heal();
+    world.until("the gap is reported", () -> world.get(3).saw("user-events-missed"));
+    assertThat(userEvents(world.get(3))).isEmpty();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.membership;
 
+import io.weft.gossip.EventGap;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.PeerAddress;
@@ -15,6 +16,7 @@ import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.relay.GossipAuthenticator;
@@ -166,6 +168,12 @@ public final class GossipController implements Controller {
             access.charge(to, Budget.GOSSIP_KIB, payload.length / 1024);
           }
           links.send(to, Channel.GOSSIP, payload);
+        }
+
+        @Override
+        public void eventsMissed(EventGap gap) {
+          String cause = "missed up to " + gap.count() + " of its events, which have expired";
+          context.out().emit(new HostEvent("user-events-missed", gap.fromName(), cause));
         }
 
         @Override

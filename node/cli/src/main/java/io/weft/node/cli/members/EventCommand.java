@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
     description = {
       "Broadcast a user event to all members by gossip.",
       "Name and payload are limited to 512 bytes in total. Watch events on any host with",
-      "'weft events --follow'. Delivery is not acknowledged; use 'weft query' for that."
+      "'weft events --follow'. Each member gets it once, or reports that it missed it."
     },
     footer = {"", "Example:", "  weft event deploy v1.2.3"})
 public final class EventCommand extends AgentCall<FiredView> {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A replica of the events that one member sent in one generation. Positions count from 1. Every
  * event up to the head has been handled, and those above the floor are retained for peers.
  */
-final class EventStream {
+final class EventReplica {
   /** Bounds the events held or delivered ahead of the head. */
   static final int MAX_AHEAD = 256;
 
@@ -42,7 +42,7 @@ final class EventStream {
 
   private long offeredNanos;
 
-  EventStream(NodeId owner, long generation, String ownerName, long nowNanos) {
+  EventReplica(NodeId owner, long generation, String ownerName, long nowNanos) {
     this.owner = owner;
     this.generation = generation;
     this.ownerName = ownerName;
