@@ -153,7 +153,13 @@ final class MemberCore {
     this.keyring = keyring;
     this.transport = transport;
     this.feed = new ChangeFeed(gossip, listener);
-    this.requests = new RequestLinks(gossip, transport, this::dialSoon, this::countDropped);
+    this.requests =
+        new RequestLinks(
+            gossip,
+            transport,
+            this::dialSoon,
+            linkId -> enqueueLink(new LinkInput.Closed(linkId, "the peer retired the link")),
+            this::countDropped);
     this.own = new RecordSizes(config.datagramBudgetBytes() - FRAME_BYTES);
     setSize(LABELS, OwnerQuota.bytes(gossip.self().labels()));
   }

@@ -47,6 +47,9 @@ final class RequestCore {
     /** Finds out whether the peer ignored the hello, which leads to {@link #unsupported}. */
     void probe(long linkId);
 
+    /** Reports that the peer is closing the link, so that later requests need another. */
+    void retired(long linkId);
+
     void close(long linkId);
 
     void dropped(String cause);
@@ -132,6 +135,7 @@ final class RequestCore {
     final RequestStream stream = new RequestStream();
     State state = State.UNUSED;
     boolean draining;
+    boolean finished;
     int outbound;
     int inbound;
     long inboundBytes;
@@ -227,7 +231,10 @@ final class RequestCore {
     }
   }
 
-  /** Closes a link once its open requests have ended. */
+  /**
+   * Closes a link once both sides have finished with it. The peer may still be sending requests,
+   * since the ends of two concurrent links can each retire a different one.
+   */
   void drain(long linkId) {
     Link link = links.get(linkId);
     if (link == null || link.state != State.READY) {
@@ -290,6 +297,10 @@ final class RequestCore {
         } else {
           complete(link, message);
         }
+      }
+      if (link.stream.peerFinished() && !link.draining) {
+        drain(linkId);
+        out.retired(linkId);
       }
     } catch (InvalidProtocolBufferException e) {
       out.dropped("MALFORMED_REQUEST");
@@ -421,9 +432,19 @@ final class RequestCore {
       long queued = link.stream.queuedBytes();
       if (queued > 2 * MAX_QUEUED_BYTES) { // only rejections can grow the queue this far
         close(link, "the peer is reading too slowly");
-      } else if (link.draining && link.inbound == 0 && link.outbound == 0 && link.stream.idle()) {
-        close(link, "no longer needed");
+      } else if (link.draining && link.outbound == 0) {
+        finishDraining(link);
       }
+    }
+  }
+
+  private void finishDraining(Link link) {
+    if (!link.finished) {
+      link.finished = true;
+      out.send(link.id, RequestStream.finishedFrame());
+    }
+    if (link.stream.peerFinished()) {
+      close(link, "no longer needed");
     }
   }
 

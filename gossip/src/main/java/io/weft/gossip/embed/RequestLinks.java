@@ -17,10 +17,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * Runs a {@link RequestCore} on the member's links. A link that has carried requests is kept until
- * its peer leaves, because closing an idle one could fail a request that the peer has just sent.
+ * its peer leaves, so that later requests need no handshake.
  */
 final class RequestLinks implements RequestCore.Effects {
   /** The link on which a member reaches itself. The transport's IDs are positive. */
@@ -34,15 +35,21 @@ final class RequestLinks implements RequestCore.Effects {
   private final GossipCore gossip;
   private final Transport transport;
   private final Consumer<Member> dial;
+  private final LongConsumer retired;
   private final Consumer<String> dropped;
   private final Set<NodeId> kept = new TreeSet<>();
   private final Deque<byte[]> loopback = new ArrayDeque<>();
 
   RequestLinks(
-      GossipCore gossip, Transport transport, Consumer<Member> dial, Consumer<String> dropped) {
+      GossipCore gossip,
+      Transport transport,
+      Consumer<Member> dial,
+      LongConsumer retired,
+      Consumer<String> dropped) {
     this.gossip = gossip;
     this.transport = transport;
     this.dial = dial;
+    this.retired = retired;
     this.dropped = dropped;
     core.opened(LOOPBACK, gossip.self().id());
     core.activate(LOOPBACK);
@@ -115,6 +122,11 @@ final class RequestLinks implements RequestCore.Effects {
         && ack.sequence() == PROBE_SEQUENCE + linkId) {
       core.unsupported(linkId);
     }
+  }
+
+  @Override
+  public void retired(long linkId) {
+    retired.accept(linkId);
   }
 
   @Override

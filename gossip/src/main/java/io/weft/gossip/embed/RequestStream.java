@@ -61,6 +61,7 @@ final class RequestStream {
   private int uncreditedBytes;
   private byte[] assembly = new byte[0];
   private int assembledBytes;
+  private boolean peerFinished;
 
   void add(Message message) {
     queueOf(message).add(message);
@@ -80,9 +81,13 @@ final class RequestStream {
     return message.payload.length > CHUNK_BYTES ? large : small;
   }
 
-  /** Whether no message is queued or partly received, and the peer owes no credit. */
-  boolean idle() {
-    return queuedBytes == 0 && assembly.length == 0 && inFlightBytes < CREDIT_BYTES;
+  boolean peerFinished() {
+    return peerFinished;
+  }
+
+  /** Returns the frame that ends this side's requests. */
+  static byte[] finishedFrame() {
+    return RequestFrame.newBuilder().setFinished(true).build().toByteArray();
   }
 
   long queuedBytes() {
@@ -146,6 +151,7 @@ final class RequestStream {
       throw new InvalidProtocolBufferException("credit for bytes that were not sent");
     }
     inFlightBytes -= frame.getCredit();
+    peerFinished |= frame.getFinished();
     if (frame.getPartsCount() > 0) {
       uncreditedBytes += bytes.length;
     }

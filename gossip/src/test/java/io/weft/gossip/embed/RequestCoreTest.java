@@ -57,6 +57,11 @@ class RequestCoreTest {
       log.add(cause);
     }
 
+    @Override
+    public void retired(long linkId) {
+      log.add("retired");
+    }
+
     boolean deliverTo(Side other) {
       core.flush(now);
       boolean any = !sent.isEmpty();
@@ -179,6 +184,21 @@ class RequestCoreTest {
     settle();
     assertThat(outcomes).singleElement().isInstanceOf(Response.class);
     assertThat(List.of(client.log, server.log)).containsOnly(List.of("close"));
+  }
+
+  @Test
+  void requestInFlightSurvivesThePeerRetiringTheLink() {
+    request(new byte[0]);
+    server.core.drain(LINK);
+    server.core.flush(0);
+    settle();
+    request(new byte[1]); // waits for another link
+    server.core.respond(unanswered.getFirst(), new Response(new byte[0]));
+    settle();
+    assertThat(outcomes).singleElement().isInstanceOf(Response.class);
+    assertThat(deliveredSizes).containsExactly(0);
+    assertThat(client.log).containsExactly("retired", "close");
+    assertThat(server.log).containsExactly("close");
   }
 
   static Stream<byte[]> invalidFrames() {
