@@ -149,6 +149,8 @@ public final class VirtualRuntime implements MemberRuntime {
   public void started(Membership started) {
     membership = started;
     started.listen(this::report); // also without a report, so that recording changes no run
+    started.listenGaps(
+        gap -> trace("events missed", "", null, gap.count() + " from " + gap.fromName()));
   }
 
   @Override
