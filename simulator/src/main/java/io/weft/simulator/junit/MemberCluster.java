@@ -31,6 +31,8 @@ public final class MemberCluster extends Cluster {
    * Makes each of these hosts {@linkplain #crash crash} when one of its tasks next syncs a file or
    * directory, before the sync takes effect. An {@code Error} unwinds that task without failing the
    * test.
+   *
+   * <p>{@link #heal} or another crash cancels this.
    */
   public void crashAtSync(int... hosts) {
     targets(hosts).forEach(faults::crashAtSync);

@@ -28,6 +28,9 @@ public final class FaultInjector {
   private final List<Span> spans = new ArrayList<>();
   private final Map<Integer, List<Double>> clockRates = new TreeMap<>();
 
+  /** The crash that awaits each host's next sync. A newer one replaces it. */
+  private final Map<Integer, Runnable> armed = new TreeMap<>();
+
   private final class Span {
     final String kind;
     final List<Integer> hosts;
@@ -177,6 +180,8 @@ public final class FaultInjector {
 
   /** Lifts all faults but crashes. */
   public void heal() {
+    armed.keySet().forEach(host -> testbed.crashAtSync(host, null));
+    armed.clear();
     spans.stream().filter(span -> !span.kind.equals(CRASH)).forEach(Span::lift);
   }
 
@@ -188,9 +193,13 @@ public final class FaultInjector {
   /** Crashes a host during its next sync, unless the fault is lifted first. */
   public Runnable crashAtSync(int host) {
     List<Span> crashed = new ArrayList<>();
-    testbed.crashAtSync(host, () -> crashed.add(beginCrash(host, " during a sync")));
+    Runnable crash = () -> crashed.add(beginCrash(host, " during a sync"));
+    armed.put(host, crash);
+    testbed.crashAtSync(host, crash);
     return () -> {
-      testbed.crashAtSync(host, null);
+      if (armed.remove(host, crash)) {
+        testbed.crashAtSync(host, null);
+      }
       crashed.forEach(Span::lift);
     };
   }

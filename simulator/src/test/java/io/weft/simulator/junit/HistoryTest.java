@@ -1,0 +1,63 @@
+package io.weft.simulator.junit;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class HistoryTest {
+  private final History<Integer> history = new History<>(0, () -> 0);
+
+  private void assertViolation(String operation) {
+    assertThatThrownBy(history::assertLinearizable)
+        .isInstanceOf(AssertionError.class)
+        .hasMessageStartingWith("key 'k' is not linearizable")
+        .hasMessageEndingWith(operation);
+  }
+
+  @Test
+  void onlyAConcurrentReadMayMissAWrite() {
+    History.Call concurrent = history.read("k");
+    history.write("k", 1).ok(null);
+    concurrent.ok(0);
+    history.read("other").ok(0);
+    history.assertLinearizable();
+    history.read("k").ok(0);
+    assertViolation("read returned '0'");
+  }
+
+  @Test
+  void unansweredWritesTakeEffectLaterAndAtMostOnce() {
+    IntStream.rangeClosed(1, 100).forEach(value -> history.write("k", value));
+    IntStream.of(0, 70, 3).forEach(value -> history.read("k").ok(value));
+    history.assertLinearizable();
+    history.read("k").ok(70);
+    assertViolation("read returned '70'");
+  }
+
+  @Test
+  void aFailedWriteHasNoEffect() {
+    history.write("k", 1).fail();
+    history.read("k").ok(1);
+    assertViolation("read returned '1'");
+  }
+
+  @Test
+  void aLostUpdateIsFound() {
+    history.write("k", 5);
+    History.Call first = history.update("k", "increment", n -> n + 1, n -> n + 1);
+    History.Call second = history.update("k", "increment", n -> n + 1, n -> n + 1);
+    first.ok(6);
+    history.assertLinearizable();
+    second.ok(6);
+    assertViolation("increment returned '6'");
+  }
+
+  @Test
+  void misuseNeverPasses() {
+    History.Call call = history.read("k");
+    assertThatThrownBy(history::assertLinearizable).hasMessageContaining("no operation succeeded");
+    call.ok(0);
+    assertThatThrownBy(call::fail).hasMessageContaining("already ended");
+  }
+}
