@@ -127,6 +127,27 @@ class MemberExpiryTest {
   }
 
   @Test
+  void anExpiredSendersEventsArriveOnceWhenItReturns() { // INV-EVT-1
+    Simulation.members(3)
+        .run(
+            cluster -> {
+              var pods = cluster.deploy(pod(EXPIRY));
+              awaitConvergence(cluster);
+              List<String> received = new ArrayList<>();
+              pods.on(1).listenEvents(event -> received.add(event.name()));
+              pods.on(3).event("before", new byte[0]);
+              cluster.advance(ofSeconds(5));
+              cluster.partition(3);
+              cluster.advance(UNTIL_EXPIRED);
+              assertThat(cluster.view(1)).containsOnlyKeys(1, 2);
+              pods.on(3).event("during", new byte[0]);
+              cluster.heal();
+              cluster.advance(ofMinutes(2));
+              assertThat(received).containsExactly("before", "during");
+            });
+  }
+
+  @Test
   void membersWithAndWithoutExpiryConvergeAfterRandomFaults() { // INV-MEM-5
     Simulation.members(10)
         .seeds(10)
