@@ -1,5 +1,6 @@
 package io.weft.gossip.embed;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.weft.gossip.Request;
@@ -146,7 +147,9 @@ final class RequestStream {
 
   /** Returns the messages that a received frame completes. */
   List<Message> receive(byte[] bytes) throws InvalidProtocolBufferException {
-    RequestFrame frame = RequestFrame.parseFrom(bytes);
+    CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
+    in.enableAliasing(true); // saves a copy of each payload
+    RequestFrame frame = RequestFrame.parser().parseFrom(in);
     if (frame.getCredit() < 0 || frame.getCredit() > inFlightBytes) {
       throw new InvalidProtocolBufferException("credit for bytes that were not sent");
     }

@@ -120,6 +120,24 @@ class DirectRequestTest {
   }
 
   @Test
+  void noRequestFailsWhileTheSeedDialAndARequestsDialRace() {
+    run(
+        20,
+        Duration.ZERO,
+        cluster -> {
+          while (members.on(1).members().size() < 3) {
+            cluster.advance(Duration.ofNanos(100_000));
+          }
+          List<CompletableFuture<byte[]>> calls = new ArrayList<>();
+          for (int i = 0; i < 300; i++) {
+            calls.add(request(1, 2 + i % 2, "echo", SMALL));
+            cluster.advance(ofMillis(5));
+          }
+          calls.forEach(call -> assertThat(call.join()).isEqualTo(SMALL));
+        });
+  }
+
+  @Test
   void slowResponsesSurviveSimultaneousDials() {
     run(
         10,
