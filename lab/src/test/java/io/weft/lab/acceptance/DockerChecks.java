@@ -2,10 +2,15 @@ package io.weft.lab.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.node.api.view.EndpointView;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 
 /** Steps that the Docker tests share. */
@@ -68,10 +73,29 @@ final class DockerChecks {
   /** Removes all containers; no address or interface of theirs may remain. */
   static void assertCleanAfterRemoval(Host host) {
     host.sh("docker ps -aq | xargs -r docker rm -f");
-    awaitOutput(
-        host,
-        "(cat /var/lib/weft/endpoints.json; ip -o link) | grep -E 'DOCKER|wf[de][0-9a-f]{11}' || true",
-        "");
+    awaitOutput(host, "ip -o link | grep -E 'wf[de][0-9a-f]{11}' || true", "");
+    eventually(() -> assertThat(storedEndpoints(host)).noneMatch(e -> e.contains("DOCKER")));
+  }
+
+  /** Replays the journal, which keeps its history for as long as a gateway lingers. */
+  private static List<String> storedEndpoints(Host host) {
+    Map<String, String> byId = new TreeMap<>();
+    try {
+      ObjectMapper json = new ObjectMapper();
+      List<JsonNode> lines =
+          json.readerFor(JsonNode.class)
+              .<JsonNode>readValues(host.sh("cat /var/lib/weft/endpoints.json"))
+              .readAll();
+      assertThat(lines).anyMatch(line -> line.at("/update/endpoints").isArray());
+      for (JsonNode line : lines) {
+        line.at("/update/removed").forEach(id -> byId.remove(id.asText()));
+        line.at("/update/endpoints")
+            .forEach(e -> byId.put(e.required("id").asText(), e.toString()));
+      }
+    } catch (IOException e) {
+      throw new AssertionError("the journal is being written", e);
+    }
+    return List.copyOf(byId.values());
   }
 
   static void eventually(Runnable assertion) {

@@ -100,7 +100,7 @@ class DockerEngineTest {
                               .formatted(name)))
                   .contains("mtu 1300"));
     }
-    host.sh("weft network update spare --docker-interfaces auto");
+    host.sh("docker rm -f single later; weft network update spare --docker-interfaces auto");
     host.sh("docker restart old");
     assertLoopbackOnly("old", 8080);
     eventually(() -> assertThat(warnings()).doesNotContain("docker-defaults-ignored"));
