@@ -52,7 +52,7 @@ final class EventStore {
 
   /** Returns a peer's stream, or null if the peer or that generation is not known yet. */
   @Nullable EventReplica replica(Step step, NodeId owner, long generation) {
-    MemberEntry entry = members.get(owner);
+    MemberEntry entry = members.getOrExpired(owner);
     if (entry == null || generation > entry.item.generation()) {
       return null;
     }
@@ -104,7 +104,7 @@ final class EventStore {
   }
 
   private void deliver(Step step, NodeId sender, EventReplica stream, UserItem item) {
-    MemberEntry owner = members.get(stream.owner);
+    MemberEntry owner = members.getOrExpired(stream.owner);
     if (owner == null || stream.isInDoubt(item)) {
       reportGap(step, stream, 1);
       return;

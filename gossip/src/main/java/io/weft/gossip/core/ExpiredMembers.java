@@ -12,6 +12,7 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tombstones of failed members that have expired from the member table.
@@ -53,6 +54,10 @@ final class ExpiredMembers {
     items.remove(id);
     ring.remove(id);
     reported.remove(id);
+  }
+
+  @Nullable MemberItem lastItem(NodeId id) {
+    return items.get(id);
   }
 
   /** Whether a tombstone overrides the claim. If it overrides ALIVE, this schedules a ping. */

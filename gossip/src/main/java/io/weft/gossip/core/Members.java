@@ -103,6 +103,17 @@ final class Members {
     return table.get(id);
   }
 
+  /** Like {@link #get}, but returns a detached entry for a member that has expired. */
+  @Nullable MemberEntry getOrExpired(NodeId id) {
+    MemberEntry entry = table.get(id);
+    if (entry != null || expiryNanos == NEVER) {
+      return entry;
+    }
+    MemberItem failed = expired.lastItem(id);
+    MemberItem last = failed == null ? departed.finalItem(id) : failed;
+    return last == null ? null : new MemberEntry(last);
+  }
+
   /** In unspecified order. */
   List<MemberEntry> others() {
     return table.values();

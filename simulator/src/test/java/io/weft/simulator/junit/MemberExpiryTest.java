@@ -147,6 +147,32 @@ class MemberExpiryTest {
             });
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void peersSupplyTheEventsOfAnExpiredSender(boolean leaves) { // INV-EVT-1
+    Simulation.members(3)
+        .run(
+            cluster -> {
+              var pods = cluster.deploy(pod(EXPIRY));
+              awaitConvergence(cluster);
+              List<String> received = new ArrayList<>();
+              pods.on(1).listenEvents(event -> received.add(event.fromName() + " " + event.name()));
+              cluster.partition(1);
+              pods.on(3).event("last", new byte[0]);
+              cluster.advance(ofSeconds(5));
+              if (leaves) {
+                pods.on(3).leave();
+              }
+              cluster.crash(3);
+              cluster.advance(UNTIL_EXPIRED);
+              assertThat(cluster.view(1)).containsOnlyKeys(1);
+              cluster.heal();
+              cluster.advance(ofMinutes(2));
+              assertThat(received).containsExactly("h3 last");
+              assertThat(cluster.view(1)).containsOnlyKeys(1, 2);
+            });
+  }
+
   @Test
   void membersWithAndWithoutExpiryConvergeAfterRandomFaults() { // INV-MEM-5
     Simulation.members(10)
