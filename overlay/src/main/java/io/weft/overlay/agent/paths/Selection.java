@@ -1,9 +1,9 @@
 package io.weft.overlay.agent.paths;
 
 import io.weft.overlay.agent.control.Backoff;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,7 +73,7 @@ final class Selection {
       challenger = null;
     } else if (challenger == null || !better.contains(challenger)) {
       challenger = better.getFirst();
-      challengeEndsNanos = now + TimeUnit.MILLISECONDS.toNanos(hold.millis());
+      challengeEndsNanos = now + Duration.ofMillis(hold.millis()).toNanos();
     } else if (now >= challengeEndsNanos
         && challenger.history.samples() >= CAREFUL_PROBES
         && challenger.history.misses(now) == 0) {
