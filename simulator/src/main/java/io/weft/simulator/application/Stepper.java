@@ -30,6 +30,7 @@ public final class Stepper {
   private boolean inCallback;
 
   private boolean taskKilled;
+
   /** The process whose code is running; null for the script's own. */
   private @Nullable VirtualProcess current;
 
