@@ -53,7 +53,7 @@ record StartReport(
   static Map<IpPrefix, String> networksOf(Host host) {
     Map<IpPrefix, String> networks = new HashMap<>();
     host.sh(
-            "docker network inspect -f '{{range .IPAM.Config}}{{println .Subnet $.Name}}{{end}}' $(docker network ls -q)")
+            "docker network inspect -f '{{range .IPAM.Config}}{{println .Subnet $.Name}}{{end}}' $(docker network ls --format '{{.Name}}' | grep -vx io.weft.defaults)")
         .lines()
         .filter(line -> !line.isBlank())
         .map(line -> line.split(" ", -1))
