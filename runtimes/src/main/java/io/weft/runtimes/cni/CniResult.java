@@ -82,7 +82,7 @@ final class CniResult {
     return result;
   }
 
-  /** The addresses that it lists for an interface of the container. */
+  /** The addresses that this result lists for an interface of the container. */
   List<IpPrefix> addressesOf(String ifName) {
     List<IpPrefix> addresses = new ArrayList<>();
     for (JsonNode ip : result.path("ips")) {

@@ -39,7 +39,10 @@ import java.util.function.Function;
 record Containers(CoreClient calls, DnsService dns) {
   static final String NAMESERVER = "127.0.0.11";
 
-  /** What a runtime asks for; {@code ips} are addresses, with or without a prefix length. */
+  /**
+   * A runtime's request to attach a container; {@code ips} are addresses, with or without a prefix
+   * length.
+   */
   record Request(
       Owner owner,
       Network network,
@@ -125,7 +128,7 @@ record Containers(CoreClient calls, DnsService dns) {
     return new Attached(record, network.interfaceAddresses(record.ips()), routers);
   }
 
-  /** IPv4 first. podman may list an address twice. */
+  /** Parses the requested addresses, IPv4 first. podman may list an address twice. */
   private static List<IpAddress> wanted(List<String> texts) {
     List<IpAddress> ips;
     try {
@@ -147,7 +150,10 @@ record Containers(CoreClient calls, DnsService dns) {
     return ips;
   }
 
-  /** On a reload or restore, podman requests the MAC and the addresses that the container had. */
+  /**
+   * Refuses a MAC other than the one derived from the IP address. On a reload or restore, podman
+   * requests the MAC and the addresses that the container had.
+   */
   private static void checkMac(Request request, List<IpAddress> ips) {
     String derived =
         ips.isEmpty() ? "" : EndpointMac.of(request.network().id(), ips.getFirst()).toString();
@@ -163,7 +169,10 @@ record Containers(CoreClient calls, DnsService dns) {
     return calls.endpoints(core -> core.lifecycle().of(owner));
   }
 
-  /** A reserved address outlasts a shutdown, since the next boot may have no quorum. */
+  /**
+   * Releases a container's endpoint. A reserved address outlasts a shutdown, since the next boot
+   * may have no quorum.
+   */
   void release(Owner owner, boolean orphaned) {
     boolean reserved = calls.endpoints(core -> core.lifecycle().hasReservedAddress(owner));
     if (reserved && HostShutdown.isUnderWay()) {

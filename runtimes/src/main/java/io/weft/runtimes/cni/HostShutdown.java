@@ -10,7 +10,7 @@ final class HostShutdown {
 
   private HostShutdown() {}
 
-  /** False without systemd. */
+  /** Whether the host is shutting down; always false without systemd. */
   static boolean isUnderWay() {
     try {
       Process systemctl = new ProcessBuilder("systemctl", "is-system-running").start();

@@ -34,7 +34,7 @@ public final class RuntimePlugins implements RuntimeAdapter {
     pods = hook;
   }
 
-  /** From now on the executable queues nothing more. */
+  /** Runs the queued removals. The plugin executable queues no more once the agent is serving. */
   @Override
   public void serving() {
     if (Files.isDirectory(queue())) {

@@ -50,7 +50,9 @@ final class AutomaticSubnets {
     return offered.contains(subnet);
   }
 
-  /** This IPv4 subnet, or a free one if it was an offer that another network has taken. */
+  /**
+   * Returns the given IPv4 subnet, or a free one if it was an offer that another network has taken.
+   */
   synchronized IpPrefix settle(IpPrefix subnet) {
     return isOffer(subnet) && registered().stream().anyMatch(subnet::overlaps) ? free() : subnet;
   }

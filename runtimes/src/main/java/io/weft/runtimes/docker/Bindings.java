@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which Weft network each Docker network stands for. Stored on disk, because the engine's API is
- * not available while it restarts its containers. Thread-safe.
+ * Maps each Docker network to its Weft network. Stored on disk, because the engine's API is not
+ * available while it restarts its containers. Thread-safe.
  */
 final class Bindings {
   /**

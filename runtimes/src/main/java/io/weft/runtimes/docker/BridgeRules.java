@@ -31,7 +31,10 @@ import java.util.stream.Stream;
 record BridgeRules(Map<String, List<String>> chains, List<IpPrefix> bridge) {
   static final BridgeRules NONE = new BridgeRules(Map.of(), List.of());
 
-  /** Until the bridge exists, only a rule for all of Docker's address pool is known to cover it. */
+  /**
+   * Docker's address pool. Until the bridge exists, only a rule for the whole pool is known to
+   * cover it.
+   */
   private static final IpPrefix DOCKER_POOL = IpPrefix.parse("172.16.0.0/12");
 
   private static final Pattern NAME = Pattern.compile("\\bdocker(_gwbridge\\b|\\w*[+*])");
@@ -127,7 +130,10 @@ record BridgeRules(Map<String, List<String>> chains, List<IpPrefix> bridge) {
         .findFirst();
   }
 
-  /** A rule is its own twin if one of its sets has both the bridge and the network. */
+  /**
+   * Whether {@code other} repeats a rule for the bridge, with the Weft network in its place. A rule
+   * is its own twin if one of its sets has both the bridge and the network.
+   */
   private boolean isTwin(List<String> rule, List<String> other, Predicate<String> weft) {
     IntPredicate swapped = i -> meansBridge(rule.get(i)) && weft.test(other.get(i));
     return rule.size() == other.size()
@@ -165,7 +171,10 @@ record BridgeRules(Map<String, List<String>> chains, List<IpPrefix> bridge) {
     return found.stream().filter(range -> range.length() > 0);
   }
 
-  /** A program that is missing, or that the kernel does not support, has loaded no rules. */
+  /**
+   * Runs a firewall program and returns its output. A program that is missing, or that the kernel
+   * does not support, has loaded no rules.
+   */
   private static List<String> output(String name, String... arguments) {
     try {
       FirewallProgram program = FirewallProgram.find(name).orElse(null);

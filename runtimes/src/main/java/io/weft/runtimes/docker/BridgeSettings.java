@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /**
  * The options that {@code docker_gwbridge} should have.
  *
- * @param defaults the engine's
+ * @param defaults the engine's default bridge options
  * @param existing the network's inspection, or the missing node
  */
 record BridgeSettings(Map<String, String> defaults, JsonNode existing) {
@@ -31,7 +31,10 @@ record BridgeSettings(Map<String, String> defaults, JsonNode existing) {
   private static final Map<String, String> IMPLIED =
       Map.of(BINDING, "0.0.0.0", MTU, "1500", IPV6, "false");
 
-  /** As in Docker's own. With ICC, containers of different networks would reach each other. */
+  /**
+   * The options that never vary, set as Docker sets them. With ICC, containers of different
+   * networks would reach each other.
+   */
   private static final Map<String, String> FIXED =
       Map.of(
           PREFIX + "bridge.name", NAME,
@@ -59,7 +62,7 @@ record BridgeSettings(Map<String, String> defaults, JsonNode existing) {
     return options;
   }
 
-  /** What the network's creator chose takes precedence over the defaults. */
+  /** The options that the network's creator chose, which override the defaults. */
   private Map<String, String> explicit() {
     Map<String, String> options = options(existing);
     Stream.of(existing.path("Labels").path(INHERITED_LABEL).asText().split(",", -1))

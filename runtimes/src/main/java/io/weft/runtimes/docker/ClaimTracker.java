@@ -31,14 +31,14 @@ final class ClaimTracker implements AutoCloseable {
   private final Engine engine;
   private final Bindings bindings;
 
-  /** Inspecting a container blocks until it has started. */
+  /** Runs inspections in the background, since each blocks until its container has started. */
   private final ExecutorService inspector =
       Executors.newFixedThreadPool(MAX_INSPECTIONS, Thread.ofVirtual().factory());
 
   /** The latest pending inspection of each container. */
   private final Map<String, Object> pending = new ConcurrentHashMap<>();
 
-  /** By name, containers that have never started and are named like a claimant. */
+  /** The containers that have never started and have a claimant's name, keyed by that name. */
   private final Map<String, Claimant> replacements = new ConcurrentHashMap<>();
 
   private volatile long newUntilNanos = System.nanoTime();
@@ -125,7 +125,10 @@ final class ClaimTracker implements AutoCloseable {
     return newUntilNanos - System.nanoTime() > 0;
   }
 
-  /** Compose creates a replacement under a temporary name. */
+  /**
+   * The name that a container shares with its replacement. Compose creates a replacement under a
+   * temporary name.
+   */
   private static String stableName(String name, JsonNode labels) {
     return labels.path(COMPOSE + "oneoff").asText().equals("False")
             && labels.has(COMPOSE + "container-number")

@@ -17,7 +17,7 @@ final class ComposeLabels {
   static final String PROJECT = PREFIX + "project";
   static final String HASH = PREFIX + "config-hash";
 
-  /** Differs from the hash of every definition. */
+  /** A placeholder that matches the hash of no network definition. */
   private static final String UNKNOWN_HASH = "unknown";
 
   private ComposeLabels() {}
@@ -55,7 +55,8 @@ final class ComposeLabels {
   }
 
   /**
-   * What to record of a new network. It has no hash if a mirror would lack some of its settings.
+   * The Compose origin to record for a new network. It has no hash if a mirror would lack some of
+   * its settings.
    */
   static ComposeOrigin originOf(EngineNetwork docker) {
     boolean engineOnly =

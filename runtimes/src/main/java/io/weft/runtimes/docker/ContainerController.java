@@ -39,12 +39,18 @@ final class ContainerController {
   private final Containers containers;
   private final Sandboxes sandboxes;
 
-  /** The engine lists an endpoint only some time after it asked for the address. */
+  /**
+   * The endpoints that the engine does not list. It lists one only some time after requesting its
+   * address.
+   */
   private final Absences<Owner> unlisted = new Absences<>(Duration.ofSeconds(20));
 
   private final Map<Owner, String> failing = new ConcurrentHashMap<>();
 
-  /** What each joined container's record was made from. A pass skips it while that is unchanged. */
+  /**
+   * The inputs of each joined container's record. A pass skips a container whose inputs are
+   * unchanged.
+   */
   private final Map<Owner, Source> published = new HashMap<>();
 
   private long policyRevision;
@@ -159,7 +165,7 @@ final class ContainerController {
     }
   }
 
-  /** Thread-safe. */
+  /** Reports the first endpoint failure, if any. Thread-safe. */
   void problems(Consumer<Problem> report) {
     failing.values().stream()
         .sorted()

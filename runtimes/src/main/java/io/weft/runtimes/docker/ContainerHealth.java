@@ -35,7 +35,9 @@ final class ContainerHealth {
    * @param endpoints empty until the container is next listed
    */
   private record Signal(long nanos, List<String> endpoints) {
-    /** Null once the container has started again. */
+    /**
+     * Returns this signal with the container's current endpoints, or null if it has started again.
+     */
     @Nullable Signal listedWith(List<String> current) {
       return endpoints.isEmpty() || !Collections.disjoint(endpoints, current)
           ? new Signal(nanos, current)

@@ -26,7 +26,10 @@ import org.slf4j.LoggerFactory;
 final class ContainerNames implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerNames.class);
 
-  /** Inspecting blocks while a container starts or stops, which must not delay the others. */
+  /**
+   * The number of inspection threads. Inspecting blocks while a container starts or stops, which
+   * must not delay the others.
+   */
   private static final int THREADS = 16;
 
   private static final int IDLE_SECONDS = 10;
@@ -58,7 +61,7 @@ final class ContainerNames implements AutoCloseable {
     inspectors.allowCoreThreadTimeOut(true);
   }
 
-  /** What a listener would receive now. */
+  /** Reads a snapshot of the running containers' sandboxes, as a listener would receive it. */
   static Map<String, EngineSandbox> read(Engine engine) throws IOException {
     List<EngineNetwork> networks = engine.networks();
     List<NamedContainer> all = new ArrayList<>();
@@ -108,7 +111,10 @@ final class ContainerNames implements AutoCloseable {
     }
   }
 
-  /** An inspection returns only after the process has started, so its first queries would wait. */
+  /**
+   * Predicts a joining container's names and networks. An inspection returns only after the process
+   * has started, so its first queries would wait.
+   */
   void joined(String id, LocalEndpoint endpoint) {
     inspectors.execute(() -> predict(id, endpoint));
   }
@@ -182,7 +188,10 @@ final class ContainerNames implements AutoCloseable {
     publish(id);
   }
 
-  /** A partial resync could have an application without its database. */
+  /**
+   * Notifies the listener unless a resync is incomplete, since a partial view could have an
+   * application without its database.
+   */
   private void publish(String inspected) {
     resyncing.remove(inspected);
     if (resyncing.isEmpty()) {

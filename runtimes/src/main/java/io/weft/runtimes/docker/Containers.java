@@ -37,7 +37,10 @@ final class Containers {
   private static final int SHORT_ID_DIGITS = 12;
   private static final int JOIN_MILLIS = 3_000;
 
-  /** A booting engine starts containers before it serves its API. */
+  /**
+   * The timeout for an engine that may be booting. A booting engine starts containers before it
+   * serves its API.
+   */
   private static final int BOOT_MILLIS = 200;
 
   private final Engine engine;
@@ -122,8 +125,9 @@ final class Containers {
   }
 
   /**
-   * For a network that offers the container no gateway. Docker would ignore its {@code
-   * gw_priority}, and route through another driver's network, where no egress policy applies.
+   * Checks {@code gw_priority} on a network that offers the container no gateway. Docker would
+   * ignore the priority, and route through another driver's network, where no egress policy
+   * applies.
    */
   void checkGatewayPriority(String containerId, String networkId) {
     try {

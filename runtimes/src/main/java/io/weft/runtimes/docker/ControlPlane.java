@@ -22,7 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 
-/** What the driver needs from the agent. Refusals are thrown as {@link ApiException}. */
+/**
+ * The agent's operations that the Docker driver uses. Refusals are thrown as {@link ApiException}.
+ */
 public interface ControlPlane {
   /** Reads the core between two steps. */
   <T> T read(Function<HostQueries, T> question);
@@ -55,7 +57,7 @@ public interface ControlPlane {
     return read(core -> question.apply(core.registry()));
   }
 
-  /** This host. */
+  /** This host's ID. */
   default NodeId self() {
     return read(core -> core.self().id());
   }

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 final class DefaultRoutes implements AutoCloseable {
   private static final String BINDINGS = "/Options/com.docker.network.portmap";
 
-  /** Docker gives up on a call after 30 s. */
+  /** The time to wait for the gateway. Docker gives up on a call after 30 s. */
   private static final long GATEWAY_SECONDS = 20;
 
   private static final long FIREWALL_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -130,7 +130,10 @@ final class DefaultRoutes implements AutoCloseable {
     }
   }
 
-  /** A gateway would cut the host off from a range that it reaches through a VPN or a router. */
+  /**
+   * Refuses a network that overlaps a route of the host. A gateway would cut the host off from a
+   * range that it reaches through a VPN or a router.
+   */
   private static void checkRoutes(Network network) {
     try (Kernel kernel = LinuxKernel.open()) {
       List<Integer> own =
@@ -193,7 +196,10 @@ final class DefaultRoutes implements AutoCloseable {
                 reply -> new EndpointRequest.UseGateway(owner, !ipv6, List.of(), reply))));
   }
 
-  /** As on {@code docker_gwbridge}, the engine decides, unless a port is published for IPv6. */
+  /**
+   * Whether the container gets an IPv6 default route. As on {@code docker_gwbridge}, the engine
+   * decides, unless a port is published for IPv6.
+   */
   private boolean routesIpv6(JsonNode join) {
     return HostAccess.canRouteIpv6()
         && (bridge.outbound().ipv6()
@@ -210,7 +216,7 @@ final class DefaultRoutes implements AutoCloseable {
         .toList();
   }
 
-  /** Docker has chosen this endpoint for the container's default route and published ports. */
+  /** Publishes an endpoint's ports, once Docker has chosen it for the container's default route. */
   void program(Owner owner, JsonNode request) {
     LocalEndpoint endpoint = find(owner).filter(LocalEndpoint::usesDockerGateway).orElse(null);
     if (endpoint == null) {
@@ -231,7 +237,9 @@ final class DefaultRoutes implements AutoCloseable {
     }
   }
 
-  /** The container is stopping, or another of its networks takes over its published ports. */
+  /**
+   * Unpublishes an endpoint's ports when its container stops or another network takes them over.
+   */
   void revoke(Owner owner) {
     provisional.remove(owner);
     find(owner)
@@ -285,7 +293,10 @@ final class DefaultRoutes implements AutoCloseable {
             .toList();
   }
 
-  /** Ports that cannot move to the engine's new address must not stay open on the old one. */
+  /**
+   * Publishes an endpoint's ports again, or closes them on failure. Ports that cannot move to the
+   * engine's new address must not stay open on the old one.
+   */
   private void reprogram(Owner owner, JsonNode request) {
     try {
       program(owner, request);

@@ -36,7 +36,10 @@ final class DiscoveredContainers {
   /** The labels to add, by Docker's endpoint ID. */
   private volatile Map<String, Map<String, String>> added = Map.of();
 
-  /** A container that stops loses its endpoints just before it is listed as stopped. */
+  /**
+   * Delays reports of containers without an endpoint. A container that stops loses its endpoints
+   * just before it is listed as stopped.
+   */
   private final Absences<String> absences = new Absences<>(Duration.ofSeconds(1));
 
   private final AtomicBoolean due = new AtomicBoolean();
@@ -48,7 +51,7 @@ final class DiscoveredContainers {
     this.engine = engine;
   }
 
-  /** Thread-safe. */
+  /** Adds the discovery labels to a container's description. Thread-safe. */
   Containers.Description annotate(Owner owner, Containers.Description plain) {
     Metadata metadata = plain.metadata();
     Map<String, String> listed = added.get(owner.id());
@@ -176,7 +179,7 @@ final class DiscoveredContainers {
     return ContainerStatus.of(container) != ContainerStatus.STOPPED;
   }
 
-  /** Links add names of the form /PARENT/ALIAS. */
+  /** The container's own name, ignoring the /PARENT/ALIAS names that links add. */
   private static String name(JsonNode container) {
     return container
         .path("Names")

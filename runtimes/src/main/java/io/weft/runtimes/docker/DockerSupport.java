@@ -120,7 +120,10 @@ public final class DockerSupport implements RuntimeAdapter {
     return enabled.equals("auto") ? isTheHostsAgent(settings) : !enabled.equals("false");
   }
 
-  /** A lab's agents see the machine's engine too, and must leave it alone. */
+  /**
+   * Whether this is the machine's own agent. A lab's agents see the machine's engine too, and must
+   * leave it alone.
+   */
   private static boolean isTheHostsAgent(WeftConfig settings) {
     try {
       return settings.socket().equals(DEFAULT_SOCKET)

@@ -53,7 +53,10 @@ final class Engine {
             || Files.isSymbolicLink(Path.of("/run/systemd/units/invocation:docker.service")));
   }
 
-  /** False while the engine shuts down, since it closes its API before it stops containers. */
+  /**
+   * Whether the engine's API responds. During a shutdown, the engine closes it before it stops
+   * containers.
+   */
   boolean responds() {
     return responds(PING_MILLIS);
   }
@@ -192,7 +195,7 @@ final class Engine {
     return config.set("HostConfig", JSON.readTree(directory.resolve("hostconfig.json").toFile()));
   }
 
-  /** Where the engine keeps a container's configuration and its hosts file. */
+  /** The directory where the engine keeps a container's configuration and its hosts file. */
   Path directory(String containerId) throws IOException {
     String relative = "/containers/" + containerId;
     try {
@@ -244,7 +247,7 @@ final class Engine {
     return used;
   }
 
-  /** Those of these containers that have no process. Responds while they start. */
+  /** Returns the given containers that have no process. Does not block while they start. */
   Set<String> notRunning(List<String> ids, int timeoutMillis) throws IOException {
     return get("/containers/json?all=1&" + filter("id", ids.toArray(String[]::new)), timeoutMillis)
         .valueStream()
@@ -259,7 +262,7 @@ final class Engine {
     return "filters=" + URLEncoder.encode(filters.toString(), StandardCharsets.UTF_8);
   }
 
-  /** The missing node if there is no such object. */
+  /** Fetches an API object, or returns a missing node if it does not exist. */
   private JsonNode get(String path, int timeoutMillis) throws IOException {
     return call("GET", path, new byte[0], timeoutMillis);
   }

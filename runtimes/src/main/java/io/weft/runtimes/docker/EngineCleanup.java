@@ -16,10 +16,13 @@ import java.util.function.Consumer;
  * driver it cannot find.
  */
 record EngineCleanup(WeftConfig.Docker config, Engine engine, Bindings bindings) {
-  /** Docker reads this only if the plugin socket is missing. */
+  /** The plugin spec file, which Docker reads only if the plugin socket is missing. */
   private static final Path DOWN_SPEC = Path.of("/etc/docker/plugins/weft.json");
 
-  /** Docker does not retry an address that is not a URL, and quotes it in its error. */
+  /**
+   * The plugin's address while Weft is down. Docker does not retry an address that is not a URL,
+   * and quotes it in its error.
+   */
   private static final String DOWN_ADDRESS = "Weft is down: run 'weft up'";
 
   /** Removes the unused mirrors, and makes the other networks fail fast. The agent must be down. */
@@ -69,7 +72,10 @@ record EngineCleanup(WeftConfig.Docker config, Engine engine, Bindings bindings)
     }
   }
 
-  /** The file may be the user's own, pointing Docker at another {@code docker.pluginSocket}. */
+  /**
+   * Whether Weft wrote the plugin spec file. The file may be the user's own, pointing Docker at
+   * another {@code docker.pluginSocket}.
+   */
   private static boolean isMarkedDown() throws IOException {
     return Files.exists(DOWN_SPEC) && Files.readString(DOWN_SPEC).contains(DOWN_ADDRESS);
   }

@@ -86,7 +86,7 @@ record EngineNetwork(JsonNode json) {
     return json.path("Labels").path(key).asText("");
   }
 
-  /** What its containers' interface names start with; empty for the default. */
+  /** The prefix of the containers' interface names; empty for the default. */
   String interfacePrefix() {
     return json.path("Options").path(DockerOptions.INTERFACE_PREFIX).asText("");
   }
@@ -105,7 +105,7 @@ record EngineNetwork(JsonNode json) {
         driver().equals(DRIVER) ? json.path("Options") : Engine.JSON.missingNode());
   }
 
-  /** What it allocates from, IPv4 first. */
+  /** The address ranges that the network allocates from, IPv4 first. */
   List<IpPrefix> ranges() {
     return json.at("/IPAM/Config")
         .valueStream()

@@ -34,7 +34,7 @@ final class GatewayBridge {
     this.engineReady = engineReady;
   }
 
-  /** The next engine may have other defaults. */
+  /** Forgets the cached defaults, since the engine may restart with others. */
   synchronized void engineStopped() {
     defaults = null;
   }
@@ -100,7 +100,10 @@ final class GatewayBridge {
     }
   }
 
-  /** The API shows the defaults only in a new network. A configuration-only one has no device. */
+  /**
+   * Reads the engine's defaults, which the API shows only in a new network. The temporary network
+   * is configuration-only, so it has no device.
+   */
   private Map<String, String> readDefaults() throws IOException {
     engine.removeNetwork(PROBE); // left by a crash
     engine.createNetwork(EngineNetwork.bridge(PROBE).put("ConfigOnly", true));

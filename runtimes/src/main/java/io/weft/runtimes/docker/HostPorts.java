@@ -80,9 +80,9 @@ final class HostPorts implements AutoCloseable {
   }
 
   /**
-   * Null stands for both IP versions. Without IPv6 in the engine, Docker serves IPv6 clients
-   * through a proxy that the INPUT chain filters. NAT would bypass those rules, so it must be asked
-   * for.
+   * The host address on which to publish a port, or null for both IP versions. Without IPv6 in the
+   * engine, Docker serves IPv6 clients through a proxy that the INPUT chain filters. NAT would
+   * bypass those rules, so it must be asked for.
    */
   private static @Nullable IpAddress address(
       LocalEndpoint endpoint, JsonNode binding, OutboundSettings settings) {

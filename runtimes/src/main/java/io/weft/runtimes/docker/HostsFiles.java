@@ -32,7 +32,10 @@ final class HostsFiles {
   private final Engine engine;
   private final Containers containers;
 
-  /** An entry is added only once, since the container may remove it on purpose. */
+  /**
+   * The endpoints whose entry may still be added. An entry is added only once, since the container
+   * may remove it on purpose.
+   */
   private final Set<Owner> joining = ConcurrentHashMap.newKeySet();
 
   private final Map<Owner, String> failures = new ConcurrentHashMap<>();
@@ -47,7 +50,10 @@ final class HostsFiles {
     joining.add(owner);
   }
 
-  /** Never fails the engine's call: most programs work with the wrong entry. */
+  /**
+   * Corrects the endpoint's hosts entry. Never fails the engine's call: most programs work with the
+   * wrong entry.
+   */
   void correct(Owner owner) {
     boolean first = joining.remove(owner);
     if (!isAffected() && !(first && engine.release().isEmpty())) {
@@ -102,7 +108,7 @@ final class HostsFiles {
     return AFFECTED.matcher(engine.release()).matches();
   }
 
-  /** Empty if the endpoint is in no container. */
+  /** The endpoint's hosts entry; empty if the endpoint is in no container. */
   private Optional<HostsEntry> entryOf(Owner owner) throws IOException {
     LocalEndpoint endpoint = control.endpoints(local -> local.of(owner)).orElse(null);
     if (endpoint == null || endpoint.netns().isEmpty()) {
@@ -116,7 +122,10 @@ final class HostsFiles {
     return Optional.of(HostsEntry.of(file, config, endpoint.record().ips().getFirst()));
   }
 
-  /** A booting engine serves no API, but the cgroup of the waiting process names its container. */
+  /**
+   * Finds the ID of the container in a network namespace. A booting engine serves no API, but the
+   * cgroup of the waiting process names its container.
+   */
   private String containerIn(Path netns) throws IOException {
     if (Files.exists(netns)) {
       try (DirectoryStream<Path> processes = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
@@ -131,7 +140,10 @@ final class HostsFiles {
     throw new IOException("cannot find the container's directory");
   }
 
-  /** Outermost first, so that a cgroup that the container has created cannot name another one. */
+  /**
+   * The container IDs in a process's cgroup path. The outermost comes first, so that a cgroup that
+   * the container has created cannot name another one.
+   */
   private static List<String> cgroupIds(Path process, Path netns) {
     try {
       if (!Files.isSameFile(process.resolve("ns/net"), netns)) {

@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
  * Docker's remote IPAM protocol. Addresses come from this host's blocks, so they need no quorum.
  */
 final class IpamDriver {
-  /** Docker keeps asking for pools while the one it got overlaps a route of the host. */
+  /**
+   * The limit on pools that no container has used. Docker keeps asking for pools while the one it
+   * got overlaps a route of the host.
+   */
   private static final int MAX_UNUSED_POOLS = 16;
 
   private static final int ID_BYTES = 16;
@@ -85,7 +88,10 @@ final class IpamDriver {
     return Engine.JSON.createObjectNode().put("PoolID", pool.id()).put("Pool", subnet.toString());
   }
 
-  /** The registry decides later; this reports the usual mistakes while the user still waits. */
+  /**
+   * Validates a new network's range. The registry decides later; this reports the usual mistakes
+   * while the user still waits.
+   */
   private void checkNew(IpPrefix range) {
     if (range.base().toInetAddress().isAnyLocalAddress()) {
       throw new ApiException(
@@ -241,7 +247,10 @@ final class IpamDriver {
                     reply)));
   }
 
-  /** An address that the network driver took over was released with its endpoint. */
+  /**
+   * Handles ReleaseAddress. An address that the network driver took over was released with its
+   * endpoint.
+   */
   void releaseAddress(JsonNode request) {
     InetAddress address = Pool.address(request.path("Address").asText()).toInetAddress();
     held(Pool.parse(request.path("PoolID").asText())).stream()
@@ -261,7 +270,7 @@ final class IpamDriver {
     return HexFormat.of().formatHex(id);
   }
 
-  /** The engine has stopped, so it is not creating any network. */
+  /** Forgets the unused pools, since a stopped engine is not creating any network. */
   void engineStopped() {
     unused.clear();
   }

@@ -78,7 +78,10 @@ final class Mirrors {
     return created;
   }
 
-  /** None until the replica has this host, whose scope is unknown before. */
+  /**
+   * The networks that this host's engine should have. Empty until the replica has this host's
+   * scope.
+   */
   private static List<Network> networksToMirror(RegistryView registry, NodeId self) {
     Optional<Scope> scope = registry.grant(self).map(Grant::scope);
     return registry.networks().stream()

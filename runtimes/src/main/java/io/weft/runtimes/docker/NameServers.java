@@ -20,7 +20,9 @@ final class NameServers {
     return ResolvConf.servers(details.at("/HostConfig/Dns").valueStream().map(JsonNode::asText));
   }
 
-  /** The API does not show the engine's default, so it comes from its flags or daemon.json. */
+  /**
+   * Reads the engine's default DNS servers from its flags or daemon.json, since the API omits them.
+   */
   static List<InetAddress> ofEngine(Path pidFile) {
     try {
       return ResolvConf.servers(

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a container contributes to name resolution.
+ * A container's names and networks, as the resolver needs them.
  *
  * @param sandbox the path of its network namespace
  * @param endpoints in the order in which Docker searches them
@@ -74,8 +74,8 @@ record NamedContainer(
   }
 
   /**
-   * What inspecting a starting container will show, given its stored configuration. Empty unless
-   * the endpoint is its only one, since the search order depends on addresses that are not assigned
+   * Predicts a starting container's inspection from its stored configuration. Empty unless the
+   * endpoint is its only one, since the search order depends on addresses that are not assigned
    * yet.
    */
   static Optional<JsonNode> predict(

@@ -36,10 +36,13 @@ final class NetworkController {
   private final UserNetworks users;
   private final Mirrors mirrors;
 
-  /** The engine stops listing a network before it tells the driver of the removal. */
+  /**
+   * The bound networks that are missing from the engine's list. The engine stops listing a network
+   * before it tells the driver of the removal.
+   */
   private final Absences<String> unlisted = new Absences<>(Duration.ofSeconds(10));
 
-  /** What failed in the last pass, by network name. */
+  /** The failures of the last pass, by network name. */
   private volatile Map<String, String> problems = Map.of();
 
   private volatile long replacingUntilNanos = System.nanoTime();
@@ -47,7 +50,7 @@ final class NetworkController {
   /** The engine's networks, those of them to remove, and failures by name. */
   record Survey(
       List<EngineNetwork> listed, List<EngineNetwork> stale, Map<String, String> problems) {
-    /** Why containers cannot join these networks. */
+    /** The error that explains why containers cannot join the selected networks. */
     ApiException refusal(Predicate<EngineNetwork> which) {
       return new ApiException(
           ErrorKind.REFUSED,
@@ -134,7 +137,10 @@ final class NetworkController {
     return new Survey(listed, stale, found);
   }
 
-  /** Older engines accept a mirror and a user's network of one name, and then can use neither. */
+  /**
+   * Whether a mirror has the name of a user's network. Older engines accept both, and then can use
+   * neither.
+   */
   private static boolean isDuplicate(EngineNetwork docker, List<EngineNetwork> listed) {
     return docker.isMirror()
         && listed.stream().anyMatch(n -> !n.isMirror() && n.name().equals(docker.name()));
@@ -150,7 +156,7 @@ final class NetworkController {
     engine.removeNetwork(docker.id());
   }
 
-  /** False if its Weft network is gone. */
+  /** Binds a Docker network to its Weft network. Returns false if the Weft network is gone. */
   private boolean bind(EngineNetwork docker) throws IOException {
     Binding binding = bindings.all().get(docker.id());
     if (binding == null && docker.isMirror()) {
@@ -180,7 +186,7 @@ final class NetworkController {
     return true;
   }
 
-  /** The engine is deleting a network. */
+  /** Handles the engine's deletion of a network. */
   void deleted(String dockerId) throws IOException {
     Binding binding = bindings.all().get(dockerId);
     if (binding != null && binding.creator()) {

@@ -41,7 +41,7 @@ final class NetworkDriver {
   private final HostsFiles hostsFiles;
   private final DefaultRoutes defaultRoutes;
 
-  /** Docker passes an endpoint's options to CreateEndpoint, but not to Join. */
+  /** Each endpoint's options, which Docker passes to CreateEndpoint but not to Join. */
   private final Map<Owner, AttachmentOptions> attachments = new ConcurrentHashMap<>();
 
   NetworkDriver(
@@ -63,7 +63,10 @@ final class NetworkDriver {
     this.defaultRoutes = defaultRoutes;
   }
 
-  /** Only validates: {@link NetworkController} takes over once the engine lists the network. */
+  /**
+   * Validates a CreateNetwork request, but creates nothing. {@link NetworkController} takes over
+   * once the engine lists the network.
+   */
   void createNetwork(JsonNode request) {
     JsonNode options = request.path("Options").path("com.docker.network.generic");
     var _ = NetworkOptions.parse(options);

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * @param unsupported the options that only {@code docker_gwbridge} itself can honour
  */
 record OutboundSettings(String binding, int mtu, boolean ipv6, List<String> unsupported) {
-  /** Ports stay private until the engine has reported its defaults. */
+  /** The settings used until the engine reports its defaults. They keep ports on loopback. */
   private static final OutboundSettings UNKNOWN =
       new OutboundSettings("127.0.0.1", 0, false, List.of());
 

@@ -88,7 +88,7 @@ record ReturningContainers(
     }
   }
 
-  /** The engine locks a container while it connects it to a network. */
+  /** Whether the engine holds the container's lock, as it does while connecting it to a network. */
   private boolean isLocked(Claimant container) {
     try {
       engine.inspect(container.id(), LOCKED_MILLIS);

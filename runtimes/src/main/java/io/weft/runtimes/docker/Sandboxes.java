@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 final class Sandboxes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Sandboxes.class);
 
-  /** After this the controller's passes take over. */
+  /** The time to watch a joining sandbox before the controller's passes take over. */
   private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final long POLL_MILLIS = 2;
@@ -146,7 +146,7 @@ final class Sandboxes implements AutoCloseable {
     return false;
   }
 
-  /** The path is an empty file until the namespace is mounted on it. */
+  /** Whether a namespace is mounted on the path, which is an empty file until then. */
   private static boolean isNamespace(String netns) {
     Path path = Path.of(netns);
     try {

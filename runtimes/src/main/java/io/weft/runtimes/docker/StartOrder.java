@@ -35,7 +35,10 @@ final class StartOrder {
     }
   }
 
-  /** Empty for storage drivers that mount nothing, such as btrfs and vfs. */
+  /**
+   * The ID of the container's root mount. Empty for storage drivers that mount nothing, such as
+   * btrfs and vfs.
+   */
   static String mountId(JsonNode container) {
     if (container.path("Driver").asText().equals("overlayfs")) { // containerd's image store
       return container.path("Id").asText();
@@ -45,7 +48,10 @@ final class StartOrder {
     return root.find() ? root.group(1) : "";
   }
 
-  /** Some container is starting, so no mounts at all means that they are hidden from the agent. */
+  /**
+   * Whether the mount table can show that this container is starting. Some container is starting,
+   * so no mounts at all means that they are hidden from the agent.
+   */
   boolean covers(Claimant container) {
     return !mounts.isEmpty() && !container.mountId().isEmpty();
   }
@@ -62,7 +68,10 @@ final class StartOrder {
         .thenComparing(c -> mounts.getOrDefault(c.mountId(), Integer.MAX_VALUE));
   }
 
-  /** From version 28, Docker creates the task and rewrites the hosts file before its request. */
+  /**
+   * The time at which the container became ready to request an address. From version 28, Docker
+   * creates the task and rewrites the hosts file before its request.
+   */
   private static Instant sandboxReady(Claimant container) {
     try {
       Instant task = modified(TASKS.resolve(container.id()).resolve("state.json"));

@@ -23,10 +23,16 @@ import java.util.Locale;
 
 /** Finds, creates and removes the Weft networks behind those that users create in the engine. */
 record UserNetworks(ControlPlane control, AutomaticSubnets subnets) {
-  /** Each lost race means that another host created a network. */
+  /**
+   * The limit on attempts to create a network. Each lost race means that another host created a
+   * network.
+   */
   private static final int MAX_CREATE_ATTEMPTS = 16;
 
-  /** Other hosts may be creating a network of the same name, or on the same automatic subnet. */
+  /**
+   * Finds or creates the Weft network for a Docker network, retrying after a conflict. Other hosts
+   * may be creating a network of the same name, or on the same automatic subnet.
+   */
   Binding adopt(EngineNetwork docker) {
     for (int attempt = 1; ; attempt++) {
       List<Network> before = control.registry(RegistryView::networks);
@@ -107,7 +113,10 @@ record UserNetworks(ControlPlane control, AutomaticSubnets subnets) {
     return binding(docker, network, true);
   }
 
-  /** A worker can still use the network; its containers' labels are then reported. */
+  /**
+   * Enables services from labels, if the options request that and this host is an admin. A worker
+   * can still use the network; its containers' labels are then reported.
+   */
   private void optIn(NetworkOptions options, Network network) {
     NodeId self = control.self();
     if (Boolean.TRUE.equals(options.labelServices())
@@ -124,7 +133,10 @@ record UserNetworks(ControlPlane control, AutomaticSubnets subnets) {
         ErrorKind.REFUSED, "creating a network needs a quorum of voters; check 'weft voters'");
   }
 
-  /** Other drivers' networks are matched by range, as their names may differ between hosts. */
+  /**
+   * The Weft network's default name. Other drivers' networks are matched by range, as their names
+   * may differ between hosts.
+   */
   private String defaultName(EngineNetwork docker) {
     if (docker.kind() != NetworkKind.POOL) {
       return docker.name().toLowerCase(Locale.ROOT);
@@ -137,7 +149,10 @@ record UserNetworks(ControlPlane control, AutomaticSubnets subnets) {
         .orElse("pool-" + range.toString().replaceAll("[./]", "-"));
   }
 
-  /** One host's {@code docker system prune} must not take what the cluster relies on. */
+  /**
+   * Removes a network unless it is shared or in use. One host's {@code docker system prune} must
+   * not take what the cluster relies on.
+   */
   void removeIfPrivate(Network network) {
     NodeId self = control.self();
     String kept = null;
