@@ -6,6 +6,4 @@ final class Absence implements FailureState {
 
   /** Unacknowledged reconnect pings since the failure. */
   int attempts;
-
-  long nextAttemptNanos;
 }

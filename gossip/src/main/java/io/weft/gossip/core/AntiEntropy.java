@@ -9,6 +9,7 @@ import io.weft.gossip.wire.OwnerDelta;
 import io.weft.gossip.wire.OwnerDigest;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -99,14 +100,12 @@ final class AntiEntropy {
     boolean complete = true;
     // The digest may not fit, so start at a random offset and stop when full.
     List<MemberEntry> others = members.others();
-    int count = others.size() + 1;
-    int begin = count - random.nextInt(count);
-    for (int i = 0; i < count; i++) {
-      int position = (begin + i) % count;
+    BitSet selected = members.positionsIn(mask);
+    selected.set(others.size(), Buckets.in(members.self().id(), mask));
+    for (var positions = Shuffle.rotated(selected, others.size() + 1, random);
+        positions.hasNext(); ) {
+      int position = positions.nextInt();
       MemberItem item = position < others.size() ? others.get(position).item : members.self();
-      if (!Buckets.in(item.id(), mask)) {
-        continue;
-      }
       OwnerRecords records = store.get(item.id());
       boolean advertised = position == others.size() || UnverifiedMembers.mayAdvertise(step, item);
       if ((advertised && !draft.add(item)) || (records != null && !draft.add(records.digest()))) {
@@ -153,8 +152,8 @@ final class AntiEntropy {
       }
     }
     if (digest.complete()) {
-      for (OwnerRecords mine : Shuffle.rotated(store.all(), random)) {
-        if (unknown(digest, mine.owner) && theirs.get(mine.owner) == null && mine.head() > 0) {
+      for (OwnerRecords mine : store.rotatedIn(digest.buckets(), random)) {
+        if (theirs.get(mine.owner) == null && mine.head() > 0) {
           lacking.add(new OwnerDigest(mine.owner, mine.generation(), 0, 0, 0));
         }
       }
@@ -192,11 +191,6 @@ final class AntiEntropy {
     }
   }
 
-  /** Whether omitting this owner from the digest would mean that the sender does not know it. */
-  private static boolean unknown(Body.Digest digest, NodeId owner) {
-    return digest.complete() && Buckets.in(owner, digest.buckets());
-  }
-
   private void addMembers(
       Step step,
       MessageBuilder draft,
@@ -216,10 +210,8 @@ final class AntiEntropy {
       }
     }
     if (digest.complete()) {
-      for (MemberEntry mine : Shuffle.rotated(members.others(), random)) {
-        if (unknown(digest, mine.id())
-            && received.get(mine.id()) == null
-            && UnverifiedMembers.mayAdvertise(step, mine.item)) {
+      for (MemberEntry mine : members.rotatedIn(digest.buckets(), random)) {
+        if (received.get(mine.id()) == null && UnverifiedMembers.mayAdvertise(step, mine.item)) {
           draft.add(mine.item);
         }
       }
@@ -410,10 +402,10 @@ final class AntiEntropy {
 
   /** Drops expired tombstones and stale records. */
   void collect(Step step) {
-    for (OwnerRecords records : List.copyOf(store.aging())) {
-      records.collectTombstones(step.nowNanos(), config.tombstoneMillis() * Step.NANOS_PER_MILLI);
+    store.collectTombstones(step.nowNanos(), config.tombstoneMillis() * Step.NANOS_PER_MILLI);
+    for (OwnerRecords records : store.staleExpired(step.nowNanos())) {
       MemberEntry entry = members.get(records.owner);
-      if (records.staleDeadlineNanos() <= step.nowNanos() && entry != null) {
+      if (entry != null) {
         records.dropStale(
             changeEmitter(
                 step, entry, new ArrayList<>(), "its previous generation was superseded"));

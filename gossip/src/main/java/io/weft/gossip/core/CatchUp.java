@@ -4,10 +4,13 @@ import io.weft.gossip.GossipConfig;
 import io.weft.gossip.wire.Body;
 import io.weft.gossip.wire.UserItem;
 import io.weft.security.identity.NodeId;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Anti-entropy for user events and queries: peers list their recent items and fetch those they
@@ -114,23 +117,27 @@ final class CatchUp {
 
   /** Filters out local items and those that {@link UserTraffic#receive} would reject. */
   private List<Body.Holdings.Held> acceptable(List<Body.Holdings.Held> missing) {
-    if (missing.isEmpty()) {
-      return missing;
-    }
-    TreeMap<Long, Long> generations = new TreeMap<>();
-    members.index().present().forEach(e -> generations.put(idPrefix(e.id()), e.item.generation()));
-    members.index().gone().forEach(e -> generations.put(idPrefix(e.id()), e.item.generation()));
     long self = idPrefix(members.self().id());
     return missing.stream()
         .filter(
             h -> {
-              Long generation = generations.get(h.owner());
+              Long generation = generationOf(h.owner());
               // An unknown owner may be known by the time the response arrives.
               return h.owner() != self
                   && (generation == null
                       || broadcasts.acceptsGeneration(h.generation(), generation, h.owner()));
             })
         .toList();
+  }
+
+  /** The generation of the member with this ID prefix, or null. */
+  private @Nullable Long generationOf(long prefix) {
+    byte[] highest = new byte[NodeId.BYTES];
+    Arrays.fill(highest, (byte) -1);
+    int rank =
+        members.index().rank(NodeId.ofBytes(ByteBuffer.wrap(highest).putLong(prefix).array()));
+    MemberEntry entry = rank == 0 ? null : members.index().sorted().get(rank - 1);
+    return entry != null && idPrefix(entry.id()) == prefix ? entry.item.generation() : null;
   }
 
   private static long idPrefix(NodeId id) {

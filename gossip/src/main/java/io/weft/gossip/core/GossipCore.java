@@ -14,7 +14,6 @@ import io.weft.gossip.wire.MemberItem;
 import io.weft.security.identity.NodeId;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +22,8 @@ import java.util.TreeMap;
 import java.util.function.ObjLongConsumer;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -292,12 +293,22 @@ public final class GossipCore {
   public List<Member> members() {
     if (cachedMembers == null || stepping) {
       List<Member> all = new ArrayList<>();
-      members.others().forEach(entry -> all.add(members.view(entry)));
-      all.add(members.selfView());
-      all.sort(Comparator.comparing(Member::id));
+      members.index().sorted().forEach(entry -> all.add(members.view(entry)));
+      all.add(members.index().rank(members.self().id()), members.selfView());
       cachedMembers = List.copyOf(all);
     }
     return cachedMembers;
+  }
+
+  /**
+   * Streams the other members in ID order, starting after {@code id} and wrapping around. Unlike
+   * {@link #members}, it costs only as much as is read. Consume it before the next step.
+   */
+  public Stream<Member> membersAfter(NodeId id) {
+    List<MemberEntry> sorted = members.index().sorted();
+    int first = members.index().rank(id);
+    return IntStream.range(first, first + sorted.size())
+        .mapToObj(i -> members.view(sorted.get(i % sorted.size())));
   }
 
   public Optional<Member> member(NodeId id) {

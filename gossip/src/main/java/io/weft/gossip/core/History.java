@@ -1,9 +1,11 @@
 package io.weft.gossip.core;
 
 import io.weft.gossip.wire.RecordItem;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -13,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  * most are small, so this is an array, indexed only when large.
  */
 final class History {
-  private static final int INDEX_THRESHOLD = 16;
+  private static final int INDEX_THRESHOLD = 32;
 
-  private static final Entry[] NONE = {};
+  private static final RecordItem[] NONE = {};
 
-  /** A change and its timestamp: the deletion time for a tombstone, otherwise the arrival time. */
+  /** A change and, if it is a tombstone, the time of the deletion. Created on demand. */
   record Entry(RecordItem item, long sinceNanos) {
     /** Adds a tombstone's age, so that forwarding does not extend its lifetime. */
     RecordItem aged(long nowNanos) {
@@ -28,15 +30,20 @@ final class History {
     }
   }
 
-  private Entry[] held = NONE;
+  private RecordItem[] held = NONE;
+
+  /** The tombstones' times, parallel to {@link #held}; null until the first tombstone. */
+  private long @Nullable [] deletedNanos;
+
   private int size;
   private int bytes;
-  private @Nullable TreeMap<String, Entry> byKey;
+  private @Nullable TreeMap<String, RecordItem> byKey;
 
   History() {}
 
   History(History other) {
     held = other.held.clone();
+    deletedNanos = other.deletedNanos == null ? null : other.deletedNanos.clone();
     size = other.size;
     bytes = other.bytes;
     byKey = other.byKey == null ? null : new TreeMap<>(other.byKey);
@@ -57,37 +64,53 @@ final class History {
   }
 
   @Nullable RecordItem last() {
-    return size == 0 ? null : held[size - 1].item();
+    return size == 0 ? null : held[size - 1];
   }
 
   /** Like the other lists, a view that is valid until the next change. */
   List<Entry> all() {
-    return from(0);
+    return range(0, size);
   }
 
   List<Entry> above(long version) {
-    return from(countUpTo(version));
+    return range(countUpTo(version), size);
   }
 
-  private List<Entry> from(int index) {
-    return Arrays.asList(held).subList(index, size);
+  private List<Entry> range(int from, int to) {
+    return new AbstractList<>() {
+      @Override
+      public Entry get(int index) {
+        return entry(from + Objects.checkIndex(index, to - from));
+      }
+
+      @Override
+      public int size() {
+        return to - from;
+      }
+    };
+  }
+
+  private Entry entry(int index) {
+    return new Entry(held[index], deletedNanos == null ? 0 : deletedNanos[index]);
+  }
+
+  private void move(int from, int to, int count) {
+    System.arraycopy(held, from, held, to, count);
+    if (deletedNanos != null) {
+      System.arraycopy(deletedNanos, from, deletedNanos, to, count);
+    }
   }
 
   List<Entry> atOrBelow(long version) {
-    return Arrays.asList(held).subList(0, countUpTo(version));
+    return range(0, countUpTo(version));
   }
 
   @Nullable RecordItem get(String key) {
-    Entry found = find(key);
-    return found == null ? null : found.item();
-  }
-
-  private @Nullable Entry find(String key) {
     if (byKey != null) {
       return byKey.get(key);
     }
     for (int i = 0; i < size; i++) {
-      if (held[i].item().key().equals(key)) {
+      if (held[i].key().equals(key)) {
         return held[i];
       }
     }
@@ -96,26 +119,30 @@ final class History {
 
   /** Appends the highest version, and returns the change that it replaces. */
   @Nullable RecordItem add(RecordItem item, long sinceNanos) {
-    bytes = bytesWith(item);
-    Entry before = find(item.key());
+    RecordItem before = get(item.key());
+    bytes += bytes(item) - bytes(before);
     if (before != null) {
-      int index = countUpTo(before.item().version()) - 1;
-      System.arraycopy(held, index + 1, held, index, --size - index);
+      int index = countUpTo(before.version()) - 1;
+      move(index + 1, index, --size - index);
     }
     if (size == held.length) {
-      held = Arrays.copyOf(held, size + 1 + size / 2);
+      held = Arrays.copyOf(held, size + 2 + size / 4);
+      deletedNanos = deletedNanos == null ? null : Arrays.copyOf(deletedNanos, held.length);
     }
-    Entry added = new Entry(item, sinceNanos);
-    held[size++] = added;
+    if (item.value() == null) {
+      deletedNanos = deletedNanos == null ? new long[held.length] : deletedNanos;
+      deletedNanos[size] = sinceNanos;
+    }
+    held[size++] = item;
     if (byKey != null) {
-      byKey.put(item.key(), added);
+      byKey.put(item.key(), item);
     } else if (size >= INDEX_THRESHOLD) {
       byKey = new TreeMap<>();
       for (int i = 0; i < size; i++) {
-        byKey.put(held[i].item().key(), held[i]);
+        byKey.put(held[i].key(), held[i]);
       }
     }
-    return before == null ? null : before.item();
+    return before;
   }
 
   /** Removes and returns the first {@code atMost} matches at or below a version. */
@@ -124,14 +151,14 @@ final class History {
     int end = countUpTo(version);
     int kept = 0;
     for (int i = 0; i < size; i++) {
-      if (i < end && removed.size() < atMost && filter.test(held[i])) {
-        removed.add(held[i].item());
-        bytes -= bytes(held[i].item());
+      if (i < end && removed.size() < atMost && filter.test(entry(i))) {
+        removed.add(held[i]);
+        bytes -= bytes(held[i]);
         if (byKey != null) {
-          byKey.remove(held[i].item().key());
+          byKey.remove(held[i].key());
         }
       } else {
-        held[kept++] = held[i];
+        move(i, kept++, 1);
       }
     }
     Arrays.fill(held, kept, size, null);
@@ -141,6 +168,7 @@ final class History {
 
   void clear() {
     held = NONE;
+    deletedNanos = null;
     size = 0;
     bytes = 0;
     byKey = null;
@@ -152,7 +180,7 @@ final class History {
     int high = size;
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (held[middle].item().version() <= version) {
+      if (held[middle].version() <= version) {
         low = middle + 1;
       } else {
         high = middle;

@@ -1,10 +1,14 @@
 package io.weft.gossip.core;
 
+import io.weft.gossip.wire.Body;
 import io.weft.security.identity.NodeId;
 import java.util.AbstractList;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.RandomAccess;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class IdTable<V> {
   private static final int MIN_SLOTS = 8;
+
+  /** A larger table shrinks once it is empty: a queue holds every member only in a mass join. */
+  private static final int MAX_EMPTY_SLOTS = 32;
+
   private static final int GOLDEN = 0x9E3779B9;
   private static final Object[] NO_PAIRS = new Object[2 * MIN_SLOTS];
   private static final int[] NO_POSITIONS = {};
@@ -35,6 +43,9 @@ final class IdTable<V> {
 
   private int size;
 
+  /** The positions of each {@link Buckets bucket}'s entries; built on first use. */
+  private BitSet @Nullable [] byBucket;
+
   int size() {
     return size;
   }
@@ -46,6 +57,40 @@ final class IdTable<V> {
   /** A read-only view, valid until the next change. */
   List<V> values() {
     return new Values();
+  }
+
+  /** The positions in {@link #values} of the entries whose bucket is in the bit mask. */
+  BitSet positionsIn(long buckets) {
+    BitSet found = new BitSet();
+    if (buckets == Body.Digest.ALL) {
+      found.set(0, size);
+      return found;
+    }
+    if (byBucket == null) {
+      byBucket = new BitSet[Body.Summary.BUCKETS];
+      Arrays.setAll(byBucket, bucket -> new BitSet());
+      for (int position = 0; position < size; position++) {
+        markBucket(order[position], true);
+      }
+    }
+    for (long rest = buckets; rest != 0; rest &= rest - 1) {
+      found.or(byBucket[Long.numberOfTrailingZeros(rest)]);
+    }
+    return found;
+  }
+
+  /** The values in these buckets from a random offset, so that truncating them starves none. */
+  List<V> rotatedIn(long buckets, RandomGenerator random) {
+    List<V> found = new ArrayList<>();
+    Shuffle.rotated(positionsIn(buckets), size, random)
+        .forEachRemaining((int position) -> found.add(value(order[position])));
+    return found;
+  }
+
+  private void markBucket(int slot, boolean occupied) {
+    if (byBucket != null) {
+      byBucket[Buckets.of((NodeId) pairs[2 * slot])].set(positions[slot], occupied);
+    }
   }
 
   private final class Values extends AbstractList<V> implements RandomAccess {
@@ -86,15 +131,16 @@ final class IdTable<V> {
       order = Arrays.copyOf(order, Math.max(MIN_SLOTS / 2, size + size / 2));
     }
     if (positions == NO_POSITIONS || 4 * (size + 1) > 3 * positions.length) {
-      grow(positions == NO_POSITIONS ? MIN_SLOTS : 2 * positions.length);
+      resize(positions == NO_POSITIONS ? MIN_SLOTS : 2 * positions.length);
       slot = slot(id);
     }
     fill(slot, id, value, size);
+    markBucket(slot, true);
     size++;
     return true;
   }
 
-  private void grow(int slots) {
+  private void resize(int slots) {
     Object[] before = pairs;
     pairs = new Object[2 * slots];
     mask = slots - 1;
@@ -115,9 +161,16 @@ final class IdTable<V> {
     V removed = value(slot);
     size--;
     int last = order[size];
+    markBucket(slot, false);
+    markBucket(last, false);
     order[positions[slot]] = last;
     positions[last] = positions[slot];
+    markBucket(last, last != slot);
     closeGap(slot);
+    if (size == 0 && positions.length > MAX_EMPTY_SLOTS) {
+      order = NO_POSITIONS;
+      resize(MIN_SLOTS);
+    }
     return removed;
   }
 

@@ -8,11 +8,13 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,14 @@ final class MemberIndex {
 
   private final TreeMap<NodeId, MemberEntry> gone = new TreeMap<>();
   private final TreeSet<MemberEntry> suspected = new TreeSet<>(SOONEST);
+
+  /** All entries, sorted by ID; built on first use. An array takes a tenth of a tree's memory. */
+  private @Nullable List<MemberEntry> sorted;
+
+  private final Deadlines failedSince = new Deadlines();
+  private final Deadlines leftSince = new Deadlines();
+  private final Deadlines reconnects = new Deadlines();
+  private Consumer<MemberEntry> presentListener = entry -> {};
   private final Buckets buckets;
   private final Schedule schedule;
   private long changes;
@@ -42,6 +52,73 @@ final class MemberIndex {
   /** Alive and suspected members; valid until the next change. */
   List<MemberEntry> present() {
     return Collections.unmodifiableList(present);
+  }
+
+  /** All entries by ID; valid until the next change. */
+  List<MemberEntry> sorted() {
+    if (sorted == null) {
+      sorted = new ArrayList<>(present);
+      sorted.addAll(gone.values());
+      sorted.sort(Comparator.comparing(MemberEntry::id));
+    }
+    return Collections.unmodifiableList(sorted);
+  }
+
+  /** The number of entries whose ID is at most this one. */
+  int rank(NodeId id) {
+    List<MemberEntry> all = sorted();
+    int low = 0;
+    for (int high = all.size(); low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (all.get(middle).id().compareTo(id) > 0) {
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return low;
+  }
+
+  /** Sets the one listener, which sees each new or changed member that is present. */
+  void onPresent(Consumer<MemberEntry> listener) {
+    presentListener = listener;
+  }
+
+  /** Starts the retention time of a member that failed or left. */
+  void goneSince(MemberEntry entry, long nowNanos) {
+    entry.absence().sinceNanos = nowNanos;
+    (entry.item.state() == MemberState.LEFT ? leftSince : failedSince).set(entry.id(), nowNanos);
+  }
+
+  /** The members that failed or left at least so long ago, sorted by ID. */
+  List<MemberEntry> goneFor(long nowNanos, long failedNanos, long leftNanos) {
+    return goneEntries(
+        Stream.concat(
+                failedSince.olderThan(nowNanos, failedNanos),
+                leftSince.olderThan(nowNanos, leftNanos))
+            .sorted());
+  }
+
+  void reconnectAt(MemberEntry failedEntry, long nanos) {
+    reconnects.set(failedEntry.id(), nanos);
+  }
+
+  /** The failed members that are due for a ping, longest waiting first. */
+  List<MemberEntry> dueForReconnect(long nowNanos, int atMost) {
+    return goneEntries(reconnects.due(nowNanos).limit(atMost));
+  }
+
+  private List<MemberEntry> goneEntries(Stream<NodeId> ids) {
+    return ids.map(id -> Objects.requireNonNull(gone.get(id))).toList();
+  }
+
+  private void cancelTimers(MemberEntry entry) {
+    unsuspect(entry);
+    if (entry.failureState instanceof Absence) {
+      failedSince.remove(entry.id());
+      leftSince.remove(entry.id());
+      reconnects.remove(entry.id());
+    }
   }
 
   /** A modification count, for caching. */
@@ -68,7 +145,7 @@ final class MemberIndex {
   }
 
   /**
-   * Reindexes an entry whose item changed, and cancels its suspicion timer.
+   * Reindexes an entry whose item changed, and cancels its timers.
    *
    * @param before the previous item; null for a new member
    */
@@ -77,8 +154,12 @@ final class MemberIndex {
     failed += failed(entry.item) - failed(before);
     long oldHash = before == null ? 0 : Buckets.hash(before);
     buckets.add(entry.id(), Buckets.hash(entry.item) - oldHash);
-    unsuspect(entry);
+    cancelTimers(entry);
+    if (before == null && sorted != null) {
+      sorted.add(rank(entry.id()), entry);
+    }
     if (entry.present()) {
+      presentListener.accept(entry);
       entry.failureState = null;
       if (entry.position < 0) {
         gone.remove(entry.id());
@@ -97,7 +178,10 @@ final class MemberIndex {
     changes++;
     failed -= failed(entry.item);
     buckets.add(entry.id(), -Buckets.hash(entry.item));
-    unsuspect(entry);
+    cancelTimers(entry);
+    if (sorted != null) {
+      sorted.remove(rank(entry.id()) - 1);
+    }
     removePresent(entry);
     gone.remove(entry.id());
     schedule.gone = !gone.isEmpty();

@@ -6,8 +6,10 @@ import io.weft.gossip.MemberState;
 import io.weft.gossip.core.CounterLimits.Origin;
 import io.weft.gossip.wire.MemberItem;
 import io.weft.security.identity.NodeId;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,6 +119,16 @@ final class Members {
   /** In unspecified order. */
   List<MemberEntry> others() {
     return table.values();
+  }
+
+  /** The positions in {@link #others} of the members in these buckets. */
+  BitSet positionsIn(long mask) {
+    return table.positionsIn(mask);
+  }
+
+  /** See {@link IdTable#rotatedIn}. */
+  List<MemberEntry> rotatedIn(long mask, RandomGenerator random) {
+    return table.rotatedIn(mask, random);
   }
 
   SuspicionTimes times() {
@@ -266,7 +278,7 @@ final class Members {
     }
     index.update(entry, null);
     if (item.state() == MemberState.LEFT) {
-      entry.absence().sinceNanos = step.nowNanos();
+      index.goneSince(entry, step.nowNanos());
       return;
     }
     store.ensureGeneration(item.id(), item.generation(), step.nowNanos());
@@ -307,7 +319,7 @@ final class Members {
       updates.forgetRecords(item.id());
     }
     if (item.state() == MemberState.LEFT) {
-      entry.absence().sinceNanos = step.nowNanos();
+      index.goneSince(entry, step.nowNanos());
       store.remove(item.id());
       updates.forgetRecords(item.id());
     } else {
@@ -360,8 +372,8 @@ final class Members {
         }
       }
       case FAILED -> {
-        entry.absence().sinceNanos = step.nowNanos();
-        entry.absence().nextAttemptNanos = step.in(config.probeIntervalMillis());
+        index.goneSince(entry, step.nowNanos());
+        index.reconnectAt(entry, step.in(config.probeIntervalMillis()));
         if (old != MemberState.FAILED) {
           step.out().emit(new GossipEvent.MemberFailed(views.of(entry), cause));
         }
@@ -429,11 +441,12 @@ final class Members {
   /** Replaces members with tombstones after the retention or expiry time. */
   void forgetDeparted(Step step) {
     long retention = config.deadRetentionMillis() * Step.NANOS_PER_MILLI;
-    for (MemberEntry e : List.copyOf(index.gone())) {
+    for (MemberEntry e :
+        index.goneFor(step.nowNanos(), expiryNanos, Math.min(retention, expiryNanos))) {
       long absentNanos = step.nowNanos() - e.absence().sinceNanos;
       if (e.item.state() == MemberState.LEFT && absentNanos >= retention) {
         forget(step, e, "left, and the retention time expired");
-      } else if (absentNanos >= expiryNanos) {
+      } else {
         forget(step, e, "did not return within the expiry time");
         keepTombstone(e.item);
       }

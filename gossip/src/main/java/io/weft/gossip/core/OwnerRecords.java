@@ -95,7 +95,7 @@ final class OwnerRecords {
   /** Contribution to the bucket hash. The store maintains this and the next two fields. */
   long bucketHash;
 
-  int tracked;
+  boolean listedBehind;
 
   /** Increases on each change, and is unique within the store. */
   long revision;
@@ -422,6 +422,15 @@ final class OwnerRecords {
       tombstones--;
       gcVersion = Math.max(gcVersion, item.version());
     }
+  }
+
+  /** When the oldest collectable tombstone was written; {@link Long#MAX_VALUE} if there is none. */
+  long oldestTombstoneNanos() {
+    return history.atOrBelow(head - 1).stream()
+        .filter(held -> held.item().value() == null)
+        .mapToLong(Entry::sinceNanos)
+        .min()
+        .orElse(Long.MAX_VALUE);
   }
 
   void collectTombstones(long nowNanos, long ageNanos) {

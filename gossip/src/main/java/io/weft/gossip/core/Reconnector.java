@@ -1,7 +1,6 @@
 package io.weft.gossip.core;
 
 import io.weft.gossip.GossipConfig;
-import io.weft.gossip.MemberState;
 import io.weft.gossip.PeerAddress;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
@@ -34,6 +33,9 @@ final class Reconnector {
 
     /** Cached member at this address. */
     @Nullable MemberEntry member;
+
+    /** Whether the table was searched, so that a null {@link #member} means that there is none. */
+    boolean searched;
   }
 
   private final GossipConfig config;
@@ -51,6 +53,14 @@ final class Reconnector {
     this.members = members;
     this.prober = prober;
     this.random = random;
+    members.index().onPresent(this::matchSeed);
+  }
+
+  private void matchSeed(MemberEntry present) {
+    Seed seed = seeds.get(present.item.address());
+    if (seed != null) {
+      seed.member = present;
+    }
   }
 
   void join(Step step, List<PeerAddress> addresses) {
@@ -91,16 +101,9 @@ final class Reconnector {
   }
 
   private void pingFailed(Step step) {
-    List<MemberEntry> failed = new ArrayList<>();
-    for (MemberEntry e : members.index().gone()) {
-      if (e.item.state() == MemberState.FAILED && e.absence().nextAttemptNanos <= step.nowNanos()) {
-        failed.add(e);
-      }
-    }
-    failed.sort(Comparator.comparingLong(e -> e.absence().nextAttemptNanos));
-    for (MemberEntry e : failed.subList(0, Math.min(failed.size(), MAX_PINGS_PER_INTERVAL))) {
+    for (MemberEntry e : members.index().dueForReconnect(step.nowNanos(), MAX_PINGS_PER_INTERVAL)) {
       Absence absence = e.absence();
-      absence.nextAttemptNanos = step.nowNanos() + backoffNanos(absence.attempts);
+      members.index().reconnectAt(e, step.nowNanos() + backoffNanos(absence.attempts));
       absence.attempts = Math.min(absence.attempts + 1, MAX_EXPONENT);
       remember(prober.ping(step, e.item.address(), e));
     }
@@ -135,6 +138,10 @@ final class Reconnector {
     if (known != null && known.present() && known.item.address().equals(address)) {
       return true;
     }
+    if (known == null && seed.searched) {
+      return false;
+    }
+    seed.searched = true;
     seed.member = null;
     for (MemberEntry e : members.index().present()) {
       if (e.item.address().equals(address)) {

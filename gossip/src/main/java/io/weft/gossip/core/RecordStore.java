@@ -5,8 +5,9 @@ import io.weft.gossip.wire.OwnerDigest;
 import io.weft.security.identity.NodeId;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,18 +15,20 @@ import org.jspecify.annotations.Nullable;
  * scans.
  */
 final class RecordStore {
-  private static final int BEHIND = 1;
-  private static final int AGING = 2;
-  private static final int SUPERSEDED = 4;
-
   private final RecordSigner signer;
   private final long staleTimeoutNanos;
   private final Buckets buckets;
   private final Schedule schedule;
   private final IdTable<OwnerRecords> owners = new IdTable<>();
   private final TreeMap<NodeId, OwnerRecords> behind = new TreeMap<>();
-  private final TreeMap<NodeId, OwnerRecords> aging = new TreeMap<>();
-  private final TreeMap<NodeId, OwnerRecords> superseded = new TreeMap<>();
+
+  /** Owners with collectable tombstones that changed since the last collection. */
+  private final IdTable<OwnerRecords> unexamined = new IdTable<>();
+
+  /** When each owner's oldest collectable tombstone was written, as of the last collection. */
+  private final Deadlines oldestTombstones = new Deadlines();
+
+  private final Deadlines staleExpiries = new Deadlines();
   private long revisions;
 
   /**
@@ -68,9 +71,29 @@ final class RecordStore {
     return behind.values();
   }
 
-  /** Owners with tombstones or stale records. */
-  Collection<OwnerRecords> aging() {
-    return aging.values();
+  /** See {@link IdTable#rotatedIn}. */
+  List<OwnerRecords> rotatedIn(long mask, RandomGenerator random) {
+    return owners.rotatedIn(mask, random);
+  }
+
+  /** The owners whose stale records are due to be dropped, sorted by ID. */
+  List<OwnerRecords> staleExpired(long nowNanos) {
+    return staleExpiries.due(nowNanos).sorted().map(this::existing).toList();
+  }
+
+  /** Drops the tombstones of at least this age. */
+  void collectTombstones(long nowNanos, long ageNanos) {
+    oldestTombstones.olderThan(nowNanos, ageNanos).forEach(id -> unexamined.put(id, existing(id)));
+    for (OwnerRecords records : List.copyOf(unexamined.values())) {
+      records.collectTombstones(nowNanos, ageNanos);
+      unexamined.remove(records.owner);
+      oldestTombstones.set(records.owner, records.oldestTombstoneNanos());
+    }
+    updateSchedule();
+  }
+
+  private OwnerRecords existing(NodeId owner) {
+    return Objects.requireNonNull(owners.get(owner));
   }
 
   /** Creates the owner's entry, or advances it to this generation. */
@@ -116,11 +139,10 @@ final class RecordStore {
     OwnerRecords removed = owners.remove(owner);
     if (removed != null) {
       behind.remove(owner);
-      aging.remove(owner);
+      unexamined.remove(owner);
+      oldestTombstones.remove(owner);
+      staleExpiries.remove(owner);
       updateSchedule();
-      if (superseded.remove(owner) != null) {
-        schedule.staleRecordsNanos = earliest();
-      }
       buckets.add(owner, -removed.bucketHash);
     }
   }
@@ -128,42 +150,28 @@ final class RecordStore {
   /** Called by {@link OwnerRecords} after each change. */
   void changed(OwnerRecords records) {
     records.revision = ++revisions;
-    boolean stale = records.staleDeadlineNanos() != Long.MAX_VALUE;
-    track(behind, records, BEHIND, records.behind());
-    track(aging, records, AGING, stale || records.collectableTombstones() > 0);
-    updateSchedule();
-    if (stale || (records.tracked & SUPERSEDED) != 0) {
-      track(superseded, records, SUPERSEDED, stale);
-      schedule.staleRecordsNanos = earliest();
+    if (records.listedBehind != records.behind()) {
+      records.listedBehind = records.behind();
+      if (records.listedBehind) {
+        behind.put(records.owner, records);
+      } else {
+        behind.remove(records.owner);
+      }
     }
+    if (records.collectableTombstones() > 0) {
+      unexamined.put(records.owner, records);
+    }
+    staleExpiries.set(records.owner, records.staleDeadlineNanos());
+    updateSchedule();
     long sum = Buckets.hash(records.digest());
     buckets.add(records.owner, sum - records.bucketHash);
     records.bucketHash = sum;
   }
 
-  private static void track(
-      Map<NodeId, OwnerRecords> set, OwnerRecords records, int mark, boolean member) {
-    if (member == ((records.tracked & mark) != 0)) {
-      return;
-    }
-    records.tracked ^= mark;
-    if (member) {
-      set.put(records.owner, records);
-    } else {
-      set.remove(records.owner);
-    }
-  }
-
   private void updateSchedule() {
     schedule.behind = !behind.isEmpty();
-    schedule.aging = !aging.isEmpty();
-  }
-
-  private long earliest() {
-    long next = Long.MAX_VALUE;
-    for (OwnerRecords records : superseded.values()) {
-      next = Math.min(next, records.staleDeadlineNanos());
-    }
-    return next;
+    schedule.aging =
+        !(unexamined.isEmpty() && oldestTombstones.isEmpty() && staleExpiries.isEmpty());
+    schedule.staleRecordsNanos = staleExpiries.earliestNanos();
   }
 }

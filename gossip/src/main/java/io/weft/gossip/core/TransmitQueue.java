@@ -128,6 +128,10 @@ final class TransmitQueue<T> {
         drop(entry);
       }
     }
+    if (empty) {
+      byTransmits.clear(); // an ArrayDeque never shrinks
+      queued = 0;
+    }
   }
 
   private void drop(Entry<T> entry) {

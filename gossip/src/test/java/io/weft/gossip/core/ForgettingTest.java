@@ -7,6 +7,7 @@ import static io.weft.gossip.core.Hearsay.says;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.GossipConfig;
+import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.wire.Body;
 import io.weft.gossip.wire.Decoded;
@@ -14,6 +15,8 @@ import io.weft.gossip.wire.Envelope;
 import io.weft.gossip.wire.MemberItem;
 import io.weft.security.identity.NodeId;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -37,6 +40,28 @@ class ForgettingTest {
 
     assertThat(cluster.secondsToConverge(5)).isPositive();
     assertThat(cluster.get(3).core.self().generation()).isEqualTo(1_001);
+  }
+
+  @Test
+  void membersStaySortedThroughJoinsAndExpiry() {
+    cluster.start(5).seconds(5);
+    GossipCore core = cluster.get(3).core;
+    core.expireAfterNanos(1);
+    assertThat(core.members()).hasSize(5);
+    cluster.get(2).kill();
+    cluster.node(9, 1, Cluster.address(9)).join(Cluster.address(1));
+    cluster.seconds(5);
+    cluster.node(7, 1, Cluster.address(7)).join(Cluster.address(1));
+    cluster.seconds(60);
+
+    List<Member> all = core.members();
+    assertThat(all).extracting(Member::id).hasSize(6).isSorted();
+    for (int i = 0; i < all.size(); i++) {
+      List<Member> ring = new ArrayList<>(all);
+      Collections.rotate(ring, -1 - i);
+      ring.remove(core.self());
+      assertThat(core.membersAfter(all.get(i).id())).containsExactlyElementsOf(ring);
+    }
   }
 
   @Test

@@ -38,6 +38,16 @@ class IdTableTest {
         list.removeLast();
       }
       assertThat(table.values()).isEqualTo(list);
+      if (i > 20) { // the bucket index is built from a table that has entries
+        long mask = random.nextInt(8) == 0 ? -1 : random.nextLong();
+        List<NodeId> scanned = Shuffle.rotated(list, new Random(seed + i));
+        scanned.removeIf(each -> !Buckets.in(each, mask));
+        assertThat(table.rotatedIn(mask, new Random(seed + i))).isEqualTo(scanned);
+      }
+      if (i == 300) { // shrinks the table
+        list.forEach(table::remove);
+        list.clear();
+      }
     }
   }
 

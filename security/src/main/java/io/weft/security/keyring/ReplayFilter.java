@@ -29,10 +29,14 @@ final class ReplayFilter {
   /** Clears the bits that the window reuses as it slides to {@code counter}. */
   private void advance(long counter) {
     long from = Math.max(newest + 1, counter - WINDOW + 1);
-    // Count down, because counter + 1 can overflow.
-    for (long left = counter - from; left >= 0; left--) {
-      long passed = counter - left;
-      seen[(int) (passed % WINDOW) / Long.SIZE] &= ~(1L << (passed % Long.SIZE));
+    // A sender has one counter for all peers, so gaps grow with the cluster: clear whole words.
+    int position = (int) (from % WINDOW);
+    for (int left = (int) (counter - from) + 1; left > 0; ) {
+      int offset = position % Long.SIZE;
+      int bits = Math.min(left, Long.SIZE - offset);
+      seen[position / Long.SIZE] &= ~(-1L >>> (Long.SIZE - bits) << offset);
+      position = (position + bits) % WINDOW;
+      left -= bits;
     }
   }
 }
