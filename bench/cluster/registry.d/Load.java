@@ -35,19 +35,19 @@ final class Load {
             : new EtcdConnection(args[1], load);
     Scanner asked = new Scanner(System.in);
     while (asked.hasNext()) {
-      load.start(connection, asked.nextInt(), asked.nextLong(), asked.nextLong());
+      load.start(connection, asked.nextInt(), Double.parseDouble(asked.next()), asked.nextLong());
     }
     Runtime.getRuntime().halt(0);
   }
 
-  private void start(Connection connection, int clients, long before, long measured)
+  private void start(Connection connection, int clients, double before, long measured)
       throws Exception {
     synchronized (connection) {
       begun = new long[clients];
       busy = clients;
       writes = 0;
       measuring = false;
-      measureNanos = System.nanoTime() + before * 1_000_000_000;
+      measureNanos = System.nanoTime() + (long) (before * 1e9);
       endNanos = measureNanos + measured * 1_000_000_000;
       for (int client = 0; client < clients; client++) {
         begun[client] = System.nanoTime();
