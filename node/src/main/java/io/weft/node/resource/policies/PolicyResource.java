@@ -116,7 +116,9 @@ public final class PolicyResource {
       description = "Nulls and duplicate keys are refused.",
       exactBody = true)
   public CompletableFuture<PolicyView> applyPolicy(PolicyView request) {
-    Policy policy = admit(admission(), request);
+    Policy given = PolicyViews.policy(request);
+    // Reading the admission waits for the control thread, and splits its batch of writes.
+    Policy policy = PolicyAdmission.concerns(given) ? admit(admission(), given) : given;
     return calls
         .submit(new PolicyCommands.ApplyPolicy(policy))
         .thenApply(done -> PolicyViews.view(policy));
@@ -132,7 +134,7 @@ public final class PolicyResource {
     PolicyAdmission admission = admission();
     List<Policy> policies =
         PolicyViews.given(request.policies(), "the key 'policies'").stream()
-            .map(view -> admit(admission, PolicyViews.given(view, "a policy")))
+            .map(view -> admit(admission, PolicyViews.policy(PolicyViews.given(view, "a policy"))))
             .toList();
     int fitting =
         PolicyCommands.ApplyPolicies.batches(policies).stream()
@@ -193,8 +195,7 @@ public final class PolicyResource {
     return calls.policies(PolicyQueries::policyAdmission);
   }
 
-  private static Policy admit(PolicyAdmission admission, PolicyView request) {
-    Policy policy = PolicyViews.policy(request);
+  private static Policy admit(PolicyAdmission admission, Policy policy) {
     Optional<String> refusal = admission.refusal(policy);
     if (refusal.isPresent()) {
       throw new ApiException(ErrorKind.REFUSED, refusal.get());

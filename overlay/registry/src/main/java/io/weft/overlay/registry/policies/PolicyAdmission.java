@@ -29,7 +29,7 @@ public record PolicyAdmission(int featureLevel, @Nullable String podNetwork) {
     boolean convert =
         !Capability.EGRESS_RULES.availableAt(featureLevel)
             && Capability.KUBERNETES_POLICIES.availableAt(featureLevel)
-            && policy.directions().containsKey(PolicyDirection.EGRESS)
+            && concerns(policy)
             && !policy.hasDomains()
             && policy
                 .rules()
@@ -44,5 +44,10 @@ public record PolicyAdmission(int featureLevel, @Nullable String podNetwork) {
             true,
             policy.audit())
         : policy;
+  }
+
+  /** False if every cluster stores the policy as it is. */
+  public static boolean concerns(Policy policy) {
+    return policy.directions().containsKey(PolicyDirection.EGRESS);
   }
 }
