@@ -148,7 +148,7 @@ final class Controllers {
         cluster.proposer(),
         replication,
         new RegistryFeed(cluster, replication, signer),
-        new PeerStore(cluster),
+        new PeerStore(cluster, gossip),
         new JoinController(cluster, keys, instances),
         instances,
         rollback,

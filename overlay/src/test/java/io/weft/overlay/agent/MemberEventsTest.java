@@ -77,6 +77,13 @@ class MemberEventsTest {
         .flatExtracting(host -> host.events)
         .filteredOn(event -> event.type().equals("member-name-conflict"))
         .allMatch(event -> event.subject().equals("host-2") && event.cause().startsWith(winner));
+
+    SimHost observer = world.get(1);
+    namesake.crash();
+    world.until("it fails", () -> !observer.core().members().stream().allMatch(Member::present));
+    observer.events.clear();
+    namesake.start();
+    world.until("the conflict is reported again", () -> observer.saw("member-name-conflict"));
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.KnownPeer;
+import io.weft.overlay.agent.control.RegistryTail;
 import io.weft.overlay.agent.names.NameController;
 import io.weft.overlay.agent.services.ServiceInput;
 import io.weft.overlay.consensus.EngineTask;
@@ -255,6 +256,12 @@ final class ModelEffects implements HostEffects {
   public void saveRegistry(long index, byte[] state) {
     host.trail.add("save registry " + index);
     host.savedRegistry = new HostOptions.SavedRegistry(index, Blob.of(state));
+  }
+
+  @Override
+  public void saveRegistryTail(RegistryTail tail) {
+    host.trail.add("append to registry");
+    HostEffects.super.saveRegistryTail(tail);
   }
 
   @Override

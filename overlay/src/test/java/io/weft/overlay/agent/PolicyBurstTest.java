@@ -41,6 +41,29 @@ class PolicyBurstTest {
   }
 
   @Test
+  void aJoinIsAppendedToALargeReplicaWithoutPolicies(@TempDir Path directory) {
+    HostWorld world = new HostWorld(7, directory).grown(1);
+    try {
+      SimHost host = world.get(1);
+      for (int i = 0; i < 90; i++) {
+        world.submit(1, CreateNetwork.named("n".repeat(28) + i));
+        world.token(1, 1);
+      }
+      world.run(5_000);
+      assertThat(host.savedRegistry.state().size()).isGreaterThan(16 << 10);
+      host.trail.clear();
+
+      world.joined(2, 1);
+      world.run(5_000);
+
+      assertThat(host.trail).contains("append to registry");
+      assertThat(host.savedRegistry).isEqualTo(host.core().registryCopy());
+    } finally {
+      world.close();
+    }
+  }
+
+  @Test
   void everyVersionSelectsItsOwnPoliciesWheneverItIsFirstUsed() {
     Random random = new Random(1);
     List<PolicyIndex> versions = new ArrayList<>(List.of(PolicyIndex.EMPTY));

@@ -294,6 +294,11 @@ public final class Links {
     return seeds.address(peer, signedAddress(peer, advertised));
   }
 
+  /** The peers whose {@link #dialAddress} is a seed's address. */
+  public List<NodeId> seedResponders() {
+    return seeds.responders();
+  }
+
   /** Keeps a link to the member. */
   public void want(Member member) {
     step(new LinkInput.Want(member.id(), signedAddress(member.id(), member.address())));

@@ -4,6 +4,7 @@ import io.weft.gossip.PeerAddress;
 import io.weft.gossip.link.LinkInput;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.security.identity.NodeId;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -59,6 +60,10 @@ final class SeedDials {
 
   void advertised(NodeId peer, PeerAddress address) {
     answeredAt.remove(peer, address);
+  }
+
+  List<NodeId> responders() {
+    return List.copyOf(answeredAt.keySet());
   }
 
   PeerAddress address(NodeId peer, PeerAddress advertised) {

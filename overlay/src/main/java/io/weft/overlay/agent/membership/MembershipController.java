@@ -75,7 +75,7 @@ public final class MembershipController implements Controller {
       updateLink(member, event instanceof GossipEvent.MemberForgotten);
     }
     if (!(event instanceof GossipEvent.RecordChanged)) {
-      nameConflicts.changed();
+      nameConflicts.changed(member, cluster.directory().hosts().size());
       if (peer) {
         context.bus.publish(new Signal.PeerChanged(member));
       }

@@ -7,10 +7,13 @@ import static java.util.stream.Collectors.toList;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.overlay.agent.control.HostContext;
+import io.weft.security.identity.NodeId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
@@ -25,6 +28,13 @@ public final class NameConflicts {
   /** The last report for each duplicate name. */
   private final Map<String, String> reported = new TreeMap<>();
 
+  /** The last live member seen with each name. An outdated entry only causes a needless search. */
+  private final Map<String, NodeId> holders = new TreeMap<>();
+
+  /** The live members that shared a name at the last search. */
+  private final Set<NodeId> namesakes = new TreeSet<>();
+
+  private int namesAtSearch;
   private boolean changed;
 
   NameConflicts() {}
@@ -37,8 +47,15 @@ public final class NameConflicts {
         .toList();
   }
 
-  void changed() {
-    changed = true;
+  /** Requests a search of all members, but only if this one may start or end a conflict. */
+  void changed(Member member, int clusterSize) {
+    if (member.present()) {
+      NodeId holder = holders.put(member.name(), member.id());
+      changed |= holder != null && !holder.equals(member.id());
+    }
+    // The first search adds this host's own name; later ones drop the outdated names.
+    changed |= namesAtSearch == 0 || holders.size() > 2 * Math.max(namesAtSearch, clusterSize);
+    changed |= namesakes.contains(member.id());
   }
 
   /** Reports each conflict among live members once. */
@@ -48,7 +65,16 @@ public final class NameConflicts {
     }
     changed = false;
     List<Member> present = members.get().stream().filter(Member::present).toList();
-    if (present.stream().map(Member::name).distinct().count() == present.size()) {
+    holders.clear();
+    namesakes.clear();
+    for (Member member : present) {
+      NodeId holder = holders.put(member.name(), member.id());
+      if (holder != null) {
+        namesakes.addAll(List.of(holder, member.id()));
+      }
+    }
+    namesAtSearch = holders.size();
+    if (namesakes.isEmpty()) {
       reported.clear();
       return;
     }

@@ -3,6 +3,7 @@ package io.weft.overlay.agent.membership;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.PeerAddress;
+import io.weft.gossip.core.GossipCore;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -18,6 +19,7 @@ import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -46,6 +48,7 @@ public final class PeerStore implements Controller {
   private final RegistryReplica replica;
   private final Routing routing;
   private final Links links;
+  private final GossipCore gossip;
   private boolean changed;
 
   /** The initial peers that have not been seen since startup. */
@@ -57,7 +60,8 @@ public final class PeerStore implements Controller {
    */
   private List<KnownPeer> saved;
 
-  public PeerStore(ClusterContext cluster) {
+  public PeerStore(ClusterContext cluster, GossipCore gossip) {
+    this.gossip = gossip;
     this.context = cluster.context();
     this.directory = cluster.directory();
     this.replica = cluster.replica();
@@ -83,11 +87,7 @@ public final class PeerStore implements Controller {
       return;
     }
     changed = false;
-    List<Member> others = new ArrayList<>(directory.others());
-    if (others.size() > MAX_KEPT) {
-      // Otherwise every restarting host would dial the same few.
-      others.sort(Comparator.comparing(member -> member.id().compareTo(context.self) < 0));
-    }
+    List<Member> others = candidates();
     strikeOut(unheard, context.options.former().size(), others, replica.view());
     List<KnownPeer> kept = contacts(others);
     if (!kept.equals(saved) && context.out().savePeers(kept)) {
@@ -98,6 +98,30 @@ public final class PeerStore implements Controller {
   @Override
   public boolean isDirty() {
     return changed;
+  }
+
+  /**
+   * The peers that follow this host in ID order, until enough are live and dialable. With a common
+   * starting point, every restarting host would dial the same few.
+   */
+  private List<Member> candidates() {
+    LinkedHashMap<NodeId, Member> found = new LinkedHashMap<>();
+    Iterator<Member> ring = gossip.membersAfter(context.self).iterator();
+    for (int usable = 0; usable <= MAX_KEPT && ring.hasNext(); ) {
+      Member member = ring.next();
+      if (!directory.isExpelled(member.id())) {
+        found.put(member.id(), member);
+        usable += member.present() && routing.dialable(member.id()) ? 1 : 0;
+      }
+    }
+    for (NodeId seed : links.seedResponders()) {
+      directory.member(seed).ifPresent(member -> found.putIfAbsent(seed, member));
+    }
+    List<Member> candidates = new ArrayList<>(found.values());
+    if (candidates.size() <= MAX_KEPT) {
+      candidates.sort(Comparator.comparing(Member::id));
+    }
+    return candidates;
   }
 
   /** Prefers the addresses that this host can dial, and leaves out those that it must not. */

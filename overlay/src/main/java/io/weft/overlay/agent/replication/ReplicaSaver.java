@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves the replica as a snapshot, or as the entries since the last one. Each policy change is
- * saved at once, and must not cost a whole snapshot unless that is small.
+ * Saves the replica as a snapshot, or as the entries since the last one. A change must not cost a
+ * whole snapshot unless that is small.
  */
 final class ReplicaSaver {
   private static final int MAX_TAIL_BYTES = 64 << 10;
@@ -24,7 +24,6 @@ final class ReplicaSaver {
   private @Nullable SavedRegistry base;
   private final ByteArrayOutputStream tail = new ByteArrayOutputStream();
   private long savedIndex;
-  private long savedPolicyRevision;
   private int baseLevel;
   private int snapshotBytes;
 
@@ -36,9 +35,7 @@ final class ReplicaSaver {
   void save() {
     RegistryView view = replica.view();
     long previousIndex = savedIndex;
-    boolean policyChanged = savedPolicyRevision != view.policyRevision();
     savedIndex = replica.index();
-    savedPolicyRevision = view.policyRevision();
     // The snapshot's feature level is what blocks a downgrade.
     if (base != null && baseLevel == view.featureLevel()) {
       List<RegistryReplica.Entry> entries = replica.after(previousIndex).orElse(List.of());
@@ -52,10 +49,7 @@ final class ReplicaSaver {
       }
     }
     byte[] state = replica.snapshot();
-    boolean large =
-        view.supports(Capability.MANY_POLICIES)
-            && (view.policyIndex().bytes() > MAX_TAIL_BYTES
-                || (policyChanged && state.length > SMALL_SNAPSHOT_BYTES));
+    boolean large = view.supports(Capability.MANY_POLICIES) && state.length > SMALL_SNAPSHOT_BYTES;
     tail.reset();
     base = large ? new SavedRegistry(replica.index(), Blob.of(state)) : null;
     baseLevel = view.featureLevel();

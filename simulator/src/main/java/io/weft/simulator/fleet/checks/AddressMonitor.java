@@ -104,7 +104,7 @@ final class AddressMonitor {
   private static long registryIndex(FleetHost host) {
     HostCore core = host.core();
     var saved = host.disk().registry;
-    return core != null ? core.registryIndex() : saved == null ? 0 : saved.index();
+    return core != null ? core.registryIndex() : saved == null ? 0 : saved.get().index();
   }
 
   /**

@@ -12,6 +12,7 @@ import io.weft.security.keyring.GossipKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,9 @@ public final class HostDisk {
   public boolean ranBefore;
 
   public LocalState local = LocalState.NONE;
-  public HostOptions.@Nullable SavedRegistry registry;
+
+  /** Lazy, because a replica saved as a snapshot and a tail is replayed only when it is read. */
+  public @Nullable Supplier<HostOptions.SavedRegistry> registry;
 
   /** The peers file; null if it was never written. */
   @Nullable List<KnownPeer> peers;
@@ -195,5 +198,9 @@ public final class HostDisk {
 
   void stepBegins() {
     waitedNanos = 0;
+  }
+
+  public HostOptions.@Nullable SavedRegistry loadRegistry() {
+    return registry == null ? null : registry.get();
   }
 }

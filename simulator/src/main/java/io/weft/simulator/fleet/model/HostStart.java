@@ -108,7 +108,7 @@ final class HostStart {
 
   /** Whether the agent refuses to start, because this host has left its cluster. */
   boolean hasLeft(Identities.Made made) {
-    HostOptions.SavedRegistry saved = disk.registry;
+    HostOptions.SavedRegistry saved = disk.loadRegistry();
     if (saved == null) {
       return false;
     }
@@ -164,7 +164,7 @@ final class HostStart {
             disk.ranBefore,
             disk.peers == null ? List.of() : disk.peers,
             disk.aliased,
-            disk.registry,
+            disk.loadRegistry(),
             disk.local));
   }
 }

@@ -1,5 +1,6 @@
 package io.weft.simulator.fleet.model;
 
+import com.google.common.base.Suppliers;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.control.HostEffects;
@@ -8,6 +9,7 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.KnownPeer;
+import io.weft.overlay.agent.control.RegistryTail;
 import io.weft.overlay.agent.control.Storage;
 import io.weft.overlay.agent.names.NameController;
 import io.weft.overlay.agent.services.ServiceInput;
@@ -32,6 +34,7 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +57,7 @@ final class SimulatedEffects implements HostEffects {
   private final DataPlaneModel dataPlane;
 
   /** The pending replica write. */
-  private HostOptions.@Nullable SavedRegistry unwritten;
+  private @Nullable Supplier<HostOptions.SavedRegistry> unwritten;
 
   private boolean failureReported;
 
@@ -229,9 +232,19 @@ final class SimulatedEffects implements HostEffects {
   /** Asynchronous, as in the agent, so a crash may lose the write. */
   @Override
   public void saveRegistry(long index, byte[] state) {
+    var saved = new HostOptions.SavedRegistry(index, Blob.of(state));
+    queueRegistry(() -> saved);
+  }
+
+  @Override
+  public void saveRegistryTail(RegistryTail tail) {
+    queueRegistry(Suppliers.memoize(tail::replay));
+  }
+
+  private void queueRegistry(Supplier<HostOptions.SavedRegistry> replica) {
     host.strike();
     boolean underWay = unwritten != null;
-    unwritten = new HostOptions.SavedRegistry(index, Blob.of(state));
+    unwritten = replica;
     if (!underWay) {
       host.turns()
           .ofEngine(life, host.world().nowNanos() + host.disk().saveNanos(), this::writeRegistry);
@@ -239,7 +252,7 @@ final class SimulatedEffects implements HostEffects {
   }
 
   private void writeRegistry() {
-    HostOptions.SavedRegistry copy = unwritten;
+    var copy = unwritten;
     if (copy == null) {
       return;
     }

@@ -96,8 +96,9 @@ final class KubernetesNode {
     if (host.hasLeft()) {
       wipe();
     } else if (disk.identity != null) {
-      if (disk.registry != null && RecoveryEpoch.of(disk.registry.index()) > disk.recoveryEpoch()) {
-        disk.beginEpoch(RecoveryEpoch.of(disk.registry.index()));
+      if (disk.registry != null
+          && RecoveryEpoch.of(disk.registry.get().index()) > disk.recoveryEpoch()) {
+        disk.beginEpoch(RecoveryEpoch.of(disk.registry.get().index()));
       }
       host.start();
     } else if (outside || (worker && !api.uid(name).isEmpty())) {

@@ -98,8 +98,9 @@ final class OfflineRecovery {
                               }
                               if (progress == Progress.REPLICA_SAVED) {
                                 disk.registry =
-                                    new HostOptions.SavedRegistry(
-                                        founded.index(), Blob.of(founded.state()));
+                                    () ->
+                                        new HostOptions.SavedRegistry(
+                                            founded.index(), Blob.of(founded.state()));
                               }
                             }));
   }

@@ -78,7 +78,7 @@ final class WorkerRules {
     if (host == null) {
       return new Refused(RefusalCode.WRONG_PHASE, "the host was removed, or is not ephemeral");
     }
-    data.hosts.put(host.id(), host.renewed(data.sequence)); // not a change that watchers need
+    data.putUnannounced(host.renewed(data.sequence)); // not a change that watchers need
     return new Done(new CommandResult.Nothing());
   }
 

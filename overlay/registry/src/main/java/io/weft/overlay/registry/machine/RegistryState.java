@@ -272,7 +272,7 @@ public final class RegistryState implements RegistryView {
 
   @Override
   public List<Host> hosts() {
-    return List.copyOf(data.hosts.values());
+    return data.hostList();
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.weft.overlay.registry.state;
 
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.ipam.BlockPool;
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** All leases, indexed by block, holder and quarantine expiry so that no command scans them. */
 public final class LeaseTable {
+  /** Shared by a voter's two state machines, and by the hosts of a simulation. */
+  private static final Interner<Lease> LEASES = Interners.newWeakInterner();
+
   /** Ids are ASCII. */
   private static final String AFTER_ALL_IDS = "\u007f";
 
@@ -88,7 +93,8 @@ public final class LeaseTable {
   }
 
   /** Adds or replaces a block's lease. */
-  public void put(Lease lease) {
+  public void put(Lease given) {
+    Lease lease = LEASES.intern(given);
     Key key = Key.of(lease);
     remove(key);
     changed.add(key);

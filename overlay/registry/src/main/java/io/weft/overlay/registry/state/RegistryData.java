@@ -1,5 +1,7 @@
 package io.weft.overlay.registry.state;
 
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
 import io.weft.collect.PersistentMap;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CaRotation;
@@ -19,8 +21,10 @@ import io.weft.overlay.registry.VoterPolicy;
 import io.weft.security.identity.NodeId;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * subnet scans all networks.
  */
 public final class RegistryData {
+  /** Shared by a voter's two state machines, and by the hosts of a simulation. */
+  private static final Interner<Host> HOSTS = Interners.newWeakInterner();
+
   /** The source of fences and IDs. Increases with every command, at least to its log index. */
   public long sequence;
 
@@ -60,7 +67,9 @@ public final class RegistryData {
 
   public String cluster = "";
   public @Nullable Blob caCertificate;
-  public final TreeMap<NodeId, Host> hosts = new TreeMap<>();
+  private final TreeMap<NodeId, Host> hostsById = new TreeMap<>();
+  public final NavigableMap<NodeId, Host> hosts = Collections.unmodifiableNavigableMap(hostsById);
+  private @Nullable List<Host> hostList;
   public final NetworkTable networks = new NetworkTable();
   public final LeaseTable leases = new LeaseTable();
   public final TreeMap<String, Token> tokens = new TreeMap<>();
@@ -91,14 +100,31 @@ public final class RegistryData {
   private final TreeSet<NodeId> changedHosts = new TreeSet<>();
 
   void removeHost(NodeId id) {
-    hosts.remove(id);
+    hostsById.remove(id);
+    hostList = null;
     changedHosts.add(id);
   }
 
   public void put(Host host) {
-    if (!host.equals(hosts.put(host.id(), host))) {
+    if (!host.equals(hosts.get(host.id()))) {
+      putUnannounced(host);
       changedHosts.add(host.id());
     }
+  }
+
+  /** Stores a host without listing it in {@link #changes}. */
+  public void putUnannounced(Host host) {
+    Host shared = HOSTS.intern(host);
+    hostsById.put(shared.id(), shared);
+    hostList = null;
+  }
+
+  /** The hosts by ID, copied only after a change. */
+  public List<Host> hostList() {
+    if (hostList == null) {
+      hostList = List.copyOf(hosts.values());
+    }
+    return hostList;
   }
 
   /** A later resource of the same name must not be pruned. */

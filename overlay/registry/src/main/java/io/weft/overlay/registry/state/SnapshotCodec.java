@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.overlay.registry.GossipEpochs;
-import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.Token;
@@ -45,17 +44,15 @@ public final class SnapshotCodec {
   private SnapshotCodec() {}
 
   public static byte[] encode(RegistryData data) {
-    return build(data).build().toByteArray();
+    return build(data, true).build().toByteArray();
   }
 
   /** Omits the cached results, whose error messages may differ between builds. */
   public static byte[] encodeComparable(RegistryData data) {
-    Snapshot.Builder snapshot = build(data);
-    snapshot.getRememberedBuilderList().forEach(Remembered.Builder::clearResult);
-    return snapshot.build().toByteArray();
+    return build(data, false).build().toByteArray();
   }
 
-  private static Snapshot.Builder build(RegistryData data) {
+  private static Snapshot.Builder build(RegistryData data, boolean withResults) {
     Snapshot.Builder snapshot =
         Snapshot.newBuilder()
             .setFormatVersion(formatOf(data))
@@ -101,7 +98,7 @@ public final class SnapshotCodec {
             snapshot.addRemembered(
                 Remembered.newBuilder()
                     .setIdempotencyKey(ProtoValues.bytes(key))
-                    .setResult(ProtoValues.bytes(result))));
+                    .setResult(withResults ? ProtoValues.bytes(result) : ByteString.EMPTY)));
     if (!data.gossipEpochs.equals(GossipEpochs.FOUNDED)) {
       snapshot.setGossipEpochs(StateCodec.gossipEpochs(data.gossipEpochs));
     }
@@ -163,8 +160,7 @@ public final class SnapshotCodec {
       data.caCertificate = ProtoValues.blob(snapshot.getCaCertificate());
     }
     for (var proto : snapshot.getHostsList()) {
-      Host host = StateCodec.host(proto);
-      data.hosts.put(host.id(), host);
+      data.putUnannounced(StateCodec.host(proto));
     }
     for (var proto : snapshot.getNetworksList()) {
       data.networks.add(StateCodec.network(proto));
