@@ -2,8 +2,8 @@ package io.weft.simulator.network;
 
 import io.weft.gossip.PeerAddress;
 import io.weft.simulator.world.World;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
@@ -48,15 +48,13 @@ public final class Fabric {
     randoms = new RandomGenerator[size];
     faults = new PathFaults(size);
     held = new HeldMessages(world, size);
-    Map<String, Latencies> tables = new TreeMap<>();
+    Map<PathProfile, Latencies> tables = new LinkedHashMap<>();
     for (int from = 0; from < size; from++) {
       randoms[from] = world.random().stream("network", from);
       for (int to = 1; from > 0 && to < size; to++) {
         PathProfile path = paths[from][to];
         latencies[from][to] =
-            tables.computeIfAbsent(
-                path.medianMicros() + "/" + path.p99Micros(),
-                key -> new Latencies(path.medianMicros(), path.p99Micros()));
+            tables.computeIfAbsent(path, _ -> new Latencies(path.medianMicros(), path.p99Micros()));
       }
     }
     links = new FabricLinks(world, this, hosts);

@@ -1,6 +1,7 @@
 package io.weft.simulator.scenario;
 
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiPredicate;
 
 /** The directed paths that a fault cuts, for the simulator and the lab alike. */
@@ -22,7 +23,8 @@ public final class Cuts {
   }
 
   private static BiPredicate<Integer, Integer> apart(List<List<Integer>> groups) {
-    return (from, to) -> groups.stream().noneMatch(g -> g.contains(from) && g.contains(to));
+    List<Set<Integer>> sides = groups.stream().map(Set::copyOf).toList();
+    return (from, to) -> sides.stream().noneMatch(g -> g.contains(from) && g.contains(to));
   }
 
   private static BiPredicate<Integer, Integer> between(List<Integer> a, List<Integer> b) {

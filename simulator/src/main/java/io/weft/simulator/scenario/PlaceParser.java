@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 /** Reads the hosts and the network between them. */
 final class PlaceParser {
   /** Each has the whole control plane: a thousand take minutes for a virtual second. */
-  static final int MAX_HOSTS = 1_000;
+  static final int MAX_HOSTS = 2_000;
 
   private static final Shape<Integer> HOSTS =
       new Shape<>(
-          "a whole number from 1 to " + MAX_HOSTS + " (thousands of hosts: weft sim crowd)",
+          "a whole number from 1 to " + MAX_HOSTS + " (for more hosts: weft sim crowd)",
           Shape.whole(1, MAX_HOSTS).read());
 
   static final double MIN_DRIFT = 0.5;

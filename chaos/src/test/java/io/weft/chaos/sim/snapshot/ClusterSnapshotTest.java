@@ -215,8 +215,8 @@ final class ClusterSnapshotTest {
     assertThatThrownBy(this::snapshot).hasMessageContaining("every admin host is behind a NAT");
     voters = List.of("id1", host("b", null, null));
     assertThatThrownBy(this::snapshot).hasMessageContaining("voters are changing");
-    IntStream.range(0, 999).forEach(i -> host("h" + i, null, null));
-    assertThatThrownBy(this::snapshot).hasMessageContaining("1001 hosts");
+    IntStream.range(0, 1999).forEach(i -> host("h" + i, null, null));
+    assertThatThrownBy(this::snapshot).hasMessageContaining("2001 hosts");
   }
 
   @Test

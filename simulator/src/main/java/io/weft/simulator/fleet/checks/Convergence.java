@@ -16,9 +16,11 @@ import io.weft.simulator.checker.Exemption;
 import io.weft.simulator.fleet.Violation;
 import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.FleetHost;
+import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -121,10 +123,10 @@ public final class Convergence {
   private void membership(List<FleetHost> core, Unmet missing) {
     for (FleetHost host : core) {
       HostCore running = host.core();
-      if (running == null) {
+      if (running == null || missing.isFull()) {
         continue;
       }
-      SortedMap<NodeId, Member> view = new TreeMap<>();
+      Map<NodeId, Member> view = LinkedHashMap.newLinkedHashMap(core.size());
       running.members().forEach(m -> view.put(m.id(), m));
       for (FleetHost other : core) {
         Member member = view.remove(other.identity());
@@ -173,7 +175,7 @@ public final class Convergence {
             host,
             "has applied the registry up to index %d of %d"
                 .formatted(running.registryIndex(), needed));
-      } else if (hash != null && !hasHash(host, running, hash)) {
+      } else if (hash != null && !missing.isFull() && !hasHash(host, running, hash)) {
         missing.add("INV-RAFT-1", host, "has a different registry state at the same index");
       }
       keyring(host, running, truth.view().gossipEpochs(), missing);
@@ -276,8 +278,9 @@ public final class Convergence {
       if (!fleet.audits(host)) {
         continue;
       }
+      Map<InetAddress, Integer> accepted = monitor.acceptedKeys(host);
       for (FleetHost peer : fleet.running()) {
-        int keys = monitor.acceptedKeys(host, host.vtepOf(peer));
+        int keys = accepted.getOrDefault(host.vtepOf(peer), 0);
         if (keys > 1) {
           missing.add(
               "INV-SEC-3", host, "still accepts %d keys of host %d".formatted(keys, peer.number));

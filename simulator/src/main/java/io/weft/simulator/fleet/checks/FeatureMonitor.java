@@ -121,7 +121,7 @@ public final class FeatureMonitor implements Probes {
     if (!used || now < checkedMillis + INTERVAL_MILLIS) {
       return;
     }
-    boolean steady = fleet.scenario().faults().stream().allMatch(fault -> isSteady(fault, now));
+    boolean steady = fleet.disruptions().planned().stream().allMatch(fault -> isSteady(fault, now));
     checkedMillis = now;
     if (now <= fleet.scenario().durationMillis()) {
       fleet.running().forEach(policies::resolve);

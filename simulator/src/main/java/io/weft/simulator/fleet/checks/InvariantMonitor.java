@@ -449,9 +449,9 @@ public final class InvariantMonitor implements HostMonitor {
     features.policies().applied(fleet.host(number));
   }
 
-  /** The number of inbound keys for a peer in the host's last plan. */
-  int acceptedKeys(FleetHost host, InetAddress peer) {
-    return tunnels.accepted(host, peer);
+  /** The number of inbound keys for each peer in the host's last plan. */
+  Map<InetAddress, Integer> acceptedKeys(FleetHost host) {
+    return tunnels.accepted(host);
   }
 
   /** Records a request to rekey the host's tunnels. */

@@ -70,25 +70,24 @@ public final class Measures {
 
   /** Records that one host marked another as failed. */
   void failed(FleetHost by, String name) {
-    for (FleetHost subject : fleet.hosts()) {
-      if (!subject.spec.name().equals(name)) {
-        continue;
-      }
-      if (subject.running()) {
-        boolean path =
-            fleet.fabric().udpPasses(by.number, subject.number)
-                && fleet.fabric().udpPasses(subject.number, by.number);
-        count(path && !subject.paused() ? FALSE_POSITIVES : "failed-over-a-cut");
-        return;
-      }
-      Long since = stoppedAt.get(name);
-      if (since != null) {
-        double seconds = (fleet.world().nowNanos() - since) / NANOS_PER_SECOND;
-        detections++;
-        detectionSeconds += seconds;
-        slowestDetectionSeconds = Math.max(slowestDetectionSeconds, seconds);
-        spread(name);
-      }
+    FleetHost subject = fleet.byName(name);
+    if (subject == null) {
+      return;
+    }
+    if (subject.running()) {
+      boolean path =
+          fleet.fabric().udpPasses(by.number, subject.number)
+              && fleet.fabric().udpPasses(subject.number, by.number);
+      count(path && !subject.paused() ? FALSE_POSITIVES : "failed-over-a-cut");
+      return;
+    }
+    Long since = stoppedAt.get(name);
+    if (since != null) {
+      double seconds = (fleet.world().nowNanos() - since) / NANOS_PER_SECOND;
+      detections++;
+      detectionSeconds += seconds;
+      slowestDetectionSeconds = Math.max(slowestDetectionSeconds, seconds);
+      spread(name);
     }
   }
 

@@ -73,12 +73,10 @@ public final class OutageDetection {
 
   /** The observer declared a peer failed or left. */
   void detected(FleetHost observer, String name) {
-    for (FleetHost peer : fleet.hosts()) {
-      Long since =
-          peer.spec.name().equals(name) ? sinceNanos.remove(new Outage(observer, peer)) : null;
-      if (since != null) {
-        worstNanos = Math.max(worstNanos, fleet.world().nowNanos() - since);
-      }
+    FleetHost peer = fleet.byName(name);
+    Long since = peer == null ? null : sinceNanos.remove(new Outage(observer, peer));
+    if (since != null) {
+      worstNanos = Math.max(worstNanos, fleet.world().nowNanos() - since);
     }
   }
 

@@ -73,7 +73,7 @@ final class RelayMonitor {
     fleet.hosts().forEach(this::checkLoops);
     Map<Pair, Integer> before = failures;
     failures = new LinkedHashMap<>();
-    if (fleet.scenario().faults().stream().allMatch(fault -> isSettled(fault, nowMillis))) {
+    if (fleet.disruptions().planned().stream().allMatch(fault -> isSettled(fault, nowMillis))) {
       connectedPairs().forEach(pair -> check(pair, before.getOrDefault(pair, 0)));
     } else {
       sampledMembers = List.of();
@@ -123,7 +123,9 @@ final class RelayMonitor {
     }
     Collections.shuffle(pairs, random);
     Map<FleetHost, Set<FleetHost>> reachable = new LinkedHashMap<>();
+    Map<FleetHost, FleetHost> components = graph.components(members);
     return pairs.stream()
+        .filter(pair -> components.get(pair.from()) == components.get(pair.to()))
         .filter(
             pair ->
                 reachable

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Checks that the receiver, and no third host, has each outbound key. */
 final class TunnelMonitor {
@@ -68,14 +69,14 @@ final class TunnelMonitor {
     }
   }
 
-  int accepted(FleetHost host, InetAddress peer) {
+  Map<InetAddress, Integer> accepted(FleetHost host) {
     DesiredState plan = lastPlans.get(host.number);
     return plan == null
-        ? 0
+        ? Map.of()
         : plan.tunnels().stream()
-            .filter(tunnel -> tunnel.peer().equals(peer))
-            .mapToInt(tunnel -> tunnel.inbound().size())
-            .sum();
+            .collect(
+                Collectors.toMap(
+                    DesiredTunnel::peer, tunnel -> tunnel.inbound().size(), Integer::sum));
   }
 
   /** INV-SEC-3: an outbound SA is used only after the peer has installed it. */

@@ -60,6 +60,7 @@ public final class Disruptions {
 
   private final Scenario scenario;
   private final World world;
+  private final List<FaultSpec> planned;
   private final List<Disruption> all = new ArrayList<>();
 
   private final Map<NodeId, List<InetAddress>> silenced = new TreeMap<>();
@@ -67,6 +68,17 @@ public final class Disruptions {
   Disruptions(Scenario scenario, World world) {
     this.scenario = scenario;
     this.world = world;
+    this.planned = new ArrayList<>(scenario.faults());
+  }
+
+  /** The scenario's faults and those added by {@link #plan}, whether or not they have begun. */
+  public List<FaultSpec> planned() {
+    return planned;
+  }
+
+  /** Adds a fault whose time was chosen during the run. */
+  public void plan(FaultSpec fault) {
+    planned.add(fault);
   }
 
   public void injected(FaultSpec fault) {

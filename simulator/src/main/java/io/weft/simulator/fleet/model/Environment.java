@@ -18,6 +18,7 @@ import io.weft.simulator.scenario.TimeBounds;
 import io.weft.simulator.world.World;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -100,9 +101,11 @@ public class Environment {
     for (PathProfile[] row : paths) {
       Arrays.fill(row, profile(scenario.network()));
     }
+    Map<NetworkSpec, PathProfile> shared = new LinkedHashMap<>();
     for (ScenarioHost from : scenario.hosts()) {
       for (ScenarioHost to : scenario.hosts()) {
-        paths[from.number()][to.number()] = profile(scenario.path(from, to));
+        paths[from.number()][to.number()] =
+            shared.computeIfAbsent(scenario.path(from, to), Environment::profile);
       }
     }
     return paths;

@@ -7,6 +7,7 @@ import io.weft.simulator.history.HistoryRecorder;
 import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.ScenarioHost;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -22,6 +23,11 @@ public final class Fleet extends Environment {
   private final Disruptions disruptions;
   private final HistoryRecorder history;
   private final SortedMap<Integer, FleetHost> hosts = new TreeMap<>();
+  private final Map<String, FleetHost> byName = new LinkedHashMap<>();
+
+  /** A cache: a host gets a new ID when it is reinstalled. */
+  private final Map<NodeId, FleetHost> byId = new LinkedHashMap<>();
+
   private int endpointCount;
 
   public Fleet(Scenario scenario, long seed, RunObserver observer) {
@@ -39,6 +45,7 @@ public final class Fleet extends Environment {
               fabric().addressing().address(spec.number()),
               spec.config().isEmpty() ? settings : configuration(spec.config()));
       hosts.put(spec.number(), host);
+      byName.put(spec.name(), host);
       host.kernel().audited(audits(host));
       fabric().attach(spec.number(), new HostInbox(host));
     }
@@ -69,10 +76,19 @@ public final class Fleet extends Environment {
     return host;
   }
 
+  public @Nullable FleetHost byName(String name) {
+    return byName.get(name);
+  }
+
   /** The host with this ID, or null. */
   public @Nullable FleetHost byId(NodeId id) {
+    FleetHost known = byId.get(id);
+    if (known != null && known.identity().equals(id)) {
+      return known;
+    }
     for (FleetHost host : hosts.values()) {
       if (host.identity().equals(id)) {
+        byId.put(id, host);
         return host;
       }
     }

@@ -122,7 +122,7 @@ public final class HostKernel {
   }
 
   /** Whether each reconcile is checked against a full dump. */
-  void audited(boolean on) {
+  public void audited(boolean on) {
     audited = on;
   }
 

@@ -3,9 +3,13 @@ package io.weft.simulator.fleet.model;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.simulator.network.Addressing;
 import io.weft.simulator.scenario.NetworkSpec;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -54,6 +58,22 @@ public final class RelayGraph {
       frontier = next.stream().filter(host -> host.config().relay().enabled()).toList();
     }
     return reached;
+  }
+
+  /** Maps each member to a representative of its connected component. No route leaves one. */
+  public Map<FleetHost, FleetHost> components(List<FleetHost> members) {
+    Map<FleetHost, FleetHost> components = new LinkedHashMap<>();
+    List<FleetHost> unvisited = new ArrayList<>(members);
+    while (!unvisited.isEmpty()) {
+      FleetHost root = unvisited.removeLast();
+      Deque<FleetHost> queue = new ArrayDeque<>(List.of(root));
+      while (!queue.isEmpty()) {
+        FleetHost host = queue.remove();
+        components.put(host, root);
+        unvisited.removeIf(other -> adjacent(host, other) && queue.add(other));
+      }
+    }
+    return components;
   }
 
   /** Whether two hosts can keep a direct link. */

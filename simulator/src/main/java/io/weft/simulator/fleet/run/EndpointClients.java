@@ -155,6 +155,10 @@ final class EndpointClients {
     }
   }
 
+  int pending() {
+    return waiting.size();
+  }
+
   /** Checks pending attaches against the scenario's deadline, if any. */
   void look() {
     long bound = fleet.scenario().expect().servedWithinMillis() * NANOS_PER_MILLI;

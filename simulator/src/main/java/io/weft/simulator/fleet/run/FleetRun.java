@@ -39,14 +39,14 @@ public final class FleetRun {
   private static final long DRAIN_NANOS = 90_000_000_000L;
 
   /** The final period in which a large fleet's idle cost is measured. */
-  private static final long IDLE_NANOS = 30_000_000_000L;
+  static final long IDLE_NANOS = 30_000_000_000L;
 
   private final Scenario scenario;
   private final long seed;
   final Fleet fleet;
   final InvariantMonitor monitor;
   private final Rivals rivals;
-  private final AddressHistory addresses;
+  final AddressHistory addresses;
   private final Traffic traffic;
   final Workload workload;
   final Nemesis nemesis;
@@ -78,11 +78,15 @@ public final class FleetRun {
     return run.result(stopwatch.nanos());
   }
 
-  private void run() {
+  void schedule() {
     begin();
     new Intruder(fleet).intrude();
     scenario.workload().forEach(workload::schedule);
     scenario.faults().forEach(nemesis::schedule);
+  }
+
+  private void run() {
+    schedule();
     long end = scenario.endMillis() * NANOS_PER_MILLI;
     // Faults still active at the end are healed then.
     long healed = Math.min(end, scenario.lastFaultEndMillis() * NANOS_PER_MILLI);
@@ -117,7 +121,7 @@ public final class FleetRun {
     fleet.hosts().forEach(host -> host.crash(false));
   }
 
-  private long bound() {
+  long bound() {
     return scenario.expect().convergedWithinMillis() * NANOS_PER_MILLI;
   }
 
@@ -137,7 +141,7 @@ public final class FleetRun {
     }
   }
 
-  private void looking(long untilNanos) {
+  void looking(long untilNanos) {
     while (!fleet.world().halted() && fleet.world().nowNanos() < untilNanos) {
       fleet.world().runUntil(Math.min(untilNanos, fleet.world().nowNanos() + LOOK_NANOS));
       monitor.look();
@@ -146,11 +150,11 @@ public final class FleetRun {
     }
   }
 
-  private void converge(Convergence.Extent extent, boolean measured) {
+  void converge(Convergence.Extent extent, boolean measured) {
     long begun = fleet.world().nowNanos();
     long wellSince = -1;
-    // A check compares all pairs of hosts.
-    long pause = LOOK_NANOS * Math.max(1, fleet.hosts().size() / 50);
+    // A check that passes compares all pairs of hosts.
+    long pause = Math.min(STAY_NANOS, LOOK_NANOS * Math.max(1, fleet.hosts().size() / 50));
     List<Violation> missing = List.of();
     while (!fleet.world().halted()
         && fleet.world().nowNanos() <= begun + bound() + Math.max(pause, STAY_NANOS)) {
@@ -180,7 +184,7 @@ public final class FleetRun {
   }
 
   /** Each reconnection rekeys its tunnel; waits for the old keys to be retired. */
-  private void keysDrain() {
+  void keysDrain() {
     long last = fleet.world().nowNanos() + DRAIN_NANOS;
     List<Violation> old = convergence.oldKeys();
     while (!old.isEmpty() && !fleet.world().halted() && fleet.world().nowNanos() < last) {

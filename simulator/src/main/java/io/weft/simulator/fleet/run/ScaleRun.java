@@ -1,0 +1,175 @@
+package io.weft.simulator.fleet.run;
+
+import io.weft.security.identity.NodeId;
+import io.weft.simulator.fleet.RunObserver;
+import io.weft.simulator.fleet.Violation;
+import io.weft.simulator.fleet.checks.Convergence;
+import io.weft.simulator.fleet.checks.Measures;
+import io.weft.simulator.fleet.model.Fleet;
+import io.weft.simulator.fleet.model.FleetHost;
+import io.weft.simulator.scenario.Cuts;
+import io.weft.simulator.scenario.FaultSpec;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.function.LongConsumer;
+
+/**
+ * Takes a large cluster through the phases of {@code bench/simulation/scale}, with the checks of a
+ * {@link FleetRun}. A scenario fixes its times in advance; here a phase begins as soon as the
+ * previous one has ended, so that no time is spent on waiting.
+ */
+public final class ScaleRun {
+  private static final long SECOND = 1_000_000_000L;
+  private static final long PARTITION_MILLIS = 60_000;
+
+  /** The tunnels that the checks opened expire within this time, and then their links. */
+  private static final long EXPIRY_NANOS = 60 * SECOND;
+
+  /** The phases, in the order in which they must run. */
+  public enum Phase {
+    /** The hosts join and attach their endpoints. */
+    FORM,
+    IDLE,
+    /** A tenth of the hosts lose power permanently. None is a voter, so the quorum survives. */
+    CRASH,
+    /** The cluster is split in half for a minute. */
+    PARTITION,
+    HEAL
+  }
+
+  private final FleetRun run;
+  private final Fleet fleet;
+  private PhaseMeter meter;
+
+  /** {@code progress} receives the virtual time in nanoseconds, several times a virtual second. */
+  public ScaleRun(int hosts, int hostsPerNetwork, long seed, LongConsumer progress) {
+    run = new FleetRun(ScaleScenario.of(hosts, hostsPerNetwork), seed, new Observer(progress));
+    fleet = run.fleet;
+    meter = new PhaseMeter(fleet, (_, _) -> false);
+  }
+
+  /** A violation ends the run, and leaves its phase's figures incomplete. */
+  public List<Violation> violations() {
+    return fleet.findings().violations();
+  }
+
+  /** Runs a phase and returns its figures. */
+  public SortedMap<String, Double> run(Phase phase) {
+    Measures measures = run.monitor.measures();
+    double falseBefore = measures.rates().getOrDefault(Measures.FALSE_POSITIVES, 0.0);
+    meter = new PhaseMeter(fleet, (_, _) -> false);
+    switch (phase) {
+      case FORM -> form();
+      case IDLE -> measures.idle(() -> runFor(FleetRun.IDLE_NANOS));
+      case CRASH -> crash();
+      case PARTITION -> partition();
+      case HEAL -> settle();
+    }
+    SortedMap<String, Double> rates = measures.rates();
+    SortedMap<String, Double> figures = meter.figures();
+    figures.put(
+        Measures.FALSE_POSITIVES, rates.getOrDefault(Measures.FALSE_POSITIVES, 0.0) - falseBefore);
+    if (phase == Phase.IDLE) {
+      rates.keySet().removeIf(name -> !name.startsWith("idle-"));
+      figures.putAll(rates);
+    } else if ((phase == Phase.CRASH || phase == Phase.HEAL) && violations().isEmpty()) {
+      figures.put(Measures.CONVERGENCE, Objects.requireNonNull(rates.get(Measures.CONVERGENCE)));
+    }
+    return figures;
+  }
+
+  private void form() {
+    run.schedule();
+    run.looking(FleetHost.millis(fleet.scenario().workEndMillis()));
+    EndpointClients clients = run.workload.endpoints;
+    for (long waited = 0; clients.pending() > 0 && waited < run.bound(); waited += SECOND) {
+      runFor(SECOND);
+    }
+    if (clients.pending() > 0 && violations().isEmpty()) {
+      fleet
+          .findings()
+          .violated("not-served", null, clients.pending() + " endpoints were never attached");
+    }
+    run.workload.end();
+    settle();
+    run.addresses.check();
+    runFor(EXPIRY_NANOS);
+  }
+
+  private void crash() {
+    List<NodeId> voters = run.monitor.truth().view().wantedVoters();
+    List<FleetHost> others =
+        fleet.hosts().stream().filter(host -> !voters.contains(host.identity())).toList();
+    int count = fleet.hosts().size() / 10;
+    SortedSet<Integer> victims = new TreeSet<>();
+    for (int i = 0; i < count; i++) {
+      victims.add(others.get(i * others.size() / count).number);
+    }
+    inject(
+        new FaultSpec.Crash(nowMillis(), 0, List.copyOf(victims), true, false),
+        (observer, peer) -> !victims.contains(observer) && victims.contains(peer));
+    run.converge(Convergence.Extent.ALL, true);
+  }
+
+  private void partition() {
+    int hosts = fleet.hosts().size();
+    var halves = ScaleScenario.groups(1, hosts, Math.ceilDiv(hosts, 2));
+    var fault = new FaultSpec.Partition(nowMillis(), PARTITION_MILLIS, halves, false);
+    inject(fault, Cuts.of(fault, fleet.scenario().hosts()));
+    run.looking(FleetHost.millis(fault.endMillis()));
+  }
+
+  private void settle() {
+    run.converge(Convergence.Extent.ALL, true);
+    run.keysDrain();
+  }
+
+  private void inject(FaultSpec fault, BiPredicate<Integer, Integer> lost) {
+    meter = new PhaseMeter(fleet, lost);
+    fleet.disruptions().plan(fault);
+    run.nemesis.schedule(fault);
+  }
+
+  private long nowMillis() {
+    return Math.ceilDiv(fleet.world().nowNanos(), 1_000_000);
+  }
+
+  private void runFor(long nanos) {
+    run.looking(fleet.world().nowNanos() + nanos);
+  }
+
+  private final class Observer implements RunObserver {
+    private final LongConsumer progress;
+
+    Observer(LongConsumer progress) {
+      this.progress = progress;
+    }
+
+    @Override
+    public boolean wantsViews() {
+      return false;
+    }
+
+    @Override
+    public void passed(long atNanos) {
+      meter.tick(atNanos);
+      progress.accept(atNanos);
+    }
+
+    @Override
+    public void message(long atNanos, int from, int to, String channel, int bytes) {
+      meter.sent(from, bytes);
+    }
+
+    @Override
+    public void event(long atNanos, String kind, int host, String detail) {
+      if (kind.equals("member-failed")) {
+        meter.declaredFailed(host, detail.substring(0, detail.indexOf(':')));
+      }
+    }
+  }
+}
