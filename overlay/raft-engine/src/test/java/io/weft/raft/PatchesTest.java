@@ -8,6 +8,7 @@ import io.weft.raft.patch.CountOnlyMembers;
 import io.weft.raft.patch.FollowLaterLeader;
 import io.weft.raft.patch.GuardSessionSequence;
 import io.weft.raft.patch.KeepAcknowledgedEntries;
+import io.weft.raft.patch.KeepElectionTimer;
 import io.weft.raft.patch.KeepVote;
 import io.weft.raft.patch.OneChangeAtATime;
 import io.weft.raft.patch.Patch;
@@ -18,6 +19,7 @@ import io.weft.raft.patch.VoteAfterLogReset;
 import io.weft.raft.patch.VoteForUnknown;
 import io.weft.raft.scenario.ConfigureOfALaterTerm;
 import io.weft.raft.scenario.ConfigureOfAnOldTerm;
+import io.weft.raft.scenario.LeaderLostDuringCatchUp;
 import io.weft.raft.scenario.LeaderTakesItselfOut;
 import io.weft.raft.scenario.LogOfOneThatIsOut;
 import io.weft.raft.scenario.LostAnswer;
@@ -157,5 +159,14 @@ class PatchesTest {
   @Test
   void patch18VoterWithAResetLogCampaignsOnlyAfterCatchingUp() throws Exception {
     shows(StandWithLess.class, CampaignAfterCatchUp.class, "leads: true", "leads: false");
+  }
+
+  @Test
+  void patch19FollowerDetectsALostLeaderWhileCatchingUp() throws Exception {
+    shows(
+        LeaderLostDuringCatchUp.class,
+        KeepElectionTimer.class,
+        "follows b: true, campaigns: false",
+        "follows b: false, campaigns: true");
   }
 }

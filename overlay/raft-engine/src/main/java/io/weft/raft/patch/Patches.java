@@ -25,7 +25,8 @@ public final class Patches {
           new VoteAfterLogReset(),
           new KeepAcknowledgedEntries(),
           new OneChangeAtATime(),
-          new CampaignAfterCatchUp());
+          new CampaignAfterCatchUp(),
+          new KeepElectionTimer());
 
   /** Adaptations: injected clock, timeouts and thread, and fewer dependencies. */
   public static final List<Patch> ADAPTATIONS =
