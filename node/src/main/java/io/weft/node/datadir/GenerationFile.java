@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 
 /**
  * The generation of the last start, followed above feature level 1 by a downgrade guard.
@@ -27,7 +28,27 @@ record GenerationFile(Path path) {
   }
 
   void save(long generation) throws IOException {
-    write(Long.toString(generation), excludesLevel1());
+    String number = Long.toString(generation);
+    try {
+      write(number, excludesLevel1());
+    } catch (IOException e) {
+      try {
+        overwrite(number);
+      } catch (IOException alsoFailed) {
+        e.addSuppressed(alsoFailed);
+      }
+      throw e; // the caller must still report the disk
+    }
+  }
+
+  /**
+   * Replaces the digits in place, which works on a full disk unless its file system copies on
+   * write. They lie within one sector, so a power loss cannot tear them.
+   */
+  private void overwrite(String number) throws IOException {
+    if (number(Files.readString(path, StandardCharsets.ISO_8859_1)).length() == number.length()) {
+      Files.writeString(path, number, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
+    }
   }
 
   /** Adds or removes the guard, as the cluster's level requires. */

@@ -1,6 +1,6 @@
 package io.weft.node.datadir;
 
-import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.agent.control.Generations;
 import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.registry.Blob;
@@ -220,12 +220,12 @@ public final class HostFiles {
     return new GenerationFile(generation()).last();
   }
 
-  /** Begins a new generation, see {@link HostOptions#nextGeneration}. */
+  /** Begins a new generation, see {@link Generations#next}. */
   public long nextGeneration(long wallMillis) throws IOException {
     GenerationFile file = new GenerationFile(generation());
-    long next = HostOptions.nextGeneration(file.last(), wallMillis);
+    long next = Generations.next(file.last(), wallMillis);
     if (ranBefore()) {
-      // Gossip copes with a repeated generation, as it does after a restored snapshot.
+      // The agent must start on a failed disk too. The clock then orders this start and the next.
       pending.attempt("generation", () -> file.save(next));
     } else {
       file.save(next);

@@ -201,7 +201,7 @@ class HostFilesTest {
   void aGenerationRisesAlsoWhenTheClockGoesBackOrTheFileIsLost() throws IOException {
     HostFiles files = initialised();
     assertThat(files.nextGeneration(5_000)).isEqualTo(5_000);
-    assertThat(files.nextGeneration(1_000)).isEqualTo(15_000);
+    assertThat(files.nextGeneration(1_000)).isBetween(15_000L, 21_000L);
     Files.delete(data().resolve("generation"));
     assertThat(files.nextGeneration(6_000)).isEqualTo(6_000);
     Files.writeString(data().resolve("generation"), "what?");

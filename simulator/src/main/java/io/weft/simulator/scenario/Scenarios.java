@@ -26,7 +26,8 @@ public final class Scenarios {
   private static final String FOLDER = "/io/weft/simulator/scenarios/";
   private static final String SUFFIX = ".yaml";
   private static final Map<String, LongFunction<Scenario>> GENERATORS =
-      Map.of(RANDOM, Swarm::of, VoterChurn.NAME, VoterChurn::of);
+      Map.of(
+          RANDOM, Swarm::of, VoterChurn.NAME, VoterChurn::of, RestartChurn.NAME, RestartChurn::of);
 
   /** A built-in scenario. */
   public record Named(String name, String description) {}
@@ -103,6 +104,10 @@ public final class Scenarios {
     all.add(
         new Named(
             VoterChurn.NAME, "Generated from the seed: voter changes that faults interrupt."));
+    all.add(
+        new Named(
+            RestartChurn.NAME,
+            "Generated from the seed: repeated restarts on full or slow disks."));
     all.add(
         new Named(
             RANDOM,

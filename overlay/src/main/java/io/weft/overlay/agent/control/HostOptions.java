@@ -68,22 +68,6 @@ public record HostOptions(
     String version,
     int maxFeatureLevel) {
 
-  /**
-   * The generations reserved for each run of the agent. A host starts a new one without writing to
-   * disk when peers consider it permanently gone, or report records that it never wrote.
-   */
-  private static final long LIVES_OF_A_RUN = 10_000;
-
-  /**
-   * The generation of a start: above all lives of any earlier run, also when the clock went back,
-   * and about the wall clock's milliseconds, so that it rises even when the last one is not known.
-   *
-   * @param last of the start before; 0 for none
-   */
-  public static long nextGeneration(long last, long wallMillis) {
-    return last == 0 ? wallMillis : Math.max(last + LIVES_OF_A_RUN, wallMillis);
-  }
-
   /** Copies the collections. */
   public HostOptions {
     labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));

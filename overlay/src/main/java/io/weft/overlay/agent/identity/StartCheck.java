@@ -1,7 +1,7 @@
 package io.weft.overlay.agent.identity;
 
 import io.weft.gossip.PeerAddress;
-import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.agent.control.Generations;
 import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.Placement;
 import java.util.Comparator;
@@ -51,7 +51,7 @@ public final class StartCheck {
   public StartCheck(Instance stored, Placement here, long generation, boolean hasPeers) {
     this.stored = stored;
     this.here = here;
-    this.nextGeneration = HostOptions.nextGeneration(generation, 1);
+    this.nextGeneration = Generations.afterRun(generation);
     this.hasPeers = hasPeers;
   }
 

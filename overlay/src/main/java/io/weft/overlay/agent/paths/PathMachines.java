@@ -275,7 +275,7 @@ final class PathMachines {
 
   CircuitSetup nextSetup(List<Integer> spis) {
     return CircuitSetup.newBuilder()
-        .setGeneration(context.options.generation())
+        .setGeneration(cluster.directory().self().generation())
         .setSequence(++sequence)
         .addAllSpi(spis)
         .build();

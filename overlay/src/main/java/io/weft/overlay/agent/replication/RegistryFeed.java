@@ -111,7 +111,7 @@ public final class RegistryFeed implements Controller {
     FeedBatch.Builder batch =
         FeedBatch.newBuilder()
             .setOrigin(ByteString.copyFrom(context.self.bytes()))
-            .setGeneration(context.options.generation())
+            .setGeneration(cluster.directory().self().generation())
             .setSequence(++sequence)
             .setEntries(entries);
     if (hashesNanos <= context.now()) {

@@ -187,6 +187,7 @@ public final class InvariantMonitor implements HostMonitor {
   public void started(int number) {
     FleetHost host = fleet.host(number);
     outages.started(host);
+    members.started(host);
     measures.detection().hostStarted();
     event("started", host, "");
     ways.started(host);

@@ -11,7 +11,9 @@ import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.FleetHost;
 import io.weft.simulator.fleet.model.Intruder;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -27,8 +29,22 @@ final class MemberMonitor {
   /** Each member's last observed own state, including retired IDs. */
   private final SortedMap<NodeId, Member> owners = new TreeMap<>();
 
+  private record Start(NodeId member, long generation) {}
+
+  private final Set<Start> starts = new LinkedHashSet<>();
+
   MemberMonitor(Fleet fleet) {
     this.fleet = fleet;
+  }
+
+  /** INV-SYN-1: record versions restart with the agent, so its generation must be new. */
+  void started(FleetHost host) {
+    HostCore core = host.core();
+    if (core != null && !starts.add(new Start(host.identity(), core.self().generation()))) {
+      fleet
+          .findings()
+          .violated("INV-SYN-1", host, "started twice in generation " + core.self().generation());
+    }
   }
 
   /** Samples each member's own state. */

@@ -2,6 +2,7 @@ package io.weft.simulator.fleet.model;
 
 import io.weft.gossip.testing.CheapSigner;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.control.Generations;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.hosts.LeaveController;
 import io.weft.overlay.consensus.EpochEngine;
@@ -59,7 +60,7 @@ final class HostStart {
   /** Starts a new generation. A host that has seen its cluster must never bootstrap another. */
   void countGeneration() {
     disk.ranBefore = disk.generation != 0;
-    disk.runningGeneration = HostOptions.nextGeneration(disk.generation, host.wallMillis());
+    disk.runningGeneration = Generations.next(disk.generation, host.wallMillis());
     if (disk.hasSpace()) {
       disk.generation = disk.runningGeneration;
     }
