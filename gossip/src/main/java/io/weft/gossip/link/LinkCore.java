@@ -6,6 +6,7 @@ import io.weft.gossip.budget.Work;
 import io.weft.gossip.budget.WorkBudget;
 import io.weft.gossip.transport.TransportListener;
 import io.weft.security.identity.NodeId;
+import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -21,10 +22,17 @@ import java.util.random.RandomGenerator;
  * (INV-SYN-4). A stable link or other evidence of liveness resets the backoff. If both sides dial
  * at once, both keep the link dialled by the lower ID, without negotiation. The duplicate stays
  * open for {@link #DUPLICATE_LINGER_MILLIS} to drain.
+ *
+ * <p>The two ends can still choose differently, because they see handshakes finish at different
+ * times and in a different order. The end that accepted the later link therefore keeps its duplicate
+ * as a standby, and switches to it if the peer closes the other link.
  */
 public final class LinkCore {
 
   static final long DUPLICATE_LINGER_MILLIS = 1_000;
+
+  /** Long enough for the peer to close its duplicate first. */
+  static final long STANDBY_LINGER_MILLIS = 5_000;
 
   /** A link that lasts this long resets the backoff. */
   static final long STABLE_LINK_MILLIS = 10_000;
@@ -40,9 +48,9 @@ public final class LinkCore {
 
   static final int MAX_SEEDS = 64;
 
-  private record OpenLink(long id, boolean dialledByUs, long sinceNanos) {}
+  private record OpenLink(long id, InetAddress remote, boolean dialledByUs, long sinceNanos) {}
 
-  private record Duplicate(long linkId, long closeAtNanos) {}
+  private record Duplicate(NodeId peer, OpenLink link, boolean standby, long closeAtNanos) {}
 
   private final NodeId self;
   private final RandomGenerator random;
@@ -201,7 +209,7 @@ public final class LinkCore {
       plan.remove(target);
       acceptedFrom.putIfAbsent(d.peer(), target.address);
     }
-    adopt(now, d.peer(), new OpenLink(d.linkId(), true, now), out);
+    adopt(now, d.peer(), new OpenLink(d.linkId(), target.address.ip(), true, now), out);
   }
 
   private void accepted(long now, LinkInput.Accepted a, LinkEffects out) {
@@ -213,7 +221,7 @@ public final class LinkCore {
     if (!wanted.containsKey(a.peer())) {
       acceptedFrom.put(a.peer(), a.from());
     }
-    adopt(now, a.peer(), new OpenLink(a.linkId(), false, now), out);
+    adopt(now, a.peer(), new OpenLink(a.linkId(), a.from().ip(), false, now), out);
   }
 
   /** Chooses between the new and the existing link, by the same rule on both sides. */
@@ -225,14 +233,18 @@ public final class LinkCore {
         && now - old.sinceNanos() < DialPlan.DIAL_TIMEOUT_MILLIS * DialPlan.NANOS_PER_MILLI
         && old.dialledByUs() != link.dialledByUs()
         && old.dialledByUs() == lowerDials) {
-      retire(now, link.id());
+      retire(now, peer, link, !link.dialledByUs());
       return;
     }
     // The new link wins if it is the only one, the lower ID dialled it, or the peer redialled,
     // which implies that its old link died.
     if (old != null) {
-      retire(now, old.id());
+      retire(now, peer, old, !link.dialledByUs());
     }
+    activate(peer, link, out);
+  }
+
+  private void activate(NodeId peer, OpenLink link, LinkEffects out) {
     open.put(peer, link);
     Target target = wanted.get(peer);
     if (target != null) {
@@ -241,9 +253,9 @@ public final class LinkCore {
     out.linkUp(peer, link.id());
   }
 
-  private void retire(long now, long linkId) {
-    duplicates.addLast(
-        new Duplicate(linkId, now + DUPLICATE_LINGER_MILLIS * DialPlan.NANOS_PER_MILLI));
+  private void retire(long now, NodeId peer, OpenLink link, boolean standby) {
+    long millis = standby ? STANDBY_LINGER_MILLIS * budget.stretch() : DUPLICATE_LINGER_MILLIS;
+    duplicates.addLast(new Duplicate(peer, link, standby, now + millis * DialPlan.NANOS_PER_MILLI));
   }
 
   private void dialFailed(long now, LinkInput.DialFailed f, LinkEffects out) {
@@ -269,7 +281,7 @@ public final class LinkCore {
 
   private void closed(long now, LinkInput.Closed c, LinkEffects out) {
     NodeId peer = peers.remove(c.linkId());
-    duplicates.removeIf(s -> s.linkId() == c.linkId());
+    duplicates.removeIf(s -> s.link().id() == c.linkId());
     if (peer == null) {
       return;
     }
@@ -278,6 +290,14 @@ public final class LinkCore {
       return;
     }
     open.remove(peer);
+    for (Duplicate duplicate : duplicates.reversed()) {
+      if (duplicate.standby() && duplicate.peer().equals(peer)) {
+        duplicates.remove(duplicate);
+        out.linkDown(peer, c.cause()); // messages may have been lost with the closed link
+        activate(peer, duplicate.link(), out);
+        return;
+      }
+    }
     Target target = wanted.get(peer);
     if (target != null) {
       target.lastError = c.cause();
@@ -315,8 +335,8 @@ public final class LinkCore {
       Duplicate s = it.next();
       if (s.closeAtNanos() <= now) {
         it.remove();
-        peers.remove(s.linkId());
-        out.close(s.linkId());
+        peers.remove(s.link().id());
+        out.close(s.link().id());
       }
     }
     for (Target due = plan.due(now); due != null; due = plan.due(now)) {
@@ -330,10 +350,28 @@ public final class LinkCore {
       out.close(target.dialId);
       plan.abandonDial(target);
       failed(now, target, "no response within " + DialPlan.DIAL_TIMEOUT_MILLIS + " ms");
+    } else if (target.expected == null && isLinkedAt(target.address)) {
+      forgetSeed(target.address);
+    } else if (awaitsSeedDial(target)) {
+      plan.dialAt(target, now + EXPEDITED_DIAL_MILLIS * DialPlan.NANOS_PER_MILLI);
     } else if (budget.tryStart(now, work, 1)) {
       out.dial(plan.begin(now, target), target.address, target.expected);
     } else {
       plan.dialAt(target, budget.readyNanos(work));
     }
+  }
+
+  /** Also checks where the link leads, because a peer can advertise another host's address. */
+  private boolean isLinkedAt(PeerAddress address) {
+    return open.entrySet().stream()
+        .filter(link -> link.getValue().remote().equals(address.ip()))
+        .map(link -> wanted.get(link.getKey()))
+        .anyMatch(target -> target != null && target.address.equals(address));
+  }
+
+  /** A starting host learns its seeds' identities by gossip while it is still dialling them. */
+  private boolean awaitsSeedDial(Target target) {
+    Target seed = seeds.get(target.address);
+    return seed != null && seed.dialId >= 0 && seed.failures == 0;
   }
 }

@@ -157,10 +157,59 @@ class LinkCoreTest {
       }
       assertThat(low.linkOf(id(2))).isEqualTo(2);
       assertThat(high.linkOf(id(1))).isEqualTo(101);
-      assertThat(step(low, 3 * SECOND, new LinkInput.Timer())).containsExactly("close 201");
-      assertThat(step(high, 3 * SECOND, new LinkInput.Timer())).containsExactly("close 2");
-      assertThat(step(low, 3 * SECOND, new LinkInput.Closed(201, "x"))).isEmpty();
+      assertThat(step(low, 6 * SECOND, new LinkInput.Timer())).containsExactly("close 201");
+      assertThat(step(high, 6 * SECOND, new LinkInput.Timer())).containsExactly("close 2");
+      assertThat(step(low, 6 * SECOND, new LinkInput.Closed(201, "x"))).isEmpty();
     }
+  }
+
+  @Test
+  void endsThatSeeTwoDialsFinishInOppositeOrdersKeepTheSameLink() {
+    LinkCore dialler = core(1, 1);
+    LinkCore acceptor = core(2, 2);
+    step(dialler, 0, new LinkInput.Seed(PeerAddress.parse("192.0.2.2:7940")));
+    step(dialler, 0, new LinkInput.Want(id(2), THERE));
+    // The dialler's links 2 and 4 are the acceptor's 21 and 41.
+    step(dialler, 0, new LinkInput.Dialed(2, id(2)));
+    step(dialler, 0, new LinkInput.Dialed(4, id(2)));
+    step(acceptor, 0, new LinkInput.Accepted(41, id(1), THERE));
+    step(acceptor, 0, new LinkInput.Accepted(21, id(1), THERE));
+
+    assertThat(step(dialler, SECOND, new LinkInput.Timer())).containsExactly("close 2");
+    assertThat(step(acceptor, SECOND, new LinkInput.Timer())).isEmpty();
+    assertThat(step(acceptor, 2 * SECOND, new LinkInput.Closed(21, "closed")))
+        .containsExactly("down closed", "up 41");
+    assertThat(acceptor.nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
+    assertThat(dialler.linkOf(id(2))).isEqualTo(4);
+  }
+
+  @Test
+  void aCrossingDialThatLookedLikeARedialGivesWayWhenThePeerClosesIt() {
+    LinkCore low = core(1, 1);
+    step(low, 0, new LinkInput.Want(id(2), THERE));
+    step(low, 0, new LinkInput.Dialed(2, id(2)));
+    step(low, 26 * SECOND, new LinkInput.Accepted(7, id(2), THERE));
+    assertThat(step(low, 27 * SECOND, new LinkInput.Timer())).isEmpty();
+    assertThat(step(low, 28 * SECOND, new LinkInput.Closed(7, "closed"))).endsWith("up 2");
+    assertThat(low.nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
+  }
+
+  @Test
+  void aSeedThatIsAlsoWantedIsDialledOnce() {
+    LinkCore core = core(1, 1);
+    step(core, 0, new LinkInput.Seed(THERE));
+    assertThat(step(core, 0, new LinkInput.Want(id(2), THERE))).isEmpty();
+    assertThat(step(core, SECOND, new LinkInput.Dialed(2, id(2)))).containsExactly("up 2");
+    assertThat(step(core, SECOND, new LinkInput.Seed(THERE))).isEmpty();
+    assertThat(core.nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
+  }
+
+  @Test
+  void aPeerThatOnlyClaimsASeedsAddressDoesNotSuppressItsDial() {
+    LinkCore core = core(1, 1);
+    step(core, 0, new LinkInput.Accepted(7, id(3), PeerAddress.parse("10.0.0.3:50000")));
+    step(core, 0, new LinkInput.Want(id(3), THERE));
+    assertThat(step(core, 0, new LinkInput.Seed(THERE))).containsExactly("dial 2 " + THERE);
   }
 
   @Test
