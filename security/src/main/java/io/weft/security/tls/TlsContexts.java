@@ -1,21 +1,11 @@
 package io.weft.security.tls;
 
-import io.netty.handler.ssl.ApplicationProtocolConfig;
-import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.IdentityCipherSuiteFilter;
-import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.weft.security.identity.NodeIdentity;
-import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.Provider;
-import java.security.cert.X509Certificate;
 import java.time.InstantSource;
-import java.util.List;
-import javax.crypto.spec.PBEParameterSpec;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
@@ -29,10 +19,6 @@ import org.jspecify.annotations.Nullable;
 public final class TlsContexts {
   private static final Provider CRYPTO = cryptoProvider();
   private static final Provider JSSE = new BouncyCastleJsseProvider(false, new TlsCrypto(CRYPTO));
-  private static final int SALT_BYTES = 20;
-  private static final String TLS = "TLSv1.3";
-  private static final List<String> SUITES =
-      List.of("TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256", "TLS_AES_128_GCM_SHA256");
 
   private TlsContexts() {}
 
@@ -96,44 +82,20 @@ public final class TlsContexts {
     return ClusterTrust.ofMember(identity.believed(), identity.cluster(), peerCheck, clock);
   }
 
-  /** Avoids Netty's builder, which first probes the JDK's TLS with an RSA key. */
   private static SslContext context(KeyManager[] keys, ClusterTrust trust, boolean dials) {
     try {
       SSLContext context = SSLContext.getInstance("TLS", JSSE);
       context.init(keys, new TrustManager[] {trust}, null);
-      return new HybridSslContext(
-          new JdkSslContext(
-              context,
-              dials,
-              SUITES,
-              IdentityCipherSuiteFilter.INSTANCE,
-              (ApplicationProtocolConfig) null,
-              dials ? ClientAuth.NONE : ClientAuth.OPTIONAL,
-              new String[] {TLS},
-              false));
+      return new HybridSslContext(context, dials);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot create a TLS context from this identity", e);
     }
   }
 
   private static KeyManager[] keys(NodeIdentity identity) {
-    // The store is in memory only. PKCS#12 requires a password; skip its 10,000 iterations.
-    char[] password = {'w', 'e', 'f', 't'};
-    PBEParameterSpec once = new PBEParameterSpec(new byte[SALT_BYTES], 1);
     try {
-      KeyStore store = KeyStore.getInstance("PKCS12");
-      store.load(null, null);
-      store.setEntry(
-          "node",
-          new KeyStore.PrivateKeyEntry(
-              identity.privateKey(),
-              new X509Certificate[] {identity.certificate(), identity.caCertificate()}),
-          new KeyStore.PasswordProtection(password, "PBEWithHmacSHA256AndAES_256", once));
-      // Bouncy Castle's engines find no usable suite with the JDK's key manager.
-      KeyManagerFactory factory = KeyManagerFactory.getInstance("PKIX", JSSE);
-      factory.init(store, password);
-      return factory.getKeyManagers();
-    } catch (GeneralSecurityException | IOException e) {
+      return new KeyManager[] {new NodeKeyManager(identity, CRYPTO)};
+    } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot create TLS keys from this identity", e);
     }
   }
