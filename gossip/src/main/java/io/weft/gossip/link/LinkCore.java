@@ -24,8 +24,8 @@ import java.util.random.RandomGenerator;
  * open for {@link #DUPLICATE_LINGER_MILLIS} to drain.
  *
  * <p>The two ends can still choose differently, because they see handshakes finish at different
- * times and in a different order. The end that accepted the later link therefore keeps its duplicate
- * as a standby, and switches to it if the peer closes the other link.
+ * times and in a different order. The end that accepted the later link therefore keeps its
+ * duplicate as a standby, and switches to it if the peer closes the other link.
  */
 public final class LinkCore {
 
