@@ -19,6 +19,7 @@ final class LabAgents {
 
   private static final int STOP_TIMEOUT_MILLIS = 10_000;
   private static final int POLL_MILLIS = 50;
+  private static final int MAX_POLL_MILLIS = 500;
   private static final int MAX_LOG_BYTES = 1 << 20;
 
   /** The prefix of a CLI error. */
@@ -80,6 +81,7 @@ final class LabAgents {
     ApiClient client = new ApiClient(Path.of(host.socket()));
     long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_TIMEOUT_SECONDS);
     String last = "no response";
+    int pauseMillis = POLL_MILLIS;
     while (System.nanoTime() < deadlineNanos) {
       try {
         if (question.holds(client)) {
@@ -95,7 +97,9 @@ final class LabAgents {
             ErrorKind.REFUSED,
             "the agent of host " + host.host() + " exited: " + lastLine(folder.log(host.host())));
       }
-      LabProcesses.pause(POLL_MILLIS);
+      // Requests take CPU time from the agents that the lab is waiting for.
+      LabProcesses.pause(pauseMillis);
+      pauseMillis = Math.min(pauseMillis + pauseMillis / 8, MAX_POLL_MILLIS);
     }
     throw new ApiException(
         ErrorKind.REFUSED,

@@ -4,6 +4,7 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.node.agent.AgentMain;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.Json;
+import io.weft.node.api.view.TokenRequest;
 import io.weft.node.cli.WeftMain;
 import io.weft.node.config.Settings;
 import io.weft.node.datadir.HostFiles;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
 public final class AgentTraining {
   private static final String DEVICE = "training";
   private static final String ADDRESS = "192.0.2.1";
+  private static final long TOKEN_TTL_MILLIS = 600_000;
 
   private AgentTraining() {}
 
@@ -37,7 +39,7 @@ public final class AgentTraining {
       }
       AgentWarmUp.run(config(directory, "parts"));
       if (isolated) {
-        wholeAgent(config(directory, "whole"));
+        wholeAgent(config(directory, "whole"), config(directory, "joiner"));
       }
     } catch (IOException | RuntimeException e) {
       System.err.println("training is incomplete: " + e);
@@ -65,7 +67,7 @@ public final class AgentTraining {
                 Map.of("enabled", false))));
   }
 
-  private static void wholeAgent(Path config) throws Exception {
+  private static void wholeAgent(Path config, Path joiner) throws Exception {
     change(
         new KernelChange.CreateBridge(DEVICE, 1500),
         new KernelChange.PutAddress(DEVICE, IpPrefix.host(InetAddress.ofLiteral(ADDRESS))),
@@ -73,7 +75,11 @@ public final class AgentTraining {
     CliTraining.run("init", "--config", config.toString());
     EffectiveConfig settings = Settings.effective(config, new TreeMap<>());
     try (var _ = AgentMain.open(settings)) {
-      var _ = new ApiClient(settings.config().socket()).status();
+      ApiClient client = new ApiClient(settings.config().socket());
+      var _ = client.status();
+      var _ = client.members();
+      String token = client.createToken(new TokenRequest(TOKEN_TTL_MILLIS, 1)).token();
+      CliTraining.run("join", ADDRESS, "--token", token, "--config", joiner.toString());
     }
   }
 

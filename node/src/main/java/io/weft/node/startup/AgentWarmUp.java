@@ -28,12 +28,14 @@ import io.weft.overlay.registry.machine.RegistryMachine;
 import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.security.tunnel.HybridExchange;
+import io.weft.security.tunnel.KeyExchange;
 import io.weft.vxlan.kernel.LinuxKernel;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
@@ -56,6 +58,7 @@ final class AgentWarmUp {
     NodeIdentity identity = files.loadIdentity();
     kernel();
     links(identity);
+    keyExchange(identity);
     try (AtomixEngine engine =
         new AtomixEngine(
             EngineConfig.defaults(files.raft(), identity.id()),
@@ -72,6 +75,13 @@ final class AgentWarmUp {
     try (LinuxKernel kernel = LinuxKernel.open()) {
       kernel.dump();
     }
+  }
+
+  private static void keyExchange(NodeIdentity identity) throws GeneralSecurityException {
+    KeyExchange exchange = new HybridExchange();
+    var transcript = new KeyExchange.Transcript(identity.id(), identity.id(), 1, 1);
+    KeyExchange.Offer offer = exchange.offer();
+    var _ = offer.complete(exchange.answer(offer.share(), transcript).share(), transcript);
   }
 
   /** A link from the host to itself: TLS from both its ends. */
