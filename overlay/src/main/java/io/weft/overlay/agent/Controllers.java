@@ -59,6 +59,7 @@ import io.weft.overlay.agent.scopes.ScopeController;
 import io.weft.overlay.agent.services.HealthController;
 import io.weft.overlay.agent.services.PublishController;
 import io.weft.overlay.agent.services.ServiceController;
+import io.weft.overlay.agent.tunnels.FullMeshGate;
 import io.weft.overlay.agent.tunnels.OnDemandTunnels;
 import io.weft.overlay.agent.tunnels.TakeoverController;
 import io.weft.overlay.agent.tunnels.TunnelController;
@@ -107,6 +108,7 @@ final class Controllers {
     var replication = new ReplicationController(cluster);
     var confirmations = new OwnerConfirmations(cluster, tunnels, takeover, endpoints.releases());
     var renewal = new RenewalController(cluster);
+    var guard = new AllocationGuard(cluster, instances, rollback, renewal::whenValid);
     var plans =
         new PlanController(
             cluster, tunnels, takeover, endpoints, paths, confirmations, renewal::expiry);
@@ -154,7 +156,8 @@ final class Controllers {
         rollback,
         renewal,
         new AbsenceController(cluster),
-        new AllocationGuard(cluster, instances, rollback, renewal::whenValid),
+        new FullMeshGate(cluster, tunnels, guard::request),
+        guard,
         local,
         ranges,
         new LeaseRecovery(cluster, endpoints, ranges),

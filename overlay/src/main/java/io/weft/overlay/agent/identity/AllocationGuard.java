@@ -1,6 +1,5 @@
 package io.weft.overlay.agent.identity;
 
-import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Problem;
@@ -59,11 +58,6 @@ public final class AllocationGuard implements Controller {
   }
 
   @Override
-  public void subscribe(Bus bus) {
-    bus.on(Signal.MayAllocate.class, this::request);
-  }
-
-  @Override
   public void start() {
     catchUpNanos = context.inMillis(CATCH_UP_MILLIS);
     confirmNanos = context.inMillis(CONFIRM_MILLIS);
@@ -74,7 +68,8 @@ public final class AllocationGuard implements Controller {
     return !caughtUp || (instances.instance().restored() && context.now() < confirmNanos);
   }
 
-  private void request(Signal.MayAllocate request) {
+  /** Passes the request on, holds it, or refuses it. */
+  public void request(Signal.MayAllocate request) {
     Problem conflict = instances.conflict().orElse(null);
     if (instances.instance().halted()) {
       request

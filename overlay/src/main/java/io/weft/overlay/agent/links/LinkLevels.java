@@ -143,6 +143,9 @@ public final class LinkLevels {
 
   /** The links on which the peer presented a lower instance epoch. */
   List<Long> below(NodeId peer, long epoch) {
+    if (epoch == 0) {
+      return List.of(); // the peer has never moved
+    }
     return handshakes.entrySet().stream()
         .filter(e -> e.getValue().peer.equals(peer) && e.getValue().epoch < epoch)
         .map(Map.Entry::getKey)

@@ -54,6 +54,15 @@ final class Rings {
     return found;
   }
 
+  /** Whether two states of one member give every host the same neighbours. */
+  static boolean isSamePlace(Member before, Member now) {
+    return before.present() == now.present() && region(before).equals(region(now));
+  }
+
+  private static String region(Member member) {
+    return member.labels().getOrDefault("region", "");
+  }
+
   /** The closest positions on either side of this host's. */
   private static final class Adjacent {
     final Position own;
@@ -75,7 +84,7 @@ final class Rings {
   /** An ID is a hash, so different bits of it give independent orders. */
   private static Position position(Member member, int ring) {
     return new Position(
-        member.labels().getOrDefault("region", ""),
+        region(member),
         Long.rotateLeft(member.id().prefix(), ring * Long.SIZE / Topology.MAX_RINGS),
         member.id());
   }

@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Decides which links this host needs: all in a full mesh; in a sparse one, those to its {@link
@@ -63,7 +64,17 @@ public final class Topology implements Controller {
   private final LinkedHashMap<NodeId, Long> demands = new LinkedHashMap<>();
 
   private final Map<NodeId, Connecting> connecting = new TreeMap<>();
+  private final Formation formation;
+
+  /** The peers that have changed since the neighbours were chosen. */
+  private final Set<NodeId> changed = new TreeSet<>();
+
+  /** This host and its neighbours as they were then; empty if all members must be visited again. */
+  private List<Member> chosen = List.of();
+
+  /** Both counts are current only until {@link #isLarge}. */
   private long members;
+
   private long registered;
   private boolean sparse;
   private boolean anyUnverified;
@@ -79,12 +90,14 @@ public final class Topology implements Controller {
     this.replica = replica;
     this.links = links;
     this.access = access;
+    this.formation = new Formation(context);
   }
 
   @Override
   public void subscribe(Bus bus) {
     bus.on(Signal.MembersChanged.class, _ -> membersChanged());
     bus.on(Signal.RegistryChanged.class, _ -> registryChanged());
+    bus.on(Signal.PeerGone.class, _ -> chosen = List.of());
     bus.on(Signal.NeedLink.class, need -> demand(need.peer()));
     bus.on(Signal.LinkUp.class, up -> linkUp(up.peer()));
     bus.on(Signal.LinkDown.class, down -> update(down.peer()));
@@ -95,6 +108,11 @@ public final class Topology implements Controller {
   /** Whether links and tunnels are made on demand. */
   public boolean isSparse() {
     return sparse;
+  }
+
+  /** Whether the mesh is sparse only because the cluster is still forming. */
+  public boolean defersFullMesh() {
+    return sparse && !exceeds(context.options.topology().fullMeshLimit());
   }
 
   /** Empty in a small cluster. */
@@ -142,6 +160,7 @@ public final class Topology implements Controller {
 
   /** Must see every change of a member that has not left. */
   public void memberChanged(Member member) {
+    changed.add(member.id());
     // A joining host learns of all members at once, and must count them before it dials.
     if (needs(member.id()) && replica.view().created()) {
       links.want(member);
@@ -152,8 +171,13 @@ public final class Topology implements Controller {
   }
 
   private void registryChanged() {
+    if (!formation.isOver() && !replica.view().networks().isEmpty()) {
+      formation.end();
+    }
     long before = registered;
-    registered = replica.view().hosts().stream().filter(h -> h.state() == HostState.ACTIVE).count();
+    if (before == 0 || anyUnverified || !isLarge()) {
+      countRegistered();
+    }
     if (before == 0 || sparse != exceedsLimit()) {
       reconcile(true);
     } else if (anyUnverified && registered != before) {
@@ -161,12 +185,61 @@ public final class Topology implements Controller {
     }
   }
 
+  private void countRegistered() {
+    registered = replica.view().hosts().stream().filter(h -> h.state() == HostState.ACTIVE).count();
+    formation.observe(registered);
+  }
+
+  /** Whether further joins cannot change the kind of mesh. */
+  private boolean isLarge() {
+    return sparse && members > context.options.topology().fullMeshLimit();
+  }
+
   private void membersChanged() {
-    reconcile(!replica.view().created());
+    if (!isLarge() || anyUnverified || !updateNeighbours()) {
+      reconcile(!replica.view().created());
+    }
+  }
+
+  /**
+   * While this host and its neighbours keep their places, only a changed member can become a
+   * neighbour. Returns false if all members must be visited instead.
+   */
+  private boolean updateNeighbours() {
+    if (chosen.isEmpty() || !chosen.stream().allMatch(this::keepsPlace)) {
+      return false;
+    }
+    changed.addAll(neighbours());
+    if (changed.stream().anyMatch(access::isUnverified)) {
+      return false;
+    }
+    choose(Rings.neighbours(directory.self(), lookUp(changed).toList(), rings()));
+    return true;
+  }
+
+  private boolean keepsPlace(Member before) {
+    return before.id().equals(context.self)
+        ? Rings.isSamePlace(before, directory.self())
+        : directory.member(before.id()).filter(now -> Rings.isSamePlace(before, now)).isPresent();
+  }
+
+  private void choose(Set<NodeId> neighbours) {
+    changed.clear();
+    chosen = Stream.concat(Stream.of(directory.self()), lookUp(neighbours)).toList();
+    keep(NEIGHBOURS, neighbours);
+  }
+
+  private Stream<Member> lookUp(Set<NodeId> peers) {
+    return peers.stream().flatMap(peer -> directory.member(peer).stream());
+  }
+
+  private int rings() {
+    return Math.clamp(context.options.topology().fullMeshLimit() / HOSTS_PER_RING, 1, MAX_RINGS);
   }
 
   private boolean exceedsLimit() {
-    return exceeds(context.options.topology().fullMeshLimit());
+    return exceeds(context.options.topology().fullMeshLimit())
+        || (!formation.isOver() && exceeds(Formation.SMALL_CLUSTER));
   }
 
   private boolean exceeds(int limit) {
@@ -176,6 +249,9 @@ public final class Topology implements Controller {
   }
 
   private void reconcile(boolean everyLink) {
+    if (registered > 0 && isLarge()) {
+      countRegistered();
+    }
     List<Member> others = directory.others();
     List<Member> verified =
         access.hasWorkers()
@@ -183,21 +259,20 @@ public final class Topology implements Controller {
             : others;
     anyUnverified = verified.size() < others.size();
     members = 1 + verified.stream().filter(m -> m.state() != MemberState.LEFT).count();
+    formation.observe(members);
     boolean switched = sparse != exceedsLimit();
     sparse = exceedsLimit();
-    int rings =
-        Math.clamp(context.options.topology().fullMeshLimit() / HOSTS_PER_RING, 1, MAX_RINGS);
     // A host with a raised limit still takes its place on the rings, for the registry feed.
     boolean onRings = sparse || exceeds(TopologyConfig.DEFAULTS.fullMeshLimit());
     Set<NodeId> neighbours = new TreeSet<>();
     if (onRings) {
-      neighbours.addAll(Rings.neighbours(directory.self(), verified, rings));
+      neighbours.addAll(Rings.neighbours(directory.self(), verified, rings()));
       if (anyUnverified) {
         // A stale host may need these, but invented members must not displace real neighbours.
-        neighbours.addAll(Rings.neighbours(directory.self(), others, rings));
+        neighbours.addAll(Rings.neighbours(directory.self(), others, rings()));
       }
     }
-    keep(NEIGHBOURS, neighbours);
+    choose(neighbours);
     if (switched) {
       links.up().forEach(this::demand);
       context.planIsStale();
@@ -255,7 +330,11 @@ public final class Topology implements Controller {
 
   @Override
   public void runDue() {
-    while (nextDeadlineNanos() <= context.now()) {
+    if (formation.deadlineNanos() <= context.now()) {
+      formation.end();
+      reconcile(false);
+    }
+    while (demandEndNanos() <= context.now()) {
       NodeId peer = demands.pollFirstEntry().getKey();
       connecting.remove(peer);
       update(peer);
@@ -264,6 +343,10 @@ public final class Topology implements Controller {
 
   @Override
   public long nextDeadlineNanos() {
+    return Math.min(formation.deadlineNanos(), demandEndNanos());
+  }
+
+  private long demandEndNanos() {
     return demands.isEmpty()
         ? Long.MAX_VALUE
         : demands.firstEntry().getValue()

@@ -4,7 +4,7 @@ package io.weft.simulator.fleet.model;
  * The CPU time of an operation at one host, in microseconds, from {@code
  * bench/simulation/cpu-costs}.
  */
-enum CpuCost {
+public enum CpuCost {
   /** One wake-up of the control thread. */
   STEP(6_800, 1_000),
   /** Sent or received. */

@@ -46,6 +46,12 @@ public final class HostCpu {
     return nanos;
   }
 
+  /** How often the running process has done this. */
+  @SuppressWarnings("EnumOrdinal")
+  public long count(CpuCost operation) {
+    return runs[operation.ordinal()];
+  }
+
   /** The total over all of the host's processes. */
   long usedNanos() {
     return usedNanos;

@@ -15,6 +15,7 @@ import io.weft.security.identity.NodeId;
 import io.weft.simulator.fleet.RunObserver;
 import io.weft.simulator.fleet.checks.InvariantMonitor;
 import io.weft.simulator.fleet.faults.Nemesis;
+import io.weft.simulator.fleet.model.CpuCost;
 import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.FleetHost;
 import io.weft.simulator.scenario.Scenario;
@@ -40,6 +41,10 @@ final class SteppedFleet implements RunObserver {
   private int networks;
 
   SteppedFleet(String yaml) {
+    this(yaml, 100);
+  }
+
+  SteppedFleet(String yaml, long joinIntervalMillis) {
     ScenarioResult parsed = Scenarios.parse("test.yaml", "duration: 600s\n" + yaml);
     assertThat(parsed).isInstanceOf(ScenarioResult.Valid.class);
     Scenario scenario = ((ScenarioResult.Valid) parsed).scenario();
@@ -48,7 +53,11 @@ final class SteppedFleet implements RunObserver {
     fleet.monitor(monitor);
     scenario.faults().forEach(new Nemesis(fleet, monitor)::schedule);
     for (FleetHost host : fleet.hosts()) {
-      fleet.world().at(host.number * SECOND / 10, host.number == 1 ? host::found : host::join);
+      fleet
+          .world()
+          .at(
+              host.number * joinIntervalMillis * SECOND / 1_000,
+              host.number == 1 ? host::found : host::join);
     }
   }
 
@@ -74,6 +83,10 @@ final class SteppedFleet implements RunObserver {
 
   HostCore core(int host) {
     return Objects.requireNonNull(fleet.host(host).core());
+  }
+
+  long operations(CpuCost kind) {
+    return fleet.hosts().stream().mapToLong(host -> host.cpu().count(kind)).sum();
   }
 
   List<String> events(String prefix) {

@@ -1,0 +1,71 @@
+package io.weft.overlay.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.gossip.transport.Channel;
+import io.weft.overlay.registry.networks.NetworkCommands;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A new cluster that has deferred its full mesh. */
+@Tag("ci")
+final class FormationTest {
+  private static final int HOSTS = 10;
+
+  private HostWorld world;
+
+  @BeforeEach
+  void start(@TempDir Path directory) {
+    world = new HostWorld(1, directory).grown(HOSTS);
+    world.run(2_000);
+    assertThat(tunnels(world.get(HOSTS))).isZero();
+  }
+
+  @AfterEach
+  void stop() {
+    world.close();
+  }
+
+  @Test
+  void theFullMeshOpensWhenHostsStopJoining() {
+    world.run(65_000);
+    assertThat(world.live()).allMatch(host -> tunnels(host) == HOSTS - 1);
+  }
+
+  @Test
+  void theFirstEndpointWaitsForItsTunnelsAndLaterJoinsDeferNothing() {
+    world.network.filter = (_, _, channel, _) -> channel != Channel.TUNNEL;
+    createNetwork();
+    var attach = world.attaching(HOSTS, world.order("blue"));
+    world.run(1_000);
+    assertThat(world.get(HOSTS).core().localEndpoints()).isEmpty();
+    world.network.filter = (_, _, _, _) -> true;
+    world.await(attach).granted();
+    assertThat(tunnels(world.get(HOSTS))).isEqualTo(HOSTS - 1);
+
+    world.joined(HOSTS + 1, 1);
+    world.run(5_000);
+    assertThat(world.live()).allMatch(host -> tunnels(host) == HOSTS);
+  }
+
+  @Test
+  void tunnelsThatCannotOpenDoNotBlockAttaching() {
+    world.network.filter = (_, _, channel, _) -> channel != Channel.TUNNEL;
+    createNetwork();
+    world.attached(HOSTS, "blue");
+    assertThat(tunnels(world.get(HOSTS))).isZero();
+  }
+
+  private void createNetwork() {
+    world.submit(HOSTS, NetworkCommands.CreateNetwork.named("blue"));
+    world.until("it is known", () -> world.get(HOSTS).registry().network("blue").isPresent());
+  }
+
+  private static long tunnels(SimHost host) {
+    return host.core().tunnelKeys().stream().filter(keys -> keys.spiOut() != 0).count();
+  }
+}
