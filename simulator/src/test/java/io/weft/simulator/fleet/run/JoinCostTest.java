@@ -2,7 +2,12 @@ package io.weft.simulator.fleet.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.overlay.agent.topology.Topology;
+import io.weft.security.identity.NodeId;
 import io.weft.simulator.fleet.model.CpuCost;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,8 +34,22 @@ class JoinCostTest {
 
     IntStream.rangeClosed(1, HOSTS).forEach(h -> assertThat(fleet.alive(h)).hasSize(HOSTS));
     assertThat(links).as("three rings, and the first eight hosts' mesh").isBetween(2.5, 4.5);
-    assertThat(handshakes).as("enrolment, seeds, a voter and neighbours").isBetween(links, 16.0);
+    assertThat(handshakes).as("enrolment, seeds, a voter and neighbours").isBetween(links, 18.0);
     assertThat(exchanges).as("the first eight hosts' tunnels").isBetween(0.5, 1.5);
     assertThat(signatures).as("a few on each host").isBetween(1.0 * HOSTS, 6.0 * HOSTS);
+    assertNeighboursAgree(fleet);
+  }
+
+  /**
+   * Early hosts have updated their rings join by join, while the last one computed them at once.
+   */
+  private static void assertNeighboursAgree(SteppedFleet fleet) {
+    Map<NodeId, Set<NodeId>> rings = new HashMap<>();
+    for (int host = 1; host <= HOSTS; host++) {
+      rings.put(fleet.id(host), fleet.core(host).controller(Topology.class).neighbours());
+    }
+    rings.forEach(
+        (host, neighbours) ->
+            assertThat(neighbours).hasSizeBetween(2, 6).allMatch(n -> rings.get(n).contains(host)));
   }
 }

@@ -85,6 +85,10 @@ final class SteppedFleet implements RunObserver {
     return Objects.requireNonNull(fleet.host(host).core());
   }
 
+  NodeId id(int host) {
+    return fleet.host(host).identity();
+  }
+
   long operations(CpuCost kind) {
     return fleet.hosts().stream().mapToLong(host -> host.cpu().count(kind)).sum();
   }
