@@ -33,6 +33,7 @@ public final class HostFilter {
   private final PolicySets sets;
   private final PreviousRun previous;
   private final Elements elements;
+  private final RoutedEgress routed = new RoutedEgress();
   private final RejectedPolicies rejected = new RejectedPolicies();
   private final Zones zones;
   private final @Nullable Migration migration;
@@ -177,8 +178,8 @@ public final class HostFilter {
     boolean settled = state.settled().byDefault();
     SetContents contents = sets.update(desired, state.settled());
     KernelSupport kernel = support.get();
-    elements.replace("routed", RoutedEgress.elements(state, host));
-    gateways.borrow(RoutedEgress.borrowedPorts(state));
+    routed.update(state, host, elements);
+    gateways.borrow(routed.borrowedPorts());
     Layout layout =
         new Layout(
             kernel,

@@ -1,5 +1,6 @@
 package io.weft.hostnet.policy;
 
+import io.weft.collect.PersistentMap;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.nftables.Field;
 import io.weft.linux.nftables.NamedSet;
@@ -46,15 +47,49 @@ final class RoutedEgress {
   /** The ports through which isolated containers reach a gateway. */
   static final NamedSet PORTS = NamedSet.of(ISOLATED, Field.IIFNAME);
 
-  private RoutedEgress() {}
+  private PersistentMap<String, RoutedEndpoint> published = PersistentMap.empty();
 
-  static List<SetElement> elements(DesiredState state, Kernel host) {
-    List<SetElement> found = new ArrayList<>();
-    if (state.policy().anyEgress()) {
-      state.published().forEach((id, endpoint) -> ofContainer(state.policy(), id, endpoint, found));
-      state.networks().forEach(network -> ofHost(state.policy(), network, host, found));
+  /** The routed endpoints of containers that are on several networks. */
+  private PersistentMap<String, RoutedEndpoint> withSiblings = PersistentMap.empty();
+
+  private List<Object> inputs = List.of();
+  private Map<String, List<String>> borrowed = Map.of();
+
+  /**
+   * Updates the sets. It visits the containers only if a local endpoint or its policies changed.
+   */
+  void update(DesiredState state, Kernel host, Elements elements) {
+    state
+        .published()
+        .diff(
+            published,
+            (id, _, now) ->
+                withSiblings =
+                    withSiblings.with(id, now == null || now.siblings().isEmpty() ? null : now));
+    published = state.published();
+    DesiredPolicy policy = state.policy();
+    PersistentMap<String, RoutedEndpoint> containers =
+        policy.anyEgress() ? withSiblings : PersistentMap.empty();
+    List<Object> next =
+        containers.isEmpty()
+            ? List.of()
+            : List.of(
+                containers,
+                policy.networks().stream()
+                    .map(n -> List.of(n.vni(), n.known(), n.policies(), n.ports()))
+                    .toList());
+    if (!next.equals(inputs)) {
+      List<SetElement> found = new ArrayList<>();
+      containers.forEach((id, endpoint) -> ofContainer(policy, id, endpoint, found));
+      elements.replace("routed-containers", found);
+      borrowed = portsBySibling(containers);
     }
-    return found;
+    inputs = next;
+    List<SetElement> exposed = new ArrayList<>();
+    if (policy.anyEgress()) {
+      state.networks().forEach(network -> ofHost(policy, network, host, exposed));
+    }
+    elements.replace("routed-host", exposed);
   }
 
   private static void ofContainer(
@@ -110,21 +145,18 @@ final class RoutedEgress {
   }
 
   /** The ports of other endpoints that carry each endpoint's outbound traffic, by its ID. */
-  static Map<String, List<String>> borrowedPorts(DesiredState state) {
+  Map<String, List<String>> borrowedPorts() {
+    return borrowed;
+  }
+
+  private static Map<String, List<String>> portsBySibling(Map<String, RoutedEndpoint> containers) {
     Map<String, List<String>> ports = new TreeMap<>();
-    if (state.policy().anyEgress()) {
-      state
-          .published()
-          .forEach(
-              (id, endpoint) ->
-                  endpoint
-                      .siblings()
-                      .forEach(
-                          other ->
-                              ports
-                                  .computeIfAbsent(other, _ -> new ArrayList<>())
-                                  .add(DeviceNames.port(id))));
-    }
+    containers.forEach(
+        (id, endpoint) -> {
+          for (String sibling : endpoint.siblings()) {
+            ports.computeIfAbsent(sibling, _ -> new ArrayList<>()).add(DeviceNames.port(id));
+          }
+        });
     return ports;
   }
 

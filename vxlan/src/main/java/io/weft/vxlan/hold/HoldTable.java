@@ -15,11 +15,15 @@ import io.weft.linux.nftables.TableReconciler;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.KernelIds;
 import java.net.InetAddress;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Sends frames for peers without keys to the {@link BridgeQueue}, before VXLAN sees them. */
 final class HoldTable {
@@ -46,6 +50,10 @@ final class HoldTable {
   private final TableReconciler table;
   private final Ruleset rules = rules();
   private final SetContents contents = new SetContents();
+
+  /** Each peer's elements of {@link #ENDPOINTS}, which has them while the peer lacks keys. */
+  private final Map<InetAddress, Set<SetElement>> byPeer = new LinkedHashMap<>();
+
   private Map<Integer, DesiredNetwork> networks = Map.of();
   private Set<InetAddress> keyed = Set.of();
 
@@ -78,7 +86,7 @@ final class HoldTable {
     return rules.rule(chain).has(Field.DESTINATION_MAC_FIRST_BYTE, 1, 1);
   }
 
-  /** Costs as much as the endpoints that changed, unless the keyed peers did. */
+  /** Costs as much as the endpoints that changed, and those of peers that gained or lost keys. */
   void apply(List<DesiredNetwork> desired, Set<InetAddress> nowKeyed) {
     Map<Integer, DesiredNetwork> next =
         desired.stream().collect(Collectors.toMap(DesiredNetwork::vni, network -> network));
@@ -86,7 +94,7 @@ final class HoldTable {
         (vni, before) -> {
           floods(before, keyed).forEach(contents::remove);
           if (!next.containsKey(vni)) {
-            before.fdb().forEach((mac, peer) -> update(before, mac, !keyed.contains(peer), false));
+            before.fdb().forEach((mac, peer) -> move(before, mac, peer, null));
           }
         });
     for (DesiredNetwork network : desired) {
@@ -96,20 +104,10 @@ final class HoldTable {
           .fdb()
           .diff(
               before == null ? PersistentMap.<MacAddress, InetAddress>empty() : before.fdb(),
-              (mac, was, is) ->
-                  update(
-                      network,
-                      mac,
-                      was != null && !keyed.contains(was),
-                      is != null && !keyed.contains(is)));
-      if (!nowKeyed.equals(keyed)) {
-        network
-            .fdb()
-            .forEach(
-                (mac, peer) ->
-                    update(network, mac, !keyed.contains(peer), !nowKeyed.contains(peer)));
-      }
+              (mac, was, is) -> move(network, mac, was, is));
     }
+    endpointsOf(keyed, nowKeyed).forEach(contents::add);
+    endpointsOf(nowKeyed, keyed).forEach(contents::remove);
     networks = next;
     keyed = nowKeyed;
     table.apply(rules, contents, contents.takeChanges());
@@ -122,16 +120,31 @@ final class HoldTable {
         .map(set -> SetElement.of(set.name(), SetElement.device(network.vxlanName())));
   }
 
-  private void update(DesiredNetwork network, MacAddress mac, boolean wasHeld, boolean held) {
-    if (held == wasHeld) {
-      return;
-    }
+  private Stream<SetElement> endpointsOf(Set<InetAddress> peers, Set<InetAddress> except) {
+    return peers.stream()
+        .filter(peer -> !except.contains(peer))
+        .flatMap(peer -> byPeer.getOrDefault(peer, Set.of()).stream());
+  }
+
+  private void move(
+      DesiredNetwork network,
+      MacAddress mac,
+      @Nullable InetAddress from,
+      @Nullable InetAddress to) {
     SetElement element =
         SetElement.of(ENDPOINTS.name(), SetElement.device(network.vxlanName()), mac.octets());
-    if (held) {
-      contents.add(element);
-    } else {
-      contents.remove(element);
+    if (from != null) {
+      Objects.requireNonNull(byPeer.get(from)).remove(element);
+      byPeer.remove(from, Set.of());
+      if (!keyed.contains(from)) {
+        contents.remove(element);
+      }
+    }
+    if (to != null) {
+      byPeer.computeIfAbsent(to, _ -> new LinkedHashSet<>()).add(element);
+      if (!keyed.contains(to)) {
+        contents.add(element);
+      }
     }
   }
 }
