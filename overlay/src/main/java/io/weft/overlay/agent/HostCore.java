@@ -13,6 +13,7 @@ import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.control.LoadController;
 import io.weft.overlay.agent.control.Scheduler;
 import io.weft.overlay.agent.membership.GossipController;
+import io.weft.overlay.agent.plan.PlanController;
 import io.weft.overlay.agent.query.HostQueries;
 import io.weft.overlay.agent.query.QuerySource;
 import io.weft.overlay.agent.replication.ClusterContext;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -111,6 +113,12 @@ public final class HostCore implements HostQueries {
   /** See {@link Scheduler#checkWakeups}. */
   public void checkWakeups() {
     scheduler.checkWakeups();
+  }
+
+  /** See {@link PlanController#checkPlans}. */
+  public void checkPlans(int interval) {
+    ((PlanController) Objects.requireNonNull(byType.get(PlanController.class)))
+        .checkPlans(interval);
   }
 
   /** When the next {@link HostInput.Timer} is due. */

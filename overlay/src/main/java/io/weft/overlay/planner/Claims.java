@@ -61,7 +61,7 @@ final class Claims {
 
   private static <K> void update(
       Map<K, List<PlacedEndpoint>> index, K key, PlacedEndpoint placed, boolean added) {
-    List<PlacedEndpoint> claimants = index.computeIfAbsent(key, _ -> new ArrayList<>(1));
+    List<PlacedEndpoint> claimants = new ArrayList<>(index.getOrDefault(key, List.of()));
     int at = Collections.binarySearch(claimants, placed, PlacedEndpoint.ORDER);
     if (added && at < 0) {
       claimants.add(-at - 1, placed);
@@ -70,6 +70,8 @@ final class Claims {
     }
     if (claimants.isEmpty()) {
       index.remove(key);
+    } else {
+      index.put(key, List.copyOf(claimants)); // half the size of an ArrayList
     }
   }
 
@@ -166,8 +168,7 @@ final class Claims {
   }
 
   private static Claim claim(HostPlan hosts, PlacedEndpoint placed, long fence) {
-    return new Claim(
-        placed, Objects.requireNonNull(hosts.routes().get(placed.host())).present(), fence);
+    return new Claim(placed, Objects.requireNonNull(hosts.route(placed.host())).present(), fence);
   }
 
   private static Optional<PlacedEndpoint> strongest(

@@ -28,13 +28,14 @@ final class FrameScopes {
       HostPlan hosts, ClusterEndpoints endpoints, Set<String> localNetworks) {
     Map<NodeId, Planned> before = planned;
     planned = new LinkedHashMap<>();
-    if (hosts.workers().isEmpty()) {
-      return hosts.tunnels();
+    TunnelPlan plan = hosts.tunnels();
+    if (plan.workers().isEmpty()) {
+      return plan.openOrPlaceholder(hosts.input());
     }
     Set<String> networkIds = new TreeSet<>(localNetworks);
     List<DesiredTunnel> tunnels = new ArrayList<>();
-    for (DesiredTunnel tunnel : hosts.tunnels()) {
-      PlannedPeer worker = hosts.workers().get(tunnel.peer());
+    for (DesiredTunnel tunnel : plan.open()) {
+      PlannedPeer worker = plan.workers().get(tunnel.peer());
       if (worker == null) {
         tunnels.add(tunnel);
         continue;

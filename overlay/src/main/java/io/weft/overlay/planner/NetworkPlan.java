@@ -14,11 +14,12 @@ import io.weft.vxlan.desired.DesiredRouting;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.RemoteEndpoint;
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Maintains one network's ports and forwarding entries as its endpoints and hosts change. */
 final class NetworkPlan {
@@ -29,20 +30,16 @@ final class NetworkPlan {
   private final RoutePlan routes = new RoutePlan();
   private final Map<MacAddress, Remote> remotes = new LinkedHashMap<>();
   private final Map<NodeId, Integer> remotesByHost = new LinkedHashMap<>();
-  private final List<Finding> hostFindings = new ArrayList<>();
-  private HostPlan hosts;
+  private final NetworkHosts reached = new NetworkHosts();
+  private final Set<NodeId> withoutAddress = new TreeSet<>();
+  private final Set<NodeId> dirtyHosts = new TreeSet<>();
+  private final HostPlan hosts;
   private ClusterEndpoints members = ClusterEndpoints.NONE;
   private PersistentMap<String, LocalPort> ports = PersistentMap.empty();
   private PersistentMap<MacAddress, InetAddress> fdb = PersistentMap.empty();
   private PersistentMap<InetAddress, MacAddress> neighbours =
       PersistentMap.empty(AddressOrder.BY_OCTETS);
   private int withAllowedAddresses;
-
-  /** Whether the flood list, the MTU and {@link #hostFindings} are out of date. */
-  private boolean hostsDirty = true;
-
-  private List<InetAddress> floodTo = List.of();
-  private int mtu;
 
   NetworkPlan(LocalNetwork network, HostPlan hosts, ClusterEndpoints all) {
     this.network = network;
@@ -60,9 +57,8 @@ final class NetworkPlan {
     if (!endpoint.networkId().equals(network.id()) || (!local && endpoint.vni() != network.vni())) {
       return;
     }
-    int hostCount = members.byHost().size();
     members = members.with(host, members.of(host).with(endpoint.id(), added ? endpoint : null));
-    hostsDirty |= members.byHost().size() != hostCount;
+    dirtyHosts.add(host);
     if (endpoint.gateway() != null) {
       routes.update(new PlacedEndpoint(host, endpoint), endpoint.gateway(), local, added);
     } else if (local) {
@@ -72,23 +68,15 @@ final class NetworkPlan {
     if (!endpoint.allowedAddresses().isEmpty()) {
       withAllowedAddresses += added ? 1 : -1;
     }
-    claims.update(new PlacedEndpoint(host, endpoint), added && hosts.routes().containsKey(host));
+    claims.update(new PlacedEndpoint(host, endpoint), added && hosts.route(host) != null);
   }
 
-  void hostsChanged(HostPlan now) {
-    hostsDirty |= now.input().innerMtu() != hosts.input().innerMtu();
-    members
-        .byHost()
-        .forEach(
-            (host, own) -> {
-              HostRoute route = now.routes().get(host);
-              if (!Objects.equals(route, hosts.routes().get(host))) {
-                hostsDirty = true;
-                own.values()
-                    .forEach(e -> claims.update(new PlacedEndpoint(host, e), route != null));
-              }
-            });
-    hosts = now;
+  void routeChanged(NodeId host) {
+    boolean counts = hosts.route(host) != null;
+    for (EndpointRecord endpoint : members.of(host).values()) {
+      dirtyHosts.add(host);
+      claims.update(new PlacedEndpoint(host, endpoint), counts);
+    }
   }
 
   void leaseChanged(IpPrefix block) {
@@ -102,19 +90,17 @@ final class NetworkPlan {
           removeRemote(mac);
           holder.ifPresent(this::addRemote);
         });
-    if (hostsDirty) {
-      hostsDirty = false;
-      planHosts();
-    }
+    dirtyHosts.forEach(this::planHost);
+    dirtyHosts.clear();
     claims.addFindingsTo(findings);
-    findings.addAll(hostFindings);
+    withoutAddress.forEach(host -> findings.add(new Finding.NoTunnelAddress(host)));
     return new DesiredNetwork(
         network.vni(),
-        mtu,
+        mtu(findings),
         ports,
         fdb,
         neighbours,
-        floodTo,
+        reached.floodTo(),
         withAllowedAddresses > 0,
         network
             .known()
@@ -144,12 +130,13 @@ final class NetworkPlan {
       }
     }
     remotesByHost.merge(old.host(), -1, Integer::sum);
-    hostsDirty |= remotesByHost.remove(old.host(), 0);
+    remotesByHost.remove(old.host(), 0);
+    dirtyHosts.add(old.host());
   }
 
   /** Adds the holder of a MAC, with those of its addresses that it also holds. */
   private void addRemote(PlacedEndpoint placed) {
-    InetAddress vtep = Objects.requireNonNull(hosts.routes().get(placed.host())).vtep();
+    InetAddress vtep = Objects.requireNonNull(hosts.route(placed.host())).vtep();
     if (vtep == null) {
       return;
     }
@@ -166,34 +153,29 @@ final class NetworkPlan {
     remotes.put(mac, remote);
     fdb = fdb.with(mac, vtep);
     remote.neighbours().forEach(ip -> neighbours = neighbours.with(ip, mac));
-    hostsDirty |= remotesByHost.merge(placed.host(), 1, Integer::sum) == 1;
+    remotesByHost.merge(placed.host(), 1, Integer::sum);
+    dirtyHosts.add(placed.host());
+  }
+
+  private void planHost(NodeId host) {
+    HostRoute route =
+        host.equals(hosts.input().self()) || members.of(host).isEmpty() ? null : hosts.route(host);
+    reached.put(host, remotesByHost.containsKey(host) ? route : null);
+    if (route != null && route.vtep() == null && route.present()) {
+      withoutAddress.add(host);
+    } else {
+      withoutAddress.remove(host);
+    }
   }
 
   /** The MTU is the least of the network's own and those of its hosts' tunnels. */
-  private void planHosts() {
-    hostFindings.clear();
-    List<InetAddress> vteps = new ArrayList<>();
-    int innerMtu = hosts.input().innerMtu();
-    for (NodeId host : members.byHost().keySet()) {
-      HostRoute route = hosts.routes().get(host);
-      if (route == null || host.equals(hosts.input().self())) {
-        continue;
-      }
-      InetAddress vtep = route.vtep();
-      if (vtep == null && route.present()) {
-        hostFindings.add(new Finding.NoTunnelAddress(host));
-      } else if (vtep != null && remotesByHost.containsKey(host)) {
-        vteps.add(vtep);
-        innerMtu = route.innerMtu() > 0 ? Math.min(innerMtu, route.innerMtu()) : innerMtu;
-      }
-    }
-    vteps.sort(AddressOrder.BY_OCTETS);
-    floodTo = List.copyOf(vteps);
+  private int mtu(List<Finding> findings) {
+    int innerMtu = Math.min(hosts.input().innerMtu(), reached.leastMtu());
     int least =
         Math.min(network.known().map(Network::mtu).orElse(DesiredNetwork.MAX_MTU), innerMtu);
     if (least < DesiredNetwork.MIN_MTU) {
-      hostFindings.add(new Finding.MtuTooSmall(network.id(), innerMtu));
+      findings.add(new Finding.MtuTooSmall(network.id(), innerMtu));
     }
-    mtu = Math.clamp(least, DesiredNetwork.MIN_MTU, DesiredNetwork.MAX_MTU);
+    return Math.clamp(least, DesiredNetwork.MIN_MTU, DesiredNetwork.MAX_MTU);
   }
 }

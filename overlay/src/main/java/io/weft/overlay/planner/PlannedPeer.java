@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param alias the tunnel's handle, if another host has the peer's address
  * @param inherited whether the kernel may still have the previous agent's tunnel to it
  * @param scope null for an admin
+ * @param idle whether its tunnel is closed until a frame needs it
  */
 public record PlannedPeer(
     NodeId id,
@@ -29,11 +30,12 @@ public record PlannedPeer(
     @Nullable InetAddress alias,
     TunnelPath path,
     boolean inherited,
-    @Nullable WorkerScope scope) {
+    @Nullable WorkerScope scope,
+    boolean idle) {
   /** A peer that is reached at its own address. */
   public PlannedPeer(
       NodeId id, MemberState state, long generation, @Nullable HostRecord host, PeerKeys keys) {
-    this(id, state, generation, host, keys, null, TunnelPath.HOME, false, null);
+    this(id, state, generation, host, keys, null, TunnelPath.HOME, false, null, false);
   }
 
   /** The address that stands for the peer in the data plane. */

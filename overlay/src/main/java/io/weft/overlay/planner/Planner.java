@@ -12,6 +12,7 @@ import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -30,28 +31,35 @@ import java.util.TreeMap;
  *       its kernel carries nothing (INV-NET-4). Who has left, or was removed, takes them with it.
  *   <li>A tunnel leads to every member that is alive or suspected, whether or not it shares a
  *       network, so that keys are agreed before the first packet needs them; and to every other one
- *       for as long as there are keys (see {@link PeerKeys}).
+ *       for as long as there are keys (see {@link PeerKeys}). In a sparse mesh, an idle peer
+ *       without keys has forwarding entries but no tunnel.
  * </ul>
  *
  * <p>The planner is incremental. An endpoint or lease change costs as much as the addresses that it
- * touches, and a host change also one pass over the hosts. The result never depends on the history.
+ * touches, and a host change as much as that host's endpoints. The result never depends on the
+ * history.
  */
 public final class Planner {
   private final SortedMap<String, PersistentMap<String, EndpointRecord>> local = new TreeMap<>();
   private final SortedMap<String, NetworkPlan> networks = new TreeMap<>();
   private final FrameScopes scopes = new FrameScopes();
-  private HostPlan hosts;
+  private final HostPlan hosts;
   private ClusterEndpoints endpoints = ClusterEndpoints.NONE;
 
   /** Starts from nothing, so the first plan is a full one. */
   public Planner(PlannerInput input) {
-    hosts = HostPlan.of(input);
+    hosts = new HostPlan(input);
   }
 
-  /** Takes changed members, keys or settings. */
+  /** Replaces all peers and the settings. This host's ID, address and driver must stay the same. */
   public void hostsChanged(PlannerInput input) {
-    hosts = HostPlan.of(input);
-    networks.values().forEach(network -> network.hostsChanged(hosts));
+    peersChanged(input, hosts.peerIds());
+  }
+
+  /** Replaces some peers and the settings. A changed peer that the input lacks is removed. */
+  public void peersChanged(PlannerInput input, Collection<NodeId> changed) {
+    hosts.update(
+        input, changed, host -> networks.values().forEach(network -> network.routeChanged(host)));
   }
 
   /** Must see every registry change; a replaced registry needs a new planner. */
@@ -74,7 +82,8 @@ public final class Planner {
   public Plan plan(ClusterEndpoints now) {
     now.diff(endpoints, (host, e) -> update(host, e, false), (host, e) -> update(host, e, true));
     endpoints = now;
-    List<Finding> findings = new ArrayList<>(hosts.findings());
+    List<Finding> findings = new ArrayList<>();
+    hosts.tunnels().addFindingsTo(findings);
     selectNetworks(findings);
     List<DesiredNetwork> desired = new ArrayList<>();
     List<NetworkEndpoints> placed = new ArrayList<>();

@@ -17,7 +17,8 @@ import java.util.Set;
  * @param udp with which other kernel hosts it wants ESP in UDP
  * @param innerMtu bytes of the largest overlay packet that this host's tunnels carry
  * @param registry networks and leases
- * @param peers all other members, in any order
+ * @param peers the other members in any order; for {@link Planner#peersChanged}, only those that
+ *     changed
  * @param unreachable the peers whose tunnels stay down, although gossip may reach them
  */
 public record PlannerInput(
@@ -45,5 +46,10 @@ public record PlannerInput(
   public PlannerInput {
 
     peers = List.copyOf(peers);
+  }
+
+  PlannerInput withoutPeers() {
+    return new PlannerInput(
+        self, localVtep, driver, udp, innerMtu, registry, List.of(), unreachable);
   }
 }

@@ -52,7 +52,7 @@ final class RoutePlan {
     Map<IpPrefix, Candidate> best = new TreeMap<>();
     advertisers.forEach(
         (placed, role) -> {
-          HostPlan.HostRoute host = hosts.routes().get(placed.host());
+          HostPlan.HostRoute host = hosts.route(placed.host());
           boolean local = placed.host().equals(hosts.input().self());
           for (InetAddress via : placed.endpoint().ips()) {
             if (host == null || !placed.equals(holders.get(via))) {

@@ -11,91 +11,150 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The tunnels, one for each handle.
- *
- * @param tunnels sorted by address
- * @param addresses the host records of the peers that have a tunnel and get frames
- * @param workers the peers that have a scope, by their tunnel's address
+ * Decides which peer holds each tunnel address, and plans the tunnels that are not idle. Idle peers
+ * claim their addresses too, so a shared address is found before either host has keys (INV-SEC-2).
  */
-record TunnelPlan(
-    List<DesiredTunnel> tunnels,
-    SortedMap<NodeId, HostRecord> addresses,
-    Map<InetAddress, PlannedPeer> workers) {
+final class TunnelPlan {
+  /**
+   * Ranks the hosts with one tunnel address, identically on every host. A present host wins, then
+   * the one that started later, then the lower ID. Start time matters because a reinstalled host
+   * responds at its address long before its former identity is declared failed.
+   */
+  private static final Comparator<PlannedPeer> STRONGEST_FIRST =
+      Comparator.comparing(TunnelPlan::isTrusted)
+          .thenComparing(PlannedPeer::present)
+          .thenComparingLong(PlannedPeer::generation)
+          .reversed()
+          .thenComparing(PlannedPeer::id);
 
-  /** A peer that should have a tunnel, with the record that says where it ends. */
-  private record Candidate(PlannedPeer peer, HostRecord host) {
-    boolean present() {
-      return peer.present();
-    }
+  /** The peers that claim each address, strongest first. */
+  private final Map<InetAddress, List<PlannedPeer>> claims = new TreeMap<>(AddressOrder.BY_OCTETS);
 
-    /** A worker chooses its own address, and must not displace another host's tunnel with it. */
-    boolean trusted() {
-      return peer.scope() == null || peer.alias() != null;
-    }
+  private final Map<InetAddress, DesiredTunnel> open = new TreeMap<>(AddressOrder.BY_OCTETS);
+  private final Map<InetAddress, PlannedPeer> workers = new LinkedHashMap<>();
+  private final Map<InetAddress, List<Finding>> findingsByAddress =
+      new TreeMap<>(AddressOrder.BY_OCTETS);
+  private @Nullable List<DesiredTunnel> listed;
+
+  /** A worker chooses its own address, and must not displace another host's tunnel with it. */
+  private static boolean isTrusted(PlannedPeer peer) {
+    return peer.scope() == null || peer.alias() != null;
   }
 
-  private static final Comparator<Candidate> STRONGEST_FIRST =
-      Comparator.comparing(Candidate::trusted)
-          .thenComparing(Candidate::present)
-          .thenComparing(c -> c.peer().generation())
-          .reversed()
-          .thenComparing(c -> c.peer().id());
+  private static @Nullable InetAddress claimOf(@Nullable PlannedPeer peer) {
+    return peer == null || peer.host() == null || (!peer.present() && peer.keys().isEmpty())
+        ? null
+        : peer.handle(peer.host());
+  }
 
-  static TunnelPlan of(PlannerInput input, List<PlannedPeer> peers, List<Finding> findings) {
-    SortedMap<InetAddress, Candidate> byAddress = new TreeMap<>(AddressOrder.BY_OCTETS);
-    for (PlannedPeer peer : peers) {
-      HostRecord host = peer.host();
-      if (host == null || !(peer.present() || !peer.keys().isEmpty())) {
-        continue;
-      }
-      if (peer.handle(host).equals(input.localVtep())) {
-        findings.add(new Finding.SharedTunnelAddress(host.vtep(), input.self(), peer.id()));
-        continue;
-      }
-      Candidate candidate = new Candidate(peer, host);
-      byAddress.merge(peer.handle(host), candidate, (a, b) -> stronger(a, b, findings));
+  /** The tunnels that are not idle, sorted by address. */
+  List<DesiredTunnel> open() {
+    if (listed == null) {
+      listed = List.copyOf(open.values());
     }
-    List<DesiredTunnel> tunnels = new ArrayList<>();
-    SortedMap<NodeId, HostRecord> addresses = new TreeMap<>();
-    Map<InetAddress, PlannedPeer> workers = new LinkedHashMap<>();
-    for (Candidate candidate : byAddress.values()) {
-      if (candidate.peer().scope() != null) {
-        workers.put(candidate.peer().handle(candidate.host()), candidate.peer());
-      }
-      tunnels.add(tunnel(input, candidate, findings));
-      if (candidate.peer().carries()) {
-        addresses.put(candidate.peer().id(), candidate.host());
-      }
-    }
-    return new TunnelPlan(tunnels, addresses, workers);
+    return listed;
   }
 
   /**
-   * Picks between two hosts with one tunnel address, identically on every host. A present host
-   * wins, then the one that started later, then the lower ID. Start time matters because a
-   * reinstalled host responds at its address long before its former identity is declared failed.
+   * The open tunnels, or else one idle tunnel. A driver without any takes its host to be alone: it
+   * removes its guards, and its encryptor exits with the agent, even if it relays (INV-NET-4).
    */
-  private static Candidate stronger(Candidate a, Candidate b, List<Finding> findings) {
-    boolean first = STRONGEST_FIRST.compare(a, b) <= 0;
-    Candidate winner = first ? a : b;
-    Candidate loser = first ? b : a;
-    findings.add(
-        new Finding.SharedTunnelAddress(
-            winner.host().vtep(), winner.peer().id(), loser.peer().id()));
-    return winner;
+  List<DesiredTunnel> openOrPlaceholder(PlannerInput input) {
+    if (open.isEmpty()) {
+      for (List<PlannedPeer> rivals : claims.values()) {
+        PlannedPeer peer = rivals.getFirst();
+        if (holdsAddress(input, peer)) {
+          return List.of(
+              tunnel(input, peer, Objects.requireNonNull(peer.host()), new ArrayList<>()));
+        }
+      }
+    }
+    return open();
+  }
+
+  /** The peers of {@link #open} that have a scope, by their tunnel's address. */
+  Map<InetAddress, PlannedPeer> workers() {
+    return workers;
+  }
+
+  void addFindingsTo(List<Finding> findings) {
+    findingsByAddress.values().forEach(findings::addAll);
+  }
+
+  /** All current claimants of the address that this peer claims. */
+  List<PlannedPeer> rivalsOf(@Nullable PlannedPeer peer) {
+    InetAddress handle = claimOf(peer);
+    return handle == null ? List.of() : claims.getOrDefault(handle, List.of());
+  }
+
+  boolean holdsAddress(PlannerInput input, PlannedPeer peer) {
+    List<PlannedPeer> rivals = rivalsOf(peer);
+    return !rivals.isEmpty()
+        && rivals.getFirst().id().equals(peer.id())
+        && !input.localVtep().equals(claimOf(peer));
+  }
+
+  /** Replaces one peer's state; null stands for a host that is not a member. */
+  void replace(PlannerInput input, @Nullable PlannedPeer old, @Nullable PlannedPeer now) {
+    InetAddress from = claimOf(old);
+    InetAddress to = claimOf(now);
+    if (from != null) {
+      List<PlannedPeer> rest = new ArrayList<>(rivalsOf(old));
+      rest.remove(old);
+      claims.compute(from, (_, _) -> rest.isEmpty() ? null : List.copyOf(rest));
+      if (!from.equals(to)) {
+        replan(input, from);
+      }
+    }
+    if (now != null && to != null) {
+      List<PlannedPeer> all = new ArrayList<>(rivalsOf(now));
+      all.add(now);
+      all.sort(STRONGEST_FIRST);
+      claims.put(to, List.copyOf(all));
+      replan(input, to);
+    }
+  }
+
+  void replanOpen(PlannerInput input) {
+    open().forEach(tunnel -> replan(input, tunnel.peer()));
+  }
+
+  private void replan(PlannerInput input, InetAddress handle) {
+    List<Finding> found = new ArrayList<>();
+    NodeId holder = handle.equals(input.localVtep()) ? input.self() : null;
+    DesiredTunnel tunnel = null;
+    workers.remove(handle);
+    for (PlannedPeer peer : claims.getOrDefault(handle, List.of())) {
+      HostRecord host = Objects.requireNonNull(peer.host());
+      if (holder != null) {
+        found.add(new Finding.SharedTunnelAddress(host.vtep(), holder, peer.id()));
+        continue;
+      }
+      holder = peer.id();
+      if (!peer.idle() || !peer.keys().isEmpty()) {
+        tunnel = tunnel(input, peer, host, found);
+        if (peer.scope() != null) {
+          workers.put(handle, peer);
+        }
+      }
+    }
+    if (!Objects.equals(tunnel, tunnel == null ? open.remove(handle) : open.put(handle, tunnel))) {
+      listed = null;
+    }
+    findingsByAddress.compute(handle, (_, _) -> found.isEmpty() ? null : found);
   }
 
   private static DesiredTunnel tunnel(
-      PlannerInput input, Candidate candidate, List<Finding> findings) {
-    HostRecord host = candidate.host();
-    InetAddress handle = candidate.peer().handle(host);
-    PeerKeys keys = candidate.peer().keys();
+      PlannerInput input, PlannedPeer peer, HostRecord host, List<Finding> findings) {
+    InetAddress handle = peer.handle(host);
+    PeerKeys keys = peer.keys();
     if (!keys.isEmpty() && !handle.equals(keys.madeFor())) {
-      findings.add(new Finding.StaleKeys(candidate.peer().id()));
+      findings.add(new Finding.StaleKeys(peer.id()));
       keys = PeerKeys.NONE;
     }
     Encapsulation encapsulation =
@@ -103,11 +162,6 @@ record TunnelPlan(
             ? Encapsulation.ESP
             : Encapsulation.ESP_IN_UDP;
     return new DesiredTunnel(
-        handle,
-        host.espPort(),
-        encapsulation,
-        keys.inbound(),
-        keys.outbound(),
-        candidate.peer().path());
+        handle, host.espPort(), encapsulation, keys.inbound(), keys.outbound(), peer.path());
   }
 }

@@ -4,11 +4,7 @@ import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
 import io.weft.collect.PersistentMap;
 import java.util.Collections;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Assembles one peer's endpoints from the records of its {@link EndpointWriter}. */
@@ -17,15 +13,17 @@ public final class EndpointReader {
   private static final Interner<EndpointRecord> RECORDS = Interners.newWeakInterner();
 
   private final Runnable malformed;
-  private final Map<String, SortedMap<String, String>> labelSets = new TreeMap<>();
+
+  // There is a reader for each peer, and an empty persistent map takes no memory.
+  private PersistentMap<String, SortedMap<String, String>> labelSets = PersistentMap.empty();
 
   /**
    * By the label set that they lack. They stay hidden: policy would misclassify them without
    * labels.
    */
-  private final Map<String, Map<String, byte[]>> waiting = new TreeMap<>();
+  private PersistentMap<String, PersistentMap<String, byte[]>> waiting = PersistentMap.empty();
 
-  private final Map<String, String> waitsFor = new TreeMap<>();
+  private PersistentMap<String, String> waitsFor = PersistentMap.empty();
   private PersistentMap<String, EndpointRecord> endpoints = PersistentMap.empty();
 
   /**
@@ -35,7 +33,7 @@ public final class EndpointReader {
   private PersistentMap<String, EndpointRecord> inherited = PersistentMap.empty();
 
   /** Inherited endpoints that are hidden, because a newer one has their address (INV-POL-1). */
-  private final Map<String, EndpointRecord> displaced = new TreeMap<>();
+  private PersistentMap<String, EndpointRecord> displaced = PersistentMap.empty();
 
   private long generation;
 
@@ -70,13 +68,14 @@ public final class EndpointReader {
       EndpointRecord endpoint = value == null ? null : decode(key, value);
       endpoints = endpoints.with(endpoint == null ? id : endpoint.id(), endpoint);
       inherited = inherited.without(id);
-      displaced.remove(id);
+      displaced = displaced.without(id);
       restoreUndisputed();
       if (endpoint != null) {
         displaceFormerOwners(endpoint);
       }
     } else if (value == null) {
-      labelSets.remove(key); // its users keep their labels until their own updates arrive
+      labelSets =
+          labelSets.without(key); // its users keep their labels until their own updates arrive
     } else {
       addLabelSet(key, value);
     }
@@ -85,7 +84,7 @@ public final class EndpointReader {
   private void displaceFormerOwners(EndpointRecord owner) {
     for (EndpointRecord old : inherited.values()) {
       if (shareAddress(old, owner)) {
-        displaced.put(old.id(), old);
+        displaced = displaced.with(old.id(), old);
         endpoints = endpoints.without(old.id());
         inherited = inherited.without(old.id());
       }
@@ -94,9 +93,9 @@ public final class EndpointReader {
 
   /** A restored disk can republish a displaced record unchanged, which gossip does not report. */
   private void restoreUndisputed() {
-    for (EndpointRecord old : List.copyOf(displaced.values())) {
+    for (EndpointRecord old : displaced.values()) {
       if (endpoints.values().stream().noneMatch(other -> shareAddress(old, other))) {
-        displaced.remove(old.id());
+        displaced = displaced.without(old.id());
         endpoints = endpoints.with(old.id(), old);
         inherited = inherited.with(old.id(), old);
       }
@@ -113,8 +112,8 @@ public final class EndpointReader {
       malformed.run();
       return;
     }
-    labelSets.put(key, labels);
-    new TreeMap<>(waiting.getOrDefault(key, Map.of())).forEach(this::changed);
+    labelSets = labelSets.with(key, labels);
+    waitingFor(key).forEach(this::changed);
   }
 
   private @Nullable EndpointRecord decode(String key, byte[] value) {
@@ -131,17 +130,22 @@ public final class EndpointReader {
   private @Nullable SortedMap<String, String> labelsOrWait(String set, String key, byte[] value) {
     SortedMap<String, String> labels = labelSets.get(set);
     if (labels == null) {
-      waitsFor.put(key, set);
-      waiting.computeIfAbsent(set, _ -> new TreeMap<>()).put(key, value);
+      waitsFor = waitsFor.with(key, set);
+      waiting = waiting.with(set, waitingFor(set).with(key, value));
     }
     return labels;
   }
 
+  private PersistentMap<String, byte[]> waitingFor(String set) {
+    return waiting.getOrDefault(set, PersistentMap.empty());
+  }
+
   private void stopWaiting(String key) {
-    String set = waitsFor.remove(key);
+    String set = waitsFor.get(key);
     if (set != null) {
-      Objects.requireNonNull(waiting.get(set)).remove(key);
-      waiting.remove(set, Map.of());
+      waitsFor = waitsFor.without(key);
+      PersistentMap<String, byte[]> rest = waitingFor(set).without(key);
+      waiting = waiting.with(set, rest.isEmpty() ? null : rest);
     }
   }
 }

@@ -70,6 +70,11 @@ public final class Selections {
         });
   }
 
+  /** Whether any service selects this endpoint. */
+  public boolean selects(EndpointRecord endpoint) {
+    return groups.keySet().stream().anyMatch(key -> key.matches(endpoint));
+  }
+
   public Collection<Selection> all() {
     return byService.values();
   }

@@ -246,11 +246,16 @@ class PathSelectionTest {
     world.get(1).put(demand);
     relay();
     world.run(90_000);
-    assertThat(tunnel(1, 3).outbound()).isNull();
+    assertThat(hasKey(1, 3)).isFalse();
 
     world.get(1).put(demand);
-    world.until("the held frame is released", () -> tunnel(1, 3).outbound() != null);
+    world.until("the held frame is released", () -> hasKey(1, 3));
     assertThat(walk(1, 3)).containsExactly(2, 3);
+  }
+
+  private boolean hasKey(int from, int to) {
+    DesiredTunnel tunnel = ModelUnderlay.tunnel(world.get(from), world.get(to));
+    return tunnel != null && tunnel.outbound() != null;
   }
 
   @Test

@@ -176,6 +176,7 @@ final class SimHost {
           new HostCore(
               options, new CheapExchange(number), new CheapSigner(id), world.clock.random());
       started.checkWakeups();
+      started.checkPlans(1);
       core = started;
       engine = made;
       listener.life = started;

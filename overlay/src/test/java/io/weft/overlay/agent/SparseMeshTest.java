@@ -90,6 +90,7 @@ final class SparseMeshTest {
   @Test
   void aTunnelOpensOnDemandSurvivesARestartAndDrainsWhenIdle() {
     assertThat(far.core().watchedPeers()).isEmpty();
+    assertThat(Objects.requireNonNull(far.plan).tunnels()).as("only a placeholder").hasSize(1);
     far.put(new TrafficInput.Demand(leader.address.ip()));
     world.until("it is keyed", () -> sends(far, leader) && sends(leader, far));
     for (int i = 0; i < 6; i++) {
@@ -110,6 +111,10 @@ final class SparseMeshTest {
     assertThat(tunnel(leader, far).inbound()).isNotEmpty();
     world.run(QUIET_MILLIS);
     assertThat(tunnel(far, leader).inbound()).isEmpty();
+    assertThat(far.plan.tunnels()).as("any may have inherited keys").hasSize(HOSTS - 1);
+    assertThat(Objects.requireNonNull(leader.plan).tunnels())
+        .hasSize(1)
+        .allMatch(t -> t.inbound().isEmpty());
     assertOnlyStandingLinks();
   }
 
@@ -197,7 +202,8 @@ final class SparseMeshTest {
   }
 
   private static boolean sends(SimHost from, SimHost to) {
-    return tunnel(from, to).outbound() != null;
+    return Objects.requireNonNull(from.plan).tunnels().stream()
+        .anyMatch(t -> t.peer().equals(to.address.ip()) && t.outbound() != null);
   }
 
   private static DesiredTunnel tunnel(SimHost from, SimHost to) {

@@ -3,9 +3,11 @@ package io.weft.overlay.planner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.MemberState;
+import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.UdpPeers;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.hosts.HostCommands;
 import io.weft.overlay.registry.leases.LeaseCommands;
@@ -15,12 +17,14 @@ import io.weft.security.identity.NodeId;
 import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
+import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.SecurityAssociation;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 
 /** INV-NET-2: the plan is a function of its inputs, whatever changes led to them. */
 class IncrementalPlannerTest {
@@ -41,8 +45,12 @@ class IncrementalPlannerTest {
       Network network = networks.get(random.nextInt(4) / 3);
       switch (random.nextInt(10)) {
         case 0, 1 -> {
-          changeHosts(world, random);
-          planner.hostsChanged(world.input());
+          NodeId changed = changeHosts(world, random);
+          if (random.nextInt(4) == 0) {
+            planner.hostsChanged(world.input());
+          } else {
+            planner.peersChanged(only(changed, world.input()), List.of(changed));
+          }
         }
         case 2 -> {
           world.skip(random.nextInt(800));
@@ -62,18 +70,53 @@ class IncrementalPlannerTest {
     }
   }
 
-  private static void changeHosts(World world, Random random) {
+  @Test
+  void idlePeersKeepTheirForwardingEntriesAndAddressClaims() {
+    World world = new World(HOSTS);
+    IpAddress base = world.registry.network("a").orElseThrow().subnet().base();
+    world.local("a", base.plus(2).toString());
+    world.peer(2);
+    world.peer(3).endpoint("a", base.plus(2 * 256 + 2).toString()).idle = true;
+    world.peer(4).idle = true;
+    world.peer(4).vtep = World.vtep(3);
+
+    Plan plan = world.plan();
+
+    assertThat(plan.desired().tunnels())
+        .extracting(DesiredTunnel::peer)
+        .containsExactly(World.vtep(2));
+    assertThat(plan.desired().networks().getFirst().floodTo()).containsExactly(World.vtep(3));
+    assertThat(plan.findings())
+        .containsExactly(
+            new Finding.SharedTunnelAddress(World.vtep(3), World.host(3), World.host(4)));
+  }
+
+  private static PlannerInput only(NodeId peer, PlannerInput all) {
+    return new PlannerInput(
+        all.self(),
+        all.localVtep(),
+        all.driver(),
+        all.udp(),
+        all.innerMtu(),
+        all.registry(),
+        all.peers().stream().filter(other -> other.id().equals(peer)).toList());
+  }
+
+  private static NodeId changeHosts(World world, Random random) {
     int number = 2 + random.nextInt(HOSTS - 1);
     World.Peer peer = world.peer(number);
-    switch (random.nextInt(8)) {
+    switch (random.nextInt(10)) {
       case 0 -> world.peers.remove(number);
       case 1 -> peer.vtep = World.vtep(1 + random.nextInt(2 * HOSTS));
       case 2 -> peer.known = random.nextInt(3) > 0;
       case 3 -> peer.innerMtu = 1_200 + random.nextInt(300);
       case 4 -> world.innerMtu = 1_200 + random.nextInt(300);
       case 5 -> peer.keys = new PeerKeys(peer.vtep, List.of(SA), SA);
+      case 6 -> peer.idle = !peer.idle;
+      case 7 -> world.udp = UdpPeers.of(List.of(peer.vtep));
       default -> peer.state = List.of(MemberState.values()).get(random.nextInt(4));
     }
+    return peer.id;
   }
 
   private static RegistryCommand command(Network network, NodeId host, Random random) {

@@ -17,6 +17,7 @@ import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.desired.TunnelPath;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -42,6 +43,7 @@ final class World {
     UdpPeers udp = UdpPeers.NONE;
     boolean known = true;
     private final World world;
+    boolean idle;
     private final int number;
     private final List<String[]> endpoints = new ArrayList<>();
 
@@ -69,7 +71,17 @@ final class World {
       HostRecord host =
           new HostRecord(
               vtep, 7942, driver, udp, innerMtu, "client", 0, HostRecord.HeldKeys.UNKNOWN);
-      return new PlannedPeer(id, state, generation, known ? host : null, keys);
+      return new PlannedPeer(
+          id,
+          state,
+          generation,
+          known ? host : null,
+          keys,
+          null,
+          TunnelPath.HOME,
+          false,
+          null,
+          idle);
     }
   }
 

@@ -24,6 +24,9 @@ public final class PersistentMap<K, V> extends AbstractMap<K, V> {
   private static final int DELTA = 3;
   private static final int GAMMA = 2;
 
+  private static final PersistentMap<?, ?> EMPTY =
+      new PersistentMap<>(Comparator.<String>naturalOrder(), null);
+
   /** Receives differences in key order; null stands for an absent entry. */
   @FunctionalInterface
   public interface Changes<K, V> {
@@ -61,8 +64,9 @@ public final class PersistentMap<K, V> extends AbstractMap<K, V> {
   }
 
   /** An empty map in the keys' natural order. */
+  @SuppressWarnings("unchecked") // it has no entries, and one comparator serves all key types
   public static <K extends Comparable<? super K>, V> PersistentMap<K, V> empty() {
-    return new PersistentMap<>(Comparator.<K>naturalOrder(), null);
+    return (PersistentMap<K, V>) EMPTY;
   }
 
   /** An empty map in this order. */

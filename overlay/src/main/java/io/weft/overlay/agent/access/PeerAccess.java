@@ -47,8 +47,6 @@ public final class PeerAccess implements Controller {
   private final LinkedHashMap<Refused, Long> audited = new LinkedHashMap<>();
 
   private long newestWorkerIndex = -1;
-  private long scannedIndex = -1;
-  private boolean workersRegistered;
 
   public PeerAccess(HostContext context, RegistryReplica replica) {
     this.context = context;
@@ -107,13 +105,8 @@ public final class PeerAccess implements Controller {
 
   /** Hosts with current replicas agree on this. */
   public boolean hasWorkers() {
-    if (scannedIndex != replica.index()) {
-      scannedIndex = replica.index();
-      workersRegistered =
-          replica.view().supports(Capability.ROLES)
-              && replica.view().hosts().stream().anyMatch(host -> host.grant().isWorker());
-    }
-    return workersRegistered || newestWorkerIndex > replica.index();
+    return (replica.hasWorkers() && replica.view().supports(Capability.ROLES))
+        || newestWorkerIndex > replica.index();
   }
 
   /** Whether a gossip datagram has to prove its sender. */

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,8 @@ public final class HostContext {
   private long nowNanos;
   private long activity;
   private boolean planStale = true;
+  private boolean allPeersStale;
+  private Consumer<NodeId> stalePeers = _ -> {};
   private boolean endpointsChanged;
   private Runnable saveRegistry = () -> {};
 
@@ -146,12 +149,30 @@ public final class HostContext {
     return planVersion;
   }
 
+  /** Requests a plan that rereads every peer. Use this only for rare, cluster-wide changes. */
   public void planIsStale() {
+    allPeersStale = true;
+    hostsChanged();
+  }
+
+  /** Requests a plan because one peer's keys, path or scope changed. */
+  public void peerChanged(NodeId peer) {
+    stalePeers.accept(peer);
+    hostsChanged();
+  }
+
+  /** Sets the receiver of {@link #peerChanged}. */
+  public void onPeerChanged(Consumer<NodeId> receiver) {
+    stalePeers = receiver;
+  }
+
+  /** Requests a plan that rereads this host's settings and the peers known to have changed. */
+  public void hostsChanged() {
     activity++;
     planStale = true;
   }
 
-  /** Like {@link #planIsStale}, but spares the planner its pass over the hosts. */
+  /** Requests a plan for changed endpoints, leases or policies. */
   public void endpointsChanged() {
     activity++;
     endpointsChanged = true;
@@ -165,6 +186,12 @@ public final class HostContext {
     boolean changed = endpointsChanged;
     endpointsChanged = false;
     return changed;
+  }
+
+  public boolean takeAllPeersStale() {
+    boolean stale = allPeersStale;
+    allPeersStale = false;
+    return stale;
   }
 
   public boolean takePlanStale() {

@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.control;
 
+import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryChange;
 import java.util.List;
 
@@ -16,6 +17,17 @@ public record RegistryUpdate(
   /** Copies the list. */
   public RegistryUpdate {
     changes = List.copyOf(changes);
+  }
+
+  /** Whether a host may have left, or been removed or revoked. */
+  public boolean hasDepartures() {
+    return reset
+        || changes.stream()
+            .anyMatch(
+                change ->
+                    change instanceof RegistryChange.HostGone
+                        || (change instanceof RegistryChange.HostIs(var host)
+                            && host.state() != HostState.ACTIVE));
   }
 
   /**

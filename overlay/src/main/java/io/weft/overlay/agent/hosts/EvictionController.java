@@ -24,6 +24,9 @@ public final class EvictionController implements Controller {
   private final Directory directory;
   private final Links links;
 
+  /** Whether a host may need evicting. A join or a lease never causes that. */
+  private boolean departures = true;
+
   public EvictionController(ClusterContext cluster) {
     this.context = cluster.context();
     this.replica = cluster.replica();
@@ -33,6 +36,10 @@ public final class EvictionController implements Controller {
 
   /** INV-SEC-3: a revoked host loses its links and keys, and its gossip is ignored. */
   void registryChanged() {
+    if (!departures) {
+      return;
+    }
+    departures = false;
     // A replica that was far behind may see only the tombstone.
     Set<NodeId> revoked = new LinkedHashSet<>(links.up());
     directory.others().forEach(member -> revoked.add(member.id()));
@@ -50,6 +57,8 @@ public final class EvictionController implements Controller {
 
   @Override
   public void subscribe(Bus bus) {
+    bus.on(Signal.RegistryUpdated.class, signal -> departures |= signal.update().hasDepartures());
+    bus.on(Signal.LinkUp.class, link -> departures |= replica.view().revoked(link.peer()));
     bus.on(Signal.RegistryChanged.class, _ -> registryChanged());
     bus.on(Signal.PeerChanged.class, p -> memberState(p.member()));
   }
@@ -61,10 +70,11 @@ public final class EvictionController implements Controller {
     links.cut(peer);
     context.bus.publish(new Signal.PeerGone(peer));
     context.gossip(new GossipInput.ForceLeave(peer));
-    context.planIsStale();
+    context.hostsChanged();
   }
 
   void memberState(Member member) {
+    departures |= replica.view().revoked(member.id());
     if (member.state() == MemberState.FAILED
         && (directory.isExpelled(member.id())
             || replica

@@ -98,7 +98,7 @@ public final class MembershipController implements Controller {
   public void runDue() {
     if (changes.take(cluster.directory().hosts().size())) {
       nameConflicts.report(context, gossip::members);
-      context.planIsStale();
+      context.hostsChanged();
       context.bus.publish(new Signal.MembersChanged());
     }
   }

@@ -18,7 +18,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,7 +47,7 @@ public final class AliasController implements Controller {
   private final HostContext context;
   private final Directory directory;
   private final Set<NodeId> aliased;
-  private Map<InetAddress, List<NodeId>> formerClaims = Map.of();
+  private Map<NodeId, HostRecord> formerHosts = Map.of();
   private boolean unsaved;
 
   public AliasController(ClusterContext cluster) {
@@ -66,31 +66,37 @@ public final class AliasController implements Controller {
     if (!cluster.routing().enabled() || context.options.driver() == DriverKind.CLEAR) {
       return;
     }
-    Map<InetAddress, List<NodeId>> claims = new LinkedHashMap<>();
-    claims.put(context.options.address().ip(), new ArrayList<>(List.of(context.self)));
-    directory
-        .hosts()
-        .forEach((id, host) -> claims.computeIfAbsent(host.vtep(), _ -> new ArrayList<>()).add(id));
     for (NodeId id : List.copyOf(aliased)) {
       if (directory.host(id) != null && !directory.isAliased(id)) {
-        alias(id, claims.keySet());
+        alias(id);
       }
     }
-    for (List<NodeId> hosts : claims.values()) {
+    Set<InetAddress> contested = new LinkedHashSet<>(List.of(context.options.address().ip()));
+    contested.addAll(directory.hostIndex().sharedAddresses());
+    for (InetAddress address : contested) {
+      List<NodeId> hosts = claimants(address);
       if (hosts.size() > 1 && areDistinctMachines(hosts)) {
         hosts.stream()
             .filter(id -> !directory.isAliased(id))
             .sorted(Comparator.comparing(this::standing).thenComparingLong(this::joinedMillis))
             .skip(1)
             .toList()
-            .forEach(id -> alias(id, claims.keySet()));
+            .forEach(id -> alias(id));
       }
     }
-    formerClaims = claims;
+    formerHosts = directory.hosts();
     if (unsaved) {
       aliased.removeIf(this::isGone);
       unsaved = !context.out().saveAliased(List.copyOf(aliased));
     }
+  }
+
+  private List<NodeId> claimants(InetAddress address) {
+    List<NodeId> hosts = new ArrayList<>(directory.hostIndex().at(address));
+    if (address.equals(context.options.address().ip())) {
+      hosts.addFirst(context.self);
+    }
+    return hosts;
   }
 
   private boolean isGone(NodeId id) {
@@ -118,9 +124,8 @@ public final class AliasController implements Controller {
       return Standing.REPLACED;
     }
     InetAddress address = Objects.requireNonNull(directory.host(id)).vtep();
-    return formerClaims.getOrDefault(address, List.of()).contains(id)
-        ? Standing.INCUMBENT
-        : Standing.NEWCOMER;
+    HostRecord former = formerHosts.get(id);
+    return former != null && former.vtep().equals(address) ? Standing.INCUMBENT : Standing.NEWCOMER;
   }
 
   private int espPort(NodeId id) {
@@ -134,13 +139,13 @@ public final class AliasController implements Controller {
         : cluster.replica().view().host(id).map(Host::sinceMillis).orElse(Long.MAX_VALUE);
   }
 
-  private void alias(NodeId id, Set<InetAddress> advertised) {
+  private void alias(NodeId id) {
     long bits = id.prefix();
-    while (advertised.contains(address(bits)) || !directory.alias(id, address(bits))) {
+    while (!claimants(address(bits)).isEmpty() || !directory.alias(id, address(bits))) {
       bits++;
     }
     unsaved |= aliased.add(id);
-    context.planIsStale();
+    context.hostsChanged();
   }
 
   /** In 240.0.0.0/5 (reserved) or 100::/64 (discard-only). */

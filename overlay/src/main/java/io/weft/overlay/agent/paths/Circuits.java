@@ -105,7 +105,7 @@ final class Circuits {
     if (!entries.equals(circuit.entries) || !unplanned.isEmpty()) {
       circuit.entries = entries;
       unplanned.add(confirm);
-      context.planIsStale();
+      context.hostsChanged();
     } else if (unapplied.isEmpty()) {
       confirm.run();
     } else {
@@ -152,12 +152,12 @@ final class Circuits {
 
   void remove(NodeId host) {
     if (circuits.values().removeIf(circuit -> circuit.route.contains(host))) {
-      context.planIsStale();
+      context.hostsChanged();
     }
     for (Circuit circuit : circuits.values()) {
       if (circuit.nextHops.values().removeIf(hop -> hop.id().equals(host))) {
         circuit.entries = entriesOf(circuit);
-        context.planIsStale();
+        context.hostsChanged();
       }
     }
   }
@@ -173,7 +173,7 @@ final class Circuits {
       }
     }
     if (circuits.values().removeIf(circuit -> circuit.expiresNanos <= context.now())) {
-      context.planIsStale();
+      context.hostsChanged();
     }
     sweepNanos = circuits.isEmpty() ? Long.MAX_VALUE : context.inMillis(SWEEP_MILLIS);
   }

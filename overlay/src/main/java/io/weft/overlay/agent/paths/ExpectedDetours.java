@@ -23,7 +23,7 @@ final class ExpectedDetours {
 
   void add(NodeId peer) {
     if (expiresNanos.putLast(peer, context.inMillis(LIFETIME_MILLIS)) == null) {
-      context.planIsStale();
+      context.hostsChanged();
     }
   }
 
@@ -34,7 +34,7 @@ final class ExpectedDetours {
   void runDue() {
     while (nextDeadlineNanos() <= context.now()) {
       expiresNanos.pollFirstEntry();
-      context.planIsStale();
+      context.hostsChanged();
     }
   }
 

@@ -151,9 +151,11 @@ public final class PathController implements Controller {
       return;
     }
     routingRevision = cluster.routing().revision();
-    for (TunnelKeyStatus keys : tunnels.statuses()) {
-      if (!cluster.routing().directAllowed(keys.peer())) {
-        machines.open(keys.peer());
+    if (!cluster.routing().gateways().isEmpty()) {
+      for (TunnelKeyStatus keys : tunnels.statuses()) {
+        if (!cluster.routing().directAllowed(keys.peer())) {
+          machines.open(keys.peer());
+        }
       }
     }
     machines.forEach(PathProber::routesChanged);
@@ -203,7 +205,7 @@ public final class PathController implements Controller {
   public void runDue() {
     if (becomesEnabled()) {
       enabled = true;
-      context.planIsStale();
+      context.hostsChanged();
       membersChanged();
     }
     if (localRevision != local.revision()) {

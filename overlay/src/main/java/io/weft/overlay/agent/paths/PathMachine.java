@@ -301,8 +301,8 @@ final class PathMachine {
     if (transitions.size() > MAX_TRANSITIONS) {
       transitions.removeFirst();
     }
-    if (!next.path().equals(state.path())) {
-      context.planIsStale();
+    if (!next.path().equals(state.path()) || next.mode().isDetour() != mode().isDetour()) {
+      context.peerChanged(peer);
     }
     state = next;
   }

@@ -5,6 +5,7 @@ import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.paths.proto.CircuitSetup;
 import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.routing.Routing;
+import io.weft.overlay.agent.state.ChangedPeers;
 import io.weft.overlay.agent.tunnels.TunnelController;
 import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.records.HostRecord;
@@ -36,7 +37,9 @@ final class PathMachines {
   private final ProbeTransport transport;
   private final ExpectedDetours expected;
   private final SavedDetours saved;
+  private final ChangedPeers changedHosts;
   private final TreeMap<NodeId, PathMachine> machines = new TreeMap<>();
+  private final TreeMap<NodeId, PathMachine> probed = new TreeMap<>();
   private final TreeSet<NodeId> changed = new TreeSet<>();
 
   /** Peers whose last tunnel was off its default path, so the next one probably will be too. */
@@ -61,6 +64,7 @@ final class PathMachines {
     this.transport = transport;
     this.expected = expected;
     this.saved = saved;
+    changedHosts = cluster.directory().trackChanges();
   }
 
   Optional<PathMachine> get(NodeId peer) {
@@ -88,7 +92,12 @@ final class PathMachines {
 
   /** As {@link #find}, but starts probing. */
   Optional<PathProber> open(NodeId peer) {
-    return update(peer).map(machine -> machine.startProbing(transport));
+    return update(peer)
+        .map(
+            machine -> {
+              probed.put(peer, machine);
+              return machine.startProbing(transport);
+            });
   }
 
   private @Nullable PeerAddress home(NodeId peer) {
@@ -99,7 +108,7 @@ final class PathMachines {
   }
 
   void forEach(Consumer<PathProber> action) {
-    machines.keySet().forEach(peer -> find(peer).ifPresent(action));
+    probing().forEach(machine -> find(machine.peer).ifPresent(action));
   }
 
   void measured(List<PathStatus> statuses, boolean mayProbe) {
@@ -134,11 +143,11 @@ final class PathMachines {
     if (!next.equals(udpPeers)) {
       udpPeers = next;
       machines.keySet().forEach(this::changed); // too many requests turn into one for all peers
-      context.planIsStale();
+      context.hostsChanged();
     }
   }
 
-  /** Rereads the host records, and forgets the peers that have left. */
+  /** Rereads the changed host records, and forgets the peers that have left. */
   void refresh() {
     saved.removeIf(
         peer ->
@@ -149,23 +158,28 @@ final class PathMachines {
                     .host(peer)
                     .filter(host -> host.state() != HostState.ACTIVE)
                     .isPresent());
-    detoured.removeIf(peer -> home(peer) == null);
-    for (NodeId peer : List.copyOf(machines.keySet())) {
-      if (home(peer) == null) {
+    boolean anyRemoved = false;
+    for (NodeId peer : changedHosts.take()) {
+      HostRecord host = cluster.directory().host(peer);
+      if (host == null || host.driver() == DriverKind.CLEAR) {
+        detoured.remove(peer);
         close(peer);
-        machines.remove(peer);
+        anyRemoved |= machines.remove(peer) != null;
+      } else if (machines.containsKey(peer)
+          || host.udp().with().contains(context.options.address().ip())) {
+        update(peer);
       }
     }
-    cluster
-        .directory()
-        .hosts()
-        .forEach(
-            (peer, host) -> {
-              if (machines.containsKey(peer) || !host.udp().with().isEmpty()) {
-                update(peer);
-              }
-            });
-    udpRequestsChanged();
+    if (anyRemoved) {
+      udpRequestsChanged();
+    }
+    probing().forEach(machine -> changed(machine.peer)); // their paths also depend on other hosts
+  }
+
+  /** The machines that have a prober. The others need no attention until their own peer changes. */
+  private List<PathMachine> probing() {
+    probed.values().removeIf(machine -> machine.prober() == null);
+    return List.copyOf(probed.values());
   }
 
   void close(NodeId peer) {
@@ -180,8 +194,7 @@ final class PathMachines {
     dueNanos = Long.MAX_VALUE;
     // The longest wait first, because the budget may not cover all.
     for (PathMachine machine :
-        machines.values().stream()
-            .filter(m -> m.prober() != null)
+        probing().stream()
             .sorted(
                 Comparator.comparingLong(
                     m -> Objects.requireNonNull(m.prober()).schedule().sentNanos()))

@@ -12,6 +12,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.paths.PathController;
 import io.weft.overlay.agent.policy.OwnerConfirmations;
 import io.weft.overlay.agent.replication.ClusterContext;
+import io.weft.overlay.agent.state.ChangedPeers;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.agent.topology.Topology;
@@ -28,6 +29,7 @@ import io.weft.overlay.planner.PlannerInput;
 import io.weft.overlay.policy.PolicyPlanner;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.registry.Capability;
+import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.tunnelhealth.PathStatus;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.AddressExpiry;
@@ -58,6 +60,8 @@ public final class PlanController implements Controller {
   private final PolicyPlanner policies = new PolicyPlanner();
   private List<NetworkEndpoints> networks = List.of();
   private final AddressMoves moves;
+  private final ChangedPeers changedPeers;
+  private @Nullable PlanCheck check;
   private @Nullable Planner planner;
   private @Nullable DesiredState last;
   private @Nullable DesiredState applied;
@@ -87,6 +91,13 @@ public final class PlanController implements Controller {
     this.tunnels = tunnels;
     this.moves = new AddressMoves(context, local);
     this.log = new PlanLog(directory::nameOf);
+    changedPeers = directory.trackChanges();
+    context.onPeerChanged(changedPeers::add);
+  }
+
+  /** For tests, before the first step: compares every n-th plan with one made from scratch. */
+  public void checkPlans(int interval) {
+    check = new PlanCheck(interval);
   }
 
   @Override
@@ -124,18 +135,25 @@ public final class PlanController implements Controller {
     if (last != null
         && last.policy().rollbackPossible()
         && replica.view().supports(Capability.HOST_POLICY)) {
-      context.planIsStale();
+      context.hostsChanged();
     }
     if (update.reset()) {
       planner = null;
     } else if (planner != null) {
       update.changes().forEach(planner::registryChanged);
+      for (RegistryChange change : update.changes()) {
+        switch (change) {
+          case RegistryChange.HostIs(var host) -> changedPeers.add(host.id());
+          case RegistryChange.HostGone(var id) -> changedPeers.add(id);
+          default -> {}
+        }
+      }
     }
   }
 
   private void measured(List<PathStatus> statuses) {
     if (unreachable.update(statuses, context.now())) {
-      context.planIsStale();
+      context.hostsChanged();
     }
   }
 
@@ -144,9 +162,14 @@ public final class PlanController implements Controller {
     return unreachable.peers().contains(peer);
   }
 
-  private PlannerInput input() {
+  /** The peers for which {@link #isUnreachable} holds; never modified afterwards. */
+  public Set<NodeId> unreachablePeers() {
+    return unreachable.peers();
+  }
+
+  private PlannerInput input(List<Member> members) {
     List<PlannedPeer> peers = new ArrayList<>();
-    for (Member member : directory.others()) {
+    for (Member member : members) {
       peers.add(
           new PlannedPeer(
               member.id(),
@@ -157,7 +180,8 @@ public final class PlanController implements Controller {
               directory.isAliased(member.id()) ? directory.tunnelHandle(member.id()) : null,
               paths.path(member.id()),
               takeover.awaits(member.id()),
-              directory.endpoints().scope(member.id()).orElse(null)));
+              directory.endpoints().scope(member.id()).orElse(null),
+              tunnels.isIdle(member.id()) && !takeover.keepsIdleTunnels()));
     }
     HostOptions options = context.options;
     return new PlannerInput(
@@ -171,14 +195,33 @@ public final class PlanController implements Controller {
         unreachable.peers());
   }
 
-  private void replan(boolean hostsChanged) {
+  private Planner withCurrentHosts() {
+    Set<NodeId> changed = changedPeers.take();
+    boolean all = context.takeAllPeersStale();
+    if (check != null) {
+      check.hostsChanged(input(directory.others()));
+    }
     if (planner == null) {
-      planner = new Planner(input());
-    } else if (hostsChanged) {
-      planner.hostsChanged(input());
+      return new Planner(input(directory.others()));
+    }
+    if (all) {
+      planner.hostsChanged(input(directory.others()));
+    } else {
+      planner.peersChanged(
+          input(changed.stream().flatMap(id -> directory.member(id).stream()).toList()), changed);
+    }
+    return planner;
+  }
+
+  private void replan(boolean hostsChanged) {
+    if (planner == null || hostsChanged) {
+      planner = withCurrentHosts();
     }
     ClusterEndpoints endpoints = directory.endpoints().known().with(context.self, local.records());
     Plan plan = planner.plan(endpoints);
+    if (check != null) {
+      check.verify(plan, endpoints);
+    }
     log.endpoints(endpoints);
     networks = plan.networks();
     policies.unconfirmed(confirmations.plan(networks, hostsChanged));

@@ -20,7 +20,6 @@ import io.weft.overlay.endpoint.UnconfirmedReleases;
 import io.weft.overlay.planner.NetworkEndpoints;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Capability;
-import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.request.Reply;
@@ -144,7 +143,7 @@ public final class OwnerConfirmations implements Controller {
               && (skipsClosed != allCanConfirm()
                   || signal.update().changes().stream()
                       .anyMatch(RegistryChange.HostIs.class::isInstance))) {
-            context.planIsStale();
+            context.hostsChanged();
           }
         });
   }
@@ -160,7 +159,7 @@ public final class OwnerConfirmations implements Controller {
     if (withPolicies.isEmpty()) {
       return;
     }
-    context.planIsStale();
+    context.hostsChanged();
     restored.clear(); // the previous agent did not poll a peer without a tunnel
     if (!bySequence.isEmpty() && allCanConfirm()) {
       openings.begin(peer, sequence);
@@ -213,14 +212,15 @@ public final class OwnerConfirmations implements Controller {
 
   /** The hosts that may exchange frames with this one. A restarted agent must confirm again. */
   private Map<NodeId, Peer> currentPeers() {
-    Set<NodeId> ids = new TreeSet<>();
-    cluster.replica().view().hosts().stream()
-        .filter(host -> host.state() == HostState.ACTIVE)
-        .forEach(host -> ids.add(host.id()));
-    cluster.directory().others().stream()
-        .filter(Member::present)
-        .forEach(member -> ids.add(member.id()));
     skipsClosed = allCanConfirm();
+    Set<NodeId> ids = new TreeSet<>();
+    if (skipsClosed && tunnels.opensOnDemand() && takeover.isSettled()) {
+      ids.addAll(tunnels.activePeers());
+    } else {
+      cluster.replica().view().hosts().forEach(host -> ids.add(host.id()));
+      cluster.directory().others().forEach(member -> ids.add(member.id()));
+    }
+    ids.removeIf(id -> !cluster.replica().view().active(id) && !isPresent(id));
     ids.removeIf(id -> id.equals(context.self) || (skipsClosed && isClosed(id)));
     Map<NodeId, Peer> current = new TreeMap<>();
     for (NodeId id : ids) {

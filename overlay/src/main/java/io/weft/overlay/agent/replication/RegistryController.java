@@ -9,8 +9,6 @@ import io.weft.overlay.agent.control.RegistryUpdate;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.registry.CommandResult;
-import io.weft.overlay.registry.Host;
-import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.state.CommandOutcome;
@@ -68,8 +66,7 @@ public final class RegistryController implements Controller {
       policies.request(false); // any earlier plan, such as a new endpoint's, includes them too
       return;
     }
-    changes.request(
-        update.reset() || update.changes().stream().anyMatch(RegistryController::isDeparture));
+    changes.request(update.hasDepartures());
     if (update.reset()) {
       context.planIsStale();
     } else if (update.isOfAddresses()) {
@@ -79,10 +76,6 @@ public final class RegistryController implements Controller {
 
   private static boolean isPolicy(RegistryChange change) {
     return change instanceof RegistryChange.PolicyIs || change instanceof RegistryChange.PolicyGone;
-  }
-
-  private static boolean isDeparture(RegistryChange change) {
-    return change instanceof RegistryChange.HostIs(Host host) && host.state() != HostState.ACTIVE;
   }
 
   @Override

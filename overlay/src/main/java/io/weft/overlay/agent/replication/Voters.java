@@ -34,6 +34,7 @@ public final class Voters {
   private final NodeId self;
   private final PeerAccess access;
   private final RegistryReplica replica;
+  private final SortedMap<NodeId, HostRecord> claimedVoters;
   private final LeaderClaims claims = new LeaderClaims();
   private EngineStatus status = EngineStatus.STOPPED;
   private boolean leaving;
@@ -53,6 +54,7 @@ public final class Voters {
     this.directory = directory;
     this.links = links;
     this.topology = topology;
+    claimedVoters = directory.hostIndex().subset(host -> isVoterRole(host.registryRole()));
   }
 
   public void engineChanged(EngineStatus newStatus) {
@@ -200,26 +202,19 @@ public final class Voters {
    */
   public SortedMap<NodeId, HostRecord> voterHosts() {
     TreeMap<NodeId, HostRecord> found = new TreeMap<>();
-    directory
-        .hosts()
-        .forEach(
-            (id, host) -> {
-              if (isVoterRole(host.registryRole())
-                  && !access.mayBeWorker(id)
-                  && RecoveryEpoch.of(host.registryIndex()) >= RecoveryEpoch.of(replica.index())) {
-                found.put(id, host);
-              }
-            });
+    claimedVoters.forEach(
+        (id, host) -> {
+          if (!access.mayBeWorker(id)
+              && RecoveryEpoch.of(host.registryIndex()) >= RecoveryEpoch.of(replica.index())) {
+            found.put(id, host);
+          }
+        });
     return found;
   }
 
   /** A stale replica may have missed a voter's join or promotion, which its certificate shows. */
   void dialClaimedVoter(int turn) {
-    List<NodeId> claimants =
-        directory.hosts().entrySet().stream()
-            .filter(e -> isVoterRole(e.getValue().registryRole()) && access.mayBeWorker(e.getKey()))
-            .map(Map.Entry::getKey)
-            .toList();
+    List<NodeId> claimants = claimedVoters.keySet().stream().filter(access::mayBeWorker).toList();
     if (!claimants.isEmpty()) {
       topology.demand(claimants.get(Math.floorMod(turn, claimants.size())));
     }
@@ -245,7 +240,7 @@ public final class Voters {
     }
     ids.add(self); // the status can predate its promotion
     long others =
-        directory.others().stream().filter(m -> m.present() && ids.contains(m.id())).count();
+        ids.stream().flatMap(id -> directory.member(id).stream()).filter(Member::present).count();
     return others * 2 > ids.size();
   }
 

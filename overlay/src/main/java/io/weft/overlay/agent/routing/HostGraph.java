@@ -33,6 +33,7 @@ final class HostGraph {
   }
 
   private final Map<Long, Vertex> vertices = new LinkedHashMap<>();
+  private final Set<NodeId> reporters = new TreeSet<>();
 
   /** Failed gateways stay here, so that an outage does not lift confinement. */
   private final TreeMap<String, TreeSet<NodeId>> gateways = new TreeMap<>();
@@ -48,6 +49,12 @@ final class HostGraph {
   /** Returns the vertex that was replaced, or removed by passing null. */
   @Nullable Vertex put(NodeId id, @Nullable Vertex vertex) {
     Vertex old = vertex == null ? vertices.remove(id.prefix()) : vertices.put(id.prefix(), vertex);
+    if (old != null) {
+      reporters.remove(old.id());
+    }
+    if (vertex != null && vertex.present() && !vertex.reach().unreachable().isEmpty()) {
+      reporters.add(id);
+    }
     if (old != null && old.gateway()) {
       gateways.computeIfPresent(
           old.region(), (_, ids) -> ids.remove(old.id()) && ids.isEmpty() ? null : ids);
@@ -56,6 +63,10 @@ final class HostGraph {
       gateways.computeIfAbsent(vertex.region(), _ -> new TreeSet<>()).add(id);
     }
     return old;
+  }
+
+  List<NodeId> reporters() {
+    return List.copyOf(reporters);
   }
 
   boolean hasGateways() {

@@ -189,6 +189,11 @@ public final class Routing {
     return graph.vertices().stream().filter(Vertex::present).map(Vertex::id).toList();
   }
 
+  /** The present members that list a peer as unreachable. */
+  public List<NodeId> reportersOfBrokenPaths() {
+    return graph.reporters();
+  }
+
   /** The member with this {@link NodeId#prefix}, or null. */
   public @Nullable NodeId resolve(long prefix) {
     Vertex vertex = graph.get(prefix);

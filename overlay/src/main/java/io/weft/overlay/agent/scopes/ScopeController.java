@@ -3,7 +3,6 @@ package io.weft.overlay.agent.scopes;
 import io.weft.gossip.Member;
 import io.weft.gossip.core.GossipCore;
 import io.weft.gossip.core.GossipEvent;
-import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -25,8 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Keeps each worker's {@link WorkerScope} current. Members and endpoints pass through it where they
@@ -41,8 +38,13 @@ public final class ScopeController implements Controller {
   /** Filled on first use; empty for an admin. */
   private final Map<NodeId, Optional<WorkerScope>> scopes = new LinkedHashMap<>();
 
-  /** The workers, and the hosts that the replica lacks: changes to others can affect these. */
-  private final Set<NodeId> dependent = new TreeSet<>();
+  /** The hosts that the replica lacks, or lists with an older role than their certificate has. */
+  private final Set<NodeId> provisional = new TreeSet<>();
+
+  private final ScopedBlocks blocks = new ScopedBlocks();
+
+  /** Whether a provisional host may be restricted. If not, only the first worker changes that. */
+  private boolean anyRestricted;
 
   private final TreeSet<NodeId> relabelled = new TreeSet<>();
 
@@ -63,8 +65,10 @@ public final class ScopeController implements Controller {
         Signal.FromGossip.class,
         signal -> {
           if (signal.event() instanceof GossipEvent.MemberForgotten gone) {
-            scopes.remove(gone.member().id());
-            dependent.remove(gone.member().id());
+            NodeId id = gone.member().id();
+            scopes.remove(id);
+            provisional.remove(id);
+            blocks.put(id, null);
           }
         });
   }
@@ -86,12 +90,15 @@ public final class ScopeController implements Controller {
             ? registry.isWorker(host)
             : cluster.access().isWorker(host)
                 || (unknown && registry.created() && cluster.access().hasWorkers());
-    if (unknown || restricted || registry.isWorker(host)) {
-      dependent.add(host);
+    if (unknown || (restricted && !registry.isWorker(host))) {
+      provisional.add(host);
     } else {
-      dependent.remove(host);
+      provisional.remove(host);
     }
-    return restricted ? Optional.of(WorkerScope.of(registry, host)) : Optional.empty();
+    anyRestricted |= restricted;
+    WorkerScope scope = restricted ? WorkerScope.of(registry, host) : null;
+    blocks.put(host, scope);
+    return Optional.ofNullable(scope);
   }
 
   private void updated(RegistryUpdate update) {
@@ -100,33 +107,23 @@ public final class ScopeController implements Controller {
       switch (change) {
         case RegistryChange.HostIs(var host) -> {
           affected.add(host.id());
-          dependent.stream()
-              .filter(id -> !cluster.replica().view().isWorker(id))
-              .forEach(affected::add);
+          if (anyRestricted || cluster.access().hasWorkers()) {
+            affected.addAll(provisional);
+          }
         }
         case RegistryChange.HostGone(var id) -> affected.add(id);
         case RegistryChange.LeaseIs(var lease) -> {
           affected.add(lease.holder());
-          holders(lease.networkId(), lease.block()::overlaps).forEach(affected::add);
+          affected.addAll(blocks.holders(lease.networkId(), lease.block()));
         }
         case RegistryChange.LeaseGone(var network, var block) ->
-            holders(network, block::overlaps).forEach(affected::add);
+            affected.addAll(blocks.holders(network, block));
         case RegistryChange.NetworkIs _, RegistryChange.NetworkGone _ ->
-            holders(change.key(), _ -> true).forEach(affected::add);
+            affected.addAll(blocks.holders(change.key()));
         default -> {}
       }
     }
     affected.forEach(this::refresh);
-  }
-
-  private Stream<NodeId> holders(String networkId, Predicate<IpPrefix> block) {
-    return dependent.stream()
-        .filter(
-            id ->
-                of(id)
-                    .map(s -> s.networks().get(networkId))
-                    .filter(n -> n.blocks().stream().anyMatch(block))
-                    .isPresent());
   }
 
   private void refresh(NodeId host) {
@@ -141,7 +138,7 @@ public final class ScopeController implements Controller {
     scopes.put(host, next);
     gossip.filterMembers(this::admit);
     cluster.directory().member(host).ifPresent(cluster.directory().endpoints()::scopeChanged);
-    context.planIsStale();
+    context.peerChanged(host);
     if (!before.equals(gossip.member(host))) {
       relabelled.add(host);
     }

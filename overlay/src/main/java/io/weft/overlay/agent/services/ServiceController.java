@@ -67,6 +67,7 @@ public final class ServiceController implements Controller {
   private final ClientTraffic traffic;
   private final ServicePlanner planner;
   private final Selections selections = new Selections();
+  private final ServiceChanges changes;
 
   /** Gossip hides the records of a failed host, whose backends are still the last resort. */
   private final Map<RecordKey, HealthRecord> remoteHealth = new LinkedHashMap<>();
@@ -98,6 +99,7 @@ public final class ServiceController implements Controller {
     this.health = health;
     context = cluster.context();
     traffic = new ClientTraffic(context);
+    changes = new ServiceChanges(cluster, local, plans, selections);
     planner =
         new ServicePlanner(
             List.of(context.options.address().port(), context.options.espPort()),
@@ -110,6 +112,7 @@ public final class ServiceController implements Controller {
     bus.on(
         Signal.RegistryUpdated.class, signal -> servicesStale |= changesServices(signal.update()));
     bus.on(Signal.FromGossip.class, signal -> gossiped(signal.event()));
+    bus.on(Signal.PeerChanged.class, peer -> changes.memberChanged(peer.member().id()));
     bus.on(HealthController.Changed.class, _ -> stale = true);
     bus.on(UnderlayInput.Paths.class, paths -> measured(paths.statuses()));
     bus.on(
@@ -205,10 +208,15 @@ public final class ServiceController implements Controller {
   private void replan() {
     if (servicesStale) {
       servicesStale = false;
+      stale = true;
       selections.update(cluster.replica().view());
       services = selections.all().stream().map(Selection::service).toList();
     }
     selections.update(cluster.directory().endpoints().known().with(context.self, local.records()));
+    if (!changes.take() && !stale) {
+      topologyRevision = plans.topologyRevision();
+      return;
+    }
     health.select(selections.all(), topologyRevision < 0);
     serving = healthyBackends();
     topologyRevision = plans.topologyRevision();

@@ -2,6 +2,7 @@ package io.weft.overlay.agent.state;
 
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
+import io.weft.collect.PersistentMap;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.core.GossipCore;
@@ -12,12 +13,14 @@ import io.weft.overlay.records.RecordCodec;
 import io.weft.security.identity.NodeId;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,13 +37,15 @@ public final class Directory {
 
   private final GossipCore gossip;
   private final NodeId self;
-  private final TreeMap<NodeId, HostRecord> hosts = new TreeMap<>();
+  private final HostIndex hosts = new HostIndex();
+  private final List<ChangedPeers> trackers = new ArrayList<>();
   private final TreeSet<NodeId> expelled = new TreeSet<>();
 
   private final RestartGrace grace = new RestartGrace();
   private final RemoteEndpoints endpoints = new RemoteEndpoints(grace);
 
   private final TreeMap<NodeId, InetAddress> aliases = new TreeMap<>();
+  private final Map<InetAddress, NodeId> byAlias = new LinkedHashMap<>();
   private long malformed;
 
   public Directory(NodeId self, GossipCore gossip) {
@@ -51,7 +56,7 @@ public final class Directory {
   /** A member that is forgotten, or has left, loses its host record. */
   private void readHost(NodeId id) {
     if (member(id).filter(member -> member.state() != MemberState.LEFT).isEmpty()) {
-      hosts.remove(id);
+      hosts.put(id, null);
       return;
     }
     gossip
@@ -63,8 +68,9 @@ public final class Directory {
   /** Drops a member's records and ignores its future ones. */
   public void expel(NodeId id) {
     expelled.add(id);
+    changed(id);
     endpoints.remove(id);
-    hosts.remove(id);
+    hosts.put(id, null);
   }
 
   public boolean isExpelled(NodeId id) {
@@ -122,7 +128,7 @@ public final class Directory {
     for (Member member : others()) {
       if (member.state() != MemberState.LEFT) {
         addresses.add(member.address().ip());
-        HostRecord host = hosts.get(member.id());
+        HostRecord host = hosts().get(member.id());
         if (host != null) {
           addresses.add(host.vtep());
         }
@@ -136,17 +142,40 @@ public final class Directory {
     return gossip.member(id).filter(member -> member.address().ip().equals(address)).isPresent();
   }
 
-  public SortedMap<NodeId, HostRecord> hosts() {
-    return Collections.unmodifiableSortedMap(hosts);
+  /** An immutable snapshot of the peers' host records. */
+  public PersistentMap<NodeId, HostRecord> hosts() {
+    return hosts.all();
+  }
+
+  public HostIndex hostIndex() {
+    return hosts;
+  }
+
+  /** Starts to collect the peers whose membership, host record or alias changes. */
+  public ChangedPeers trackChanges() {
+    trackers.add(new ChangedPeers());
+    return trackers.getLast();
+  }
+
+  private void changed(NodeId id) {
+    trackers.forEach(tracker -> tracker.add(id));
+  }
+
+  /** The peers with this {@link #tunnelHandle}, sorted by ID. */
+  public List<NodeId> withHandle(InetAddress handle) {
+    return Stream.concat(hosts.at(handle).stream(), Stream.ofNullable(byAlias.get(handle)))
+        .filter(id -> handle.equals(tunnelHandle(id)))
+        .sorted()
+        .toList();
   }
 
   public @Nullable HostRecord host(NodeId id) {
-    return hosts.get(id);
+    return hosts().get(id);
   }
 
   /** The address that stands for a peer in the data plane: its alias, or else its own. */
   public @Nullable InetAddress tunnelHandle(NodeId id) {
-    HostRecord host = hosts.get(id);
+    HostRecord host = hosts().get(id);
     return host == null ? null : aliases.getOrDefault(id, host.vtep());
   }
 
@@ -156,11 +185,13 @@ public final class Directory {
 
   /** Sets a peer's alias, unless another peer has it. */
   public boolean alias(NodeId id, InetAddress alias) {
-    aliases.keySet().retainAll(hosts.keySet());
-    if (aliases.containsValue(alias)) {
+    aliases.keySet().retainAll(hosts().keySet());
+    byAlias.values().retainAll(aliases.keySet());
+    if (byAlias.putIfAbsent(alias, id) != null) {
       return false;
     }
     aliases.put(id, alias);
+    changed(id);
     return true;
   }
 
@@ -179,6 +210,7 @@ public final class Directory {
       if (!(event instanceof GossipEvent.RecordChanged record)
           || record.key().equals(HostRecord.KEY)) {
         readHost(event.member().id());
+        changed(event.member().id());
       }
     }
   }

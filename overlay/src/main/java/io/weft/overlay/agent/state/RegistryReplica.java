@@ -5,6 +5,7 @@ import io.weft.overlay.agent.control.RegistryUpdate;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyIndex;
@@ -15,11 +16,14 @@ import io.weft.overlay.registry.codec.ResultCodec;
 import io.weft.overlay.registry.machine.RegistryCodec;
 import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.overlay.registry.state.RegistryCommand;
+import io.weft.security.identity.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +53,9 @@ public final class RegistryReplica {
   private RegistryState state;
   private long index;
   private long currentNanos;
+
+  /** The hosts with a worker's grant; null until needed, and after the state is replaced. */
+  private @Nullable Set<NodeId> workers;
 
   public RegistryReplica(RegistryState state, long index) {
     this.state = state;
@@ -99,7 +106,9 @@ public final class RegistryReplica {
     if (entryIndex <= index) {
       return Optional.empty();
     }
+    long epoch = state.recoveryEpoch();
     byte[] result = state.apply(entryIndex, timeMillis, command);
+    updateWorkers(lastUpdate(epoch));
     recent.addLast(new Entry(index, entryIndex, timeMillis, command));
     if (recent.size() > MAX_KEPT_ENTRIES) {
       recent.removeFirst();
@@ -121,6 +130,34 @@ public final class RegistryReplica {
     }
   }
 
+  /** Whether the registry lists a worker, even one that has left. */
+  public boolean hasWorkers() {
+    if (workers == null) {
+      workers =
+          new TreeSet<>(
+              state.hosts().stream()
+                  .filter(host -> host.grant().isWorker())
+                  .map(Host::id)
+                  .toList());
+    }
+    return !workers.isEmpty();
+  }
+
+  private void updateWorkers(RegistryUpdate update) {
+    if (update.reset() || workers == null) {
+      workers = null;
+      return;
+    }
+    for (RegistryChange change : update.changes()) {
+      switch (change) {
+        case RegistryChange.HostIs(var host) when host.grant().isWorker() -> workers.add(host.id());
+        case RegistryChange.HostIs(var host) -> workers.remove(host.id());
+        case RegistryChange.HostGone(var id) -> workers.remove(id);
+        default -> {}
+      }
+    }
+  }
+
   /** Installs a snapshot if it is newer than the replica. */
   public boolean restore(long stateIndex, byte[] bytes) throws MalformedRegistryException {
     if (stateIndex <= index) {
@@ -132,6 +169,7 @@ public final class RegistryReplica {
       throw new MalformedRegistryException("the snapshot's recovery epoch is ahead of its index");
     }
     state = restored;
+    workers = null;
     index = stateIndex;
     recent.clear();
     return true;

@@ -3,6 +3,8 @@ package io.weft.overlay.agent.tunnels;
 import io.weft.overlay.planner.PeerKeys;
 import io.weft.security.identity.NodeId;
 import java.util.LinkedHashMap;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The inbound keys of closed tunnels, which stay installed for the frames still in flight. */
@@ -33,10 +35,15 @@ final class DrainingKeys {
             current.outbound());
   }
 
-  /** Returns whether any key was removed. */
-  boolean expire(long nowNanos) {
-    return nextDeadlineNanos() <= nowNanos
-        && draining.values().removeIf(old -> old.untilNanos() <= nowNanos);
+  Set<NodeId> peers() {
+    return draining.keySet();
+  }
+
+  /** Removes the keys that are due, and reports their peers. */
+  void expire(long nowNanos, Consumer<NodeId> expired) {
+    while (nextDeadlineNanos() <= nowNanos) {
+      expired.accept(draining.pollFirstEntry().getKey());
+    }
   }
 
   long nextDeadlineNanos() {

@@ -85,6 +85,7 @@ public final class OnDemandTunnels implements Controller {
   }
 
   private void topologyChanged() {
+    idleNanos.keySet().forEach(peer -> tunnels.want(peer, false));
     idleNanos.clear();
     closing.clear();
     tunnels.statuses().forEach(keys -> use(keys.peer()));
@@ -93,14 +94,10 @@ public final class OnDemandTunnels implements Controller {
   }
 
   private void carried(Collection<InetAddress> handles) {
-    directory
-        .hosts()
-        .forEach(
-            (peer, _) -> {
-              if (handles.contains(directory.tunnelHandle(peer))) {
-                use(peer);
-              }
-            });
+    handles.stream()
+        .flatMap(handle -> directory.withHandle(handle).stream())
+        .sorted()
+        .forEach(this::use);
   }
 
   private void open(NodeId peer) {
@@ -113,6 +110,7 @@ public final class OnDemandTunnels implements Controller {
     if (topology.isSparse() && idleNanos.put(peer, context.inMillis(idleMillis())) == null) {
       sweepNanos = Math.min(sweepNanos, context.inMillis(idleMillis() / SWEEPS_PER_TIMEOUT));
       announce(peer);
+      tunnels.want(peer, true);
       publish();
       context.bus.publish(new Opening(peer));
       tunnels.refresh(peer);
@@ -160,12 +158,12 @@ public final class OnDemandTunnels implements Controller {
   private void forget(NodeId peer) {
     closing.remove(peer);
     if (idleNanos.remove(peer) != null) {
+      tunnels.want(peer, false);
       publish();
     }
   }
 
   private void publish() {
-    tunnels.want(idleNanos.keySet());
     topology.keep("tunnels", idleNanos.keySet());
   }
 

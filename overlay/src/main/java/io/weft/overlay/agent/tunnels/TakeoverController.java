@@ -106,6 +106,19 @@ public final class TakeoverController implements Controller {
         && !(handle == null ? settled.equals(Settled.ALL) : settled.contains(handle));
   }
 
+  /** Whether {@link #mayHaveFormerKeys} is false for every peer. */
+  public boolean isSettled() {
+    return !context.options.ranBefore() || settled.equals(Settled.ALL);
+  }
+
+  /**
+   * Whether the plan must list idle tunnels too, because they may carry frames on inherited keys
+   * (INV-NET-4).
+   */
+  public boolean keepsIdleTunnels() {
+    return context.options.ranBefore() && formerKeys;
+  }
+
   /** Brings a pending check forward, since a revoked host must receive no more traffic. */
   void registryChanged() {
     if (lookNanos != Long.MAX_VALUE) {
@@ -118,7 +131,7 @@ public final class TakeoverController implements Controller {
     if (retainUntilNanos <= context.now()) {
       retainUntilNanos = Long.MAX_VALUE;
       if (topology.isSparse()) {
-        context.planIsStale();
+        replan();
       }
     }
     if (keysEndNanos <= context.now()) {
@@ -126,7 +139,7 @@ public final class TakeoverController implements Controller {
       formerKeys = false;
       lookNanos = Long.MAX_VALUE;
       settled = Settled.ALL;
-      context.planIsStale();
+      replan();
     }
     if (lookNanos > context.now()) {
       return;
@@ -135,7 +148,16 @@ public final class TakeoverController implements Controller {
     lookNanos = now.equals(Settled.ALL) ? Long.MAX_VALUE : context.inMillis(LOOK_MILLIS);
     if (!now.equals(settled)) {
       settled = now;
+      replan();
+    }
+  }
+
+  /** A first run inherits nothing, so no peer's plan depends on the takeover. */
+  private void replan() {
+    if (context.options.ranBefore()) {
       context.planIsStale();
+    } else {
+      context.hostsChanged();
     }
   }
 

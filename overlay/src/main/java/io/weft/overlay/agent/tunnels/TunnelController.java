@@ -12,6 +12,7 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.control.TunnelRotation;
 import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.replication.ClusterContext;
+import io.weft.overlay.agent.state.ChangedPeers;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.agent.topology.Topology;
@@ -20,7 +21,6 @@ import io.weft.overlay.planner.PeerKeys;
 import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.Host;
-import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
@@ -42,6 +42,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The security associations with each peer, as the planner needs them. */
@@ -90,7 +91,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
   private Set<InetAddress> keysPending = Set.of();
 
   private final Set<NodeId> withheld = new TreeSet<>();
-  private Set<NodeId> wanted = Set.of();
+  private final Set<NodeId> wanted = new TreeSet<>();
   private Predicate<NodeId> holdsOutbound = _ -> false;
 
   private long epoch;
@@ -115,12 +116,11 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
 
   @Override
   public void subscribe(Bus bus) {
+    ChangedPeers changed = directory.trackChanges();
     bus.on(Signal.LinkUp.class, l -> refresh(l.peer()));
     bus.on(Signal.LinkDown.class, l -> refresh(l.peer()));
     bus.on(Signal.PeerGone.class, g -> gone(g.peer()));
-    bus.on(
-        Signal.MembersChanged.class,
-        _ -> directory.others().forEach(member -> refresh(member.id())));
+    bus.on(Signal.MembersChanged.class, _ -> changed.take().forEach(this::refresh));
     bus.on(Signal.RegistryChanged.class, _ -> follow(replica.view().tunnelEpoch()));
     bus.on(HostInput.PlanApplied.class, p -> applied(p.version(), p.keysPending()));
     bus.on(HostInput.KeysLost.class, k -> lost(k.peer(), k.spis()));
@@ -162,16 +162,29 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     }
   }
 
-  /** Sets the peers that get a tunnel in a sparse mesh. */
-  void want(Set<NodeId> peers) {
-    wanted = new TreeSet<>(peers);
+  /** Sets whether a peer gets a tunnel in a sparse mesh. */
+  void want(NodeId peer, boolean needed) {
+    if (needed ? wanted.add(peer) : wanted.remove(peer)) {
+      context.peerChanged(peer);
+    }
+  }
+
+  /** Whether tunnels stay closed until a frame needs them. */
+  public boolean opensOnDemand() {
+    return topology.isSparse() && context.options.driver() != DriverKind.CLEAR;
+  }
+
+  /** The peers whose tunnels are wanted on demand, or may have keys. */
+  public Set<NodeId> activePeers() {
+    Set<NodeId> peers = new TreeSet<>(wanted);
+    peers.addAll(tunnels.keySet());
+    peers.addAll(draining.peers());
+    return peers;
   }
 
   /** Whether the tunnel is closed only because nothing needs it. */
   public boolean isIdle(NodeId peer) {
-    return topology.isSparse()
-        && !wanted.contains(peer)
-        && context.options.driver() != DriverKind.CLEAR;
+    return opensOnDemand() && !wanted.contains(peer);
   }
 
   /** Stops sending at once, so that further frames are held, but receives a little longer. */
@@ -201,13 +214,13 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
   /** The peer has left, or is forgotten, or moved: its keys are of no use any more. */
   void gone(NodeId peer) {
     if (draining.remove(peer)) {
-      context.planIsStale();
+      context.peerChanged(peer);
     }
     if (tunnels.containsKey(peer)) {
       step(new TunnelKeyInput.PeerGone(peer));
       tunnels.remove(peer);
       held.discard(peer);
-      context.planIsStale();
+      context.peerChanged(peer);
     }
   }
 
@@ -251,9 +264,10 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
   }
 
   void carried(InetAddress peerAddress, long packets, long bytes) {
-    for (var entry : new ArrayList<>(tunnels.entrySet())) {
-      if (peerAddress.equals(entry.getValue().madeFor)) {
-        step(new TunnelKeyInput.Sent(entry.getKey(), packets, bytes));
+    for (NodeId peer : directory.withHandle(peerAddress)) {
+      Tunnel tunnel = tunnels.get(peer);
+      if (tunnel != null && peerAddress.equals(tunnel.madeFor)) {
+        step(new TunnelKeyInput.Sent(peer, packets, bytes));
       }
     }
   }
@@ -286,10 +300,11 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     List<TunnelKeyStatus> replaced =
         core.statuses().stream().filter(keys -> keys.linked() && keys.spiOut() != 0).toList();
     TreeSet<NodeId> unlinked = new TreeSet<>(tunnels.keySet());
-    registry.hosts().stream()
-        .filter(host -> host.state() == HostState.ACTIVE)
-        .map(Host::id)
-        .filter(id -> !id.equals(context.self) && !isIdle(id) && !isClear(directory.host(id)))
+    Stream<NodeId> expected =
+        opensOnDemand() ? wanted.stream() : registry.hosts().stream().map(Host::id);
+    expected
+        .filter(registry::active)
+        .filter(id -> !id.equals(context.self) && !isClear(directory.host(id)))
         .forEach(unlinked::add);
     replaced.forEach(keys -> unlinked.remove(keys.peer()));
     return new TunnelRotation(core.rotations() + 1, replaced, List.copyOf(unlinked));
@@ -305,9 +320,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
 
   @Override
   public void runDue() {
-    if (draining.expire(context.now())) {
-      context.planIsStale();
-    }
+    draining.expire(context.now(), context::peerChanged);
     if (core.nextDeadlineNanos() <= context.now()) {
       step(new TunnelKeyInput.Timer());
     }
@@ -378,7 +391,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     if (tunnel != null) {
       tunnel.inbound.put(keys.spi(), association(keys));
       held.inboundInstalled();
-      context.planIsStale();
+      context.peerChanged(peer);
     }
   }
 
@@ -436,7 +449,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
       tunnel.outbound = tunnel.staged;
       tunnel.staged = null;
       held.outboundInstalled(peer);
-      context.planIsStale();
+      context.peerChanged(peer);
       context.event(
           first ? "tunnel-keyed" : "key-rotated",
           directory.nameOf(peer),
@@ -448,7 +461,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
   public void removeInbound(NodeId peer, int spi) {
     Tunnel tunnel = tunnels.get(peer);
     if (tunnel != null && tunnel.inbound.remove(spi) != null) {
-      context.planIsStale();
+      context.peerChanged(peer);
     }
   }
 
@@ -458,7 +471,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     SecurityAssociation outbound = tunnel == null ? null : tunnel.outbound;
     if (tunnel != null && outbound != null && outbound.spi() == spi && tunnel.staged == null) {
       tunnel.outbound = null;
-      context.planIsStale();
+      context.peerChanged(peer);
       context.event(
           "tunnel-down", directory.nameOf(peer), "the peer is gone; its keys were removed");
     }

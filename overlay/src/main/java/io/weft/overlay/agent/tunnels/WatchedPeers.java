@@ -12,9 +12,10 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the details of each tunnel's peer that health probing needs. */
@@ -26,17 +27,13 @@ public final class WatchedPeers {
     if (plan == null) {
       return List.of();
     }
-    SortedMap<InetAddress, Integer> mtus = networkMtus(plan);
-    SortedMap<InetAddress, Member> members = new TreeMap<>(AddressOrder.BY_OCTETS);
-    for (Member member : directory.others()) {
-      InetAddress handle = directory.tunnelHandle(member.id());
-      if (handle != null) {
-        members.merge(handle, member, WatchedPeers::later);
-      }
-    }
     List<WatchedPeer> peers = new ArrayList<>();
     for (DesiredTunnel tunnel : plan.tunnels()) {
-      Member member = members.get(tunnel.peer());
+      Member member =
+          directory.withHandle(tunnel.peer()).stream()
+              .flatMap(id -> directory.member(id).stream())
+              .reduce(WatchedPeers::later)
+              .orElse(null);
       HostRecord host = member == null ? null : directory.host(member.id());
       if (member != null && host != null) {
         boolean clear = context.options.driver() == DriverKind.CLEAR;
@@ -50,7 +47,7 @@ public final class WatchedPeers {
                 tunnel.peer(),
                 directory.grace().stateOf(member),
                 clear || keyed,
-                mtus.getOrDefault(tunnel.peer(), carried),
+                largestMtu(plan, tunnel.peer()).orElse(carried),
                 clear ? null : tunnel.encapsulation(),
                 tunnel.udpPort()));
       }
@@ -63,12 +60,13 @@ public final class WatchedPeers {
     return a.generation() >= b.generation() ? a : b;
   }
 
-  /** The longest packet that any network lets through to a host: longer ones are nobody's. */
-  private static SortedMap<InetAddress, Integer> networkMtus(DesiredState plan) {
-    SortedMap<InetAddress, Integer> mtus = new TreeMap<>(AddressOrder.BY_OCTETS);
-    for (DesiredNetwork network : plan.networks()) {
-      network.floodTo().forEach(host -> mtus.merge(host, network.mtu(), Math::max));
-    }
-    return mtus;
+  /** The largest MTU of the networks shared with a peer. The planner sorts the flood lists. */
+  private static Optional<Integer> largestMtu(DesiredState plan, InetAddress peer) {
+    return plan.networks().stream()
+        .filter(
+            network ->
+                Collections.binarySearch(network.floodTo(), peer, AddressOrder.BY_OCTETS) >= 0)
+        .map(DesiredNetwork::mtu)
+        .max(Comparator.naturalOrder());
   }
 }

@@ -34,6 +34,10 @@ public final class MtuController implements Controller {
 
   private final ClusterContext cluster;
   private final HostContext context;
+
+  /** The peers that advertise less than the MTU with which this host started. */
+  private final Map<NodeId, HostRecord> narrowHosts;
+
   private SortedMap<NodeId, Limit> limits = new TreeMap<>();
   private List<DesiredNetwork> networks = List.of();
   private int linkMtu;
@@ -44,6 +48,8 @@ public final class MtuController implements Controller {
     this.cluster = cluster;
     context = cluster.context();
     linkMtu = context.options.innerMtu();
+    int initialMtu = linkMtu;
+    narrowHosts = cluster.directory().hostIndex().subset(host -> host.innerMtu() < initialMtu);
   }
 
   @Override
@@ -125,7 +131,7 @@ public final class MtuController implements Controller {
           "tunnel MTU changed from %d to %d, limited by %s"
               .formatted(context.tunnelMtu, mtu, cause));
       context.tunnelMtu = mtu;
-      context.planIsStale();
+      context.hostsChanged();
     }
   }
 
@@ -152,7 +158,10 @@ public final class MtuController implements Controller {
   /** The MTU that an endpoint of this network has on this host, or would get. */
   public int networkMtu(Network network) {
     int mtu = Math.min(network.mtu(), context.tunnelMtu);
-    for (Map.Entry<NodeId, HostRecord> host : cluster.directory().hosts().entrySet()) {
+    Map<NodeId, HostRecord> limiting =
+        new TreeMap<>(mtu > context.options.innerMtu() ? cluster.directory().hosts() : narrowHosts);
+    limits.keySet().forEach(peer -> limiting.computeIfAbsent(peer, cluster.directory()::host));
+    for (Map.Entry<NodeId, HostRecord> host : limiting.entrySet()) {
       Limit limit = limits.get(host.getKey());
       int carried = Math.min(host.getValue().innerMtu(), limit == null ? mtu : limit.passes());
       if (carried > 0 && carried < mtu && hasEndpoint(host.getKey(), network)) {

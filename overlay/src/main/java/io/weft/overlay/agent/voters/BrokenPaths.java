@@ -38,7 +38,7 @@ final class BrokenPaths {
       registryIndex = replica.index();
       revision = routing.revision();
       cutOff.clear();
-      routing.present().forEach(this::addPathsOf);
+      routing.reportersOfBrokenPaths().forEach(this::addPathsOf);
     }
     List<NodeId> affected = voters.stream().filter(cutOff::containsKey).toList();
     if (!affected.equals(affectedVoters)) {

@@ -23,6 +23,10 @@ import java.util.random.RandomGenerator;
 
 /** Models the agent's startup sequence. */
 final class HostStart {
+  // A full plan visits every host and endpoint, which would dominate the cost of a large run.
+  private static final int MAX_HOSTS_WITH_PLAN_CHECK = 40;
+  private static final int PLANS_PER_CHECK = 16;
+
   private final Machine host;
   private final HostDisk disk;
 
@@ -100,6 +104,9 @@ final class HostStart {
                   host.spec().isRogue() ? List.of(new RogueWorker(host, cluster)) : List.of());
       if (Boolean.getBoolean("weft.checkWakeups")) {
         core.checkWakeups();
+        core.checkPlans(1);
+      } else if (host.environment().scenario().hosts().size() <= MAX_HOSTS_WITH_PLAN_CHECK) {
+        core.checkPlans(PLANS_PER_CHECK);
       }
       return core;
     } catch (MalformedRegistryException e) {

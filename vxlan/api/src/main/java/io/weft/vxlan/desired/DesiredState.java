@@ -15,7 +15,8 @@ import java.util.stream.IntStream;
  *
  * @param localVtep this host's address on the underlay
  * @param networks the networks present on this host, each VNI once
- * @param tunnels one for each peer host with which frames may be exchanged
+ * @param tunnels one for each peer host with which frames may be exchanged; a sparse mesh omits
+ *     idle peers
  * @param settled the hosts whose endpoints are all in here
  * @param policy what endpoints may send and receive
  * @param formerKeys whether the keys that a former run has left may serve until new ones are in
