@@ -60,7 +60,7 @@ final class Load {
   /** This client's write is committed: the next one begins. */
   void done(int client, Connection connection) throws Exception {
     long now = System.nanoTime();
-    if (now >= endNanos) {
+    if (measuring && now >= endNanos) {
       if (--busy == 0) {
         tell((endNanos - measureNanos) / 1e9);
       }
@@ -69,6 +69,9 @@ final class Load {
     if (now >= measureNanos) {
       if (!measuring) {
         measuring = true;
+        // Start at this write, so that even a slow, cold system completes one.
+        endNanos += now - measureNanos;
+        measureNanos = now;
         System.out.println("measuring");
       }
       if (writes == micros.length) {
