@@ -78,7 +78,7 @@ final class OwnerRecords {
   private long head;
   private long gcVersion;
   private final History history;
-  private final StaleRecords stale;
+  private StaleRecords stale = StaleRecords.NONE;
   private long knownHead;
 
   private int failedPulls;
@@ -105,7 +105,6 @@ final class OwnerRecords {
     this.generation = generation;
     this.store = store;
     this.history = new History();
-    this.stale = new StaleRecords();
   }
 
   /** Copies into a store, or into a read-only snapshot if {@code store} is null. */
@@ -260,7 +259,7 @@ final class OwnerRecords {
   void republish(long nowNanos, long newGeneration) {
     List<Entry> before = List.copyOf(history.all());
     clear(newGeneration);
-    stale.clear();
+    stale = StaleRecords.NONE;
     for (Entry held : before) {
       RecordItem item = held.item();
       if (item.value() != null) {
@@ -281,7 +280,7 @@ final class OwnerRecords {
     if (newGeneration <= generation) {
       return;
     }
-    stale.add(history.all().stream().map(Entry::item).toList());
+    stale = stale.with(history.all().stream().map(Entry::item).toList());
     clear(newGeneration);
     stale.supersededUntil(deadlineNanos);
     changed();
@@ -390,7 +389,7 @@ final class OwnerRecords {
       tombstones -= item.value() == null ? 1 : 0;
       contentHash -= Buckets.hash(item);
     }
-    stale.add(swept.stream().filter(item -> item.value() != null).toList());
+    stale = stale.with(swept.stream().filter(item -> item.value() != null).toList());
   }
 
   void dropStale(Changes changes) {

@@ -18,13 +18,16 @@ final class StaleRecords {
   private static final long VERIFYING_NANOS =
       OwnerRecords.MAX_RECORDS * 1_000_000_000L / SignatureVerifier.PER_SECOND;
 
+  /** Shared by the owners that never had a stale value, so nothing may be added to it. */
+  static final StaleRecords NONE = new StaleRecords();
+
   private SortedMap<String, RecordItem> items = Collections.emptySortedMap();
   private long deadlineNanos = Long.MAX_VALUE;
   // Caps extensions of the deadline, since the advertised head may be false.
   private long limitNanos = Long.MAX_VALUE;
   private boolean fromPreviousGeneration;
 
-  StaleRecords() {}
+  private StaleRecords() {}
 
   StaleRecords(StaleRecords other) {
     items = other.items.isEmpty() ? Collections.emptySortedMap() : new TreeMap<>(other.items);
@@ -46,8 +49,14 @@ final class StaleRecords {
     return deadlineNanos;
   }
 
-  /** Adds superseded changes; a tombstone removes the key's stale value. */
-  void add(Collection<RecordItem> old) {
+  /** Returns a copy with these superseded changes; a tombstone removes the key's stale value. */
+  StaleRecords with(Collection<RecordItem> old) {
+    StaleRecords copy = new StaleRecords(this);
+    copy.add(old);
+    return copy;
+  }
+
+  private void add(Collection<RecordItem> old) {
     TreeMap<String, RecordItem> all = new TreeMap<>(items);
     for (RecordItem item : old) {
       if (item.value() == null) {
@@ -113,7 +122,7 @@ final class StaleRecords {
     return removed;
   }
 
-  void clear() {
+  private void clear() {
     items = Collections.emptySortedMap();
     deadlineNanos = Long.MAX_VALUE;
     fromPreviousGeneration = false;
