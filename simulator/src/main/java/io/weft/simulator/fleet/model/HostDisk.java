@@ -35,7 +35,7 @@ public final class HostDisk {
   public @Nullable Supplier<HostOptions.SavedRegistry> registry;
 
   /** The peers file; null if it was never written. */
-  @Nullable List<KnownPeer> peers;
+  public @Nullable List<KnownPeer> peers;
 
   List<NodeId> aliased = List.of();
   List<NodeId> detours = List.of();

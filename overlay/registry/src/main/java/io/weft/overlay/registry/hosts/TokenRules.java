@@ -62,7 +62,7 @@ final class TokenRules {
             new TreeSet<>(),
             false,
             c.grant());
-    data.tokens.put(token.id(), token);
+    data.put(token);
     return new Done(new TokenAnswer(token));
   }
 
@@ -118,8 +118,7 @@ final class TokenRules {
       }
       SortedSet<NodeId> usedBy = new TreeSet<>(token.usedBy());
       usedBy.add(c.host());
-      data.tokens.put(
-          token.id(),
+      data.put(
           new Token(
               token.id(),
               token.secretHash(),
@@ -145,7 +144,7 @@ final class TokenRules {
       return new Refused(RefusalCode.UNKNOWN, "there is no token %s".formatted(c.id()));
     }
     Token revoked = token.asRevoked();
-    data.tokens.put(token.id(), revoked);
+    data.put(revoked);
     return new Done(new TokenAnswer(revoked));
   }
 }

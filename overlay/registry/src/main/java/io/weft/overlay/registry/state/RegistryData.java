@@ -38,6 +38,8 @@ public final class RegistryData {
   /** Shared by a voter's two state machines, and by the hosts of a simulation. */
   private static final Interner<Host> HOSTS = Interners.newWeakInterner();
 
+  private static final Interner<Token> TOKENS = Interners.newWeakInterner();
+
   /** The source of fences and IDs. Increases with every command, at least to its log index. */
   public long sequence;
 
@@ -110,6 +112,11 @@ public final class RegistryData {
       putUnannounced(host);
       changedHosts.add(host.id());
     }
+  }
+
+  public void put(Token token) {
+    Token shared = TOKENS.intern(token);
+    tokens.put(shared.id(), shared);
   }
 
   /** Stores a host without listing it in {@link #changes}. */

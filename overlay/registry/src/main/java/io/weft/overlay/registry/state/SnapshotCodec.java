@@ -6,7 +6,6 @@ import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.Token;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.overlay.registry.codec.EncodedPolicy;
 import io.weft.overlay.registry.codec.OwnershipCodec;
@@ -177,8 +176,7 @@ public final class SnapshotCodec {
     }
     data.policyRevision = snapshot.getPolicyRevision();
     for (var proto : snapshot.getTokensList()) {
-      Token token = StateCodec.token(proto);
-      data.tokens.put(token.id(), token);
+      data.put(StateCodec.token(proto));
     }
     data.wantedVoters.addAll(ProtoValues.nodes(snapshot.getWantedVotersList()));
     data.wrappedCaKeys.putAll(StateCodec.caKeys(snapshot.getWrappedCaKeysList()));
