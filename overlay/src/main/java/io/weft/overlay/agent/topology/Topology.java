@@ -48,6 +48,9 @@ public final class Topology implements Controller {
   /** How long messages wait for a link. The peer then counts as unreachable until it opens. */
   private static final long CONNECT_MILLIS = 10_000;
 
+  /** How long a new neighbour has to dial first. Crossing dials cost a second handshake. */
+  private static final long HEAD_START_MILLIS = 3_000;
+
   private static final int MAX_QUEUED = 1024;
   private static final String NEIGHBOURS = "neighbours";
 
@@ -65,6 +68,9 @@ public final class Topology implements Controller {
 
   private final Map<NodeId, Connecting> connecting = new TreeMap<>();
   private final Formation formation;
+
+  /** The new neighbours that are expected to dial, and when this host stops waiting for each. */
+  private final Map<NodeId, Long> awaited = new TreeMap<>();
 
   /** The peers that have changed since the neighbours were chosen. */
   private final Set<NodeId> changed = new TreeSet<>();
@@ -123,6 +129,9 @@ public final class Topology implements Controller {
   /** Replaces the set of peers whose links are kept for this purpose. */
   public void keep(String purpose, Collection<NodeId> peers) {
     SortedSet<NodeId> now = new TreeSet<>(peers);
+    if (!purpose.equals(NEIGHBOURS)) {
+      peers.forEach(awaited::remove);
+    }
     Set<NodeId> before = Objects.requireNonNullElse(kept.put(purpose, now), Set.of());
     now.stream().filter(peer -> !before.contains(peer)).forEach(this::update);
     before.stream().filter(peer -> !now.contains(peer)).forEach(this::demand);
@@ -131,6 +140,7 @@ public final class Topology implements Controller {
   /** Opens a link if necessary, and keeps it for {@link #DEMAND_MILLIS}. */
   public void demand(NodeId peer) {
     if (sparse && demands.putLast(peer, context.now()) == null) {
+      awaited.remove(peer);
       update(peer);
     }
   }
@@ -162,7 +172,7 @@ public final class Topology implements Controller {
   public void memberChanged(Member member) {
     changed.add(member.id());
     // A joining host learns of all members at once, and must count them before it dials.
-    if (needs(member.id()) && replica.view().created()) {
+    if (dials(member.id()) && replica.view().created()) {
       links.want(member);
     }
     if (member.state() == MemberState.ALIVE) {
@@ -224,6 +234,11 @@ public final class Topology implements Controller {
   }
 
   private void choose(Set<NodeId> neighbours) {
+    // A generation is a start time, so of two hosts at most one waits: the older.
+    lookUp(neighbours)
+        .filter(peer -> changed.contains(peer.id()) && !needs(peer.id()))
+        .filter(peer -> peer.generation() > directory.self().generation())
+        .forEach(peer -> awaited.put(peer.id(), context.timeout(HEAD_START_MILLIS)));
     changed.clear();
     chosen = Stream.concat(Stream.of(directory.self()), lookUp(neighbours)).toList();
     keep(NEIGHBOURS, neighbours);
@@ -292,8 +307,12 @@ public final class Topology implements Controller {
         || kept.values().stream().anyMatch(peers -> peers.contains(peer));
   }
 
+  private boolean dials(NodeId peer) {
+    return needs(peer) && !(sparse && awaited.containsKey(peer));
+  }
+
   private void want(NodeId peer) {
-    if (needs(peer) && !replica.view().revoked(peer)) {
+    if (dials(peer) && !replica.view().revoked(peer)) {
       directory
           .member(peer)
           .filter(member -> member.state() != MemberState.LEFT)
@@ -334,6 +353,12 @@ public final class Topology implements Controller {
       formation.end();
       reconcile(false);
     }
+    List<NodeId> overdue =
+        awaited.keySet().stream()
+            .filter(peer -> awaited.getOrDefault(peer, 0L) <= context.now())
+            .toList();
+    overdue.forEach(awaited::remove);
+    overdue.forEach(this::want);
     while (demandEndNanos() <= context.now()) {
       NodeId peer = demands.pollFirstEntry().getKey();
       connecting.remove(peer);
@@ -343,7 +368,8 @@ public final class Topology implements Controller {
 
   @Override
   public long nextDeadlineNanos() {
-    return Math.min(formation.deadlineNanos(), demandEndNanos());
+    long next = Math.min(formation.deadlineNanos(), demandEndNanos());
+    return awaited.isEmpty() ? next : Math.min(next, Collections.min(awaited.values()));
   }
 
   private long demandEndNanos() {
