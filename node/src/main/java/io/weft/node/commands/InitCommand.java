@@ -27,7 +27,7 @@ public final class InitCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     MembershipView made = bootstrap.init(config.file(), config.overrides());
-    String address = config.addressLine();
+    String address = output.isForPeople() ? config.addressLine() : "";
     output.print(made, () -> JoinCommand.text(made, "is the first node of") + address);
     config.warnOfUnusedOverrides(output);
     return ExitCodes.DONE;

@@ -50,7 +50,7 @@ public final class JoinCommand implements Callable<Integer> {
         renew
             ? HostBootstrap.renew(config.file(), config.overrides(), seeds, token.read())
             : bootstrap.join(config.file(), config.overrides(), seeds, token.read());
-    String address = config.addressLine();
+    String address = output.isForPeople() ? config.addressLine() : "";
     output.print(made, () -> text(made, "is a node of") + address);
     config.warnOfUnusedOverrides(output);
     return ExitCodes.DONE;
