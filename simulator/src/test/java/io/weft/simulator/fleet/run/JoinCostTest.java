@@ -34,7 +34,7 @@ class JoinCostTest {
 
     IntStream.rangeClosed(1, HOSTS).forEach(h -> assertThat(fleet.alive(h)).hasSize(HOSTS));
     assertThat(links).as("three rings, and the first eight hosts' mesh").isBetween(2.5, 4.5);
-    assertThat(handshakes).as("enrolment, seeds, a voter and neighbours").isBetween(links, 18.0);
+    assertThat(handshakes).as("enrolment, seeds, a voter and neighbours").isBetween(links, 14.0);
     assertThat(exchanges).as("the first eight hosts' tunnels").isBetween(0.5, 1.5);
     assertThat(signatures).as("a few on each host").isBetween(1.0 * HOSTS, 6.0 * HOSTS);
     assertNeighboursAgree(fleet);
