@@ -23,7 +23,8 @@ public enum Exemption {
   ADDRESS_HISTORY,
   QUORUM_LOST,
   HOST_EXPIRED,
-  SCOPE_UNSAVED;
+  SCOPE_UNSAVED,
+  GENERATION_UNSAVED;
 
   /** Its name in results and in the docs. */
   public String key() {

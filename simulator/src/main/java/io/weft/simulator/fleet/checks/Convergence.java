@@ -121,6 +121,13 @@ public final class Convergence {
   }
 
   private void membership(List<FleetHost> core, Unmet missing) {
+    Map<FleetHost, Long> generations = LinkedHashMap.newLinkedHashMap(core.size());
+    for (FleetHost host : core) {
+      HostCore running = host.core();
+      if (running != null) {
+        generations.put(host, running.self().generation());
+      }
+    }
     for (FleetHost host : core) {
       HostCore running = host.core();
       if (running == null || missing.isFull()) {
@@ -134,6 +141,8 @@ public final class Convergence {
           missing.add("INV-MEM-5", host, "does not know host " + other.number);
         } else if (member.state() != MemberState.ALIVE) {
           missing.add("INV-MEM-2", host, "sees host " + other.number + " as " + member.state());
+        } else if (member.generation() > generations.getOrDefault(other, Long.MAX_VALUE)) {
+          missing.add("INV-MEM-3", host, "is ahead of host " + other.number + "'s generation");
         }
       }
       for (Member stranger : view.values()) {

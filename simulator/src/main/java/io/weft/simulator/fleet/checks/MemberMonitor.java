@@ -6,10 +6,13 @@ import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.wire.MemberItem;
 import io.weft.overlay.agent.HostCore;
+import io.weft.overlay.agent.control.Generations;
 import io.weft.security.identity.NodeId;
+import io.weft.simulator.checker.Exemption;
 import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.FleetHost;
 import io.weft.simulator.fleet.model.Intruder;
+import io.weft.simulator.scenario.FaultSpec;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -33,6 +36,11 @@ final class MemberMonitor {
 
   private final Set<Start> starts = new LinkedHashSet<>();
 
+  /** The highest generation in which each member started on a full disk. */
+  private final SortedMap<NodeId, Long> unsaved = new TreeMap<>();
+
+  private final SortedMap<NodeId, Long> startedNanos = new TreeMap<>();
+
   MemberMonitor(Fleet fleet) {
     this.fleet = fleet;
   }
@@ -40,11 +48,32 @@ final class MemberMonitor {
   /** INV-SYN-1: record versions restart with the agent, so its generation must be new. */
   void started(FleetHost host) {
     HostCore core = host.core();
-    if (core != null && !starts.add(new Start(host.identity(), core.self().generation()))) {
-      fleet
-          .findings()
-          .violated("INV-SYN-1", host, "started twice in generation " + core.self().generation());
+    if (core == null) {
+      return;
     }
+    long generation = core.self().generation();
+    if (!starts.add(new Start(host.identity(), generation))) {
+      fleet.findings().violated("INV-SYN-1", host, "started twice in generation " + generation);
+    }
+    startedNanos.put(host.identity(), fleet.world().nowNanos());
+    if (!host.disk().hasSpace()) {
+      unsaved.merge(host.identity(), generation, Math::max);
+    }
+  }
+
+  /** With neither its disk nor its clock, a host learns its last generation only from its peers. */
+  private boolean mayNotKnowGeneration(FleetHost subject, Member held) {
+    long runningNanos = fleet.world().nowNanos() - startedNanos.getOrDefault(held.id(), 0L);
+    return held.generation() < Generations.afterRun(unsaved.getOrDefault(held.id(), 0L))
+        && runningNanos <= fleet.disruptions().recoveryNanos()
+        && fleet
+            .disruptions()
+            .since(
+                0,
+                d ->
+                    d.names(subject.number)
+                        && d.fault() instanceof FaultSpec.ClockJump jump
+                        && jump.byMillis() < 0);
   }
 
   /** Samples each member's own state. */
@@ -71,7 +100,11 @@ final class MemberMonitor {
             || (member.generation() == owner.generation()
                 && member.incarnation() > owner.incarnation());
     FleetHost subject = ahead ? fleet.byId(member.id()) : null;
-    if (subject != null && subject.running() && isAheadOfOwner(subject, member)) {
+    if (subject != null
+        && member.generation() > owner.generation()
+        && mayNotKnowGeneration(subject, member)) {
+      fleet.findings().exempt(Exemption.GENERATION_UNSAVED);
+    } else if (subject != null && subject.running() && isAheadOfOwner(subject, member)) {
       fleet
           .findings()
           .violated(
