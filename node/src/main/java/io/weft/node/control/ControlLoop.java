@@ -38,9 +38,12 @@ public final class ControlLoop implements AutoCloseable {
   private static final long STALE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private sealed interface Work {
+    long queuedNanos();
+
     record Step(HostInput input, long queuedNanos) implements Work {}
 
-    record Read<T>(Function<HostQueries, T> question, CompletableFuture<T> answer) implements Work {
+    record Read<T>(Function<HostQueries, T> question, CompletableFuture<T> answer, long queuedNanos)
+        implements Work {
       void run(HostCore core) {
         try {
           answer.complete(question.apply(core));
@@ -59,7 +62,8 @@ public final class ControlLoop implements AutoCloseable {
   private final DatagramBacklog backlog = new DatagramBacklog();
   private Consumer<HostQueries> observers = _ -> {};
   private volatile boolean closed;
-  private final CpuMeter cpu = new CpuMeter();
+  private final StallMeter stalls = new StallMeter();
+  private final CpuMeter cpu = new CpuMeter(System.nanoTime());
   private final AtomicLong staleDatagrams = new AtomicLong();
   private final AtomicLong cpuWaitNanos = new AtomicLong();
   private volatile int stretch = 1;
@@ -75,7 +79,7 @@ public final class ControlLoop implements AutoCloseable {
     this.failed = failed;
     this.thread = Thread.ofPlatform().name("weft-control").daemon(true).unstarted(this::run);
     // The startup so far shows whether the host is starved, before the first dial.
-    put(new CpuMeter().sample(System.nanoTime()));
+    put(CpuMeter.threadTotals());
   }
 
   /** Adds an observer that runs on the control thread; call it before {@link #start}. */
@@ -106,7 +110,7 @@ public final class ControlLoop implements AutoCloseable {
   /** Reads the core between two steps. */
   public <T> CompletableFuture<T> read(Function<HostQueries, T> question) {
     CompletableFuture<T> answer = new CompletableFuture<>();
-    enqueue(new Work.Read<>(question, answer));
+    enqueue(new Work.Read<>(question, answer, System.nanoTime()));
     return answer;
   }
 
@@ -148,17 +152,16 @@ public final class ControlLoop implements AutoCloseable {
   }
 
   private void run() {
-    try {
+    try (stalls) {
       while (!closed) {
         long idleNanos = System.nanoTime();
         long wait = Math.min(core.nextDeadlineNanos() - idleNanos, MAX_WAIT_NANOS);
         Work work = wait > 0 ? queue.poll(wait, TimeUnit.NANOSECONDS) : queue.poll();
         long wokeNanos = System.nanoTime();
-        if (work == null && wait > 0) {
-          cpu.wokeLate(wokeNanos - idleNanos - wait);
-        }
+        long sleepNanos = work == null ? wait : Math.min(wait, work.queuedNanos() - idleNanos);
+        cpu.wokeLate(idleNanos + Math.max(0, sleepNanos), wokeNanos);
         run(work, wokeNanos);
-        cpu.worked(System.nanoTime() - wokeNanos);
+        cpu.worked(wokeNanos, System.nanoTime());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -193,7 +196,9 @@ public final class ControlLoop implements AutoCloseable {
     }
     if (!inputs.isEmpty()) {
       if (cpu.isDue(nowNanos)) {
-        HostInput.CpuUsage usage = cpu.sample(nowNanos);
+        stalls.setRunning(cpu.isBusy(nowNanos));
+        HostInput.CpuUsage usage =
+            cpu.sample(nowNanos, CpuMeter.threadTotals(), stalls.takeNanos());
         cpuWaitNanos.addAndGet(usage.waitNanos());
         inputs.add(usage);
       }

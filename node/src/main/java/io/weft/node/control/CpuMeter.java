@@ -1,6 +1,6 @@
 package io.weft.node.control;
 
-import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.HostInput.CpuUsage;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,53 +8,77 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures how long the calling thread runs and waits for a CPU. The scheduler's statistics cover
- * competing tasks and cgroup quotas. A hypervisor's throttling shows only as late wake-ups.
+ * Estimates how long the control thread runs and waits for a CPU. The scheduler's statistics cover
+ * competing tasks and cgroup quotas. A hypervisor's throttling shows as late wake-ups while the
+ * thread is idle, and in the {@link StallMeter} while it is busy.
  */
 final class CpuMeter {
   private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final double BUSY_SHARE = 0.2;
 
-  /** One long delay is a pause, which says nothing about the time after it. */
-  private static final long MAX_WAKE_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
-
-  private HostInput.CpuUsage total = new HostInput.CpuUsage(0, 0);
-  private long nextNanos = System.nanoTime();
+  private final PauseFilter pauses = new PauseFilter();
+  private CpuUsage previous = new CpuUsage(0, 0);
+  private long sampledNanos;
   private long lateNanos;
   private long busyNanos;
 
-  void wokeLate(long nanos) {
-    lateNanos += Math.clamp(nanos, 0, MAX_WAKE_UP_NANOS);
+  CpuMeter(long nowNanos) {
+    sampledNanos = nowNanos;
   }
 
-  void worked(long nanos) {
-    busyNanos += nanos;
+  void wokeLate(long dueNanos, long nowNanos) {
+    lateNanos += pauses.count(dueNanos, nowNanos);
+  }
+
+  void worked(long startNanos, long nowNanos) {
+    busyNanos += pauses.count(startNanos, nowNanos);
   }
 
   boolean isDue(long nowNanos) {
-    return nowNanos - nextNanos >= 0;
+    return nowNanos - sampledNanos >= PERIOD_NANOS;
   }
 
-  /** The usage since the last sample, or since the thread started. */
-  HostInput.CpuUsage sample(long nowNanos) {
-    HostInput.CpuUsage before = total;
-    total = read();
-    long runNanos = Math.max(0, total.runNanos() - before.runNanos());
-    var usage =
-        new HostInput.CpuUsage(
-            total.runNanos() == 0 ? busyNanos : runNanos,
-            Math.max(lateNanos, total.waitNanos() - before.waitNanos()));
-    nextNanos = nowNanos + PERIOD_NANOS;
+  /** Whether the thread has slept too little since the last sample to rely on its wake-ups. */
+  boolean isBusy(long nowNanos) {
+    return busyNanos > BUSY_SHARE * (nowNanos - sampledNanos);
+  }
+
+  /**
+   * Returns the usage since the last sample.
+   *
+   * @param totals from {@link #threadTotals}
+   * @param stalledNanos how long the whole process did not run
+   */
+  CpuUsage sample(long nowNanos, CpuUsage totals, long stalledNanos) {
+    long runNanos = busyNanos;
+    long queuedNanos = 0;
+    if (totals.runNanos() > 0) {
+      runNanos = totals.runNanos() - previous.runNanos();
+      // Linux 6.12 and later can count sleep as run-queue delay. A thread can only have waited
+      // while it had work.
+      queuedNanos = Math.min(totals.waitNanos() - previous.waitNanos(), lateNanos + busyNanos);
+      previous = totals;
+    }
+    long periodNanos = nowNanos - sampledNanos;
+    long availableNanos = Math.max(1, periodNanos - stalledNanos);
+    // Some kernels count stolen time as run time.
+    runNanos = Math.min(runNanos, availableNanos);
+    // Stalls count in proportion to the thread's demand, which excludes waiting for the disk.
+    double demand = Math.min((double) busyNanos / periodNanos, (double) runNanos / availableNanos);
+    long waitNanos = Math.max(queuedNanos, lateNanos + (long) (demand * stalledNanos));
+    sampledNanos = nowNanos;
     lateNanos = 0;
     busyNanos = 0;
-    return usage;
+    return new CpuUsage(runNanos, waitNanos);
   }
 
-  private HostInput.CpuUsage read() {
+  /** The scheduler's statistics since the calling thread started, or zeros if it has none. */
+  static CpuUsage threadTotals() {
     try (InputStream file = new FileInputStream("/proc/thread-self/schedstat")) {
       String[] fields = new String(file.readNBytes(64), StandardCharsets.US_ASCII).split(" ", -1);
-      return new HostInput.CpuUsage(Long.parseLong(fields[0]), Long.parseLong(fields[1]));
+      return new CpuUsage(Long.parseLong(fields[0]), Long.parseLong(fields[1]));
     } catch (IOException _) {
-      return total; // a kernel without CONFIG_SCHED_INFO
+      return new CpuUsage(0, 0); // a kernel without CONFIG_SCHED_INFO
     }
   }
 }
