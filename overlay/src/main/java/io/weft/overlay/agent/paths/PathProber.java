@@ -199,6 +199,9 @@ final class PathProber {
     }
     boolean mutual = isNeeded() && (punch || hop.current() != home);
     candidates.all().forEach(candidate -> probe(candidate, mutual));
+    if (path.current().isUdp() && path.current().history.isMerelyLossy(context.now())) {
+      schedule.endSearch(); // steady loss would otherwise restart the search again and again
+    }
     schedule.roundSent(fine, isChallenged());
   }
 

@@ -11,6 +11,12 @@ final class ProbeHistory {
   /** This many consecutive misses are an outage, which says nothing about the path afterwards. */
   private static final int OUTAGE = 4;
 
+  /**
+   * The same for a lossy path, where short runs of misses are normal. Forgetting them would make
+   * the worst paths look clean.
+   */
+  private static final int LOSSY_OUTAGE = 12;
+
   private static final long MIN_TIMEOUT_NANOS = 90_000_000L;
 
   /** One probe. */
@@ -53,7 +59,7 @@ final class ProbeHistory {
     sample.rttNanos = now - sample.sentNanos;
     int missed = outstanding.indexOf(sample);
     List<Sample> passed = outstanding.subList(0, missed + 1);
-    if (missed >= OUTAGE || settled.isEmpty()) {
+    if (missed >= (loss() > 0 ? LOSSY_OUTAGE : OUTAGE) || settled.isEmpty()) {
       settled.clear();
       settled.add(sample);
     } else {
@@ -101,6 +107,11 @@ final class ProbeHistory {
 
   boolean works(long now) {
     return !settled.isEmpty() && misses(now) < OUTAGE;
+  }
+
+  /** Whether the path is known to lose probes, but is responding now. */
+  boolean isMerelyLossy(long now) {
+    return loss() > 0 && samples() >= WINDOW / 2 && misses(now) == 0;
   }
 
   /** Whether the path has answered, with no loss and nothing overdue. */

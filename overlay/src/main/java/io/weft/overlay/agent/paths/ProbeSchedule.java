@@ -48,6 +48,13 @@ final class ProbeSchedule {
     dueNanos = Math.min(dueNanos, Math.max(context.now(), earliestNanos));
   }
 
+  /** Slows to the keepalive rate, once a burst has had its first rounds. */
+  void endSearch() {
+    if (rounds >= SHORT_BURST_ROUNDS - 1) {
+      rounds = SEARCH_ROUNDS;
+    }
+  }
+
   void roundSent(boolean fine, boolean challenged) {
     rounds = wasFine && !fine ? 1 : Math.min(rounds + 1, SEARCH_ROUNDS);
     wasFine = fine;

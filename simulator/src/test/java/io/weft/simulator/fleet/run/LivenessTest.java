@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.simulator.fleet.RunObserver;
 import io.weft.simulator.fleet.RunResult;
 import io.weft.simulator.fleet.checks.Measures;
+import io.weft.simulator.scenario.Overrides;
 import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.Scenarios;
 import io.weft.testing.Mutant;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +28,14 @@ final class LivenessTest {
     assertThat(passing(Scenarios.named("cpu-starved").orElseThrow()).unexercised())
         .doesNotContain("INV-LOAD-1");
     assertThat(new MutantLoader(unlimited).finds("cpu-starved", "INV-LOAD-1", 1)).isTrue();
+  }
+
+  @Test
+  void loadReturnsToIdleUnderHeavyLoss() {
+    String text = Scenarios.text("leader-lost").orElseThrow();
+    Scenario lossy = Overrides.apply(text, "leader-lost", Map.of("network.loss", "20%"));
+
+    assertThat(passing(lossy).unexercised()).doesNotContain("INV-LOAD-1");
   }
 
   @Test
