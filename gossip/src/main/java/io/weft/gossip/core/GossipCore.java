@@ -237,6 +237,11 @@ public final class GossipCore {
     members.expireAfter(nanos);
   }
 
+  /** Gives a suspect more time to refute, because {@link GossipEffects#checkPort} succeeded. */
+  public void portOpen(NodeId suspect) {
+    prober.onPortOpen(suspect);
+  }
+
   /** Stops retrying a seed. */
   public void forgetSeed(PeerAddress address) {
     reconnector.forgetSeed(address);
@@ -461,7 +466,7 @@ public final class GossipCore {
 
   private void runDue(Step step) {
     if (schedule.suspicionNanos <= step.nowNanos()) {
-      members.runDue(step, schedule.budget.suspicionStretch());
+      members.runDue(step, schedule.budget.suspicionStretch(), outbox::linked);
     }
     if (!leaving && prober.tick(step)) {
       eachInterval(step);

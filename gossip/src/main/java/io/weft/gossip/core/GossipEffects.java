@@ -29,6 +29,12 @@ public interface GossipEffects {
   /** A direct probe has timed out. The host may send this ping by any other path that it has. */
   default void retryProbe(NodeId target, Supplier<byte[]> ping) {}
 
+  /**
+   * A suspect is slow to refute. The host may try a TCP connection to it, and report success with
+   * {@link GossipCore#portOpen}.
+   */
+  default void checkPort(NodeId suspect) {}
+
   /** A member's first labels have arrived, for which there is no event. */
   default void labelsReceived(NodeId member) {}
 

@@ -251,6 +251,10 @@ final class MemberIndex {
     }
   }
 
+  Iterable<MemberEntry> suspects() {
+    return suspected;
+  }
+
   /** Returns suspects without an accuser that are due for a probe, earliest timeout first. */
   List<MemberEntry> dueForRecheck(long nowNanos, int atMost) {
     List<MemberEntry> found = new ArrayList<>();

@@ -10,6 +10,7 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -414,16 +415,24 @@ final class Members {
   }
 
   /**
-   * Marks members whose suspicion timed out as failed. A late host waits longer, and probes again.
+   * Marks members whose suspicion timed out as failed. If this host is late or the suspect's port
+   * is open, it waits longer and probes again.
    */
-  void runDue(Step step, int stretch) {
+  void runDue(Step step, int stretch, Predicate<NodeId> linked) {
     for (MemberEntry e = index.firstExpired(step.nowNanos());
         e != null;
         e = index.firstExpired(step.nowNanos())) {
       Suspicion suspicion = e.suspicion();
-      if (suspicion != null && suspicion.stretchedNanos(stretch) > step.nowNanos()) {
-        index.postpone(
-            e, Math.min(suspicion.stretchedNanos(stretch), step.nowNanos() + times.recheckNanos()));
+      // A link stays open only while its keepalives arrive.
+      long heardNanos = linked.test(e.id()) ? step.nowNanos() : e.heardNanos;
+      long endNanos =
+          suspicion == null
+              ? step.nowNanos()
+              : Math.max(
+                  suspicion.stretchedNanos(stretch),
+                  suspicion.graceEndNanos(heardNanos, times.graceNanos()));
+      if (endNanos > step.nowNanos()) {
+        index.postpone(e, Math.min(endNanos, step.nowNanos() + times.recheckNanos()));
         hints.suspect(e);
         continue;
       }

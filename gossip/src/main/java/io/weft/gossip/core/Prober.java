@@ -131,6 +131,7 @@ final class Prober {
                 + config.probeIntervalMillis() * schedule.budget.stretch() * Step.NANOS_PER_MILLI,
             step.nowNanos() + 1);
     recheckSuspects(step);
+    checkPorts(step);
     if (++roundsWithoutProbe >= intervalsPerProbe()) {
       MemberEntry target = round.next();
       if (target != null) {
@@ -287,6 +288,28 @@ final class Prober {
         suspicion.scheduleRecheck(step.nowNanos() + members.times().recheckNanos());
         probe(step, e, Probe.Reason.SUSPECTED);
       }
+    }
+  }
+
+  /** A kernel accepts connections for a process that gets no CPU time, but not for a dead one. */
+  private void checkPorts(Step step) {
+    if (schedule.suspicionNanos == Long.MAX_VALUE) {
+      return;
+    }
+    long beganByNanos = step.nowNanos() - members.times().portCheckNanos();
+    for (MemberEntry e : members.index().suspects()) {
+      Suspicion suspicion = e.suspicion();
+      if (suspicion != null && suspicion.startPortCheck(beganByNanos)) {
+        step.out().checkPort(e.id());
+      }
+    }
+  }
+
+  void onPortOpen(NodeId peer) {
+    MemberEntry entry = members.get(peer);
+    Suspicion suspicion = entry == null ? null : entry.suspicion();
+    if (suspicion != null) {
+      suspicion.portOpen();
     }
   }
 

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * one remains.
  */
 final class Suspicion implements FailureState {
+  private static final int MAX_GRACE_RENEWALS = 2;
+
   private final long startNanos;
   private final long minNanos;
   private final long maxNanos;
@@ -25,6 +27,8 @@ final class Suspicion implements FailureState {
 
   private long nextRecheckNanos;
   private boolean exit;
+  private boolean portChecked;
+  private boolean portOpen;
 
   /**
    * @param accuser null if no live member backs the suspicion
@@ -82,6 +86,29 @@ final class Suspicion implements FailureState {
 
   void scheduleRecheck(long againNanos) {
     nextRecheckNanos = againNanos;
+  }
+
+  /** Returns true once, if the suspicion began by the given time. */
+  boolean startPortCheck(long beganByNanos) {
+    boolean due = !portChecked && !exit && startNanos <= beganByNanos;
+    portChecked |= due;
+    return due;
+  }
+
+  /** Ignores the late result of an earlier suspicion's check. */
+  void portOpen() {
+    portOpen = portChecked;
+  }
+
+  /**
+   * The deadline for a suspect whose process still exists, and so may only be starved. Each message
+   * from it restarts the grace period, up to a limit.
+   */
+  long graceEndNanos(long heardNanos, long graceNanos) {
+    return portOpen && !exit
+        ? Math.clamp(heardNanos, startNanos, startNanos + MAX_GRACE_RENEWALS * graceNanos)
+            + graceNanos
+        : deadlineNanos;
   }
 
   void exited(long latestNanos) {

@@ -61,6 +61,16 @@ final class SuspicionTimes {
     return intervals(EXIT_INTERVALS);
   }
 
+  /** Most suspects refute within this time, which saves checking their ports. */
+  long portCheckNanos() {
+    return intervals(1);
+  }
+
+  /** For a suspect whose port is open: the longest ordinary timeout of a small cluster. */
+  long graceNanos() {
+    return intervals((double) config.suspicionMultiplier() * config.suspicionMaxMultiplier());
+  }
+
   long recheckNanos() {
     return intervals(RECHECK_INTERVALS);
   }

@@ -124,6 +124,11 @@ public final class LinkCore {
     return link == null ? -1 : link.id();
   }
 
+  /** Whether the peer has a link, or this core is trying to open one. */
+  public boolean isLinkedOrWanted(NodeId peer) {
+    return open.containsKey(peer) || wanted.containsKey(peer);
+  }
+
   /** Cuts a wanted peer's backoff short, because an application is waiting for the link. */
   public void expedite(long nowNanos, NodeId peer) {
     Target target = wanted.get(peer);

@@ -108,6 +108,11 @@ final class AgentEffects implements HostEffects {
   }
 
   @Override
+  public void checkPort(NodeId peer, PeerAddress address) {
+    transport.checkPort(address, () -> inputs.accept(new HostInput.PortOpen(peer)));
+  }
+
+  @Override
   public SecureStream newStream(boolean client) {
     return transport.newStream(client);
   }

@@ -122,6 +122,21 @@ public final class FabricLinks {
     connect(from, linkId, address, null, true);
   }
 
+  /** Calls back if a TCP connection succeeds. The kernel accepts one even for a paused process. */
+  public void checkPort(int from, PeerAddress address, Runnable open) {
+    int to = addressing.hostAt(from, address.ip());
+    if (to == 0
+        || to == from
+        || !faults.tcpPasses(from, to)
+        || !address.equals(addressing.address(to))) {
+      return;
+    }
+    FabricHost.Door door = hosts[to].door();
+    if (door == FabricHost.Door.OPEN || door == FabricHost.Door.FROZEN) {
+      world.after(2 * fabric.latencies[from][to].median(), open::run);
+    }
+  }
+
   private void connect(
       int from, long linkId, PeerAddress address, @Nullable NodeId expected, boolean anonymous) {
     long life = lives[from];

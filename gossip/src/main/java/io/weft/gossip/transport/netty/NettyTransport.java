@@ -5,7 +5,9 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
@@ -257,19 +259,14 @@ public final class NettyTransport implements Transport {
   @Override
   public void dial(long linkId, PeerAddress to, @Nullable NodeId expected) {
     LinkHandler handler = new LinkHandler(new Dialled(linkId), true, expected);
-    new Bootstrap()
-        .group(loops)
-        .channel(NioSocketChannel.class)
-        .option(ChannelOption.TCP_NODELAY, true)
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
-        .handler(
+    connect(
+            to,
             new ChannelInitializer<NioSocketChannel>() {
               @Override
               protected void initChannel(NioSocketChannel channel) {
                 pipeline(channel, clientTls.newHandler(channel.alloc()), handler);
               }
             })
-        .connect(to.socketAddress(), new InetSocketAddress(local.ip(), 0))
         .addListener(
             (ChannelFuture f) -> {
               TransportListener current = listener;
@@ -277,6 +274,30 @@ public final class NettyTransport implements Transport {
                 current.dialFailed(linkId, "cannot connect to " + to + ": " + dialError(f.cause()));
               }
             });
+  }
+
+  /**
+   * Opens and closes a TCP connection without TLS. On success, calls back on a transport thread.
+   */
+  public void checkPort(PeerAddress to, Runnable open) {
+    connect(to, new ChannelInboundHandlerAdapter())
+        .addListener(
+            (ChannelFuture f) -> {
+              if (f.isSuccess()) {
+                f.channel().close();
+                open.run();
+              }
+            });
+  }
+
+  private ChannelFuture connect(PeerAddress to, ChannelHandler handler) {
+    return new Bootstrap()
+        .group(loops)
+        .channel(NioSocketChannel.class)
+        .option(ChannelOption.TCP_NODELAY, true)
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+        .handler(handler)
+        .connect(to.socketAddress(), new InetSocketAddress(local.ip(), 0));
   }
 
   /** Uses the type, because the system's message depends on the locale. */

@@ -91,6 +91,22 @@ class NettyTransportTest extends TransportContract {
   }
 
   @Test
+  void aPortCheckNeedsAListeningSocketButNoResponse() throws IOException {
+    NettyTransport checker = (NettyTransport) member(1);
+    Transport neverStarted = member(2);
+    var open = new CompletableFuture<Boolean>();
+    var closed = new CompletableFuture<Boolean>();
+    try (var notListening = new Socket()) {
+      notListening.bind(ANY_PORT.socketAddress());
+      checker.checkPort(
+          new PeerAddress(ANY_PORT.ip(), notListening.getLocalPort()), () -> closed.complete(true));
+      checker.checkPort(neverStarted.localAddress(), () -> open.complete(true));
+      assertThat(await(open::isDone)).isTrue();
+      assertThat(closed).isNotDone();
+    }
+  }
+
+  @Test
   void aJoinerWithoutCertificateAsksAndIsAnswered() throws IOException {
     Transport b = member(2);
     b.start(answering(b));

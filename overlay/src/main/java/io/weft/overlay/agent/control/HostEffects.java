@@ -34,6 +34,9 @@ public interface HostEffects {
   /** Opens a link; null expects any member. */
   void dial(long linkId, PeerAddress to, @Nullable NodeId expected);
 
+  /** Opens and closes a TCP connection; a success returns as {@link HostInput.PortOpen}. */
+  default void checkPort(NodeId peer, PeerAddress address) {}
+
   /** Closes a link. */
   void closeLink(long linkId);
 

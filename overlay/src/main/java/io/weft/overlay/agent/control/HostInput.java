@@ -54,6 +54,9 @@ public interface HostInput {
   /** The transport's other answer to a dial. */
   record DialFailed(long linkId, String cause) implements HostInput {}
 
+  /** A {@link HostEffects#checkPort} succeeded. */
+  record PortOpen(NodeId peer) implements HostInput {}
+
   /** A member opened a link. */
   record Accepted(long linkId, NodeId peer, PeerAddress from) implements HostInput {}
 

@@ -299,6 +299,17 @@ public final class Links {
     return seeds.responders();
   }
 
+  /** Checks a suspect's port. Only its neighbours do, or a large cluster would flood it. */
+  public void checkPort(Member suspect) {
+    NodeId peer = suspect.id();
+    if (core.isLinkedOrWanted(peer)) {
+      PeerAddress to = dialAddress(peer, suspect.address());
+      if (obstacle(to, peer) == null) {
+        context.out().checkPort(peer, to);
+      }
+    }
+  }
+
   /** Keeps a link to the member. */
   public void want(Member member) {
     step(new LinkInput.Want(member.id(), signedAddress(member.id(), member.address())));

@@ -17,6 +17,7 @@ import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostEvent;
+import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.relay.GossipAuthenticator;
@@ -90,6 +91,11 @@ public final class GossipController implements Controller {
         @Override
         public void retryProbe(NodeId target, Supplier<byte[]> ping) {
           core.member(target).ifPresent(member -> router.retryProbe(member, ping));
+        }
+
+        @Override
+        public void checkPort(NodeId suspect) {
+          core.member(suspect).ifPresent(links::checkPort);
         }
 
         @Override
@@ -212,6 +218,7 @@ public final class GossipController implements Controller {
     bus.on(Signal.ToGossip.class, s -> step(s.input()));
     bus.on(Signal.LinkUp.class, l -> step(new GossipInput.LinkUp(l.peer())));
     bus.on(Signal.LinkDown.class, l -> step(new GossipInput.LinkDown(l.peer(), l.cause())));
+    bus.on(HostInput.PortOpen.class, open -> core.portOpen(open.peer()));
     bus.onChannel(Channel.GOSSIP, this::linkMessage);
   }
 

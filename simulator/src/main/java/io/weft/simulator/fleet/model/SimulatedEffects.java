@@ -106,6 +106,13 @@ final class SimulatedEffects implements HostEffects {
   }
 
   @Override
+  public void checkPort(NodeId peer, PeerAddress address) {
+    host.cpu().charge(CpuCost.MESSAGE);
+    Runnable open = () -> host.put(life, new HostInput.PortOpen(peer));
+    then(() -> fabric().links().checkPort(host.number(), address, open));
+  }
+
+  @Override
   public SecureStream newStream(boolean client) {
     host.cpu().charge(CpuCost.HANDSHAKE);
     return new ModelStream(Objects.requireNonNull(host.disk().identity).identity(), client);
