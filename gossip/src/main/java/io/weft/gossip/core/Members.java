@@ -9,8 +9,8 @@ import io.weft.security.identity.NodeId;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
-import java.util.random.RandomGenerator;
 import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
