@@ -47,7 +47,7 @@ class CpuMeterTest {
   }
 
   private void workForHalfASecond() {
-    for (int i = 0; i < 5; i++) {
+    for (long i = 0; i < 5; i++) {
       meter.worked(i * 100 * MS, (i + 1) * 100 * MS);
     }
   }
