@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * one remains.
  */
 final class Suspicion implements FailureState {
-  private static final int MAX_GRACE_RENEWALS = 2;
+  private static final int RUNNING_GRACE_FACTOR = 3;
 
   private final long startNanos;
   private final long minNanos;
@@ -101,13 +101,12 @@ final class Suspicion implements FailureState {
   }
 
   /**
-   * The deadline for a suspect whose process still exists, and so may only be starved. Each message
-   * from it restarts the grace period, up to a limit.
+   * The deadline for a suspect whose process still exists, and so may only be starved. One that has
+   * sent anything during the suspicion is not frozen, and gets longer.
    */
   long graceEndNanos(long heardNanos, long graceNanos) {
     return portOpen && !exit
-        ? Math.clamp(heardNanos, startNanos, startNanos + MAX_GRACE_RENEWALS * graceNanos)
-            + graceNanos
+        ? startNanos + graceNanos * (heardNanos > startNanos ? RUNNING_GRACE_FACTOR : 1)
         : deadlineNanos;
   }
 
