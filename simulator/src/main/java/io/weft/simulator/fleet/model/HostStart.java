@@ -23,8 +23,9 @@ import java.util.random.RandomGenerator;
 
 /** Models the agent's startup sequence. */
 final class HostStart {
-  // A full plan visits every host and endpoint, which would dominate the cost of a large run.
+  // A full plan visits every host and endpoint, so a larger run checks only one host.
   private static final int MAX_HOSTS_WITH_PLAN_CHECK = 40;
+  private static final int ALWAYS_CHECKED_HOST = 2;
   private static final int PLANS_PER_CHECK = 16;
 
   private final Machine host;
@@ -105,7 +106,8 @@ final class HostStart {
       if (Boolean.getBoolean("weft.checkWakeups")) {
         core.checkWakeups();
         core.checkPlans(1);
-      } else if (host.environment().scenario().hosts().size() <= MAX_HOSTS_WITH_PLAN_CHECK) {
+      } else if (host.environment().scenario().hosts().size() <= MAX_HOSTS_WITH_PLAN_CHECK
+          || host.spec().number() == ALWAYS_CHECKED_HOST) {
         core.checkPlans(PLANS_PER_CHECK);
       }
       return core;
