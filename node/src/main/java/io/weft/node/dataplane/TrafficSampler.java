@@ -47,11 +47,13 @@ final class TrafficSampler {
     Map<InetAddress, Long> frames = new HashMap<>();
     for (TunnelStats now : plane.tunnels()) {
       InetAddress peer = now.peer();
-      TunnelStats before = last.getOrDefault(peer, now); // a previous run's packets do not count
-      if (now.txPackets() > before.txPackets()) {
-        inputs.accept(
-            new HostInput.Carried(
-                peer, now.txPackets() - before.txPackets(), now.txBytes() - before.txBytes()));
+      // A new tunnel without this run's keys has only a previous run's packets, which do not count.
+      TunnelStats before =
+          now.state() == TunnelState.UP ? last.get(peer) : last.getOrDefault(peer, now);
+      long packets = now.txPackets() - (before == null ? 0 : before.txPackets());
+      long bytes = now.txBytes() - (before == null ? 0 : before.txBytes());
+      if (packets > 0) {
+        inputs.accept(new HostInput.Carried(peer, packets, bytes));
       }
       tunnels.put(peer, now);
       frames.put(peer, now.txPackets() + now.rxPackets() - plane.probeLink().packets(peer));

@@ -72,12 +72,13 @@ public final class TunnelMetrics {
     last = new Read(System.nanoTime() - FRESH_NANOS, List.of());
     Tags others = tags("others", "");
     othersRtt = rtt(others);
-    COUNTERS.forEach(
-        counter ->
-            FunctionCounter.builder(counter.name(), this, m -> m.ofOthers(counter.value()))
-                .description(counter.help())
-                .tags(others)
-                .register(registry));
+    for (Traffic counter : COUNTERS) {
+      TrafficTotal total = new TrafficTotal();
+      FunctionCounter.builder(counter.name(), this, m -> m.ofOthers(counter.value(), total))
+          .description(counter.help())
+          .tags(others)
+          .register(registry);
+    }
     for (String cause : plane.drops().keySet()) {
       FunctionCounter.builder("weft.tunnel.drops", plane, p -> p.drops().getOrDefault(cause, 0L))
           .description("packets dropped by the data plane")
@@ -172,12 +173,16 @@ public final class TunnelMetrics {
     return read().stream().filter(t -> t.peer().equals(peer)).mapToLong(value).sum();
   }
 
-  private double ofOthers(ToLongFunction<TunnelStats> value) {
+  private double ofOthers(ToLongFunction<TunnelStats> value, TrafficTotal total) {
     Set<InetAddress> known;
     synchronized (this) {
       known = Set.copyOf(peers.keySet());
     }
-    return read().stream().filter(t -> !known.contains(t.peer())).mapToLong(value).sum();
+    synchronized (total) { // an older reading after a newer one would look like a reset
+      Map<InetAddress, Long> counts = new HashMap<>();
+      read().forEach(tunnel -> counts.put(tunnel.peer(), value.applyAsLong(tunnel)));
+      return total.update(counts, known);
+    }
   }
 
   /** One look at the data plane serves all lines of a page. */
