@@ -53,6 +53,15 @@ final class FormationTest {
   }
 
   @Test
+  void aRestartedHostGetsAllItsTunnelsWhileItsPeersStillDefer() {
+    world.get(HOSTS).crash();
+    world.get(HOSTS).start();
+    world.run(45_000); // long enough for the peers to release the links that they do not need
+    assertThat(tunnels(world.get(HOSTS))).isEqualTo(HOSTS - 1);
+    assertThat(tunnels(world.get(HOSTS - 1))).isLessThan(HOSTS - 1);
+  }
+
+  @Test
   void tunnelsThatCannotOpenDoNotBlockAttaching() {
     world.network.filter = (_, _, channel, _) -> channel != Channel.TUNNEL;
     createNetwork();

@@ -28,6 +28,7 @@ import io.weft.overlay.agent.routing.Reachability;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
+import io.weft.overlay.agent.topology.Topology;
 import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.Opened;
 import java.net.InetAddress;
@@ -65,6 +66,7 @@ public final class GossipController implements Controller {
   private final BiConsumer<NodeId, InetAddress> sources;
   private final GossipRouter router;
   private final Routing routing;
+  private final Topology topology;
   private final Directory directory;
   private final RegistryReplica replica;
   private final Voters voters;
@@ -100,6 +102,7 @@ public final class GossipController implements Controller {
 
         @Override
         public void labelsReceived(NodeId member) {
+          topology.labelsReceived(member);
           routing.refresh(member);
         }
 
@@ -201,6 +204,7 @@ public final class GossipController implements Controller {
       GossipRouter router) {
     this.router = router;
     this.routing = cluster.routing();
+    this.topology = cluster.topology();
     this.context = cluster.context();
     this.access = cluster.access();
     this.authenticator = authenticator;

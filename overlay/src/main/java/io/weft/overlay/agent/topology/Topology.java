@@ -180,6 +180,11 @@ public final class Topology implements Controller {
     }
   }
 
+  /** A member's first labels cause no event, but its region decides its place on the rings. */
+  public void labelsReceived(NodeId peer) {
+    changed.add(peer);
+  }
+
   private void registryChanged() {
     if (!formation.isOver() && !replica.view().networks().isEmpty()) {
       formation.end();
