@@ -17,8 +17,10 @@ import io.weft.simulator.fleet.model.HostKernel;
 import io.weft.simulator.history.AddressCalls;
 import io.weft.simulator.history.HistoryRecorder;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The clients' history of attaches and detaches, for the chaos suite's checkers: no address is
@@ -73,7 +75,11 @@ public final class AddressHistory {
 
   /** Records the endpoints that a fault has just destroyed. Any other loss fails the history. */
   public void look() {
+    Set<FleetHost> owners = live.values().stream().map(Attached::host).collect(Collectors.toSet());
     for (FleetHost host : fleet.hosts()) {
+      if (!owners.contains(host)) {
+        continue;
+      }
       if (monitor.ways().exemptions().mayLoseEndpoints(host)) {
         excuse(each -> each.host() == host && !exists(each));
       }

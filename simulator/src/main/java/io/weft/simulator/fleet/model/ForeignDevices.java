@@ -4,12 +4,13 @@ import io.weft.linux.ip.MacAddress;
 import io.weft.vxlan.kernel.FdbEntry;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
-import io.weft.vxlan.kernel.KernelState;
+import io.weft.vxlan.kernel.KernelSnapshot;
 import io.weft.vxlan.kernel.Neighbour;
 import io.weft.vxlan.kernel.VxlanSpec;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Other software's devices, which Weft must not touch (INV-NET-3). */
@@ -33,11 +34,11 @@ public final class ForeignDevices {
     }
     kernel.change(new KernelChange.PutFdb(new FdbEntry(OVERLAY, STATION, local)));
     kernel.change(new KernelChange.PutNeighbour(new Neighbour(OVERLAY, local, STATION)));
-    before = of(kernel.dump());
+    before = of(kernel.snapshot());
   }
 
   /** Whether they are unchanged. */
-  boolean areIn(KernelState state) {
+  boolean areIn(KernelSnapshot state) {
     return of(state).equals(before);
   }
 
@@ -45,11 +46,12 @@ public final class ForeignDevices {
     return NAMES.contains(device);
   }
 
-  private static List<Object> of(KernelState state) {
+  private static List<Object> of(KernelSnapshot state) {
     List<Object> found = new ArrayList<>();
-    state.links().stream().filter(link -> owns(link.name())).forEach(found::add);
-    state.fdb().stream().filter(entry -> owns(entry.device())).forEach(found::add);
-    state.neighbours().stream().filter(entry -> owns(entry.device())).forEach(found::add);
+    for (String name : NAMES) {
+      found.add(Optional.ofNullable(state.links().get(name)));
+      found.add(state.entriesOf(name));
+    }
     return found;
   }
 }

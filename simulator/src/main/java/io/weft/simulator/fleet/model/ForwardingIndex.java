@@ -1,49 +1,31 @@
 package io.weft.simulator.fleet.model;
 
 import io.weft.linux.ip.MacAddress;
-import io.weft.vxlan.kernel.BridgeFdbEntry;
-import io.weft.vxlan.kernel.FdbEntry;
-import io.weft.vxlan.kernel.KernelState;
-import io.weft.vxlan.kernel.Neighbour;
+import io.weft.vxlan.kernel.KernelSnapshot;
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A kernel's forwarding and neighbour entries, indexed for the packet walk. */
+/** Looks up a kernel's forwarding and neighbour entries for the packet walk. */
 public final class ForwardingIndex {
-  private final Map<MacAddress, List<FdbEntry>> fdb;
-  private final Map<MacAddress, List<BridgeFdbEntry>> bridgeFdb;
-  private final Map<InetAddress, List<Neighbour>> neighbours;
+  private final KernelSnapshot state;
 
-  ForwardingIndex(KernelState state) {
-    fdb = state.fdb().stream().collect(Collectors.groupingBy(FdbEntry::mac));
-    bridgeFdb = state.bridgeFdb().stream().collect(Collectors.groupingBy(BridgeFdbEntry::mac));
-    neighbours = state.neighbours().stream().collect(Collectors.groupingBy(Neighbour::ip));
+  ForwardingIndex(KernelSnapshot state) {
+    this.state = state;
   }
 
   public List<InetAddress> vteps(String vxlan, MacAddress mac) {
-    List<InetAddress> found = new ArrayList<>();
-    for (FdbEntry entry : fdb.getOrDefault(mac, List.of())) {
-      if (entry.device().equals(vxlan)) {
-        found.add(entry.vtep());
-      }
-    }
-    return found;
+    return state.entriesOf(vxlan).destinations(mac);
   }
 
-  List<BridgeFdbEntry> bridgeEntries(MacAddress mac) {
-    return bridgeFdb.getOrDefault(mac, List.of());
+  /** The bridge ports that have an entry for this MAC. */
+  List<String> bridgePorts(MacAddress mac) {
+    return state.entries().keySet().stream()
+        .filter(port -> state.entriesOf(port).bridgeFdb().containsKey(mac))
+        .toList();
   }
 
   public @Nullable MacAddress neighbour(String device, InetAddress ip) {
-    for (Neighbour entry : neighbours.getOrDefault(ip, List.of())) {
-      if (entry.device().equals(device)) {
-        return entry.mac();
-      }
-    }
-    return null;
+    return state.entriesOf(device).neighbours().get(ip);
   }
 }

@@ -17,6 +17,7 @@ import io.weft.vxlan.desired.FrameScope;
 import io.weft.vxlan.driver.Managers;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.KernelChange;
+import io.weft.vxlan.kernel.KernelSnapshot;
 import io.weft.vxlan.kernel.KernelState;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.Route;
@@ -68,6 +69,7 @@ public final class HostKernel {
   }
 
   private final Reconciler reconciler = new Reconciler(VXLAN_PORT, true);
+  private final ReconcileAudit audit = new ReconcileAudit(reconciler);
   private final Watch watch;
   private final FleetXfrm xfrm;
   private ModelKernel kernel = new ModelKernel();
@@ -82,7 +84,6 @@ public final class HostKernel {
   private InetAddress local;
   private final SortedMap<String, Port> ports = new TreeMap<>();
   private int nextNamespace = 1;
-  private long version;
   private long plans;
   private boolean resyncing;
   private boolean audited = true;
@@ -91,9 +92,6 @@ public final class HostKernel {
   private boolean holdsFrames;
   private FeatureTables features = new FeatureTables(kernel);
   private Map<InetAddress, Set<Integer>> lostKeys = Map.of();
-  private @Nullable KernelState dumped;
-  private @Nullable ForwardingIndex forwarding;
-  private long dumpedVersion = -1;
   private final TreeSet<String> keysSeen = new TreeSet<>();
 
   /** Receives invariant violations. */
@@ -169,7 +167,6 @@ public final class HostKernel {
     ports.clear();
     associations = null;
     scopes = Map.of();
-    version++;
   }
 
   /** Says what failed. */
@@ -200,7 +197,6 @@ public final class HostKernel {
       found.add("an nftables table that differs");
     }
     resyncing = false;
-    version++;
     if (!found.isEmpty()) {
       watch.broken("INV-NET-3", "a resync found " + found);
     }
@@ -252,7 +248,6 @@ public final class HostKernel {
     if (ipsec == null || scopeTable == null) {
       return List.of(new ApplyFailure(null, "the data plane is not open"));
     }
-    version++;
     paths.apply(desired);
     scopeTable.apply(desired);
     scopes = scopeTable.workers();
@@ -262,7 +257,7 @@ public final class HostKernel {
       if (gone.converged()) {
         ipsec.removeAll();
       }
-      if (!foreign.areIn(kernel.dump())) {
+      if (!foreign.areIn(kernel.snapshot())) {
         watch.broken("INV-NET-3", "devices that are not Weft's were changed");
       }
       checkGuarded();
@@ -276,9 +271,9 @@ public final class HostKernel {
     if (!audited) {
       return devices.toApplyReport().failures();
     }
-    KernelState after = dump();
+    KernelSnapshot after = kernel.snapshot();
     if (devices.converged()) {
-      var again = reconciler.plan(desired, kernel.snapshot());
+      var again = audit.plan(desired, after);
       if (!again.changes().isEmpty()) {
         watch.broken("INV-NET-3", "a second reconcile would change " + again.changes());
       }
@@ -302,7 +297,6 @@ public final class HostKernel {
 
   /** Makes an endpoint's interfaces; null, or why not. */
   @Nullable String attach(WireOrder order) {
-    version++;
     String name = DeviceNames.port(order.endpointId());
     if (kernel.link(name).isPresent()) {
       return "endpoint " + order.endpointId() + " is already attached";
@@ -329,7 +323,6 @@ public final class HostKernel {
   }
 
   void detach(String endpointId) {
-    version++;
     kernel.apply(List.of(new KernelChange.DeleteLink(DeviceNames.port(endpointId))));
     ports.remove(endpointId);
   }
@@ -390,22 +383,11 @@ public final class HostKernel {
       new LinkState(0, "", "", 0, null, false, false, null, false, "", null, null, null, null);
 
   public KernelState dump() {
-    KernelState state = dumped;
-    if (state == null || dumpedVersion != version) {
-      state = kernel.dump();
-      dumped = state;
-      forwarding = null;
-      dumpedVersion = version;
-    }
-    return state;
+    return kernel.dump();
   }
 
   public ForwardingIndex forwarding() {
-    KernelState state = dump();
-    if (forwarding == null) {
-      forwarding = new ForwardingIndex(state);
-    }
-    return forwarding;
+    return new ForwardingIndex(kernel.snapshot());
   }
 
   /** INV-NET-5: whether every port hangs on the bridge of its own network, and no other. */

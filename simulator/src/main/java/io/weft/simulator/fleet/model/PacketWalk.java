@@ -7,7 +7,6 @@ import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Encapsulation;
 import io.weft.vxlan.desired.TunnelPath;
 import io.weft.vxlan.driver.EspOverhead;
-import io.weft.vxlan.kernel.BridgeFdbEntry;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.xfrm.Direction;
 import io.weft.vxlan.xfrm.Policy;
@@ -105,9 +104,9 @@ public final class PacketWalk {
       return new Lost(
           "host " + from.number + ": " + ip.getHostAddress() + " resolves to " + resolved);
     }
-    for (BridgeFdbEntry entry : state.bridgeEntries(mac)) {
-      if (!entry.port().equals(vxlan) && bridge.equals(kernel.link(entry.port()).master())) {
-        return new Lost("host " + from.number + ": the bridge sends it to " + entry.port());
+    for (String exit : state.bridgePorts(mac)) {
+      if (!exit.equals(vxlan) && bridge.equals(kernel.link(exit).master())) {
+        return new Lost("host " + from.number + ": the bridge sends it to " + exit);
       }
     }
     List<InetAddress> targets = state.vteps(vxlan, mac);

@@ -29,6 +29,9 @@ public final class ScaleRun {
   /** The tunnels that the checks opened expire within this time, and then their links. */
   private static final long EXPIRY_NANOS = 60 * SECOND;
 
+  /** Gossip still repeats updates after convergence, and a late one could undo it. */
+  private static final long AFTERMATH_NANOS = 10 * SECOND;
+
   /** The phases, in the order in which they must run. */
   public enum Phase {
     /** The hosts join and attach their endpoints. */
@@ -67,7 +70,7 @@ public final class ScaleRun {
       case IDLE -> measures.idle(() -> runFor(FleetRun.IDLE_NANOS));
       case CRASH -> crash();
       case PARTITION -> partition();
-      case HEAL -> settle();
+      case HEAL -> heal();
     }
     SortedMap<String, Double> rates = measures.rates();
     SortedMap<String, Double> figures = meter.figures();
@@ -121,6 +124,12 @@ public final class ScaleRun {
     var fault = new FaultSpec.Partition(nowMillis(), PARTITION_MILLIS, halves, false);
     inject(fault, Cuts.of(fault, fleet.scenario().hosts()));
     run.looking(FleetHost.millis(fault.endMillis()));
+  }
+
+  private void heal() {
+    settle();
+    runFor(AFTERMATH_NANOS);
+    run.converge(Convergence.Extent.ALL, false);
   }
 
   private void settle() {
