@@ -91,10 +91,11 @@ public final class CaController implements Controller {
   @Override
   public void runDue() {
     CaRotation rotation = replica.view().caRotation();
-    if (rotation.equals(seen) && retryNanos > context.now()) {
+    boolean unchanged = rotation.equals(seen);
+    seen = rotation;
+    if (unchanged && retryNanos > context.now()) {
       return;
     }
-    seen = rotation;
     retryNanos = Long.MAX_VALUE;
     if (rotation.unrenewed().contains(context.self)) {
       retryNanos = context.inMillis(RETRY_MILLIS);
@@ -105,8 +106,9 @@ public final class CaController implements Controller {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // runs in every step; runDue compares the contents
   public boolean isDirty() {
-    return !replica.view().caRotation().equals(seen);
+    return replica.view().caRotation() != seen;
   }
 
   private void follow(CaRotation rotation) {

@@ -34,6 +34,9 @@ public final class RelayDialer implements Controller {
   private static final long MAX_RETRY_MILLIS = 5_000;
   private static final long SHORTEN_MILLIS = 30_000;
 
+  /** The mean pause between repeated route searches in a large cluster, over all peers. */
+  private static final long SEARCH_MILLIS = 50;
+
   /** A link that violates confinement lasts this long, so that a joiner can find its region. */
   private static final long FORBIDDEN_MILLIS = 10_000;
 
@@ -48,6 +51,7 @@ public final class RelayDialer implements Controller {
     boolean confirmed;
     List<RelayRoute> tried = List.of();
     long triedNanos = sinceNanos;
+    long searchNanos = sinceNanos;
     final Backoff retry = new Backoff(MIN_RETRY_MILLIS, MAX_RETRY_MILLIS);
   }
 
@@ -147,8 +151,13 @@ public final class RelayDialer implements Controller {
         return;
       }
     }
-    if (!review.allows(Work.PROBE)) {
+    if (!review.allows(Work.PROBE) || !review.passed(outage.searchNanos)) {
       return;
+    }
+    if (!routing.searchesAll()) {
+      // In a partition, each of hundreds of member updates invalidates the routes to every peer.
+      outage.searchNanos =
+          context.inMillis(Math.min(MAX_RETRY_MILLIS, SEARCH_MILLIS * outages.size()));
     }
     List<RelayRoute> routes =
         routing.routes(peer).stream().filter(route -> route.relays().size() < hops).toList();

@@ -24,17 +24,21 @@ final class RouteSearch {
   /** Larger than the cost of any route. */
   private static final double REUSE_PENALTY = 1e6;
 
-  /** A route from the source to {@code last}. */
-  private record Partial(Vertex last, @Nullable Partial previous, double cost) {}
+  /** A route from the source to {@code last}, whose edges are in that row of the cost table. */
+  private record Partial(Vertex last, int row, @Nullable Partial previous, double cost) {}
 
   private final List<Vertex> relays;
   private final ToDoubleBiFunction<Vertex, Vertex> cost;
   private final TreeMap<NodeId, Double> penalties = new TreeMap<>();
 
+  /** The edges from each relay, and then the source, to each relay; 0 until computed. */
+  private final double[][] costs;
+
   /** An edge's cost must be positive, which rules out loops, and infinite if there is no edge. */
   RouteSearch(List<Vertex> relays, ToDoubleBiFunction<Vertex, Vertex> cost) {
     this.relays = relays;
     this.cost = cost;
+    costs = new double[relays.size() + 1][relays.size()];
   }
 
   List<RelayRoute> between(Vertex source, Vertex destination) {
@@ -58,7 +62,7 @@ final class RouteSearch {
   /** The best route up to its last relay. */
   private @Nullable Partial shortest(Vertex source, Vertex destination) {
     TreeMap<NodeId, Double> reached = new TreeMap<>();
-    Collection<Partial> frontier = List.of(new Partial(source, null, 0));
+    Collection<Partial> frontier = List.of(new Partial(source, relays.size(), null, 0));
     Partial best = null;
     double bound = Double.POSITIVE_INFINITY;
     for (int hops = 0; hops < RelayRoute.MAX_RELAYS && !frontier.isEmpty(); hops++) {
@@ -78,19 +82,28 @@ final class RouteSearch {
   private Collection<Partial> extend(
       Collection<Partial> frontier, Map<NodeId, Double> reached, double bound) {
     Map<NodeId, Partial> longer = new LinkedHashMap<>();
-    for (Vertex relay : relays) {
+    for (int i = 0; i < relays.size(); i++) {
+      Vertex relay = relays.get(i);
       double penalty = penalties.getOrDefault(relay.id(), 0.0);
       double limit = Math.min(bound, reached.getOrDefault(relay.id(), bound));
       for (Partial route : frontier) {
         double total = route.cost() + penalty;
-        total += total < limit ? cost.applyAsDouble(route.last(), relay) : 0;
+        total += total < limit ? edgeCost(route, i) : 0;
         if (total < limit) {
           limit = total;
           reached.put(relay.id(), total);
-          longer.put(relay.id(), new Partial(relay, route, total));
+          longer.put(relay.id(), new Partial(relay, i, route, total));
         }
       }
     }
     return longer.values();
+  }
+
+  private double edgeCost(Partial from, int relay) {
+    double[] row = costs[from.row()];
+    if (row[relay] == 0) {
+      row[relay] = cost.applyAsDouble(from.last(), relays.get(relay));
+    }
+    return row[relay];
   }
 }
