@@ -6,6 +6,7 @@ import io.weft.gossip.wire.GossipCodec;
 import io.weft.overlay.config.ConfigLoader;
 import io.weft.overlay.config.ConfigResult;
 import io.weft.overlay.config.WeftConfig;
+import io.weft.security.token.JoinToken;
 import io.weft.simulator.fleet.RunObserver;
 import io.weft.simulator.network.Addressing;
 import io.weft.simulator.network.Fabric;
@@ -16,8 +17,10 @@ import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.ScenarioHost;
 import io.weft.simulator.scenario.TimeBounds;
 import io.weft.simulator.world.World;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +39,10 @@ public class Environment {
   private final GossipCodec codec;
   private final RunObserver observer;
   private final Fabric fabric;
+
+  /** One element for each remaining use of the tokens that joining hosts share. */
+  final Deque<JoinToken> spareTokenUses = new ArrayDeque<>();
+
   private final List<String> notes = new ArrayList<>();
   private @Nullable HostMonitor monitor;
 

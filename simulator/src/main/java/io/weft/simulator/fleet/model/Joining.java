@@ -12,6 +12,7 @@ import io.weft.overlay.agent.proto.JoinRequest;
 import io.weft.overlay.agent.proto.Seed;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.Grant;
+import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.Scope;
 import io.weft.overlay.registry.hosts.TokenCommands;
 import io.weft.overlay.request.Reply;
@@ -21,6 +22,7 @@ import io.weft.security.keyring.KeyringFile;
 import io.weft.security.token.JoinToken;
 import io.weft.simulator.scenario.WorkerSpec;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -33,6 +35,15 @@ final class Joining {
   private static final long RETRY_NANOS = 500_000_000L;
   private static final long TIMEOUT_NANOS = 20_000_000_000L;
   private static final long TOKEN_MILLIS = 3_600_000L;
+
+  /** Larger fleets share tokens, because the registry limits the number of unexpired ones. */
+  private static final int MAX_HOSTS_WITH_OWN_TOKENS = RegistryLimits.MAX_TOKENS / 4;
+
+  private static final int SHARED_TOKEN_USES = 50;
+
+  /** After this many failures a host creates a token, since the shared one may have expired. */
+  private static final int ATTEMPTS_PER_SHARED_TOKEN = 20;
+
   private static final String BASE32 = "abcdefghijklmnopqrstuvwxyz234567";
 
   private final Machine host;
@@ -108,9 +119,7 @@ final class Joining {
       return;
     }
     Machine member = members.get(random.nextInt(members.size()));
-    tokenId = randomText(JoinToken.ID_CHARACTERS);
-    secret = randomText(JoinToken.SECRET_CHARACTERS);
-    JoinToken token = new JoinToken(tokenId, secret, Identities.ca().fingerprint());
+
     int ours = attempts;
     host.turns()
         .at(
@@ -121,18 +130,39 @@ final class Joining {
                 attempt();
               }
             });
+    boolean shares = host.peers().size() > MAX_HOSTS_WITH_OWN_TOKENS && grant.equals(Grant.ADMIN);
+
+    JoinToken existing =
+        shares && attempts % ATTEMPTS_PER_SHARED_TOKEN != 0
+            ? host.environment().spareTokenUses.pollLast()
+            : null;
+    if (existing == null) {
+      createToken(member, shares ? SHARED_TOKEN_USES : 1, ours);
+    } else {
+      tokenId = existing.id();
+      secret = existing.secret();
+      dial(member.address(), ours);
+    }
+  }
+
+  private void createToken(Machine member, int uses, int ours) {
+    tokenId = randomText(JoinToken.ID_CHARACTERS);
+    secret = randomText(JoinToken.SECRET_CHARACTERS);
+    JoinToken token = new JoinToken(tokenId, secret, Identities.ca().fingerprint());
     member.ask(
         new HostInput.Submit(
             new TokenCommands.CreateToken(
                 token.id(),
                 Blob.of(token.secretHash()),
                 member.wallMillis() + TOKEN_MILLIS,
-                1,
+                uses,
                 grant),
             Reply.of(
-                _ ->
-                    host.turns()
-                        .at(life, host.world().nowNanos(), () -> dial(member.address(), ours)),
+                _ -> {
+                  host.environment().spareTokenUses.addAll(Collections.nCopies(uses - 1, token));
+                  host.turns()
+                      .at(life, host.world().nowNanos(), () -> dial(member.address(), ours));
+                },
                 refusal -> {
                   host.environment().monitor().refused(member.number(), refusal);
                   host.turns().at(life, host.world().nowNanos(), () -> failedAttempt(ours));

@@ -24,6 +24,9 @@ import java.util.Set;
 
 /** Loads Weft again, with calls to {@link WorkMeter} in every method and loop of the product. */
 final class MeteringLoader extends ClassLoader {
+  /** Each host hashes its whole registry on a timer. A hash counts as one step. */
+  static final String STATE_HASH = "RegistryState.stateHash";
+
   private static final ClassDesc METER = ClassDesc.of(WorkMeter.class.getName());
   private static final MethodTypeDesc STEP = MethodTypeDesc.of(CD_void, CD_int);
   private static final MethodTypeDesc ENTER = MethodTypeDesc.of(CD_boolean, CD_boolean);
@@ -91,6 +94,9 @@ final class MeteringLoader extends ClassLoader {
   private static void instrument(String type, String method, CodeModel code, CodeBuilder out) {
     if (method.startsWith("HostCore.check")) {
       out.return_(); // these enable self-checks that only the simulator runs
+    } else if (method.equals(STATE_HASH)) {
+      out.loadConstant(WorkMeter.register(method)).invokestatic(METER, "step", STEP);
+      switchSides(false, code, out);
     } else if (CORE_ENTRIES.contains(method) || CORE_EXITS.contains(type)) {
       switchSides(CORE_ENTRIES.contains(method), code, out);
     } else {

@@ -23,8 +23,11 @@ class WorkPerChangeTest {
    */
   private static final double MAX_GROWTH = 2;
 
-  /** One scan per change adds a step per added host. Less than a third of that is noise. */
-  private static final double NOISE_STEPS = (LARGE - SMALL) / 3.0;
+  /**
+   * One scan per change adds a step per added host. The limit is below that, but leaves room for
+   * anti-entropy, which lists the members of a hash bucket that differs.
+   */
+  private static final double NOISE_STEPS = (LARGE - SMALL) * 0.8;
 
   private static Map<String, Map<String, Double>> small;
   private static Map<String, Map<String, Double>> large;
@@ -68,6 +71,9 @@ class WorkPerChangeTest {
                 String.join("", grown));
     System.out.println(report);
     assertThat(grown).withFailMessage(report).isEmpty();
+    assertThat(after.getOrDefault(MeteringLoader.STATE_HASH, 0.0))
+        .as("hashes per change")
+        .isLessThan(1);
     assertThat(steps(after)).as(report).isPositive().isLessThan(MAX_GROWTH * steps(before));
   }
 
