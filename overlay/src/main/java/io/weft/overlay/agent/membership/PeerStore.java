@@ -117,6 +117,11 @@ public final class PeerStore implements Controller {
     for (NodeId seed : links.seedResponders()) {
       directory.member(seed).ifPresent(member -> found.putIfAbsent(seed, member));
     }
+    for (KnownPeer peer : unheard) { // so that strikeOut sees those outside the range
+      if (peer.id() != null) {
+        directory.member(peer.id()).ifPresent(member -> found.putIfAbsent(member.id(), member));
+      }
+    }
     List<Member> candidates = new ArrayList<>(found.values());
     if (candidates.size() <= MAX_KEPT) {
       candidates.sort(Comparator.comparing(Member::id));
