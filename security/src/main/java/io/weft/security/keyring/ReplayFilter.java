@@ -1,5 +1,7 @@
 package io.weft.security.keyring;
 
+import java.util.Arrays;
+
 /** An anti-replay window over one sender's counters (RFC 6479). */
 final class ReplayFilter {
   /** How far behind the newest counter a datagram may arrive. */
@@ -28,15 +30,25 @@ final class ReplayFilter {
 
   /** Clears the bits that the window reuses as it slides to {@code counter}. */
   private void advance(long counter) {
-    long from = Math.max(newest + 1, counter - WINDOW + 1);
     // A sender has one counter for all peers, so gaps grow with the cluster: clear whole words.
-    int position = (int) (from % WINDOW);
-    for (int left = (int) (counter - from) + 1; left > 0; ) {
-      int offset = position % Long.SIZE;
-      int bits = Math.min(left, Long.SIZE - offset);
-      seen[position / Long.SIZE] &= ~(-1L >>> (Long.SIZE - bits) << offset);
-      position = (position + bits) % WINDOW;
-      left -= bits;
+    long first = Math.max(newest + 1, counter - WINDOW + 1);
+    int from = (int) (first % WINDOW);
+    int to = (int) (counter % WINDOW);
+    if (from > to) {
+      clear(from, WINDOW - 1);
+      from = 0;
     }
+    clear(from, to);
+  }
+
+  /** Clears an inclusive range of bits. */
+  private void clear(int from, int to) {
+    int firstWord = from / Long.SIZE;
+    int lastWord = to / Long.SIZE;
+    long below = seen[firstWord] & ~(-1L << (from % Long.SIZE));
+    long above = seen[lastWord] & (-2L << (to % Long.SIZE));
+    Arrays.fill(seen, firstWord, lastWord + 1, 0);
+    seen[firstWord] |= below;
+    seen[lastWord] |= above;
   }
 }

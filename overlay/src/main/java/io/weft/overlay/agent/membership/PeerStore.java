@@ -181,9 +181,8 @@ public final class PeerStore implements Controller {
   public static List<KnownPeer> kept(List<Member> others, List<KnownPeer> unheard) {
     List<Member> known = new ArrayList<>(others);
     known.removeIf(member -> member.state() == MemberState.LEFT);
-    if (known.size() > MAX_KEPT) {
-      known.sort(Comparator.comparing(member -> !member.present()));
-    }
+    boolean overflows = known.size() > MAX_KEPT;
+    known.sort(Comparator.comparing(member -> overflows && !member.present()));
     LinkedHashMap<PeerAddress, KnownPeer> kept = new LinkedHashMap<>();
     LinkedHashMap<PeerAddress, Member> holders = new LinkedHashMap<>();
     known.forEach(m -> holders.merge(m.address(), m, LATER));
