@@ -1,6 +1,6 @@
 description: "INV-POL-2: a restarted agent dropped from its policy sets a peer that failed while their tunnel was idle."
 seed: 1
-duration: 50s
+duration: 40s
 hosts: 3
 config: {mesh: {fullMeshLimit: 2, tunnelIdle: 10s}}
 workload:
@@ -9,6 +9,6 @@ workload:
   - {at: 5s, applyPolicy: {network: gold, name: job, select: {app: job}, allow: [{from: {app: job}}]}}
 faults:
   - {at: 16s, for: 1s, crash: {hosts: [3]}}
-  - {at: 29s, for: 20s, pause: {hosts: [2]}}
+  - {at: 29s, for: 10s, pause: {hosts: [2]}}
 expect:
   sometimes: [policy-inherited, host-failed]

@@ -7,9 +7,9 @@ import io.weft.security.identity.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Local state for one peer. Every node has one per member, so it is kept to 64 bytes: RTT samples
- * and the coordinate are inlined to save memory and cache misses, and only unhealthy members have
- * an extra object.
+ * Local state for one peer. Every node has one per member, so it is kept small: RTT samples and the
+ * coordinate are inlined to save memory and cache misses, and only unhealthy members have an extra
+ * object.
  */
 final class MemberEntry {
   private static final long NEVER = Long.MIN_VALUE;
@@ -26,6 +26,9 @@ final class MemberEntry {
   int position = -1;
 
   long heardNanos = NEVER;
+
+  /** When the latest suspicion began during which its port was open. */
+  long stalledNanos = NEVER;
 
   // The RTT's moving average and last two samples.
   private float smoothedMillis = NONE;
@@ -119,6 +122,7 @@ final class MemberEntry {
     restBits = 0;
     linkOnly = false;
     contraryAcks = 0;
+    stalledNanos = NEVER;
   }
 
   boolean heardWithin(long nowNanos, long nanos) {

@@ -415,22 +415,20 @@ final class Members {
   }
 
   /**
-   * Marks members whose suspicion timed out as failed. If this host is late or the suspect's port
-   * is open, it waits longer and probes again.
+   * Marks members whose suspicion timed out as failed. If this host is late or the suspect seems
+   * starved, it waits longer and probes again.
    */
   void runDue(Step step, int stretch, Predicate<NodeId> linked) {
     for (MemberEntry e = index.firstExpired(step.nowNanos());
         e != null;
         e = index.firstExpired(step.nowNanos())) {
       Suspicion suspicion = e.suspicion();
-      // A link stays open only while its keepalives arrive.
-      long heardNanos = linked.test(e.id()) ? step.nowNanos() : e.heardNanos;
       long endNanos =
           suspicion == null
               ? step.nowNanos()
               : Math.max(
                   suspicion.stretchedNanos(stretch),
-                  suspicion.graceEndNanos(heardNanos, times.graceNanos()));
+                  suspicion.graceEndNanos(e.heardNanos, linked.test(e.id()), times.graceNanos()));
       if (endNanos > step.nowNanos()) {
         index.postpone(e, Math.min(endNanos, step.nowNanos() + times.recheckNanos()));
         hints.suspect(e);

@@ -308,8 +308,8 @@ final class Prober {
   void onPortOpen(NodeId peer) {
     MemberEntry entry = members.get(peer);
     Suspicion suspicion = entry == null ? null : entry.suspicion();
-    if (suspicion != null) {
-      suspicion.portOpen();
+    if (entry != null && suspicion != null) {
+      entry.stalledNanos = suspicion.portOpen(entry.stalledNanos);
     }
   }
 

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Suspicion implements FailureState {
   private static final int RUNNING_GRACE_FACTOR = 3;
+  private static final long STALL_MEMORY_NANOS = 120_000 * Step.NANOS_PER_MILLI;
 
   private final long startNanos;
   private final long minNanos;
@@ -29,6 +30,7 @@ final class Suspicion implements FailureState {
   private boolean exit;
   private boolean portChecked;
   private boolean portOpen;
+  private boolean stalledBefore;
 
   /**
    * @param accuser null if no live member backs the suspicion
@@ -95,19 +97,33 @@ final class Suspicion implements FailureState {
     return due;
   }
 
-  /** Ignores the late result of an earlier suspicion's check. */
-  void portOpen() {
-    portOpen = portChecked;
+  /**
+   * Records that the suspect has stalled with its port open. The late result of an earlier
+   * suspicion's check is ignored.
+   *
+   * @return the start of the suspect's latest stall
+   */
+  long portOpen(long lastStallNanos) {
+    if (!portChecked || portOpen) {
+      return lastStallNanos;
+    }
+    portOpen = true;
+    stalledBefore = lastStallNanos > startNanos - STALL_MEMORY_NANOS;
+    return startNanos;
   }
 
   /**
-   * The deadline for a suspect whose process still exists, and so may only be starved. One that has
-   * sent anything during the suspicion is not frozen, and gets longer.
+   * The deadline for a suspect that may only be starved. An open port alone earns no grace, because
+   * a frozen process has one too: the suspect must have sent something during this suspicion, or
+   * have recovered from a recent stall.
    */
-  long graceEndNanos(long heardNanos, long graceNanos) {
-    return portOpen && !exit
-        ? startNanos + graceNanos * (heardNanos > startNanos ? RUNNING_GRACE_FACTOR : 1)
-        : deadlineNanos;
+  long graceEndNanos(long heardNanos, boolean linked, long graceNanos) {
+    boolean heard = heardNanos > startNanos;
+    if (!portOpen || exit || !(heard || stalledBefore)) {
+      return deadlineNanos;
+    }
+    // A link stays open only while its keepalives arrive.
+    return startNanos + graceNanos * (heard || linked ? RUNNING_GRACE_FACTOR : 1);
   }
 
   void exited(long latestNanos) {

@@ -12,33 +12,55 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A suspect gets more time only if its port is open, and that time is limited (INV-MEM-1). */
+/**
+ * A suspect gets more time only if it is slow but running, and that time is limited (INV-MEM-1).
+ */
 @Tag("ci")
 final class StarvedPeerTest {
+  /** Its first silence looks like a freeze, so each of the four others may fail it once. */
   @Test
-  void healthyHostsDoNotFailAStarvedOne() {
-    assertThat(secondsUntilFailures("cpu: {hosts: [5], cores: 0.003}")).isEmpty();
+  void aStarvedHostDoesNotFlap() {
+    assertThat(secondsUntilFailures("cpu: {hosts: [5], cores: 0.006}")).hasSizeLessThanOrEqualTo(4);
+  }
+
+  @Test
+  void aStarvedHostThatStillSendsIsNotFailed() {
+    assertThat(secondsUntilFailures("cpu: {hosts: [5], cores: 0.002}")).isEmpty();
   }
 
   @ParameterizedTest
-  @CsvSource({"crash, 0, 2", "isolate, 2, 7", "pause, 12, 18"})
+  @CsvSource({"crash, 0, 2", "isolate, 2, 7", "pause, 2, 7"})
   void everyHostDetectsAStoppedOne(String fault, double earliest, double latest) {
     assertThat(secondsUntilFailures(fault + ": {hosts: [5]}"))
         .hasSize(4)
         .allSatisfy(seconds -> assertThat(seconds).isBetween(earliest, latest));
   }
 
+  @Test
+  void aHostThatStalledRecentlyGetsLongerButStillFails() {
+    assertThat(
+            secondsUntilFailures("pause: {hosts: [5]}", "- {at: 8s, for: 7s, pause: {hosts: [5]}}"))
+        .filteredOn(seconds -> seconds > 0)
+        .hasSize(4)
+        .allSatisfy(seconds -> assertThat(seconds).isBetween(12.0, 18.0));
+  }
+
   private static List<Double> secondsUntilFailures(String fault) {
+    return secondsUntilFailures(fault, "");
+  }
+
+  private static List<Double> secondsUntilFailures(String fault, String earlierStep) {
     String text =
         """
         name: starved-peer
         duration: 55s
         hosts: 5
         faults:
+          %s
           - {at: 20s, for: 30s, %s}
         expect: {convergedWithin: 60s, invariants: all}
         """
-            .formatted(fault);
+            .formatted(earlierStep, fault);
     List<Double> seconds = new ArrayList<>();
     RunObserver observer =
         new RunObserver() {
