@@ -109,7 +109,8 @@ public final class Links {
     this.fence = new InstanceFence(context.self);
 
     this.core =
-        new LinkCore(context.options.gossip(), context.self, context.random, context.budget);
+        new LinkCore(context.options.gossip(), context.self, context.random, context.budget)
+            .managingDuplicates();
   }
 
   public void step(LinkInput input) {
