@@ -37,8 +37,8 @@ ROWS = [
     Row("Simulator: live heap when idle (MB)", "idle", "live-heap-mb"),
 ]
 PANEL_WIDTH = 440
-LABEL_WIDTH = 170
-BAR_WIDTH = 210
+LABEL_WIDTH = 190
+BAR_WIDTH = 195
 LINE_HEIGHT = 24
 
 
