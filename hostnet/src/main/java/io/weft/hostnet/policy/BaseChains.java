@@ -68,8 +68,10 @@ final class BaseChains {
     rules.declare(NamedSet.of(SetNames.REVISION, Field.source(true)));
     String prerouting = hook("prerouting", PREROUTING, KernelIds.CHAIN_POLICY_EARLY);
     String input = hook("input", INPUT, KernelIds.CHAIN_POLICY);
-    if (layout.stateful()) {
+    if (layout.kernel().hostSide()) {
       GrantRecords.declare(rules);
+    }
+    if (layout.stateful()) {
       trackBridged(prerouting);
       egress.enforceIn(hook("forward-egress", FORWARD, KernelIds.CHAIN_POLICY));
       String ingress = hook("forward-ingress", FORWARD, KernelIds.CHAIN_POLICY + 2);

@@ -6,26 +6,34 @@ import io.weft.linux.nftables.SetElement;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.FilterPolicy;
+import io.weft.vxlan.desired.PolicyDirection;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Which names each local endpoint may resolve, and the addresses that their answers have opened. It
  * does no I/O: {@link HostFilter} drives it. The public methods are thread-safe.
+ *
+ * <p>An answer that no rule allows becomes a <em>dormant</em> grant, which opens nothing. A later
+ * rule for its name activates it in the transaction that installs the rule, so the client keeps its
+ * connections and cached addresses.
  *
  * <p>Times are nanoseconds of a monotonic clock that continues across agent restarts.
  */
@@ -36,6 +44,9 @@ public final class DomainGrants {
   public static final Duration GRACE = Duration.ofHours(1);
 
   private static final long MAX_TTL_SECONDS = TimeUnit.DAYS.toSeconds(1);
+
+  /** With more dormant grants than this, only endpoints that have few get new ones. */
+  private static final int MAX_DORMANT_PER_HOST = 16_384;
 
   public enum Decision {
     /** No domain rule selects any of the endpoints. */
@@ -60,6 +71,10 @@ public final class DomainGrants {
   private final GrantRecords inherited;
   private final boolean inheritedRules;
   private final Map<String, EndpointGrants> endpoints = new TreeMap<>();
+
+  /** The expiries of dormant grants that the kernel worker has yet to record, by endpoint ID. */
+  private final Map<String, Map<DnsGrant, Long>> unrecorded = new TreeMap<>();
+
   private Map<Integer, Compiled> compiled = Map.of();
   private @Nullable DesiredPolicy plan;
 
@@ -82,7 +97,7 @@ public final class DomainGrants {
     Decision decision = Decision.UNRESTRICTED;
     for (String id : endpointIds) {
       EndpointGrants grants = endpoints.get(id);
-      if (grants != null) {
+      if (grants != null && grants.isRestricted()) {
         if (grants.allows(normalize(name))) {
           return Decision.ALLOWED;
         }
@@ -117,42 +132,129 @@ public final class DomainGrants {
     return plan.anyEgress() && !endpointIds.isEmpty();
   }
 
-  /** Records a repeated answer, and returns whether the kernel already has all that it opens. */
+  /** Whether the endpoints are planned, and no policy selects any of them for egress. */
+  public synchronized boolean isOpen(List<String> endpointIds) {
+    return endpointIds.stream()
+        .allMatch(
+            id ->
+                networkOf(id)
+                    .filter(
+                        n ->
+                            n.known()
+                                && n.selecting(
+                                        Objects.requireNonNull(n.ports().get(id)),
+                                        PolicyDirection.EGRESS)
+                                    .isEmpty())
+                    .isPresent());
+  }
+
+  private Optional<FilterNetwork> networkOf(String endpointId) {
+    return plan == null
+        ? Optional.empty()
+        : plan.networks().stream().filter(n -> n.ports().containsKey(endpointId)).findFirst();
+  }
+
+  /** Whether {@link #namesOf} decides what the kernel lets this endpoint reach by name. */
+  public synchronized boolean hasRules(String endpointId) {
+    EndpointGrants grants = endpoints.get(endpointId);
+    return grants != null && grants.hasRules();
+  }
+
+  /** The names under which an endpoint received an address. The most recent is last. */
+  public synchronized List<String> namesOf(String endpointId, InetAddress address) {
+    return Stream.concat(
+            Stream.ofNullable(endpoints.get(endpointId)).flatMap(EndpointGrants::stream),
+            unrecorded.getOrDefault(endpointId, Map.of()).keySet().stream())
+        .filter(grant -> grant.address().equals(address))
+        .map(DnsGrant::name)
+        .distinct()
+        .toList();
+  }
+
+  /** Notes an answer, and returns whether the kernel already has all that it opens. */
   public synchronized boolean repeat(long now, Answer answer) {
     long until = answer.until(now);
-    return forAll(answer, (grants, grant) -> grants.touch(grant, until));
+    return forAll(answer, until, (grants, grant) -> grants.touch(grant, until));
   }
 
   /** Returns false if an endpoint has no room for the answer. */
   synchronized boolean add(long now, Answer answer) {
     long until = answer.until(now);
     return forAll(
-        answer, (grants, grant) -> grants.touch(grant, until) || grants.extend(grant, until));
+        answer,
+        until,
+        (grants, grant) -> grants.touch(grant, until) || grants.extend(grant, until));
   }
 
-  private boolean forAll(Answer answer, BiPredicate<EndpointGrants, DnsGrant> step) {
+  /** Runs the step for each grant that a rule allows, and queues the others as dormant. */
+  private boolean forAll(Answer answer, long until, BiPredicate<EndpointGrants, DnsGrant> step) {
     boolean all = true;
     for (String id : answer.endpointIds()) {
       EndpointGrants grants = endpoints.get(id);
-      if (grants != null) {
-        for (InetAddress address : answer.addresses()) {
-          all &= step.test(grants, new DnsGrant(answer.name(), address));
+      for (InetAddress address : answer.addresses()) {
+        DnsGrant grant = new DnsGrant(answer.name(), address);
+        if (grants != null && grants.opens(grant)) {
+          all &= step.test(grants, grant);
+        } else if (grants == null || !grants.touch(grant, until)) {
+          Map<DnsGrant, Long> queue = unrecorded.computeIfAbsent(id, _ -> new LinkedHashMap<>());
+          if (queue.size() < MAX_PER_ENDPOINT) {
+            queue.merge(grant, until, Math::max);
+          }
         }
       }
     }
     return all;
   }
 
+  /** Whether dormant grants are waiting for {@link HostFilter#permit} to record them. */
+  public synchronized boolean hasUnrecorded() {
+    return !unrecorded.isEmpty();
+  }
+
+  /** Turns the queued answers into set elements, and returns whether there were any. */
+  synchronized boolean recordQueued() {
+    if (unrecorded.isEmpty()) {
+      return false;
+    }
+    boolean full = countDormant() > MAX_DORMANT_PER_HOST;
+    unrecorded.forEach(
+        (id, queue) -> queue.forEach((grant, until) -> grantsOf(id).remember(grant, until, full)));
+    unrecorded.clear();
+    return true;
+  }
+
+  private int countDormant() {
+    return endpoints.values().stream()
+        .filter(grants -> !grants.isRestricted())
+        .mapToInt(EndpointGrants::size)
+        .sum();
+  }
+
+  private EndpointGrants grantsOf(String endpointId) {
+    return endpoints.computeIfAbsent(endpointId, id -> new EndpointGrants(id, contents));
+  }
+
+  private boolean isRestricted(String endpointId) {
+    EndpointGrants grants = endpoints.get(endpointId);
+    return grants != null && grants.isRestricted();
+  }
+
   /** The number of grants of each endpoint that is under domain rules, by ID. */
   public synchronized Map<String, Integer> sizes() {
     Map<String, Integer> sizes = new TreeMap<>();
     endpoints.forEach((id, grants) -> sizes.put(id, grants.size()));
+    sizes.keySet().removeIf(id -> !isRestricted(id));
     return sizes;
   }
 
   /** Follows a plan. {@code devices} gives the host-side interfaces of an endpoint ID. */
   synchronized void update(DesiredPolicy desired, Function<String, List<String>> devices) {
-    Set<String> gone = new HashSet<>(endpoints.keySet());
+    if (plan == null) {
+      desired.networks().forEach(network -> network.ports().keySet().forEach(this::restore));
+      inherited.clear();
+    }
+    plan = desired;
+    Set<String> withoutRules = new HashSet<>(endpoints.keySet());
     Map<Integer, Compiled> next = new HashMap<>();
     for (FilterNetwork network : desired.networks()) {
       if (network.known() && !hasDomainRules(network)) {
@@ -171,22 +273,34 @@ public final class DomainGrants {
                             .computeIfAbsent(
                                 port.identity().groups(), _ -> Allowlist.of(network, port))
                         : Allowlist.NONE;
-                if (network.known()
-                    ? !list.byPattern().isEmpty()
-                    : (gone.contains(id) || inherited.has(id))) {
-                  EndpointGrants grants =
-                      endpoints.computeIfAbsent(id, _ -> new EndpointGrants(id, contents));
+                if (network.known() ? !list.byPattern().isEmpty() : isRestricted(id)) {
+                  EndpointGrants grants = grantsOf(id);
+                  grants.setRestricted(true);
                   grants.update(list, devices.apply(id));
-                  if (!gone.remove(id)) {
-                    grants.restore(inherited.of(id));
-                  }
+                  withoutRules.remove(id);
                 }
               });
     }
-    gone.forEach(id -> Objects.requireNonNull(endpoints.remove(id)).discard());
-    inherited.clear();
+    for (String id : withoutRules) {
+      if (networkOf(id).isEmpty()) {
+        Objects.requireNonNull(endpoints.remove(id)).discard();
+      } else if (isRestricted(id)) {
+        grantsOf(id).setRestricted(false);
+        grantsOf(id).update(Allowlist.NONE, List.of());
+      }
+    }
     compiled = next;
-    plan = desired;
+    recordQueued();
+  }
+
+  private void restore(String endpointId) {
+    Map<DnsGrant, Long> dormant = inherited.dormantOf(endpointId);
+    if (inherited.has(endpointId) || !dormant.isEmpty()) {
+      EndpointGrants grants = grantsOf(endpointId);
+      grants.setRestricted(inherited.has(endpointId));
+      grants.restore(dormant);
+      grants.restore(inherited.of(endpointId));
+    }
   }
 
   private static boolean hasDomainRules(FilterNetwork network) {
@@ -211,11 +325,14 @@ public final class DomainGrants {
   /** Drops a detached endpoint's grants, since its ID can return before the next plan. */
   synchronized void forget(String endpointId) {
     inherited.forget(endpointId);
+    unrecorded.remove(endpointId);
     endpoints.computeIfPresent(
         endpointId,
         (id, grants) -> {
+          EndpointGrants empty = new EndpointGrants(id, contents);
+          empty.setRestricted(grants.isRestricted());
           grants.discard();
-          return new EndpointGrants(id, contents);
+          return empty;
         });
   }
 
@@ -227,9 +344,12 @@ public final class DomainGrants {
   /** The granted addresses of all endpoints, or of those that need a sweep soon, by ID. */
   synchronized Map<String, List<InetAddress>> toSweep(long now, boolean all) {
     Map<String, List<InetAddress>> due = new TreeMap<>();
+    // Without a policy, conntrack may not see a connection, so grants expire only to make room.
+    boolean crowded = all && countDormant() > MAX_DORMANT_PER_HOST / 2;
     endpoints.forEach(
         (id, grants) -> {
-          if (grants.needsSweep(now) || (all && grants.size() > 0)) {
+          if (grants.needsSweep(now)
+              || (all && grants.size() > 0 && (crowded || grants.isRestricted()))) {
             due.put(id, grants.beginScan(now).toList());
           }
         });

@@ -27,12 +27,16 @@ final class EndpointGrants {
   /** The latest answers are never evicted: their clients may be about to connect. */
   private static final int RECENT = 256;
 
+  /** Dormant grants leave room for the answers that a rule allows. */
+  private static final int MAX_DORMANT = DomainGrants.MAX_PER_ENDPOINT * 3 / 4;
+
   private static final int NAME_SHARE = 64;
   private static final int PATTERN_SHARE = 256;
 
   /** Added to each expiry, so that few repeated lookups write to the kernel. */
   private static final long SLACK_NANOS = TimeUnit.MINUTES.toNanos(10);
 
+  /** {@code pattern} is empty while the grant is dormant. */
   private record Lease(long expiry, String pattern, List<SetElement> elements) {}
 
   private final String id;
@@ -48,6 +52,7 @@ final class EndpointGrants {
 
   private Allowlist allowlist = Allowlist.NONE;
   private List<String> devices = List.of();
+  private boolean restricted;
   private int sweepAbove = HIGH_WATER;
 
   /** When a scan began that has not made room, so that lookups cannot force one each. */
@@ -56,10 +61,23 @@ final class EndpointGrants {
   EndpointGrants(String id, SetContents contents) {
     this.id = id;
     this.contents = contents;
-    contents.add(GrantRecords.owner(id));
   }
 
-  /** With {@link Allowlist#NONE}, the rules are unknown: grants stay, and open nothing. */
+  /** Whether the endpoint is under domain rules. If it is not, all its grants are dormant. */
+  boolean isRestricted() {
+    return restricted;
+  }
+
+  void setRestricted(boolean next) {
+    if (next && !restricted) {
+      contents.add(GrantRecords.owner(id));
+    } else if (restricted && !next) {
+      contents.remove(GrantRecords.owner(id));
+    }
+    restricted = next;
+  }
+
+  /** With {@link Allowlist#NONE}, grants stay, and open nothing. */
   void update(Allowlist next, List<String> nextDevices) {
     boolean changed = !next.equals(allowlist) || !nextDevices.equals(devices);
     allowlist = next;
@@ -79,11 +97,36 @@ final class EndpointGrants {
     return !allowlist.matching(name).isEmpty();
   }
 
+  boolean hasRules() {
+    return !allowlist.equals(Allowlist.NONE);
+  }
+
+  boolean opens(DnsGrant grant) {
+    Lease lease = leases.get(grant);
+    return lease != null
+        ? !lease.pattern().isEmpty()
+        : restricted && !allowlist.opening(grant.name(), grant.address()).isEmpty();
+  }
+
+  /** Least recently answered first. */
+  Stream<DnsGrant> stream() {
+    return leases.keySet().stream();
+  }
+
+  /** Adds or extends the grant for an answer that the client already has, if there is room. */
+  void remember(DnsGrant grant, long until, boolean hostIsFull) {
+    if (size() < (hostIsFull ? NAME_SHARE : MAX_DORMANT)
+        || leases.containsKey(grant)
+        || opens(grant)) {
+      extend(grant, until);
+    }
+  }
+
   /** Marks a grant as just answered, and returns whether the kernel needs no change for it. */
   boolean touch(DnsGrant grant, long until) {
     Lease lease = leases.get(grant);
     if (lease == null) {
-      return allowlist.opening(grant.name(), grant.address()).isEmpty();
+      return false;
     }
     leases.putLast(grant, lease);
     return lease.expiry() - until >= 0 && !uncommitted.contains(grant);
@@ -103,12 +146,9 @@ final class EndpointGrants {
 
   private void put(DnsGrant grant, long expiry) {
     List<Allowlist.Entry> entries = allowlist.opening(grant.name(), grant.address());
-    if (entries.isEmpty() && !allowlist.equals(Allowlist.NONE)) {
-      remove(grant);
-      return;
-    }
+
     List<SetElement> elements = new ArrayList<>();
-    GrantRecords.encode(id, grant, expiry, elements::add);
+    GrantRecords.encode(id, grant, expiry, entries.isEmpty(), elements::add);
     for (Allowlist.Entry entry : entries) {
       String set = SetNames.family(entry.set(), grant.address() instanceof Inet6Address);
       devices.forEach(
@@ -212,6 +252,6 @@ final class EndpointGrants {
 
   void discard() {
     leases.values().forEach(this::release);
-    contents.remove(GrantRecords.owner(id));
+    setRestricted(false);
   }
 }

@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -26,6 +27,7 @@ import java.util.function.Consumer;
  * <pre>
  * grant-owners         endpoint digest
  * grant-records.v4/v6  endpoint digest, name digest, expiry, address
+ * grant-dormant.v4/v6  the same, for answers that no rule allows
  * grant-names          name digest, offset, 32 bytes of the name
  * </pre>
  */
@@ -33,6 +35,7 @@ final class GrantRecords {
   static final String PREFIX = "grant-";
   private static final String OWNERS = PREFIX + "owners";
   private static final String RECORDS = PREFIX + "records";
+  private static final String DORMANT = PREFIX + "dormant";
   private static final String NAMES = PREFIX + "names";
   private static final int DIGEST_BYTES = 12;
   private static final int CHUNK_BYTES = 32;
@@ -41,6 +44,7 @@ final class GrantRecords {
   private static final Field BLOCK = Field.source(true);
 
   private final Map<SetElement, Map<DnsGrant, Long>> byOwner = new HashMap<>();
+  private final Map<SetElement, Map<DnsGrant, Long>> dormant = new HashMap<>();
 
   GrantRecords(Collection<SetElement> found) {
     Map<ByteBuffer, String> names = new HashMap<>();
@@ -56,7 +60,7 @@ final class GrantRecords {
     for (SetElement element : found) {
       if (element.set().equals(OWNERS)) {
         byOwner.putIfAbsent(element, new LinkedHashMap<>());
-      } else if (element.set().startsWith(RECORDS)) {
+      } else if (element.set().startsWith(RECORDS) || element.set().startsWith(DORMANT)) {
         ByteBuffer key = ByteBuffer.wrap(element.bytes());
         SetElement owner = owner(take(key, DIGEST_BYTES));
         byte[] nameDigest = take(key, DIGEST_BYTES);
@@ -64,7 +68,7 @@ final class GrantRecords {
         long expiry = key.getLong();
         InetAddress address = IpAddress.ofBytes(take(key, key.remaining())).toInetAddress();
         if (Arrays.equals(digest(name), nameDigest)) {
-          byOwner
+          (element.set().startsWith(DORMANT) ? dormant : byOwner)
               .computeIfAbsent(owner, _ -> new LinkedHashMap<>())
               .put(new DnsGrant(name, address), expiry);
         }
@@ -82,20 +86,28 @@ final class GrantRecords {
     return byOwner.getOrDefault(owner(endpointId), Map.of());
   }
 
+  Map<DnsGrant, Long> dormantOf(String endpointId) {
+    return dormant.isEmpty() ? Map.of() : dormant.getOrDefault(owner(endpointId), Map.of());
+  }
+
   void forget(String endpointId) {
+    dormant.remove(owner(endpointId));
     byOwner.replace(owner(endpointId), Map.of());
   }
 
   void clear() {
     byOwner.clear();
+    dormant.clear();
   }
 
   static void declare(Ruleset rules) {
     rules.declare(NamedSet.of(OWNERS, BLOCK));
     rules.declare(NamedSet.of(NAMES, BLOCK, BLOCK, BLOCK));
     for (boolean ipv6 : Protocols.FAMILIES) {
-      rules.declare(
-          NamedSet.of(SetNames.family(RECORDS, ipv6), BLOCK, BLOCK, Field.destination(ipv6)));
+      for (String set : List.of(RECORDS, DORMANT)) {
+        rules.declare(
+            NamedSet.of(SetNames.family(set, ipv6), BLOCK, BLOCK, Field.destination(ipv6)));
+      }
     }
   }
 
@@ -107,11 +119,12 @@ final class GrantRecords {
     return SetElement.of(OWNERS, Arrays.copyOf(digest, BLOCK.bytes()));
   }
 
-  static void encode(String endpointId, DnsGrant grant, long expiry, Consumer<SetElement> out) {
+  static void encode(
+      String endpointId, DnsGrant grant, long expiry, boolean dormant, Consumer<SetElement> out) {
     byte[] nameDigest = digest(grant.name());
     out.accept(
         SetElement.of(
-            SetNames.family(RECORDS, grant.address() instanceof Inet6Address),
+            SetNames.family(dormant ? DORMANT : RECORDS, grant.address() instanceof Inet6Address),
             digest(endpointId),
             nameDigest,
             ByteBuffer.allocate(Long.BYTES).putLong(expiry).array(),

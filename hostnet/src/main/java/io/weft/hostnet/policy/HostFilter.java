@@ -36,6 +36,7 @@ public final class HostFilter {
   private final RoutedEgress routed = new RoutedEgress();
   private final RejectedPolicies rejected = new RejectedPolicies();
   private final Zones zones;
+  private final @Nullable EarlierConnections earlier;
   private final @Nullable Migration migration;
   private final DomainGrants grants;
   private final GrantSweeper sweeper;
@@ -47,10 +48,15 @@ public final class HostFilter {
 
   /** For a kernel whose features never change, and endpoints without filters of their own. */
   public HostFilter(Kernel host, KernelSupport support) {
-    this(host, () -> support, null);
+    this(host, () -> support, null, null);
   }
 
-  HostFilter(Kernel host, Supplier<KernelSupport> support, @Nullable Migration migration) {
+  HostFilter(
+      Kernel host,
+      Supplier<KernelSupport> support,
+      @Nullable Migration migration,
+      @Nullable EarlierConnections earlier) {
+    this.earlier = earlier;
     this.host = host;
     this.support = support;
     this.migration = migration;
@@ -89,7 +95,7 @@ public final class HostFilter {
         withheld.add(answer);
       }
     }
-    if (swept || !answers.isEmpty()) {
+    if (grants.recordQueued() || swept || !answers.isEmpty()) {
       installed = false; // after a failure, the next pass rewrites the tables
       repairedBetweenPasses |= tables.commit(elements.contents());
       installed = true;
@@ -198,11 +204,17 @@ public final class HostFilter {
     if (kernel.conntrack() == KernelSupport.Conntrack.BR_NETFILTER) {
       bridges.apply(layout);
     }
+    if (earlier != null) {
+      earlier.track(desired, layout);
+    }
     boolean repaired =
         zones.switchTo(
             layout,
             elements.released(),
             () -> rejected.apply(layout, next -> tables.apply(next, contents)));
+    if (earlier != null) {
+      earlier.installed(desired, layout);
+    }
     zones.awaitReused(desired);
     if (migration != null) {
       migration.finish(desired, settled);

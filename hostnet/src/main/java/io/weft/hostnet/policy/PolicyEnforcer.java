@@ -43,13 +43,22 @@ public final class PolicyEnforcer {
   /** Whether the host's tables are in use. There is no way back. */
   private volatile boolean active;
 
+  /** An enforcer that does not look for connections older than a network's first policy. */
   public PolicyEnforcer(Kernel host, Supplier<KernelSupport> probe) {
+    this(host, probe, _ -> List.of());
+  }
+
+  public PolicyEnforcer(Kernel host, Supplier<KernelSupport> probe, OpenSockets sockets) {
     this.host = host;
     this.probe = probe;
     kernel = probe.get();
     onHost =
         kernel.bridgeTables()
-            ? new HostFilter(host, this::kernel, new Migration(host, kernel))
+            ? new HostFilter(
+                host,
+                this::kernel,
+                new Migration(host, kernel),
+                new EarlierConnections(host, sockets))
             : null;
     grants =
         onHost != null ? onHost.grants() : new DomainGrants(new SetContents(), List.of(), false);

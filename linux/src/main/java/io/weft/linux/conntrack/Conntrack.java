@@ -43,6 +43,9 @@ public interface Conntrack {
    */
   void copy(List<ConntrackEntry> entries, int zone);
 
+  /** Creates entries for established TCP connections, except those that the zone already has. */
+  void establish(List<ConntrackEntry.Flow> connections, int zone);
+
   /** Creates entries that match the same packets, but translate none. */
   void copyWithoutNat(Stream<ConntrackEntry> entries, int zone);
 }

@@ -47,6 +47,8 @@ public final class LinuxConntrack implements Conntrack, AutoCloseable {
   private static final int NAT_PORTS = 3;
   private static final int NAT_IPV6 = 4;
   private static final byte BE_LIBERAL = 0x08;
+  private static final int TCP_ESTABLISHED = 3;
+  private static final int ESTABLISHED_SECONDS = 432_000; // the kernel's default
   private static final int MAX_DUMP_BYTES = 32 << 20;
 
   private final Executor namespace;
@@ -130,6 +132,20 @@ public final class LinuxConntrack implements Conntrack, AutoCloseable {
             entry -> put(entry, CREATE, zone).attribute(REPLY | NESTED, octets(entry, REPLY))));
   }
 
+  @Override
+  public void establish(List<ConntrackEntry.Flow> connections, int zone) {
+    execute(connections.stream().map(flow -> established(flow, zone)));
+  }
+
+  private static MessageWriter established(ConntrackEntry.Flow flow, int zone) {
+    MessageWriter request =
+        new MessageWriter(NEW, CREATE | Netlink.ACK).u8(family(flow.source())).zeros(3);
+    putTuple(request, ORIGINAL, flow.protocol(), flow.source(), flow.destination());
+    putTuple(request, REPLY, flow.protocol(), flow.destination(), flow.source());
+    putTcpState(request, TCP_ESTABLISHED);
+    return request.attributeBe16(ZONE, zone).attributeBe32(TIMEOUT, ESTABLISHED_SECONDS);
+  }
+
   private void execute(Stream<MessageWriter> requests) {
     var _ = socket().execute(requests.toList()); // a copy may exist, and an entry may have expired
   }
@@ -137,21 +153,35 @@ public final class LinuxConntrack implements Conntrack, AutoCloseable {
   /** The kernel derives the NAT from an untranslated reply tuple. */
   private static MessageWriter withNat(ConntrackEntry entry, int zone) {
     MessageWriter copy = put(entry, CREATE, zone);
-    int tuple = copy.begin(REPLY | NESTED);
-    int ips = copy.begin(TUPLE_IP | NESTED);
-    int source = sourceAttribute(family(entry.source()));
-    copy.attribute(source, entry.destination().ip().getAddress())
-        .attribute(source + 1, entry.source().ip().getAddress())
-        .end(ips);
-    int ports = copy.begin(TUPLE_PROTOCOL | NESTED);
-    copy.attributeU8(PROTOCOL_NUMBER, entry.protocol())
-        .attributeBe16(SOURCE_PORT, entry.destination().port())
-        .attributeBe16(SOURCE_PORT + 1, entry.source().port())
-        .end(ports)
-        .end(tuple);
+    putTuple(copy, REPLY, entry.protocol(), entry.destination(), entry.source());
     translate(copy, NAT_SOURCE, entry.source(), entry.translatedSource());
     translate(copy, NAT_DESTINATION, entry.destination(), entry.translatedDestination());
     return copy;
+  }
+
+  private static void putTuple(
+      MessageWriter request, int type, int protocol, IpPort from, IpPort to) {
+    int tuple = request.begin(type | NESTED);
+    int ips = request.begin(TUPLE_IP | NESTED);
+    int source = sourceAttribute(family(to));
+    request
+        .attribute(source, from.ip().getAddress())
+        .attribute(source + 1, to.ip().getAddress())
+        .end(ips);
+    int ports = request.begin(TUPLE_PROTOCOL | NESTED);
+    request
+        .attributeU8(PROTOCOL_NUMBER, protocol)
+        .attributeBe16(SOURCE_PORT, from.port())
+        .attributeBe16(SOURCE_PORT + 1, to.port())
+        .end(ports)
+        .end(tuple);
+  }
+
+  private static void putTcpState(MessageWriter request, int state) {
+    byte[] liberal = {BE_LIBERAL, BE_LIBERAL}; // the windows cannot be copied
+    int info = request.begin(PROTOINFO | NESTED);
+    int tcp = request.begin(1 | NESTED);
+    request.attributeU8(1, state).attribute(4, liberal).attribute(5, liberal).end(tcp).end(info);
   }
 
   private static MessageWriter update(ConntrackEntry entry, int zone) {
@@ -173,15 +203,7 @@ public final class LinuxConntrack implements Conntrack, AutoCloseable {
     MessageWriter request = request(entry, NEW, flags, zone);
     request.attributeU32(TIMEOUT, entry.encoded().u32(TIMEOUT, 0));
     if (entry.tcpState() != 0) {
-      byte[] liberal = {BE_LIBERAL, BE_LIBERAL}; // the windows cannot be copied
-      int info = request.begin(PROTOINFO | NESTED);
-      int tcp = request.begin(1 | NESTED);
-      request
-          .attributeU8(1, entry.tcpState())
-          .attribute(4, liberal)
-          .attribute(5, liberal)
-          .end(tcp)
-          .end(info);
+      putTcpState(request, entry.tcpState());
     }
     return request;
   }

@@ -54,6 +54,7 @@ import io.weft.node.resource.registry.RecoveryResource;
 import io.weft.node.resource.registry.RegistryWatch;
 import io.weft.node.runtime.PodHook;
 import io.weft.node.runtime.RuntimeAdapter;
+import io.weft.node.services.SocketTable;
 import io.weft.node.underlay.AddressTask;
 import io.weft.node.underlay.AgentLogTask;
 import io.weft.node.underlay.HostMonitor;
@@ -160,7 +161,8 @@ final class AgentAssembly {
     TunnelHealthMonitor tunnelHealth =
         new TunnelHealthMonitor(
             plane.probeLink(), new PathMessages(local, settings.vxlan().port()), tunnels);
-    PolicyEnforcer enforcer = new PolicyEnforcer(kernel, KernelSupport::load);
+    PolicyEnforcer enforcer =
+        new PolicyEnforcer(kernel, KernelSupport::load, SocketTable::tcpConnections);
     HostManagers host = opened(new HostManagers(settings, kernel, plane, enforcer, inbox::put));
     DataPlaneWorker worker =
         new DataPlaneWorker(

@@ -26,8 +26,17 @@ public record AgentPermits(DomainAccess access) implements Permits {
         .thenCompose(_ -> access.permit(endpointIds, name, addresses, ttlSeconds));
   }
 
+  @Override
+  public CompletableFuture<Void> observe(
+      List<String> endpointIds, String name, List<InetAddress> addresses, int ttlSeconds) {
+    return access.permit(endpointIds, name, addresses, ttlSeconds);
+  }
+
   private CompletableFuture<Void> awaitRule(List<String> endpointIds, String name, int attempts) {
-    if (access.decide(endpointIds, name) == Decision.ALLOWED) {
+    Decision decision = access.decide(endpointIds, name);
+    // The rule may have been removed during the lookup. If it is yet to come, it finds the grant.
+    if (decision == Decision.ALLOWED
+        || (decision == Decision.UNRESTRICTED && (attempts == 0 || access.isOpen(endpointIds)))) {
       return CompletableFuture.completedFuture(null);
     }
     return attempts == 0

@@ -10,8 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,10 @@ public final class DomainAccess {
   private static final int MAX_BATCH = 256;
   private static final long REPORT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+  /** No client waits for a dormant grant, so many share one write. */
+  private static final Executor AFTER_BATCHING =
+      CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+
   private record Request(DomainGrants.Answer answer, CompletableFuture<Void> done) {}
 
   private record Failure(long nanos, String cause) {}
@@ -28,6 +34,7 @@ public final class DomainAccess {
   private final PolicyEnforcer enforcer;
   private final Runnable wakeWorker;
   private final BlockingQueue<Request> waiting = new LinkedBlockingQueue<>(MAX_WAITING);
+  private final AtomicBoolean wakeScheduled = new AtomicBoolean();
   private volatile @Nullable Failure lastFailure;
 
   /** {@code wakeWorker} must cause a call of {@link #flush}. */
@@ -39,6 +46,11 @@ public final class DomainAccess {
   /** Whether the endpoints of one namespace may resolve an outside name. */
   public DomainGrants.Decision decide(List<String> endpointIds, String name) {
     return enforcer.grants().decide(endpointIds, name);
+  }
+
+  /** See {@link DomainGrants#isOpen}. */
+  boolean isOpen(List<String> endpointIds) {
+    return enforcer.grants().isOpen(endpointIds);
   }
 
   /** See {@link DomainGrants#refuses}. */
@@ -58,12 +70,25 @@ public final class DomainAccess {
             new CompletableFuture<>());
     if (enforcer.grants().repeat(System.nanoTime(), request.answer())) {
       request.done().complete(null);
+      scheduleRecording();
     } else if (waiting.offer(request)) {
       wakeWorker.run();
     } else {
       fail(request, "too many answers are waiting for the kernel");
     }
     return request.done();
+  }
+
+  private void scheduleRecording() {
+    if (!wakeScheduled.get()
+        && enforcer.grants().hasUnrecorded()
+        && !wakeScheduled.getAndSet(true)) {
+      AFTER_BATCHING.execute(
+          () -> {
+            wakeScheduled.set(false);
+            wakeWorker.run();
+          });
+    }
   }
 
   /** Writes one batch of answers, and expires old grants. Only for the enforcer's thread. */

@@ -12,6 +12,14 @@ public interface Permits {
       List<String> endpointIds, String name, List<InetAddress> addresses, int ttlSeconds);
 
   /**
+   * Keeps an answer for later rules. It completes at once, unless a rule arrived during the lookup.
+   */
+  default CompletableFuture<Void> observe(
+      List<String> endpointIds, String name, List<InetAddress> addresses, int ttlSeconds) {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /**
    * Whether the filter refuses the name. It keeps the rules of a network that the registry lost.
    */
   default boolean refuses(List<String> endpointIds, String name) {

@@ -1,6 +1,9 @@
 package io.weft.node.services;
 
+import io.weft.linux.conntrack.ConntrackEntry;
 import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPort;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.PortRange;
 import java.io.IOException;
@@ -12,6 +15,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -28,6 +32,7 @@ public final class SocketTable {
   private static final int LISTEN = 10;
   private static final long TIME_WAIT_MILLIS = 60_000;
   private static final long MILLIS_PER_TICK = 10;
+  private static final int FIRST_EPHEMERAL_PORT = 32_768;
   private static final int MAX_PEERS = 16_384;
 
   /** The other end of established connections. {@code port} is the server's. */
@@ -138,6 +143,36 @@ public final class SocketTable {
     }
     peers.removeIf(peer -> peer.remote().isLoopbackAddress());
     return peers;
+  }
+
+  /** Another namespace's established connections, up to a limit, each from client to server. */
+  public static List<ConntrackEntry.Flow> tcpConnections(String netns) {
+    Set<Integer> listening = new HashSet<>();
+    List<ConntrackEntry.Flow> flows = new ArrayList<>();
+    Predicate<Row> collect =
+        row -> {
+          if (row.state() == LISTEN) {
+            listening.add(row.port());
+          } else if (row.state() == ESTABLISHED && !row.fromItself()) {
+            flows.add(flow(row, listening));
+          }
+          return flows.size() >= MAX_PEERS;
+        };
+    try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(netns))) {
+      var _ = namespace.call(() -> any("tcp", collect));
+    }
+    return flows;
+  }
+
+  private static ConntrackEntry.Flow flow(Row row, Set<Integer> listening) {
+    IpPort local = new IpPort(address(row.address()), row.port());
+    IpPort remote = new IpPort(address(row.peer()), row.peerPort());
+    // A draining server has closed its listener.
+    boolean inbound =
+        listening.contains(row.port())
+            || (row.port() < FIRST_EPHEMERAL_PORT && row.peerPort() >= FIRST_EPHEMERAL_PORT);
+    return new ConntrackEntry.Flow(
+        PortRange.Protocol.TCP.number(), inbound ? remote : local, inbound ? local : remote);
   }
 
   /** The kernel prints 32-bit words in host order. A mapped address becomes IPv4. */

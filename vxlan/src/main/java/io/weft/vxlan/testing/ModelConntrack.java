@@ -68,6 +68,13 @@ public final class ModelConntrack implements Conntrack {
 
   /** The model has only the tuples, which such a copy keeps. */
   @Override
+  public void establish(List<ConntrackEntry.Flow> connections, int zone) {
+    if (!connections.isEmpty()) {
+      throw new UnsupportedOperationException("the model has no sockets");
+    }
+  }
+
+  @Override
   public void copyWithoutNat(Stream<ConntrackEntry> entries, int zone) {
     copy(entries.toList(), zone);
   }

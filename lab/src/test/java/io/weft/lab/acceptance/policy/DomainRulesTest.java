@@ -10,6 +10,7 @@ import io.weft.hostnet.policy.KernelSupport;
 import io.weft.lab.acceptance.policy.PolicyRig.Pod;
 import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.ip.IpPrefix;
+import io.weft.node.dataplane.AgentPermits;
 import io.weft.node.dataplane.DomainAccess;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DeviceNames;
@@ -87,6 +88,70 @@ class DomainRulesTest {
     host.enforcer.forget(job.record().id()); // attached again with the same ID, device and address
     rig.sync();
     assertBlocked(job, V4, V6);
+  }
+
+  @Test
+  void answersFromBeforeARuleSurviveRestartsAndOpenWithIt() throws IOException {
+    rig.sync();
+    answer("a.test", V4, V6, "10.200.0.1");
+    answer("c.test", SECOND);
+    try (Socket old = connect(job, V4, TIMEOUT_MILLIS);
+        Socket accepted = server.accept()) {
+      advance(Duration.ofDays(2));
+      host.restart();
+      assertThat(grants().refuses(ids, "c.test")).isFalse();
+      rig.sync();
+      assertThat(grants().decide(ids, "c.test")).isEqualTo(Decision.UNRESTRICTED);
+      enforce(RULE);
+      assertOpen(V6);
+      assertBlocked(job, SECOND, "10.200.0.1");
+      enforce("{domain: c.test}, {domain: a.test, private: [10.200.0.0/16]}");
+      assertOpen(SECOND, "10.200.0.1");
+      advance(Duration.ofDays(2));
+      assertCarries(old, accepted);
+    }
+  }
+
+  @Test
+  void aGrantIsDormantWhileNoRuleAllowsIt() throws IOException {
+    enforce("");
+    DomainAccess access = new DomainAccess(host.enforcer, () -> {});
+    assertThat(access.permit(ids, "a.test", parse(V4), 1)).isCompleted();
+    for (int round = 0; round < 2; round++) {
+      assertBlocked(job, V4);
+      enforce(RULE);
+      assertOpen(V4);
+      enforce("");
+    }
+  }
+
+  @Test
+  void aLookupInFlightFollowsTheRulesAtItsAnswer() throws IOException {
+    DomainAccess access = new DomainAccess(host.enforcer, () -> {});
+    AgentPermits permits = new AgentPermits(access);
+    rig.sync();
+    assertThat(permits.permit(ids, "a.test", parse(V6), 1)).isCompleted();
+    enforce(RULE);
+    CompletableFuture<Void> late = permits.observe(ids, "a.test", parse(V4), 1);
+    assertThat(late).isNotDone();
+    access.flush();
+    assertThat(late).isCompleted();
+    assertOpen(V4, V6);
+  }
+
+  @Test
+  void aServerCanSendFirstOnAConnectionOlderThanTheFirstPolicy() throws IOException {
+    rig.sync();
+    try (Socket v4 = connect(job, "10.32.0.2", TIMEOUT_MILLIS);
+        Socket acceptedV4 = server.accept();
+        Socket v6 = connect(job, "fd00::2", TIMEOUT_MILLIS);
+        Socket acceptedV6 = server.accept()) {
+      rig.enforce(
+          "{podSelector: {}, ingress: [{ports: [{port: 443}]}], egress: [{ports: [{port: 443}]}]}");
+      assertCarries(acceptedV4, v4);
+      assertCarries(acceptedV6, v6);
+      assertCarries(v4, acceptedV4);
+    }
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.input.PolicyViews;
+import io.weft.node.services.SocketTable;
 import io.weft.node.testing.Netns;
 import io.weft.overlay.endpoint.AllowedAddresses;
 import io.weft.overlay.format.NetworkPolicyReader;
@@ -104,7 +105,9 @@ final class PolicyRig implements AutoCloseable {
     private PolicyEnforcer start() {
       balancer = new ServiceManager(kernel, BrNetfilterModule.onDemand());
       return namespace.call(
-          () -> new PolicyEnforcer(kernel, () -> support.apply(KernelSupport.load())));
+          () ->
+              new PolicyEnforcer(
+                  kernel, () -> support.apply(KernelSupport.load()), SocketTable::tcpConnections));
     }
 
     /** A bridge notices a port's carrier up to a second late. */

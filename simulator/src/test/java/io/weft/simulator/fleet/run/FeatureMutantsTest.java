@@ -63,7 +63,7 @@ final class FeatureMutantsTest {
             "domain-rules",
             "INV-POL-1",
             "a removed domain keeps its addresses",
-            new Mutant.DoesNothing(POLICY + "EndpointGrants", "remove")),
+            new Mutant.DoesNothing(POLICY + "EndpointGrants", "release")),
         bug(
             "domain-rules",
             "INV-POL-2",

@@ -14,14 +14,16 @@ import io.weft.overlay.registry.policies.PolicyCommands;
 import io.weft.overlay.registry.policies.PolicyRules;
 import io.weft.overlay.registry.state.FeatureLevel;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
-/** Applies policies in order, in as few registry commands as the cluster allows. */
+/** Applies policies in as few registry commands as the cluster allows. */
 final class PolicyUpload {
   private PolicyUpload() {}
 
-  /** Returns the policies as the registry has them. */
+  /** Returns the policies as the registry has them, in the order given. */
   static List<PolicyView> apply(ApiClient client, List<PolicyView> views) {
     if (views.size() == 1 && views.getFirst().egress() == null) {
       return List.of(client.applyPolicy(views.getFirst()));
@@ -40,10 +42,17 @@ final class PolicyUpload {
                 .formatted(policy.name(), gated));
       }
     }
+    // A default-deny in an earlier command would cut what the later ones allow.
+    List<Integer> order =
+        IntStream.range(0, policies.size())
+            .boxed()
+            .sorted(Comparator.comparing(i -> onlyDenies(policies.get(i))))
+            .toList();
+    List<Policy> ordered = order.stream().map(policies::get).toList();
     List<List<Policy>> batches =
         Capability.MANY_POLICIES.availableAt(level)
-            ? PolicyCommands.ApplyPolicies.batches(policies)
-            : policies.stream().map(List::of).toList();
+            ? PolicyCommands.ApplyPolicies.batches(ordered)
+            : ordered.stream().map(List::of).toList();
     if (batches.size() > 1) {
       // Stopping halfway would leave the remaining endpoints open.
       List<Policy> existing =
@@ -70,7 +79,15 @@ final class PolicyUpload {
                 e);
       }
     }
-    return applied;
+    return IntStream.range(0, applied.size())
+        .boxed()
+        .sorted(Comparator.comparing(order::get))
+        .map(applied::get)
+        .toList();
+  }
+
+  private static boolean onlyDenies(Policy policy) {
+    return policy.directions().values().stream().allMatch(List::isEmpty);
   }
 
   private static List<PolicyView> send(ApiClient client, List<PolicyView> batch) {
