@@ -162,13 +162,25 @@ public final class DomainGrants {
 
   /** The names under which an endpoint received an address. The most recent is last. */
   public synchronized List<String> namesOf(String endpointId, InetAddress address) {
-    return Stream.concat(
-            Stream.ofNullable(endpoints.get(endpointId)).flatMap(EndpointGrants::stream),
-            unrecorded.getOrDefault(endpointId, Map.of()).keySet().stream())
+    return received(endpointId)
         .filter(grant -> grant.address().equals(address))
         .map(DnsGrant::name)
         .distinct()
         .toList();
+  }
+
+  /** The addresses that an endpoint received for a lowercase name. The most recent is last. */
+  public synchronized List<InetAddress> addressesOf(String endpointId, String name) {
+    return received(endpointId)
+        .filter(grant -> grant.name().equals(name))
+        .map(DnsGrant::address)
+        .toList();
+  }
+
+  private Stream<DnsGrant> received(String endpointId) {
+    return Stream.concat(
+        Stream.ofNullable(endpoints.get(endpointId)).flatMap(EndpointGrants::stream),
+        unrecorded.getOrDefault(endpointId, Map.of()).keySet().stream());
   }
 
   /** Notes an answer, and returns whether the kernel already has all that it opens. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.node.api.internal.ExplainView;
+import io.weft.node.api.internal.WorkloadFlowsView;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,6 +78,89 @@ class DomainEgressTest {
       host.sh("touch /run/resume");
       AcceptanceLab.until("the connection resumes", () -> host.log("idle").contains("from after"));
     }
+  }
+
+  @Test
+  void enforcingKeepsWhatContainersResolvedBeforeARestart() throws Exception {
+    try (DockerHosts hosts = DockerHosts.create("domain-rollout", 1)) {
+      Host host = hosts.host(1);
+      new Internet(
+              hosts,
+              "host-record=feed.example.com,198.51.100.1",
+              "host-record=other.example.net,198.51.100.2",
+              "host-record=inner.example.com,10.200.0.1")
+          .connect(host);
+      hosts.startCluster();
+      List<String> modes = List.of("one", "two");
+      for (String mode : modes) {
+        host.sh(
+            "weft network create %1$s --subnet 10.7%2$d.0.0/16 --docker-interfaces %1$s"
+                .formatted(mode, modes.indexOf(mode)));
+        AcceptanceLab.until(
+            "Docker has the network", () -> host.succeeds("docker network inspect " + mode));
+        host.spawn(
+            mode,
+            "docker run --name %1$s --network %1$s --label app=%1$s busybox ".formatted(mode)
+                + """
+            sh -c 'for name in other.example.net inner.example.com; do nslookup $name; done
+              (printf "GET / HTTP/1.1\\r\\nHost: before\\r\\n\\r\\n"
+              until [ -e /resume ]; do sleep 0.2; done
+              printf "GET / HTTP/1.1\\r\\nHost: after\\r\\n\\r\\n"; sleep 3600) | nc feed.example.com 80'
+            """);
+        AcceptanceLab.until("the connection opens", () -> host.log(mode).contains("from before"));
+      }
+      AcceptanceLab.until(
+          "the answers are recorded",
+          () ->
+              host.succeeds(
+                  "test $(nft list set bridge weft-policy grant-dormant.v4 | grep -ow 198.51.100.1 | wc -l) = 2"));
+      host.killAgent();
+      host.startAgent();
+      for (String mode : modes) {
+        assertEnforcingKeepsTheSite(host, mode);
+      }
+    }
+  }
+
+  private static void assertEnforcingKeepsTheSite(Host host, String name) throws Exception {
+    String apply =
+        """
+        echo '{name: sites, network: %1$s, select: {app: %1$s},
+          egress: [{domain: "*.example.com", ports: [tcp/80]}]}' | weft policy apply -
+        """
+            .formatted(name);
+    AcceptanceLab.until("the policy is stored", () -> host.succeeds(apply));
+    String exec = "docker exec " + name;
+    for (var denied :
+        List.of(
+            List.of("198.51.100.2 80", "no rule lists this name"),
+            List.of("198.51.100.1 443", "this port is not allowed"),
+            List.of("10.200.0.1 80", "is a private address"),
+            List.of("198.51.100.3 80", "no known lookup"))) {
+      String reason = denied.getLast();
+      String listed = " | grep -w %s | grep '%s'".formatted(name, reason);
+      AcceptanceLab.until(
+          reason,
+          () ->
+              !host.succeeds(exec + " nc -w 1 " + denied.getFirst())
+                  && host.succeeds("weft flows --denied" + listed));
+      assertThat(
+              host.client()
+                  .get("/v1/workload-flows?network=" + name, WorkloadFlowsView.class)
+                  .flows())
+          .anyMatch(flow -> String.valueOf(flow.reason()).contains(reason));
+      assertThat(host.run("weft policy explain " + name + " " + denied.getFirst()).out())
+          .contains(reason);
+    }
+    host.sh(exec + " touch /resume");
+    AcceptanceLab.until("the connection resumes", () -> host.log(name).contains("from after"));
+    assertThat(host.sh(exec + " wget -qO- http://198.51.100.1")).startsWith("hello");
+    assertThat(host.sh("weft explain " + name + " 198.51.100.1 80"))
+        .contains("allowed by policy sites");
+    assertThat(host.sh("weft flows --all-hosts --network " + name))
+        .containsPattern("feed.example.com +tcp/80 +allowed");
+    assertThat(host.sh("weft flows --denied"))
+        .doesNotContainPattern("(feed.example.com|198.51.100.1) +tcp/80");
   }
 
   private static List<String> denials(Host host) {

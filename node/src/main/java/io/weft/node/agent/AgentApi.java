@@ -77,7 +77,9 @@ public record AgentApi(
           new Resource<>(
               TunnelResource.class, a -> new TunnelResource(a.calls, a.plane, a.tunnelHealth)),
           new Resource<>(PingResource.class, a -> new PingResource(a.calls, a.tunnelHealth)),
-          new Resource<>(ExplainResource.class, a -> new ExplainResource(a.calls, a.tunnelHealth)),
+          new Resource<>(
+              ExplainResource.class,
+              a -> new ExplainResource(a.calls, a.tunnelHealth, a.policies.destinations())),
           new Resource<>(
               VerifyResource.class,
               a -> new VerifyResource(a.calls, a.health, a.resource(ExplainResource.class))),

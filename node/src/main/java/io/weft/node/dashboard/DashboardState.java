@@ -49,7 +49,13 @@ public record DashboardState(
 
   /** A flow, with names in place of the workloads' labels. */
   public record FlowRow(
-      String network, String from, String to, String port, String verdict, List<String> policies) {}
+      String network,
+      String from,
+      String to,
+      String port,
+      String verdict,
+      List<String> policies,
+      @Nullable String reason) {}
 
   /** The first load-balanced services, those in trouble before the others. */
   public record Services(int total, List<ServiceView> rows) {}

@@ -51,7 +51,7 @@ public final class FlowPanel {
 
   private static DashboardState.FlowRow row(WorkloadFlowView f) {
     return new DashboardState.FlowRow(
-        f.network(), name(f.from()), name(f.to()), f.port(), f.verdict(), f.policies());
+        f.network(), name(f.from()), name(f.to()), f.port(), f.verdict(), f.policies(), f.reason());
   }
 
   private DashboardState.Flows collect() {

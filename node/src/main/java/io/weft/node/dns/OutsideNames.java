@@ -49,7 +49,7 @@ final class OutsideNames {
             if (answer != null) {
               report(scope, asked, answer);
             }
-            relay(request, response);
+            observe(scope, query, answer, () -> relay(request, response));
           });
       return;
     }
@@ -66,6 +66,19 @@ final class OutsideNames {
         request.tcp(),
         servers,
         response -> admit(request, scope, name, response));
+  }
+
+  /** Passes an unrestricted answer to the filter. The client gets it even if that fails. */
+  private void observe(Scope scope, Query query, @Nullable Answer answer, Runnable reply) {
+    if (answer == null || !query.isOrdinary()) {
+      reply.run();
+      return;
+    }
+    await(
+        loop.permits()
+            .observe(
+                scope.endpointIds(), query.hostName(), answer.addresses(), answer.ttlSeconds()),
+        _ -> reply.run());
   }
 
   /** The name whose rules apply, or null. */
@@ -114,8 +127,12 @@ final class OutsideNames {
       done.accept(true);
       return;
     }
-    CompletableFuture<Void> permit =
-        loop.permits().permit(scope.endpointIds(), name, answer.addresses(), answer.ttlSeconds());
+    await(
+        loop.permits().permit(scope.endpointIds(), name, answer.addresses(), answer.ttlSeconds()),
+        done);
+  }
+
+  private void await(CompletableFuture<Void> permit, Consumer<Boolean> done) {
     if (permit.isDone()) {
       done.accept(!permit.isCompletedExceptionally());
     } else {

@@ -67,6 +67,7 @@ export function renderFlows(flows, search) {
   render('flow-count', rows.length < total ? `${count(total)} in total; showing ${rows.length}` : 'which workloads talk to which');
   render('flow-gaps', gaps.map(gap => el('div.warning.warn', [el('b', 'incomplete'), gap])));
   render('flow-map', shown.length ? diagram(shown) : []);
-  const cells = shown.map(({ from, to, port, verdict, policies }) => [`${from} → ${to}`, port, badge(verdict), policies.join(', ')]);
+  const cells = shown.map(({ from, to, port, verdict, policies, reason }) =>
+    [`${from} → ${to}`, port, badge(verdict), [el('div', policies.join(', ')), el('div.muted', reason ?? '')]]);
   render('flows', table(['Flow', 'Port', 'Verdict', 'Policy'], cells, total ? 'No flow matches the filter.' : 'No flows yet.'));
 }

@@ -88,7 +88,12 @@ export function renderPolicies({ mode, spoofed, policies, denials }) {
     denied === null ? NONE : badge(denied ? 'fail' : '', count(denied)),
   ]);
   render('policies', table(['Name', 'Network', 'Applies to', 'Allows', 'Denied'], rows, 'No policies: all traffic within a network is allowed.'));
-  const flows = (denials ?? []).map(flow => [`${flow.from} → ${flow.to}`, flow.port, flow.policies.join(', '), timestamp(flow.time)]);
+  const flows = (denials ?? []).map(flow => [
+    `${flow.from} → ${flow.to}`,
+    flow.port,
+    [el('div', flow.policies.join(', ')), el('div.muted', flow.reason ?? '')],
+    timestamp(flow.time),
+  ]);
   const none = denials ? 'No recent denials on this host.' : 'This host cannot list denials; see "weft flows".';
   render('denials', table(['Denied on this host', 'Port', 'Policy', 'Last seen'], flows, none));
 }

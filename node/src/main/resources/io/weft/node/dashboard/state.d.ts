@@ -91,6 +91,7 @@ export interface Flow {
   port: string;
   verdict: string;
   policies: string[];
+  reason: string | null;
 }
 
 export interface Denial {
@@ -99,4 +100,5 @@ export interface Denial {
   to: string;
   port: string;
   policies: string[];
+  reason: string | null;
 }

@@ -97,18 +97,25 @@ record LargeCluster(int hosts, String userText) implements AdminContent {
                     "denied",
                     "ingress",
                     List.of(userText),
-                    List.of()))),
+                    List.of(),
+                    "no rule allows this source"))),
         new DashboardState.Flows(
             4,
             List.of(
                 new DashboardState.FlowRow(
-                    "shop", "shop/web", "shop/api", "tcp/80", "allowed", List.of("api")),
+                    "shop", "shop/web", "shop/api", "tcp/80", "allowed", List.of("api"), null),
                 new DashboardState.FlowRow(
-                    "shop", "shop/api", "shop/db", "tcp/5432", "allowed", List.of()),
+                    "shop", "shop/api", "shop/db", "tcp/5432", "allowed", List.of(), null),
                 new DashboardState.FlowRow(
-                    "shop", "shop/web", "shop/db", "tcp/5432", "would-deny", List.of("db")),
+                    "shop",
+                    "shop/web",
+                    "shop/db",
+                    "tcp/5432",
+                    "would-deny",
+                    List.of("db"),
+                    "this port is not allowed"),
                 new DashboardState.FlowRow(
-                    "shop", userText, "shop/api", "tcp/22", "denied", List.of(userText))),
+                    "shop", userText, "shop/api", "tcp/22", "denied", List.of(userText), userText)),
             List.of(userText)),
         services(),
         List.of(new EventRow(Instant.EPOCH.toString(), "user-event", userText, userText, false)));

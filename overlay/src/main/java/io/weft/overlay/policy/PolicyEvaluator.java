@@ -80,7 +80,8 @@ public final class PolicyEvaluator {
             names,
             0,
             "the lookup is refused: no domain rule of %s matches %s"
-                .formatted(describe(names), to.name())));
+                .formatted(describe(names), to.name()),
+            Verdict.Decision.UNLISTED_NAME));
   }
 
   private static List<Policy> isolating(
@@ -113,14 +114,13 @@ public final class PolicyEvaluator {
       Party peer,
       Predicate<Policy.Rule> onPort) {
     List<String> isolating = new ArrayList<>();
-    for (Policy policy : isolating(policies, direction, subject)) {
+    List<Policy> selecting = isolating(policies, direction, subject);
+    for (Policy policy : selecting) {
       isolating.add(policy.name());
       List<Policy.Rule> rules = policy.rules(direction);
       for (int i = 0; i < rules.size(); i++) {
         Policy.Rule rule = rules.get(i);
-        if (onPort.test(rule)
-            && (matches(rule, policy.network(), peer)
-                || (direction == PolicyDirection.INGRESS && NodeAddresses.admits(rule, peer)))) {
+        if (onPort.test(rule) && listsPeer(policy, direction, rule, peer)) {
           return new Verdict.Decision(
               true,
               List.of(policy.name()),
@@ -137,7 +137,48 @@ public final class PolicyEvaluator {
             isolating,
             0,
             "%s is isolated by %s, and no %s rule matches"
-                .formatted(subject.name(), describe(isolating), direction));
+                .formatted(subject.name(), describe(isolating), direction),
+            cause(selecting, direction, peer, onPort));
+  }
+
+  /** Describes the rule that comes closest to allowing a denied connection. */
+  private static String cause(
+      List<Policy> selecting,
+      PolicyDirection direction,
+      Party peer,
+      Predicate<Policy.Rule> onPort) {
+    List<Policy.Rule> rules =
+        selecting.stream().flatMap(policy -> policy.rules(direction).stream()).toList();
+    String name = peer.domain();
+    List<Policy.Rule> naming =
+        rules.stream()
+            .filter(rule -> name != null && matchesDomain(rule, Party.named(name)))
+            .toList();
+    boolean otherPort =
+        selecting.stream()
+            .anyMatch(
+                policy ->
+                    policy.rules(direction).stream()
+                        .anyMatch(rule -> listsPeer(policy, direction, rule, peer)));
+    if (otherPort && naming.stream().noneMatch(onPort)) {
+      return "this port is not allowed";
+    }
+    if (!naming.isEmpty()) {
+      return peer.address() + " is a private address; list it under 'private'";
+    }
+    if (direction == PolicyDirection.INGRESS) {
+      return "no rule allows this source";
+    }
+    if (peer.endpoint() != null || selecting.stream().noneMatch(Policy::hasDomains)) {
+      return "no rule allows this destination";
+    }
+    return name != null ? Verdict.Decision.UNLISTED_NAME : "no known lookup returned this address";
+  }
+
+  private static boolean listsPeer(
+      Policy policy, PolicyDirection direction, Policy.Rule rule, Party peer) {
+    return matches(rule, policy.network(), peer)
+        || (direction == PolicyDirection.INGRESS && NodeAddresses.admits(rule, peer));
   }
 
   private static boolean matches(Policy.Rule rule, String network, Party peer) {

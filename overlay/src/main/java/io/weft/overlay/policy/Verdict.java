@@ -1,6 +1,7 @@
 package io.weft.overlay.policy;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Whether policy allows a connection: the source's egress and the destination's ingress must both.
@@ -11,8 +12,24 @@ public record Verdict(Decision egress, Decision ingress) {
    *
    * @param policies the policy that allows it, or all that isolate the endpoint if none does
    * @param rule the allowing rule's position in that policy and direction, from 1; 0 if none
+   * @param cause why no rule matches, in a few words; null if it is allowed
    */
-  public record Decision(boolean allowed, List<String> policies, int rule, String reason) {}
+  public record Decision(
+      boolean allowed, List<String> policies, int rule, String reason, @Nullable String cause) {
+    static final String UNLISTED_NAME = "no rule lists this name";
+
+    /** A decision whose reason has no shorter form. */
+    public Decision(boolean allowed, List<String> policies, int rule, String reason) {
+      this(allowed, policies, rule, reason, allowed ? null : reason);
+    }
+
+    /** The reason, followed by the cause if that adds to it. */
+    public String detail() {
+      return cause == null || cause.equals(reason) || cause.equals(UNLISTED_NAME)
+          ? reason
+          : reason + " (" + cause + ")";
+    }
+  }
 
   /** Whether both directions allow it. */
   public boolean allowed() {
@@ -28,6 +45,6 @@ public record Verdict(Decision egress, Decision ingress) {
 
   /** The deciding reason, in one line. */
   public String text() {
-    return deciding().reason();
+    return deciding().detail();
   }
 }

@@ -8,6 +8,7 @@ import io.weft.node.control.CoreClient;
 import io.weft.node.dataplane.TunnelHealthMonitor;
 import io.weft.node.http.Param;
 import io.weft.node.http.Route;
+import io.weft.node.resource.policies.Destinations;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.service.Backend;
 import io.weft.vxlan.desired.PortRange;
@@ -19,8 +20,10 @@ import org.jspecify.annotations.Nullable;
 public final class ExplainResource {
   private final CoreClient calls;
   private final CheckDispatcher checks;
+  private final Destinations outside;
 
-  public ExplainResource(CoreClient calls, TunnelHealthMonitor tunnelHealth) {
+  public ExplainResource(CoreClient calls, TunnelHealthMonitor tunnelHealth, Destinations outside) {
+    this.outside = outside;
     this.calls = calls;
     checks = CheckDispatcher.start(calls, new LocalChecks(calls, tunnelHealth));
   }
@@ -46,8 +49,8 @@ public final class ExplainResource {
             .map(
                 service ->
                     new ServiceWalk(topology, checks, service, backends(service), steps)
-                        .run(from, to, tested))
-            .orElseGet(() -> new PathWalk(topology, checks, tested, steps).run(from, to));
+                        .run(from, to, outside, tested))
+            .orElseGet(() -> new PathWalk(topology, checks, tested, steps).run(from, to, outside));
     return new ExplainView(from, to, ok, steps);
   }
 

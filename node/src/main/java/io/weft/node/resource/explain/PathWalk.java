@@ -6,6 +6,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.internal.StepView;
 import io.weft.node.resource.explain.CheckRequest.Kind;
+import io.weft.node.resource.policies.Destinations;
 import io.weft.overlay.input.Nearest;
 import io.weft.overlay.policy.Party;
 import io.weft.overlay.policy.PolicyEvaluator;
@@ -41,7 +42,7 @@ final class PathWalk {
     this.port = port;
   }
 
-  boolean run(String from, String to) {
+  boolean run(String from, String to, Destinations known) {
     List<Target> sources = topology.resolve(from);
     List<Target> destinations = topology.resolve(to);
     sources = inNetworkOf(destinations, sources);
@@ -55,11 +56,11 @@ final class PathWalk {
         && (destinations.isEmpty()
             ? !topology.isVacant(literal)
             : a.endpoint() != null && destinations.getFirst().endpoint() == null)) {
-      return outside(a, new Party(literal, null));
+      return outside(a, new Party(literal, null), known);
     }
     Party domain = Party.parseDomain(to).orElse(null);
     if (domain != null && destinations.isEmpty() && a.endpoint() != null) {
-      return domain(a, domain);
+      return domain(a, domain, known);
     }
     if (!resolved(to, destinations)) {
       return false;
@@ -187,7 +188,7 @@ final class PathWalk {
   }
 
   /** Looks the name up as the source would, which also opens its addresses under a domain rule. */
-  private boolean domain(Target a, Party to) {
+  private boolean domain(Target a, Party to, Destinations known) {
     NetworkPolicies policies = topology.policies().in(topology.networkName(a));
     if (PolicyEvaluator.refusesLookup(policies, new Party(a.address(false), a.endpoint()), to)) {
       return add(policy(a, to));
@@ -202,10 +203,10 @@ final class PathWalk {
     }
     CheckResponse lookup = request(a, Kind.LOOKUP, to.name());
     return addAll(a, lookup.steps())
-        && outside(a, new Party(IpAddress.parse(lookup.endpoint()), null, to.name()));
+        && outside(a, new Party(IpAddress.parse(lookup.endpoint()), null, to.name()), known);
   }
 
-  private boolean outside(Target a, Party destination) {
+  private boolean outside(Target a, Party destination, Destinations known) {
     IpAddress to = destination.address();
     if (!a.host().id().equals(topology.self())) {
       throw new ApiException(
@@ -216,10 +217,12 @@ final class PathWalk {
     if (a.endpoint() == null) {
       return check(a, Kind.ROUTE, to) && probe(List.of(a), to);
     }
+    NetworkPolicies policies = topology.policies().in(topology.networkName(a));
+    Party from = new Party(a.address(to.isIpv6()), a.endpoint());
     return check(a, Kind.INTERFACE, a.address(to.isIpv6()))
         && check(a, Kind.ROUTE, to)
         && check(a, Kind.FORWARDING, to)
-        && add(policy(a, destination))
+        && add(policy(a, known.complete(policies, from, destination, port)))
         && probe(List.of(a), to);
   }
 

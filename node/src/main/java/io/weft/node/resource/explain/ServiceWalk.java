@@ -3,6 +3,7 @@ package io.weft.node.resource.explain;
 import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.internal.StepView;
 import io.weft.node.resource.explain.CheckRequest.Kind;
+import io.weft.node.resource.policies.Destinations;
 import io.weft.overlay.policy.Party;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServicePort;
@@ -32,17 +33,17 @@ record ServiceWalk(
   /** Further backends get only the policy check, which needs no request. */
   private static final int MAX_PROBED = 8;
 
-  boolean run(String from, String to, PortRange port) {
+  boolean run(String from, String to, Destinations known, PortRange port) {
     PathWalk walk = walk(port);
     List<Target> named = topology.resolve(from);
     List<Target> local = named.stream().filter(t -> topology.isOn(t, service)).toList();
     boolean isHost = named.stream().anyMatch(t -> t.endpoint() == null);
     // As in DNS, a service hides endpoints of its name only within its network.
     if (named.isEmpty() || (local.isEmpty() && !isHost && !topology.meansOnly(to, service))) {
-      return walk.run(from, to);
+      return walk.run(from, to, known);
     }
     if (!service.isBalanced()) {
-      return topology.resolve(to).isEmpty() ? walk.add(unheld()) : walk.run(from, to);
+      return topology.resolve(to).isEmpty() ? walk.add(unheld()) : walk.run(from, to, known);
     }
     if (local.isEmpty() && !isHost) {
       return walk.add(otherNetwork(named.getFirst()));

@@ -10,6 +10,7 @@ import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.vxlan.desired.PortRange;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,16 +59,25 @@ record Connection(
 
   /** The policies in audit mode that would deny it, if the enforced ones do not. */
   List<String> wouldDeny(PolicyIndex index) {
+    return auditDenial(index).map(Verdict.Decision::policies).orElse(List.of());
+  }
+
+  /** Why the current policies deny it, or those in audit mode would. */
+  @Nullable String cause(PolicyIndex index) {
+    return auditDenial(index).orElseGet(() -> enforced(index).deciding()).cause();
+  }
+
+  private Optional<Verdict.Decision> auditDenial(PolicyIndex index) {
     NetworkPolicies policies = index.in(network);
     if (policies.audited().isEmpty() || !enforced(index).allowed()) {
-      return List.of();
+      return Optional.empty();
     }
     Verdict verdict =
         isLookup()
             ? resolve(List.of(policies, policies.audited()))
             : admitGateway(
                 PolicyEvaluator.audit(policies, from, to, port), policies, policies.audited());
-    return verdict.allowed() ? List.of() : verdict.deciding().policies();
+    return verdict.allowed() ? Optional.empty() : Optional.of(verdict.deciding());
   }
 
   private Verdict resolve(List<NetworkPolicies> modes) {

@@ -198,6 +198,7 @@ final class FlowHistory {
         audit.isEmpty() ? verdict : WorkloadFlowView.WOULD_DENY,
         audit.isEmpty() ? enforced.deciding().policies() : audit,
         seen.passed(),
-        seen.millis());
+        seen.millis(),
+        flow.cause(policies));
   }
 }

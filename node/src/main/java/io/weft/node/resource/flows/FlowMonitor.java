@@ -229,7 +229,8 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
 
   /** Also drops the history of removed networks. */
   private synchronized FlowNames names() {
-    FlowNames names = core.policies(host -> new FlowNames(host, departed.list(), resolved));
+    FlowNames names =
+        core.policies(host -> new FlowNames(host, departed.list(), resolved, enforcer.grants()));
     Set<String> ids = names.registered().stream().map(Network::id).collect(Collectors.toSet());
     networks.stream()
         .filter(old -> !ids.contains(old.id()))

@@ -1,6 +1,7 @@
 package io.weft.node.resource.flows;
 
 import io.weft.hostnet.flow.FlowSample;
+import io.weft.hostnet.policy.DomainGrants;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.internal.FlowView;
@@ -34,6 +35,7 @@ final class FlowNames {
   private final List<NetworkEndpoints> networks;
   private final List<Departed> departed;
   private final ResolvedNames resolved;
+  private final DomainGrants grants;
   private final PolicyIndex policies;
   private final List<Network> registered;
   private final Map<String, List<PublishedAccess.Target>> published = new HashMap<>();
@@ -49,7 +51,9 @@ final class FlowNames {
   /** A sample as it is listed, and as it enters the history. */
   record Described(FlowView view, boolean named, List<Connection> connections) {}
 
-  FlowNames(PolicyQueries core, List<Departed> departed, ResolvedNames resolved) {
+  FlowNames(
+      PolicyQueries core, List<Departed> departed, ResolvedNames resolved, DomainGrants grants) {
+    this.grants = grants;
     this.departed = departed;
     this.resolved = resolved;
     networks = core.plannedNetworks();
@@ -118,10 +122,19 @@ final class FlowNames {
     }
     return explaining(
         sample.denied() == null,
-        resolved.namesOf(sender.id(), sample.destination()).stream()
+        namesOf(sender.id(), sample.destination()).stream()
             .filter(ResolvedNames::isLiteral)
             .map(flow::named)
             .toList());
+  }
+
+  /** Grants decide under domain rules, and are all that survives an agent restart. */
+  private List<String> namesOf(String endpointId, InetAddress address) {
+    List<String> granted = grants.namesOf(endpointId, address);
+    List<String> recent = resolved.namesOf(endpointId, address);
+    return recent.isEmpty() || grants.hasRules(endpointId)
+        ? granted.reversed().stream().limit(ResolvedNames.MAX_PER_ADDRESS).toList().reversed()
+        : recent;
   }
 
   /** Empty if the bridge port that the packet came from is gone. */
@@ -210,6 +223,14 @@ final class FlowNames {
         denied == null
             ? verdict.deciding()
             : denied == PolicyDirection.EGRESS ? verdict.egress() : verdict.ingress();
+    List<String> wouldDeny = denied == null && !exempt ? flow.wouldDeny(policies) : List.of();
+    String reason = wouldDeny.isEmpty() ? null : flow.cause(policies);
+    if (denied != null) {
+      reason =
+          decision.allowed()
+              ? "denied at the time; the current policies allow it"
+              : decision.cause();
+    }
     return new FlowView(
         index,
         Instant.now().truncatedTo(ChronoUnit.MILLIS).toString(),
@@ -222,7 +243,8 @@ final class FlowNames {
         denied == null ? "allowed" : "denied",
         denied == null ? null : denied.toString(),
         decision.allowed() == (denied == null) ? decision.policies() : List.of(),
-        denied == null && !exempt ? flow.wouldDeny(policies) : List.of());
+        wouldDeny,
+        reason);
   }
 
   private Optional<Origin> origin(String port) {

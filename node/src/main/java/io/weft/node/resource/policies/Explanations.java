@@ -43,7 +43,8 @@ record Explanations(
   }
 
   /** {@code network} is empty unless the user named one. */
-  PolicyVerdictView explain(String from, String to, String port, String network) {
+  PolicyVerdictView explain(
+      String from, String to, String port, String network, Destinations destinations) {
     List<EndpointRecord> sources = find(from, network);
     Party domain = outside(to, sources, network).orElse(null);
     List<EndpointRecord> targets = domain == null ? find(to, network) : List.of();
@@ -64,8 +65,9 @@ record Explanations(
     Party a = party(from, source, ipv6);
     Party b = domain != null ? domain : party(to, target, ipv6);
     String name = networkOf(either);
-    Verdict verdict = PolicyEvaluator.evaluate(policies.in(name), a, b, number);
-    Verdict audited = PolicyEvaluator.audit(policies.in(name), a, b, number);
+    Party known = destinations.complete(policies.in(name), a, b, number);
+    Verdict verdict = PolicyEvaluator.evaluate(policies.in(name), a, known, number);
+    Verdict audited = PolicyEvaluator.audit(policies.in(name), a, known, number);
     Verdict.Decision deciding = verdict.deciding();
     return new PolicyVerdictView(
         a.name(),
@@ -75,7 +77,7 @@ record Explanations(
         deciding.policies().stream().findFirst().orElse(null),
         deciding.rule() == 0 ? null : deciding.rule(),
         reason(verdict.egress(), audited.egress())
-            + (verdict.egress().allowed() ? "" : caveat(policies.in(name), a, b)),
+            + (verdict.egress().allowed() ? "" : caveat(policies.in(name), a, known)),
         domain != null
             ? b.name() + " is not an endpoint, so it counts as an outside domain"
             : reason(verdict.ingress(), audited.ingress()));
@@ -102,14 +104,16 @@ record Explanations(
           ? ""
           : "; to test CIDR rules, give an address";
     }
-    return to.endpoint() == null && PolicyEvaluator.hasDomainRules(policies, from)
+    return to.endpoint() == null
+            && to.domain() == null
+            && PolicyEvaluator.hasDomainRules(policies, from)
         ? "; to test domain rules, give a name"
         : "";
   }
 
   private static String reason(Verdict.Decision enforced, Verdict.Decision audited) {
-    return enforced.reason()
-        + (enforced.allowed() == audited.allowed() ? "" : "; in audit mode: " + audited.reason());
+    return enforced.detail()
+        + (enforced.allowed() == audited.allowed() ? "" : "; in audit mode: " + audited.detail());
   }
 
   private List<EndpointRecord> find(String text, String network) {

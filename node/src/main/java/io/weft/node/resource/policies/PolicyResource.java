@@ -42,6 +42,10 @@ public final class PolicyResource {
     this.calls = calls;
   }
 
+  public Destinations destinations() {
+    return new Destinations(enforcer.grants());
+  }
+
   @Route(
       value = "GET /v1/policies",
       summary = "List network policies",
@@ -104,7 +108,7 @@ public final class PolicyResource {
     try {
       return calls
           .policies(Explanations::of)
-          .explain(from, to, port, Objects.requireNonNullElse(network, ""));
+          .explain(from, to, port, Objects.requireNonNullElse(network, ""), destinations());
     } catch (IllegalArgumentException e) {
       throw new ApiException(ErrorKind.USAGE, String.valueOf(e.getMessage()), e);
     }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param direction the direction that denied it: ingress or egress
  * @param policies the policy that allowed it, or those that isolate the endpoint
  * @param wouldDeny the policies in audit mode that would have denied it
+ * @param reason why it was denied, or would have been
  */
 public record FlowView(
     long index,
@@ -27,7 +28,8 @@ public record FlowView(
     String verdict,
     @Nullable String direction,
     List<String> policies,
-    List<String> wouldDeny) {
+    List<String> wouldDeny,
+    @Nullable String reason) {
   /** An older agent omits {@code wouldDeny}. */
   public FlowView {
     wouldDeny = Objects.requireNonNullElse(wouldDeny, List.of());
@@ -40,6 +42,6 @@ public record FlowView(
   public FlowView byAddress() {
     return new FlowView(
         index, time, network, from, fromIp, toIp, toIp, port, verdict, direction, policies,
-        wouldDeny);
+        wouldDeny, reason);
   }
 }

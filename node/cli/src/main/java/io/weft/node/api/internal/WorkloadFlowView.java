@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The connections from one workload to one port of another.
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
  * @param verdict under the current policies: allowed, denied, or would-deny for audit mode
  * @param policies those that decide the verdict
  * @param passed whether policy allowed one at the time
+ * @param reason why it is denied, or would be
  */
 public record WorkloadFlowView(
     String network,
@@ -22,7 +24,8 @@ public record WorkloadFlowView(
     String verdict,
     List<String> policies,
     boolean passed,
-    long lastSeenMillis) {
+    long lastSeenMillis,
+    @Nullable String reason) {
   public static final String ALLOWED = "allowed";
   public static final String DENIED = "denied";
   public static final String WOULD_DENY = "would-deny";
@@ -57,6 +60,7 @@ public record WorkloadFlowView(
                 verdict,
                 policies,
                 passed || old.passed,
-                Math.max(lastSeenMillis, old.lastSeenMillis)));
+                Math.max(lastSeenMillis, old.lastSeenMillis),
+                reason != null ? reason : old.reason));
   }
 }

@@ -13,9 +13,11 @@ import io.weft.node.cli.common.SocketOption;
 import io.weft.node.table.Table;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,7 +41,7 @@ public final class FlowsCommand implements Callable<Integer> {
   @Mixin private final SocketOption socket = new SocketOption();
   @Mixin private final OutputOption output = new OutputOption();
 
-  @Option(names = "--denied", description = "Show only what a policy denied.")
+  @Option(names = "--denied", description = "Show only what a policy denied, and why.")
   private boolean denied;
 
   @Option(
@@ -83,12 +85,14 @@ public final class FlowsCommand implements Callable<Integer> {
     }
     if (!follow) {
       FlowsView recent = after(client, 0);
-      Table table = new Table("TIME", "NETWORK", "FROM", "TO", "PORT", "VERDICT", "POLICY");
+      Table table = table("TIME", "NETWORK", "FROM", "TO", "PORT", "VERDICT", "POLICY");
       recent
           .flows()
           .forEach(
               f ->
-                  table.row(
+                  row(
+                      table,
+                      f.reason(),
                       f.time(),
                       f.network(),
                       f.from(),
@@ -133,9 +137,11 @@ public final class FlowsCommand implements Callable<Integer> {
         client.get(
             "/v1/workload-flows" + observation.query(network) + naming(), WorkloadFlowsView.class);
     List<WorkloadFlowView> flows = all.flows().stream().filter(f -> shows(f.verdict())).toList();
-    Table table = new Table("NETWORK", "FROM", "TO", "PORT", "VERDICT", "POLICY", "LAST SEEN");
+    Table table = table("NETWORK", "FROM", "TO", "PORT", "VERDICT", "POLICY", "LAST SEEN");
     for (WorkloadFlowView f : flows) {
-      table.row(
+      row(
+          table,
+          f.reason(),
           f.network(),
           f.from().name(),
           f.to().name(),
@@ -146,6 +152,19 @@ public final class FlowsCommand implements Callable<Integer> {
     }
     output.print(new WorkloadFlowsView(flows, all.gaps()), table::format);
     all.gaps().forEach(gap -> output.note("incomplete: " + gap));
+  }
+
+  private Table table(String... headers) {
+    return new Table(
+        denied
+            ? Stream.concat(Stream.of(headers), Stream.of("REASON")).toArray(String[]::new)
+            : headers);
+  }
+
+  private void row(Table table, @Nullable String reason, @Nullable Object... cells) {
+    @Nullable Object[] withReason = Arrays.copyOf(cells, cells.length + 1);
+    withReason[cells.length] = reason;
+    table.row(denied ? withReason : cells);
   }
 
   private static String policies(FlowView flow) {
@@ -163,7 +182,8 @@ public final class FlowsCommand implements Callable<Integer> {
                     flow.from() + " -> " + flow.to(),
                     flow.port(),
                     verdict(flow),
-                    policies(flow))
+                    policies(flow),
+                    denied ? Objects.requireNonNullElse(flow.reason(), "") : "")
                 .strip()));
   }
 
