@@ -1,9 +1,11 @@
 package io.weft.hostnet.policy;
 
 import io.weft.linux.conntrack.ConntrackEntry;
+import io.weft.linux.ip.IpAddress;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.kernel.Kernel;
+import java.net.InetAddress;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -82,10 +84,11 @@ final class EarlierConnections {
   private static boolean speaksFor(
       FilterNetwork network, FilterNetwork.Port port, ConntrackEntry.Flow flow) {
     FilterNetwork.Identity client = network.addresses().get(flow.source().ip());
-    return port.identity()
-        .equals(
-            client != null && client.localId() != null
-                ? client
-                : network.addresses().get(flow.destination().ip()));
+    InetAddress own =
+        (client != null && client.localId() != null ? flow.source() : flow.destination()).ip();
+    FilterNetwork.Identity owner = network.addresses().get(own);
+    return owner != null
+        ? port.port().endpointId().equals(owner.localId())
+        : port.identity().allowed().stream().anyMatch(range -> range.contains(IpAddress.of(own)));
   }
 }
