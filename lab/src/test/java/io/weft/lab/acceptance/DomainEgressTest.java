@@ -91,6 +91,7 @@ class DomainEgressTest {
               "host-record=inner.example.com,10.200.0.1")
           .connect(host);
       hosts.startCluster();
+      host.startDocker();
       List<String> modes = List.of("one", "two");
       for (String mode : modes) {
         host.sh(
