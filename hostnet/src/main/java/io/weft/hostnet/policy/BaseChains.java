@@ -272,11 +272,11 @@ final class BaseChains {
       String inbound = FlowRules.expectReplies(rules);
       rules
           .rule(hook("received", INPUT, LATE))
-          .in(NamedSet.of(DockerGateways.SAMPLED, IIFNAME))
+          .in(NamedSet.of(DockerGateways.SAMPLED, Field.DESTINATION_MAC))
           .jump(flows);
       rules
           .rule(hook("sent", TableChange.OUTPUT, LATE))
-          .in(NamedSet.of(DockerGateways.SAMPLED, OIFNAME))
+          .in(NamedSet.of(DockerGateways.SAMPLED, Field.SOURCE_MAC))
           .jump(inbound);
     }
   }

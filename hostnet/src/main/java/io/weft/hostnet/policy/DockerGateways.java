@@ -13,9 +13,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -31,8 +33,13 @@ final class DockerGateways {
   /** No rule reads it. It keeps {@link #gatewayOf} for the next agent, as a peer may have moved. */
   static final NamedSet OWNERS = NamedSet.of("docker-owners", Field.IIFNAME, Field.OIFNAME);
 
-  /** The gateway ports of Weft's containers, whose flows are sampled even without a policy. */
-  static final String SAMPLED = "flows-docker";
+  /**
+   * The MAC address of {@link #BRIDGE}. Sampling by this address instead of by port covers a
+   * container's first packets, which can precede the discovery of its port.
+   */
+  static final String SAMPLED = "flows-docker-bridge";
+
+  private static final int MAX_DEPARTED = 256;
 
   private final Kernel host;
   private final DockerSources sources;
@@ -41,7 +48,11 @@ final class DockerGateways {
   private final Map<String, String> gatewayOf = new TreeMap<>();
 
   private Map<String, LinkState> links = Map.of();
-  private volatile Map<String, String> ports = Map.of();
+  private Set<String> ports = Set.of();
+
+  /** Weft ports by gateway port, including recently deleted ones; empty for others' containers. */
+  private volatile Map<String, String> senders = Map.of();
+
   private volatile List<String> unpinned = List.of();
   private boolean stateful;
   private Map<String, List<String>> borrowed = Map.of();
@@ -70,7 +81,7 @@ final class DockerGateways {
     if (!stateful) {
       elements = links.equals(before) ? elements : sampleOnly();
     } else if (!links.equals(before)
-        || !sources.arePinned(ports.keySet())
+        || !sources.arePinned(ports)
         || !localPart(desired).equals(localPart(planned))) {
       elements = classify(desired);
     }
@@ -78,11 +89,14 @@ final class DockerGateways {
     return elements;
   }
 
-  /**
-   * The Weft port of the container behind a gateway port; any other device is returned as it is.
-   */
+  /** See {@link PolicyEnforcer#portOf}. */
   String portOf(String device) {
-    return ports.getOrDefault(device, device);
+    String port = senders.getOrDefault(device, "");
+    return port.isEmpty() ? device : port;
+  }
+
+  boolean isForeign(String device) {
+    return "".equals(senders.get(device));
   }
 
   /** Sets the result of {@link RoutedEgress#borrowedPorts}. */
@@ -140,28 +154,36 @@ final class DockerGateways {
     namespaces.values().forEach(byNamespace::remove);
     known.addAll(byNamespace.values());
     peers.keySet().retainAll(known);
+    rememberSenders(peers.keySet());
     return peers;
+  }
+
+  private void rememberSenders(Set<String> gateways) {
+    SequencedMap<String, String> next = new LinkedHashMap<>(senders);
+    gateways.forEach(gateway -> next.putLast(gateway, next.getOrDefault(gateway, "")));
+    gatewayOf.forEach((port, gateway) -> next.put(gateway, port));
+    while (next.size() > gateways.size() + MAX_DEPARTED) {
+      next.pollFirstEntry();
+    }
+    senders = next;
   }
 
   private List<SetElement> sampleOnly() {
     var _ = discover();
-    Map<String, String> owners = new HashMap<>();
-    gatewayOf.forEach((port, gateway) -> owners.put(gateway, port));
-    ports = owners;
     unpinned = List.of();
     return sampled();
   }
 
   private List<SetElement> sampled() {
-    return gatewayOf.values().stream()
-        .distinct()
-        .map(gateway -> SetElement.of(SAMPLED, SetElement.device(gateway)))
+    return Stream.ofNullable(links.get(BRIDGE))
+        .flatMap(bridge -> Stream.ofNullable(bridge.mac()))
+        .map(mac -> SetElement.of(SAMPLED, mac.octets()))
         .toList();
   }
 
   private List<SetElement> classify(DesiredPolicy desired) {
     Map<String, Integer> peers = discover();
-    Map<String, String> owners = new HashMap<>();
+    Set<String> owned = new HashSet<>();
     Map<String, String> unplanned = new HashMap<>(gatewayOf);
     List<String> failures = new ArrayList<>();
     List<SetElement> found = new ArrayList<>(sampled());
@@ -177,7 +199,7 @@ final class DockerGateways {
           sources
               .pin(gateway, peers.getOrDefault(gateway, 0), port.netns())
               .ifPresent(failures::add);
-          owners.put(gateway, port.port().deviceName());
+          owned.add(gateway);
         }
       }
     }
@@ -190,7 +212,7 @@ final class DockerGateways {
     for (String device : peers.keySet()) {
       found.add(SetElement.of(SetNames.GATEWAYS, SetElement.device(device)));
     }
-    ports = owners;
+    ports = owned;
     unpinned = failures;
     return found;
   }

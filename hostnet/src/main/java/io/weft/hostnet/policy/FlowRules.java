@@ -1,6 +1,7 @@
 package io.weft.hostnet.policy;
 
 import static io.weft.linux.nftables.Field.DESTINATION_PORT;
+import static io.weft.linux.nftables.Field.IIF;
 import static io.weft.linux.nftables.Field.PROTOCOL;
 import static io.weft.linux.nftables.Field.SOURCE_PORT;
 
@@ -13,7 +14,12 @@ import io.weft.vxlan.desired.PolicyDirection;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Samples connections for {@link FlowLog}. It needs no conntrack, so it works without a policy. */
+/**
+ * Samples connections for {@link FlowLog}. It needs no conntrack, so it works without a policy.
+ *
+ * <p>A repeat must also come from the same interface, because the next container may reuse an
+ * address at once.
+ */
 final class FlowRules {
   private static final int PER_SECOND = 100;
   private static final int BURST = 200;
@@ -50,7 +56,7 @@ final class FlowRules {
       NamedSet reply = datagramReplies(ipv6);
       // A steady stream is sampled again, so that it stays recent.
       NamedSet known =
-          NamedSet.dynamic(known(ipv6), KNOWN_MILLIS, from, to, PROTOCOL, DESTINATION_PORT);
+          NamedSet.dynamic(known(ipv6), KNOWN_MILLIS, IIF, from, to, PROTOCOL, DESTINATION_PORT);
       rules.rule(datagrams).family(ipv6).notIn(known).in(original).jump(sample);
       rules.rule(datagrams).family(ipv6).in(original).update(original).accept();
       rules.rule(datagrams).family(ipv6).in(reply).update(reply).accept();
@@ -63,7 +69,8 @@ final class FlowRules {
           .end();
       // Protocols without ports, such as VRRP.
       NamedSet others =
-          NamedSet.dynamic(SetNames.family("flows-other", ipv6), IDLE_MILLIS, from, to, PROTOCOL);
+          NamedSet.dynamic(
+              SetNames.family("flows-portless", ipv6), IDLE_MILLIS, IIF, from, to, PROTOCOL);
       rules.rule(chain).family(ipv6).notIn(others).update(others).jump(sample);
     }
     rules.rule(datagrams).accept();
@@ -113,7 +120,7 @@ final class FlowRules {
   private static String sampler(Ruleset rules, String prefix) {
     String chain = "log-" + prefix;
     for (boolean ipv6 : Protocols.FAMILIES) {
-      String set = SetNames.family("logged-" + prefix, ipv6);
+      String set = SetNames.family("sampled-" + prefix, ipv6);
       Field from = Field.source(ipv6);
       Field to = Field.destination(ipv6);
       int icmp = ipv6 ? Protocols.ICMPV6 : Protocols.ICMP;
@@ -122,14 +129,14 @@ final class FlowRules {
           rules,
           ipv6,
           () -> rules.rule(chain).family(ipv6).protocol(icmp),
-          NamedSet.dynamic(set, REPEAT_MILLIS, from, to, PROTOCOL, SOURCE_PORT),
+          NamedSet.dynamic(set, REPEAT_MILLIS, IIF, from, to, PROTOCOL, SOURCE_PORT),
           prefix);
       rules.rule(chain).protocol(icmp).leave();
       log(
           rules,
           ipv6,
           () -> rules.rule(chain).family(ipv6),
-          NamedSet.dynamic(set, REPEAT_MILLIS, from, to, PROTOCOL, DESTINATION_PORT),
+          NamedSet.dynamic(set, REPEAT_MILLIS, IIF, from, to, PROTOCOL, DESTINATION_PORT),
           prefix);
     }
     return chain;
@@ -154,6 +161,6 @@ final class FlowRules {
   }
 
   private static String known(boolean ipv6) {
-    return SetNames.family("flows-known", ipv6);
+    return SetNames.family("flows-seen", ipv6);
   }
 }

@@ -119,6 +119,10 @@ public final class HostFilter {
     return gateways.weakness();
   }
 
+  boolean isForeign(String device) {
+    return gateways.isForeign(device);
+  }
+
   String portOf(String device) {
     return gateways.portOf(device);
   }

@@ -39,6 +39,7 @@ public final class PolicyEnforcer {
   private boolean brNetfilterLoaded = BrNetfilterModule.isLoaded();
   private volatile KernelSupport kernel;
   private volatile int unenforced;
+  private volatile Runnable repairListener = () -> {};
 
   /** Whether the host's tables are in use. There is no way back. */
   private volatile boolean active;
@@ -81,6 +82,9 @@ public final class PolicyEnforcer {
         onHost != null && active
             ? onHost.apply(state, planned.policy())
             : new ApplyReport(List.of(), List.of());
+    if (!report.damage().isEmpty()) {
+      repairListener.run();
+    }
     if (onHost == null || !active) {
       grants.update(planned.policy(), _ -> List.of());
     }
@@ -178,6 +182,16 @@ public final class PolicyEnforcer {
       return DeviceNames.portOfGateway(device);
     }
     return onHost == null ? device : onHost.portOf(device);
+  }
+
+  /** Whether it is the gateway port of a container that is on no Weft network. Thread-safe. */
+  public boolean isForeign(String device) {
+    return onHost != null && onHost.isForeign(device);
+  }
+
+  /** Sets a listener for each repair of the tables that sample flows. Thread-safe. */
+  public void onRepair(Runnable listener) {
+    repairListener = listener;
   }
 
   /** Whether policy is enforced on the host now. Thread-safe. */

@@ -70,6 +70,7 @@ final class EgressGuideTest {
     assertThat(flows(true))
         .containsExactly(
             "203.0.113.7 tcp/80 allowed",
+            "?.any.example dns allowed",
             "example.com tcp/443 allowed",
             "git.example.com (10.200.0.1) tcp/8443 allowed",
             "six.example.com tcp/443 allowed",

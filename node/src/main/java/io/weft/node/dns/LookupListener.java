@@ -7,12 +7,12 @@ import java.util.List;
 @FunctionalInterface
 public interface LookupListener {
   /**
-   * Called before the client gets a refusal or addresses. It runs on the DNS event loop, so it must
-   * not block.
+   * Called before the client gets a refusal, or a successful response of any type. It runs on the
+   * DNS event loop, so it must not block.
    *
    * @param endpointIds the endpoints in the client's namespace
    * @param name printable and lower-case, without a trailing dot; the start of any CNAME chain
-   * @param addresses empty if and only if the policy refused the name
+   * @param addresses empty if the policy refused the name, or the response has none
    */
   void onLookup(
       List<String> endpointIds,
@@ -20,4 +20,7 @@ public interface LookupListener {
       List<InetAddress> addresses,
       int ttlSeconds,
       boolean refused);
+
+  /** Called instead of {@link #onLookup} if the name does not exist or its servers failed. */
+  default void onUnresolved(List<String> endpointIds, String name) {}
 }

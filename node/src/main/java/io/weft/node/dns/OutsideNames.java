@@ -46,9 +46,7 @@ final class OutsideNames {
           servers,
           response -> {
             Answer answer = Answer.parse(query, response);
-            if (answer != null) {
-              report(scope, asked, answer);
-            }
+            report(scope, asked, answer, response);
             observe(scope, query, answer, () -> relay(request, response));
           });
       return;
@@ -113,7 +111,7 @@ final class OutsideNames {
         permitted -> {
           waiting.release();
           if (permitted) {
-            report(scope, name, answer);
+            report(scope, name, answer, response);
             relay(request, request.query().restore(response));
           } else {
             response.release();
@@ -156,11 +154,14 @@ final class OutsideNames {
     }
   }
 
-  private void report(Scope scope, String name, Answer answer) {
-    if (!answer.addresses().isEmpty()) {
-      stats
-          .listener()
-          .onLookup(scope.endpointIds(), name, answer.addresses(), answer.ttlSeconds(), false);
+  private void report(Scope scope, String name, @Nullable Answer answer, ByteBuf response) {
+    LookupListener listener = stats.listener();
+    if (answer != null && !answer.addresses().isEmpty()) {
+      listener.onLookup(scope.endpointIds(), name, answer.addresses(), answer.ttlSeconds(), false);
+    } else if ((flags(response) & 0xf) == DnsResponseCode.NOERROR.intValue()) {
+      listener.onLookup(scope.endpointIds(), name, List.of(), 0, false);
+    } else {
+      listener.onUnresolved(scope.endpointIds(), name);
     }
   }
 

@@ -60,11 +60,10 @@ final class ClusterFlows {
 
   private static byte[] encode(WorkloadFlowsView report) {
     byte[] bytes = Json.bytes(report);
-    if (bytes.length > MAX_RESPONSE_BYTES
-        && report.flows().stream().anyMatch(WorkloadFlowView::lookup)) {
-      return encode(
-          new WorkloadFlowsView(
-              report.flows().stream().filter(flow -> !flow.lookup()).toList(), report.gaps()));
+    List<WorkloadFlowView> needed =
+        report.flows().stream().filter(flow -> !flow.lookup() || flow.passed()).toList();
+    if (bytes.length > MAX_RESPONSE_BYTES && needed.size() < report.flows().size()) {
+      return encode(new WorkloadFlowsView(needed, report.gaps()));
     }
     return bytes.length <= MAX_RESPONSE_BYTES
         ? bytes

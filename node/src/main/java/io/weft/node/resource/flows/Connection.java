@@ -7,10 +7,12 @@ import io.weft.overlay.policy.PublishedAccess;
 import io.weft.overlay.policy.Verdict;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.NetworkPolicies;
+import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.vxlan.desired.PortRange;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param port null for a protocol that rules cannot name
  * @param published whether an outside client reached a service's published port
+ * @param siblings the same outbound flow in the client's other networks, whose policies apply too
  */
 record Connection(
     String network,
@@ -27,20 +30,65 @@ record Connection(
     Party to,
     int protocol,
     @Nullable PortRange port,
-    boolean published) {
+    boolean published,
+    List<Connection> siblings) {
   private static final int LOOKUP = -1;
+  private static final int FAILED_LOOKUP = -2;
+
+  Connection(
+      String network,
+      Party from,
+      Party to,
+      int protocol,
+      @Nullable PortRange port,
+      boolean published) {
+    this(network, from, to, protocol, port, published, List.of());
+  }
+
+  /** A lookup that failed upstream, such as a name with a search domain appended. */
+  static Connection failedLookup(String network, Party from, String name) {
+    return new Connection(network, from, Party.named(name), FAILED_LOOKUP, null, false);
+  }
 
   static Connection lookup(String network, Party from, String name) {
     return new Connection(network, from, Party.named(name), LOOKUP, null, false);
   }
 
   boolean isLookup() {
-    return protocol == LOOKUP;
+    return protocol == LOOKUP || isFailedLookup();
+  }
+
+  boolean isFailedLookup() {
+    return protocol == FAILED_LOOKUP;
+  }
+
+  /** This flow, with those of the other networks as its siblings. */
+  Connection among(List<Connection> all) {
+    return new Connection(
+        network,
+        from,
+        to,
+        protocol,
+        port,
+        published,
+        all.stream().filter(other -> !other.network.equals(network)).toList());
+  }
+
+  /** This flow, followed by its counterpart in each other network. */
+  Stream<Connection> inEachNetwork() {
+    List<Connection> all = Stream.concat(Stream.of(among(List.of())), siblings.stream()).toList();
+    return all.stream().map(flow -> flow.among(all));
   }
 
   Connection named(String domain) {
     return new Connection(
-        network, from, new Party(to.address(), null, domain), protocol, port, published);
+        network,
+        from,
+        new Party(to.address(), null, domain),
+        protocol,
+        port,
+        published,
+        siblings.stream().map(flow -> flow.named(domain)).toList());
   }
 
   String portText() {
@@ -51,10 +99,7 @@ record Connection(
   }
 
   Verdict enforced(PolicyIndex index) {
-    NetworkPolicies policies = index.in(network);
-    return isLookup()
-        ? resolve(List.of(policies))
-        : admitGateway(PolicyEvaluator.evaluate(policies, from, to, port), policies);
+    return combine(flow -> flow.enforcedIn(index.in(flow.network)));
   }
 
   /** The policies in audit mode that would deny it, if the enforced ones do not. */
@@ -68,20 +113,55 @@ record Connection(
   }
 
   private Optional<Verdict.Decision> auditDenial(PolicyIndex index) {
-    NetworkPolicies policies = index.in(network);
-    if (policies.audited().isEmpty() || !enforced(index).allowed()) {
+    if (inEachNetwork().allMatch(flow -> index.in(flow.network).audited().isEmpty())
+        || !enforced(index).allowed()) {
       return Optional.empty();
     }
-    Verdict verdict =
-        isLookup()
-            ? resolve(List.of(policies, policies.audited()))
-            : admitGateway(
-                PolicyEvaluator.audit(policies, from, to, port), policies, policies.audited());
+    Verdict verdict = combine(flow -> flow.auditedIn(index.in(flow.network)));
     return verdict.allowed() ? Optional.empty() : Optional.of(verdict.deciding());
   }
 
+  /** If any of the client's networks restricts it, one of those must allow the flow. */
+  private Verdict combine(Function<Connection, Verdict> evaluate) {
+    Verdict verdict = evaluate.apply(this);
+    for (Connection sibling : siblings) {
+      Verdict other = evaluate.apply(sibling);
+      if (!other.egress().policies().isEmpty()
+          && (verdict.egress().policies().isEmpty() || (other.allowed() && !verdict.allowed()))) {
+        verdict = other;
+      }
+    }
+    return verdict;
+  }
+
+  private Verdict enforcedIn(NetworkPolicies policies) {
+    return isLookup()
+        ? resolve(List.of(policies))
+        : admitGateway(PolicyEvaluator.evaluate(policies, from, to, port), policies);
+  }
+
+  private Verdict auditedIn(NetworkPolicies policies) {
+    return isLookup()
+        ? resolve(List.of(policies, policies.audited()))
+        : admitGateway(
+            PolicyEvaluator.audit(policies, from, to, port), policies, policies.audited());
+  }
+
   private Verdict resolve(List<NetworkPolicies> modes) {
-    Verdict.Decision answered = new Verdict.Decision(true, List.of(), 0, "the lookup is answered");
+    List<String> allowing =
+        Stream.ofNullable(from.selectable())
+            .flatMap(
+                client -> modes.stream().flatMap(mode -> mode.selecting(client.labels()).stream()))
+            .filter(
+                policy ->
+                    policy
+                        .rules()
+                        .flatMap(Policy.Rule::domains)
+                        .anyMatch(domain -> domain.matches(to.name())))
+            .map(Policy::name)
+            .limit(1)
+            .toList();
+    Verdict.Decision answered = new Verdict.Decision(true, allowing, 0, "the lookup is answered");
     return new Verdict(PolicyEvaluator.refusedLookup(modes, from, to).orElse(answered), answered);
   }
 

@@ -1,6 +1,7 @@
 package io.weft.node.resource.flows;
 
 import io.weft.collect.PersistentMap;
+import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.planner.NetworkEndpoints;
 import io.weft.overlay.records.EndpointRecord;
 import java.util.HashMap;
@@ -9,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The last endpoints to leave this host: a short job exits before its samples are processed. Used
@@ -19,16 +22,26 @@ final class DepartedEndpoints {
 
   record Departed(NetworkEndpoints network, EndpointRecord endpoint) {}
 
+  /**
+   * The endpoints at one moment. An address may have another owner by the time a sample is
+   * processed.
+   *
+   * @param containers for each local endpoint of a Docker container on several networks, the IDs of
+   *     all its endpoints
+   */
+  record Snapshot(List<NetworkEndpoints> networks, Map<String, List<String>> containers) {}
+
   private final SequencedMap<String, Departed> byId = new LinkedHashMap<>();
   private final Consumer<String> forgotten;
-  private List<NetworkEndpoints> networks = List.of();
+  private volatile Snapshot current = new Snapshot(List.of(), Map.of());
 
   DepartedEndpoints(Consumer<String> forgotten) {
     this.forgotten = forgotten;
   }
 
   @SuppressWarnings("ReferenceEquality") // runs after every step, and most keep the plan
-  void update(List<NetworkEndpoints> next) {
+  void update(List<NetworkEndpoints> next, Supplier<List<LocalEndpoint>> endpoints) {
+    List<NetworkEndpoints> networks = current.networks();
     if (next == networks) {
       return;
     }
@@ -45,13 +58,36 @@ final class DepartedEndpoints {
                 }
               });
     }
-    networks = next;
+    boolean sameLocal =
+        next.size() == networks.size()
+            && networks.stream().allMatch(old -> old.local() == local.get(old.id()));
+    current = new Snapshot(next, sameLocal ? current.containers() : containers(endpoints.get()));
     while (byId.size() > RETAINED) {
       String id = byId.pollFirstEntry().getKey();
       if (next.stream().noneMatch(network -> network.local().containsKey(id))) {
         forgotten.accept(id);
       }
     }
+  }
+
+  private static Map<String, List<String>> containers(List<LocalEndpoint> endpoints) {
+    Map<String, List<String>> containers = new HashMap<>();
+    endpoints.stream()
+        .filter(endpoint -> endpoint.owner().isEngine() && !endpoint.netns().isEmpty())
+        .collect(
+            Collectors.groupingBy(
+                LocalEndpoint::netns,
+                Collectors.mapping(e -> e.record().id(), Collectors.toList())))
+        .values()
+        .stream()
+        .filter(ids -> ids.size() > 1)
+        .forEach(ids -> ids.forEach(id -> containers.put(id, ids)));
+    return containers;
+  }
+
+  /** Thread-safe. */
+  Snapshot snapshot() {
+    return current;
   }
 
   List<Departed> list() {

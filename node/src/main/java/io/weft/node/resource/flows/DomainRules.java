@@ -19,13 +19,16 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 
-/** One workload's connections to names, as egress rules. It never writes a wildcard. */
+/** One workload's lookups and connections to names, as egress rules. It never writes a wildcard. */
 final class DomainRules {
   /** A rule with this many of the longest names, and as many ranges, still fits a policy. */
   private static final int MAX_PER_RULE = 24;
 
   static final Comparator<PortRange> PORT_ORDER =
       Comparator.comparing(PortRange::protocol).thenComparingInt(PortRange::first);
+
+  /** A rule without ports opens all, so a name that is only looked up gets the discard port. */
+  static final PortRange LOOKUP_ONLY = PortRange.parse("tcp/9");
 
   private record Access(Set<PortRange> ports, Set<IpPrefix> privateRanges) {
     Access() {
@@ -35,6 +38,7 @@ final class DomainRules {
 
   private final Map<String, Access> byName = new TreeMap<>();
 
+  /** Allows the lookup of a name, and the flow's port if it has one. */
   void allow(String name, WorkloadFlowView flow, Consumer<String> notes) {
     // Checked here too, because another host may have reported it.
     if (!ResolvedNames.isLiteral(name)) {
@@ -50,11 +54,24 @@ final class DomainRules {
       return;
     }
     Access access = byName.computeIfAbsent(name, _ -> new Access());
+    if (flow.lookup() || flow.port().startsWith("ip/")) {
+      return;
+    }
     access.ports().add(PortRange.parse(flow.port()));
     if (ip != null) {
       access.privateRanges().add(IpPrefix.host(ip));
       notes.accept(name + " resolved to a private address; check its 'private' list");
     }
+  }
+
+  void allowLookup(String name) {
+    if (ResolvedNames.isLiteral(name)) {
+      byName.putIfAbsent(name, new Access());
+    }
+  }
+
+  boolean hasLookupOnlyNames() {
+    return byName.values().stream().anyMatch(access -> access.ports().isEmpty());
   }
 
   /** Names with the same ports and private addresses share a rule. */
@@ -67,7 +84,9 @@ final class DomainRules {
         (access, all) -> {
           for (List<String> names : split(all, MAX_PER_RULE)) {
             for (List<IpPrefix> ranges : split(access.privateRanges(), MAX_PER_RULE)) {
-              split(access.ports(), RegistryLimits.MAX_RULE_PORTS)
+              split(
+                      access.ports().isEmpty() ? Set.of(LOOKUP_ONLY) : access.ports(),
+                      RegistryLimits.MAX_RULE_PORTS)
                   .forEach(ports -> rules.add(Policy.Rule.ofDomains(names, ranges, ports)));
             }
           }

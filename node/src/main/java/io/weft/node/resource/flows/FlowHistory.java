@@ -25,7 +25,7 @@ final class FlowHistory {
   /** Kept apart, so that a denied scan evicts nothing that a suggestion needs. */
   static final int MAX_DENIED = 1_024;
 
-  /** Of the answered and of the refused, apart from all connections. */
+  /** Of the failed and of the refused lookups, which become no rules. */
   static final int MAX_LOOKUPS = 512;
 
   static final String ALL_NETWORKS = "";
@@ -34,6 +34,10 @@ final class FlowHistory {
     RESTARTED("the agent restarted and lost earlier flows"),
     SAMPLED("new flows exceeded the sampling rate"),
     VANISHED("an endpoint was removed before its flow was recorded"),
+    FLUSHED("flows were not sampled after a firewall flush"),
+    LOOKUPS_SKIPPED("some lookups could not be recorded"),
+    SHARED_ADDRESS("too many names shared one address"),
+    EVICTED_LOOKUPS("the history is full and dropped lookups last seen"),
     EVICTED("the history is full and dropped flows last seen"),
     EVICTED_OUTBOUND("the history is full and dropped outbound flows last seen"),
     EVICTED_BY_NAME(EVICTED_OUTBOUND.text);
@@ -47,8 +51,8 @@ final class FlowHistory {
     boolean affects(FlowQuery query) {
       return switch (this) {
         case EVICTED_OUTBOUND -> query.outbound() && !query.domains();
-        case EVICTED_BY_NAME -> query.domains();
-        case RESTARTED, SAMPLED, VANISHED, EVICTED -> true;
+        case EVICTED_BY_NAME, EVICTED_LOOKUPS, LOOKUPS_SKIPPED, SHARED_ADDRESS -> query.domains();
+        case RESTARTED, SAMPLED, VANISHED, FLUSHED, EVICTED -> true;
       };
     }
   }
@@ -58,7 +62,8 @@ final class FlowHistory {
   private final FlowTable passed = new FlowTable(MAX_PASSED);
   private final FlowTable denied = new FlowTable(MAX_DENIED);
   private final FlowTable outbound = new FlowTable(MAX_PASSED);
-  private final FlowTable answered = new FlowTable(MAX_LOOKUPS);
+  private final FlowTable answered = new FlowTable(MAX_PASSED);
+  private final FlowTable failed = new FlowTable(MAX_LOOKUPS);
   private final FlowTable refused = new FlowTable(MAX_LOOKUPS);
   private final Map<Loss, Long> losses = new LinkedHashMap<>();
 
@@ -74,8 +79,12 @@ final class FlowHistory {
         flow.to().domain() == null
             ? byAddress
             : key(flow, WorkloadViews.byName(flow.to(), List.of()), wouldDeny);
-    if (flow.isLookup()) {
-      (allowed ? answered : refused).put(byName, seen);
+    if (flow.isFailedLookup()) {
+      failed.put(byName, new Seen(flow, false, nowMillis));
+    } else if (flow.isLookup() && allowed) {
+      evicted(Gap.EVICTED_LOOKUPS, answered.put(byName, seen));
+    } else if (flow.isLookup()) {
+      refused.put(byName, seen);
     } else if (!allowed) {
       denied.put(byAddress, seen);
       deniedByName.put(byName, seen);
@@ -93,6 +102,7 @@ final class FlowHistory {
         flow.network(),
         flow.published() ? WorkloadView.OUTSIDE : identity(flow.from()),
         destination,
+        flow.siblings().stream().map(Connection::network).toList(),
         flow.portText(),
         wouldDeny);
   }
@@ -126,13 +136,17 @@ final class FlowHistory {
     Map<List<Object>, WorkloadFlowView> flows = new LinkedHashMap<>();
     for (Seen seen : entries(query.domains())) {
       if (seen.millis() >= start && query.covers(seen.connection().network())) {
-        view(seen, query, policies).addTo(flows);
+        WorkloadFlowView view = view(seen, query, policies);
+        if (!seen.connection().isFailedLookup()
+            || view.verdict().equals(WorkloadFlowView.WOULD_DENY)) {
+          view.addTo(flows);
+        }
       }
     }
     // An allowed lookup is worth a row only if no connection followed.
     Set<List<Object>> connected =
         flows.values().stream()
-            .filter(flow -> !flow.lookup())
+            .filter(flow -> !flow.lookup() && PolicySuggester.works(flow))
             .map(FlowHistory::ends)
             .collect(Collectors.toSet());
     flows
@@ -151,7 +165,7 @@ final class FlowHistory {
 
   private Stream<FlowTable> tables(boolean domains) {
     return domains
-        ? Stream.of(passed, outboundByName, deniedByName, answered, refused)
+        ? Stream.of(passed, outboundByName, deniedByName, answered, failed, refused)
         : Stream.of(passed, outbound, denied);
   }
 
@@ -192,7 +206,7 @@ final class FlowHistory {
         flow.network(),
         flow.published() ? WorkloadView.OUTSIDE : WorkloadViews.of(flow.from(), labels),
         query.domains()
-            ? WorkloadViews.byName(flow.to(), labels)
+            ? WorkloadViews.destination(flow, labels)
             : WorkloadViews.of(flow.to(), labels),
         flow.portText(),
         audit.isEmpty() ? verdict : WorkloadFlowView.WOULD_DENY,

@@ -42,6 +42,9 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
   /** The pause after a batch, since each one interrupts the control thread. */
   private static final Duration PAUSE = Duration.ofMillis(250);
 
+  /** How long a sample waits for the owner of its port. */
+  private static final Duration DISCOVERY = Duration.ofSeconds(5);
+
   /** A smaller batch has not reached the kernel's rate limit. */
   private static final int BUSY_BATCH = 25;
 
@@ -54,6 +57,10 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
   private final RecentFlows recent = new RecentFlows();
   private final FlowHistory history = new FlowHistory();
   private List<Network> networks = List.of();
+
+  /** Whether samples are waiting for the owner of their port. */
+  private boolean undiscovered;
+
   private long unsampled;
   private long lastBatchMillis;
   private volatile Consumer<HostEvent> events = _ -> {};
@@ -77,7 +84,7 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
 
   /** Call it on the control thread after each step. */
   public void observe(PolicyQueries host) {
-    departed.update(host.plannedNetworks());
+    departed.update(host.plannedNetworks(), host::allocations);
   }
 
   @Override
@@ -90,9 +97,17 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
     for (String id : endpointIds) {
       resolved
           .add(id, name, addresses, ttlSeconds, System.currentTimeMillis())
-          .forEach(sample -> queue.addRenamed(new FlowQueue.Sample(DeviceNames.port(id), sample)));
+          .forEach(sample -> queue.addRenamed(arrived(DeviceNames.port(id), sample)));
     }
-    queue.addLookup(new FlowQueue.Lookup(endpointIds, name, refused));
+    FlowQueue.Outcome outcome = refused ? FlowQueue.Outcome.REFUSED : FlowQueue.Outcome.ANSWERED;
+    if (!queue.addLookup(new FlowQueue.Lookup(endpointIds, name, outcome)) && !refused) {
+      noteGap(FlowHistory.Gap.LOOKUPS_SKIPPED);
+    }
+  }
+
+  @Override
+  public void onUnresolved(List<String> endpointIds, String name) {
+    var _ = queue.addLookup(new FlowQueue.Lookup(endpointIds, name, FlowQueue.Outcome.FAILED));
   }
 
   private void subscribe() {
@@ -100,6 +115,7 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
       FlowLog log = new FlowLog();
       unsampled = DropCounters.read(enforcer.kernel()).unsampled();
       Thread.startVirtualThread(this::noteRestart);
+      enforcer.onRepair(() -> noteGap(FlowHistory.Gap.FLUSHED));
       PollThread reader =
           new PollThread(
               "weft-flows",
@@ -122,7 +138,26 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
   }
 
   private FlowQueue.Sample atPort(FlowSample sample) {
-    return new FlowQueue.Sample(enforcer.portOf(sample.device()), sample);
+    return arrived(enforcer.portOf(sample.device()), sample);
+  }
+
+  private FlowQueue.Sample arrived(String port, FlowSample sample) {
+    return new FlowQueue.Sample(port, sample, departed.snapshot(), System.nanoTime());
+  }
+
+  /** A container can send through its second interface before the agent knows whose that is. */
+  private void addOrDefer(FlowNames names, FlowQueue.Sample sample) {
+    String port = enforcer.portOf(sample.port());
+    boolean foreign = enforcer.isForeign(port);
+    if (!port.isEmpty()
+        && !names.knows(port)
+        && System.nanoTime() - sample.nanos() < DISCOVERY.toNanos()) {
+      undiscovered |= !foreign && sample.packet().denied() == null;
+      queue.addSample(sample);
+    } else if (!foreign) {
+      addSample(
+          names, new FlowQueue.Sample(port, sample.packet(), sample.endpoints(), sample.nanos()));
+    }
   }
 
   private void processBatches() {
@@ -138,6 +173,7 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
   }
 
   private synchronized void processQueued() {
+    undiscovered = false;
     if (queue.isEmpty()) {
       return;
     }
@@ -146,7 +182,7 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
       FlowNames names = names();
       batch.lookups().forEach(lookup -> addLookup(names, lookup));
       batch.renamed().forEach(sample -> remember(names, 0, sample));
-      batch.samples().forEach(sample -> addSample(names, sample));
+      batch.samples().forEach(sample -> addOrDefer(names, sample));
       if (batch.samples().size() >= BUSY_BATCH) {
         checkUnsampled();
       }
@@ -157,6 +193,12 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
       noteLoss();
       LOG.warn("event=flows-skipped", e);
     }
+  }
+
+  /** Returns whether every queued sample could be processed. */
+  private synchronized boolean drain() {
+    processQueued();
+    return !undiscovered;
   }
 
   private static HostEvent scan(FlowView last) {
@@ -174,7 +216,11 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
   }
 
   private void addLookup(FlowNames names, FlowQueue.Lookup lookup) {
-    for (Connection flow : names.lookups(lookup)) {
+    List<Connection> flows = names.lookups(lookup);
+    if (flows.isEmpty() && lookup.outcome() == FlowQueue.Outcome.ANSWERED) {
+      noteGap(FlowHistory.Gap.LOOKUPS_SKIPPED);
+    }
+    for (Connection flow : flows) {
       FlowView view =
           names.view(
               recent.nextIndex(), flow, lookup.refused() ? PolicyDirection.EGRESS : null, false);
@@ -209,15 +255,17 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
       FlowNames names, long number, FlowQueue.Sample queued) {
     long now = System.currentTimeMillis();
     FlowSample sample = queued.packet();
-    var described = names.describe(number, queued.port(), sample);
+    var described = names.describe(number, queued);
     if (described.isPresent()) {
       FlowView view = described.get().view();
-      described
-          .get()
-          .connections()
-          .forEach(
-              flow ->
-                  history.add(flow, view.direction() == null, !view.wouldDeny().isEmpty(), now));
+      List<Connection> all = described.get().connections();
+      if (all.stream().map(flow -> flow.to().domain()).distinct().count()
+              >= ResolvedNames.MAX_PER_ADDRESS
+          && sample.denied() == null) {
+        all.forEach(flow -> history.missed(FlowHistory.Gap.SHARED_ADDRESS, flow.network(), now));
+      }
+      all.forEach(
+          flow -> history.add(flow, view.direction() == null, !view.wouldDeny().isEmpty(), now));
     } else if (sample.denied() == null) {
       history.missed(
           FlowHistory.Gap.VANISHED,
@@ -258,7 +306,11 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
   }
 
   private void noteLoss() {
-    history.missed(FlowHistory.Gap.SAMPLED, FlowHistory.ALL_NETWORKS, System.currentTimeMillis());
+    noteGap(FlowHistory.Gap.SAMPLED);
+  }
+
+  private void noteGap(FlowHistory.Gap gap) {
+    history.missed(gap, FlowHistory.ALL_NETWORKS, System.currentTimeMillis());
   }
 
   private synchronized void checkUnsampled() {
@@ -281,7 +333,9 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
     List<String> gaps = new ArrayList<>();
     if (query.thorough()) {
       var _ = core.confirm(); // a policy may just have been applied on another host
-      processQueued();
+      if (!drain()) {
+        gaps.add("a new container's flows are not recorded yet; try again");
+      }
     }
     FlowNames names = names();
     if (query.thorough()) {

@@ -6,6 +6,7 @@ import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.internal.FlowView;
 import io.weft.node.resource.flows.DepartedEndpoints.Departed;
+import io.weft.node.resource.flows.DepartedEndpoints.Snapshot;
 import io.weft.overlay.agent.query.PolicyQueries;
 import io.weft.overlay.planner.NetworkEndpoints;
 import io.weft.overlay.planner.PlacedEndpoint;
@@ -25,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -84,25 +86,54 @@ final class FlowNames {
         .findFirst();
   }
 
+  boolean knows(String port) {
+    return origins.computeIfAbsent(port, this::origin).isPresent();
+  }
+
   /** The ID of the local endpoint at a bridge port. */
   Optional<String> senderAt(String port) {
     return origins.computeIfAbsent(port, this::origin).map(Origin::sender).map(EndpointRecord::id);
   }
 
-  /** A lookup, in each of the client's networks whose policies explain its outcome. */
+  /** A lookup, in each of the client's networks. */
   List<Connection> lookups(FlowQueue.Lookup lookup) {
-    String name = lookup.name();
-    return explaining(
-        !lookup.refused(),
-        lookup.endpointIds().stream()
-            .flatMap(id -> origins.computeIfAbsent(DeviceNames.port(id), this::origin).stream())
-            .flatMap(
-                origin ->
-                    Stream.ofNullable(origin.sender())
-                        .map(
-                            sender ->
-                                Connection.lookup(origin.networkName(), Party.of(sender), name)))
-            .toList());
+    List<Connection> all =
+        inNetworksOf(
+            lookup.endpointIds(),
+            (network, client) ->
+                lookup.outcome() == FlowQueue.Outcome.FAILED
+                    ? Connection.failedLookup(network, client, lookup.name())
+                    : Connection.lookup(network, client, lookup.name()));
+    return all.stream().map(flow -> flow.among(all)).toList();
+  }
+
+  private List<Connection> inNetworksOf(
+      List<String> endpointIds, BiFunction<String, Party, Connection> flow) {
+    return endpointIds.stream()
+        .flatMap(id -> origins.computeIfAbsent(DeviceNames.port(id), this::origin).stream())
+        .flatMap(
+            origin ->
+                Stream.ofNullable(origin.sender())
+                    .map(sender -> flow.apply(origin.networkName(), Party.of(sender))))
+        .toList();
+  }
+
+  /** A container's outbound traffic leaves by one network, but the policies of all apply to it. */
+  private Connection withSiblings(Origin origin, Connection flow, Snapshot then) {
+    EndpointRecord sender = origin.sender();
+    Party to = flow.to();
+    InetAddress ip = to.address().toInetAddress();
+    boolean outbound =
+        to.endpoint() != null
+            ? to.selectable() == null
+            : networkOf(ip).isEmpty() && !ip.isMulticastAddress();
+    return sender == null || !outbound
+        ? flow
+        : flow.among(
+            inNetworksOf(
+                then.containers().getOrDefault(sender.id(), List.of()),
+                (network, client) ->
+                    new Connection(network, client, to, flow.protocol(), flow.port(), false)));
   }
 
   /** The candidates whose verdict is the observed one, or else all. */
@@ -138,19 +169,19 @@ final class FlowNames {
   }
 
   /** Empty if the bridge port that the packet came from is gone. */
-  Optional<Described> describe(long index, String port, FlowSample sample) {
+  Optional<Described> describe(long index, FlowQueue.Sample sample) {
     return origins
-        .computeIfAbsent(port, this::origin)
-        .map(origin -> describe(index, origin, sample));
+        .computeIfAbsent(sample.port(), this::origin)
+        .map(origin -> describe(index, origin, sample.packet(), sample.endpoints()));
   }
 
-  private Described describe(long index, Origin origin, FlowSample sample) {
+  private Described describe(long index, Origin origin, FlowSample sample, Snapshot then) {
     Party from =
         origin.sender() != null
             ? new Party(IpAddress.of(sample.source()), origin.sender())
-            : party(origin.network(), sample.source());
-    Party to = party(origin.network(), sample.destination());
-    Connection flow = connection(origin, from, to, sample);
+            : party(origin.network(), then, sample.source());
+    Party to = party(origin.network(), then, sample.destination());
+    Connection flow = withSiblings(origin, connection(origin, from, to, sample), then);
     // Policy does not apply to a host's own packets, such as health probes, or to hairpin traffic.
     boolean exempt =
         (sample.hostSocket() && from.selectable() == null && !flow.published())
@@ -161,7 +192,7 @@ final class FlowNames {
     List<Connection> connections =
         named.isEmpty()
             ? receivers(origin, to).stream()
-                .map(each -> connection(origin, from, each, sample))
+                .map(each -> connection(origin, from, each, sample).among(flow.siblings()))
                 .toList()
             : named;
     return new Described(
@@ -171,7 +202,9 @@ final class FlowNames {
             deniedIn(origin, sample, flow),
             exempt),
         !named.isEmpty(),
-        exempt || anonymous || sample.midstream() ? List.of() : connections);
+        exempt || anonymous || sample.midstream()
+            ? List.of()
+            : connections.stream().flatMap(Connection::inEachNetwork).toList());
   }
 
   /** Any endpoint with the grant may hold a floating address next. */
@@ -271,8 +304,16 @@ final class FlowNames {
         DeviceNames.PORT.length(), endpoint.id(), 0, DeviceNames.ENDPOINT_DIGITS);
   }
 
-  private static Party party(NetworkEndpoints network, InetAddress ip) {
-    PlacedEndpoint holder = network.holders().get(ip);
+  /** The address's owner when the packet arrived, with its latest labels; or else its owner now. */
+  private static Party party(NetworkEndpoints network, Snapshot then, InetAddress ip) {
+    PlacedEndpoint now = network.holders().get(ip);
+    PlacedEndpoint holder =
+        then.networks().stream()
+            .filter(old -> old.id().equals(network.id()))
+            .flatMap(old -> Stream.ofNullable(old.holders().get(ip)))
+            .filter(old -> now == null || !old.endpoint().id().equals(now.endpoint().id()))
+            .findFirst()
+            .orElse(now);
     return new Party(IpAddress.of(ip), holder == null ? null : holder.endpoint());
   }
 

@@ -1,8 +1,8 @@
 package io.weft.node.resource.flows;
 
 import io.weft.hostnet.flow.FlowSample;
+import io.weft.node.resource.flows.DepartedEndpoints.Snapshot;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,51 +12,78 @@ import java.util.Set;
 /** The samples and lookups that wait for the next batch. Bounded and thread-safe. */
 final class FlowQueue {
   private static final int MAX_SAMPLES = 8_192;
-  private static final int MAX_CLIENTS = 256;
-  private static final int MAX_LOOKUPS_PER_CLIENT = 64;
+  private static final int MAX_LOOKUPS = 16_384;
+  private static final int MAX_LOOKUPS_PER_CLIENT = 2_048;
 
-  /** {@code port} is the bridge port that it came from. */
-  record Sample(String port, FlowSample packet) {}
+  /** Failed and refused lookups become no rules, so a sample of them is enough. */
+  private static final int MAX_UNANSWERED_PER_CLIENT = 64;
 
-  record Lookup(List<String> endpointIds, String name, boolean refused) {}
+  /**
+   * {@code port} is the bridge port that it came from, and {@code endpoints} are as of its arrival.
+   */
+  record Sample(String port, FlowSample packet, Snapshot endpoints, long nanos) {}
+
+  enum Outcome {
+    ANSWERED,
+    FAILED,
+    REFUSED
+  }
+
+  record Lookup(List<String> endpointIds, String name, Outcome outcome) {
+    boolean refused() {
+      return outcome == Outcome.REFUSED;
+    }
+  }
 
   /** {@code renamed} are earlier samples whose destination has a further name. */
   record Batch(List<Sample> samples, List<Sample> renamed, List<Lookup> lookups) {}
 
   private final List<Sample> samples = new ArrayList<>();
-  private final Set<Sample> renamed = new LinkedHashSet<>();
-  private final Map<List<String>, Set<Lookup>> lookups = new LinkedHashMap<>();
+  private final Map<List<Object>, Sample> renamed = new LinkedHashMap<>();
+  private final Map<List<Object>, Set<Lookup>> lookups = new LinkedHashMap<>();
   private final Runnable lost;
+  private int lookupCount;
 
   FlowQueue(Runnable lost) {
     this.lost = lost;
   }
 
   synchronized void addSample(Sample sample) {
-    offer(samples, sample);
+    if (admit(samples.size())) {
+      samples.add(sample);
+    }
   }
 
   synchronized void addRenamed(Sample sample) {
-    offer(renamed, sample);
+    if (admit(renamed.size())) {
+      renamed.put(List.of(sample.port(), sample.packet()), sample);
+    }
   }
 
-  private synchronized void offer(Collection<Sample> queue, Sample sample) {
-    if (queue.size() < MAX_SAMPLES) {
-      queue.add(sample);
-      notifyAll();
-    } else {
+  private synchronized boolean admit(int queued) {
+    if (queued >= MAX_SAMPLES) {
       lost.run();
+      return false;
     }
+    notifyAll();
+    return true;
   }
 
-  /** A skipped lookup is no gap, since only connections become rules. */
-  synchronized void addLookup(Lookup lookup) {
-    if (lookups.size() < MAX_CLIENTS) {
-      Set<Lookup> own = lookups.computeIfAbsent(lookup.endpointIds(), _ -> new LinkedHashSet<>());
-      if (own.size() < MAX_LOOKUPS_PER_CLIENT && own.add(lookup)) {
-        notifyAll();
-      }
+  /** Returns false if there is no room for it. */
+  synchronized boolean addLookup(Lookup lookup) {
+    if (lookupCount >= MAX_LOOKUPS) {
+      return false;
     }
+    Set<Lookup> own =
+        lookups.computeIfAbsent(
+            List.of(lookup.endpointIds(), lookup.outcome()), _ -> new LinkedHashSet<>());
+    int limit =
+        lookup.outcome() == Outcome.ANSWERED ? MAX_LOOKUPS_PER_CLIENT : MAX_UNANSWERED_PER_CLIENT;
+    if (own.size() < limit && own.add(lookup)) {
+      lookupCount++;
+      notifyAll();
+    }
+    return own.contains(lookup);
   }
 
   synchronized boolean isEmpty() {
@@ -73,11 +100,12 @@ final class FlowQueue {
     Batch batch =
         new Batch(
             List.copyOf(samples),
-            List.copyOf(renamed),
+            List.copyOf(renamed.values()),
             lookups.values().stream().flatMap(Set::stream).toList());
     samples.clear();
     renamed.clear();
     lookups.clear();
+    lookupCount = 0;
     return batch;
   }
 }

@@ -92,7 +92,12 @@ public final class FlowResource {
             .map(endpoint -> WorkloadViews.of(Party.of(endpoint), keys(labels)))
             .distinct()
             .toList();
-    return new PolicySuggester(network, egress, domains, calls.policies(PolicyQueries::policies))
+    return new PolicySuggester(
+            network,
+            egress,
+            domains,
+            calls.supports(Capability.EGRESS_RULES),
+            calls.policies(PolicyQueries::policies))
         .suggest(observed, running);
   }
 

@@ -19,8 +19,7 @@ final class MergedFlows {
   static final String TRUNCATED =
       "there are too many flows to list; choose one network or a shorter period";
   private static final int MAX_FLOWS = 16_384;
-  private static final int MAX_LOOKUPS = 4_096;
-  private static final int MAX_GAPS_PER_HOST = 8;
+  private static final int MAX_GAPS_PER_HOST = 16;
 
   private final FlowQuery query;
   private final Map<List<Object>, WorkloadFlowView> flows = new LinkedHashMap<>();
@@ -45,8 +44,13 @@ final class MergedFlows {
         continue;
       }
       if (flow.lookup()) {
-        if (lookups.size() < MAX_LOOKUPS && mayRun(scope, flow.from())) {
+        if (lookups.size() < MAX_FLOWS && mayRun(scope, flow.from())) {
           flow.addTo(lookups);
+        } else if (flow.passed()) {
+          gaps.add(
+              lookups.size() < MAX_FLOWS
+                  ? host + ": omitted lookups outside its scope"
+                  : TRUNCATED);
         }
       } else if (flows.size() + untrusted.size() >= MAX_FLOWS) {
         gaps.add(TRUNCATED);

@@ -15,6 +15,7 @@ import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.PolicyPeer;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.policies.PolicyCommands;
+import io.weft.vxlan.desired.DomainPeer;
 import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
@@ -23,6 +24,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,10 +39,12 @@ import java.util.stream.Stream;
 final class PolicySuggester {
   private static final String PREFIX = "allow-";
   private static final int MAX_STEM = 50;
+  private static final PortRange ICMP = PortRange.parse("icmp");
   private static final Set<String> DNS_PORTS = Set.of("udp/53", "tcp/53");
 
   private final Network network;
   private final boolean domains;
+  private final boolean shortEgress;
   private final PolicyIndex existing;
   private final List<IpPrefix> subnets;
   private final List<PolicyDirection> directions;
@@ -50,12 +54,22 @@ final class PolicySuggester {
   private final Set<String> names = new HashSet<>();
   private final Set<String> notes = new TreeSet<>();
 
+  /** Flows that work now, and that the suggestion would deny. */
+  private final Set<String> unwritable = new TreeSet<>();
+
   private record Peers(PolicyDirection direction, List<PolicyPeer> list) {}
 
   private record Subject(
-      String stem, LabelSelector selector, Map<Peers, Set<PortRange>> ports, DomainRules domains) {}
+      String stem,
+      LabelSelector selector,
+      Map<Peers, Set<PortRange>> ports,
+      Set<Peers> pings,
+      DomainRules domains) {}
 
-  PolicySuggester(Network network, boolean egress, boolean domains, PolicyIndex existing) {
+  /** {@code shortEgress} says that the cluster supports egress rules in Weft's own format. */
+  PolicySuggester(
+      Network network, boolean egress, boolean domains, boolean shortEgress, PolicyIndex existing) {
+    this.shortEgress = shortEgress;
     this.domains = domains;
     this.existing = existing;
     this.network = network;
@@ -67,7 +81,7 @@ final class PolicySuggester {
 
   SuggestionView suggest(WorkloadFlowsView observed, List<WorkloadView> running) {
     List<WorkloadFlowView> flows =
-        observed.flows().stream().filter(flow -> works(flow) && !flow.lookup()).toList();
+        observed.flows().stream().filter(PolicySuggester::works).toList();
     if (flows.isEmpty()) {
       List<String> gaps = new ArrayList<>(observed.gaps());
       gaps.add(
@@ -86,7 +100,6 @@ final class PolicySuggester {
         .filter(workload -> workload.endpoint() && !active.contains(workload))
         .forEach(idle -> notes.add(idle.name() + " had no flows, so no rule is written for it"));
     flows.forEach(this::allow);
-    noteUnusedLookups(observed.flows());
     List<Policy> policies = new ArrayList<>();
     subjects.values().stream()
         .sorted(Comparator.comparing(Subject::stem).thenComparing(s -> s.selector().toString()))
@@ -104,35 +117,38 @@ final class PolicySuggester {
     }
     return new SuggestionView(
         policies.stream().map(PolicyViews::view).toList(),
-        observed.gaps(),
+        Stream.of(observed.gaps().stream(), unseenLookups(flows), unwritable.stream())
+            .flatMap(gaps -> gaps)
+            .toList(),
         List.copyOf(notes),
         domains ? true : null);
   }
 
-  private static boolean works(WorkloadFlowView flow) {
+  /** Whether it passed, and still would. */
+  static boolean works(WorkloadFlowView flow) {
     return flow.passed() && !flow.verdict().equals(WorkloadFlowView.DENIED);
   }
 
-  private void noteUnusedLookups(List<WorkloadFlowView> flows) {
-    Map<String, Set<String>> unused = new HashMap<>();
-    for (WorkloadFlowView flow : flows) {
-      if (flow.lookup() && works(flow)) {
-        unused.computeIfAbsent(flow.from().name(), _ -> new TreeSet<>()).add(flow.to().name());
-      }
-    }
-    for (WorkloadFlowView flow : flows) {
-      Set<String> own = unused.get(flow.from().name());
-      if (own != null && !flow.lookup() && flow.to().domain() != null) {
-        own.remove(flow.to().domain());
-      }
-    }
-    unused.values().removeIf(Set::isEmpty);
-    unused.forEach(
-        (client, own) ->
-            notes.add(
-                client
-                    + " was not seen connecting to these names that it looked up, so they get no rule: "
-                    + InputText.excerpt(String.join(", ", own))));
+  /** A DNS client without any observed name must have bypassed Weft's resolver. */
+  private Stream<String> unseenLookups(List<WorkloadFlowView> flows) {
+    Set<WorkloadView> resolving =
+        flows.stream()
+            .filter(flow -> flow.to().domain() != null)
+            .map(WorkloadFlowView::from)
+            .collect(Collectors.toSet());
+    return flows.stream()
+        .filter(
+            flow ->
+                isOutsideDns(flow) && flow.from().endpoint() && !resolving.contains(flow.from()))
+        .map(
+            flow ->
+                "%s queried the DNS server %s, but no name was observed; add its names yourself"
+                    .formatted(flow.from().name(), flow.to().name()))
+        .distinct();
+  }
+
+  private boolean isOutsideDns(WorkloadFlowView flow) {
+    return domains && !flow.to().endpoint() && DNS_PORTS.contains(flow.port());
   }
 
   private void allow(WorkloadFlowView flow) {
@@ -144,21 +160,37 @@ final class PolicySuggester {
     if (!egress && !flow.to().endpoint()) {
       return;
     }
-    // Docker forwards queries from the container's namespace, until a policy denies that.
-    if (domains && !flow.to().endpoint() && DNS_PORTS.contains(flow.port())) {
-      notes.add(what + " gets no rule, which would let any name out; Weft's resolver needs none");
-      return;
-    }
     String domain = flow.to().domain();
-    // A worker's scope was checked against the destination, if that claims to be an endpoint.
-    if (domain != null && !flow.port().startsWith("ip/")) {
-      if (domains && !flow.to().endpoint()) {
-        subject(flow.from()).domains().allow(domain, flow, notes::add);
+    // Docker forwards queries from the container's namespace, until a policy denies that.
+    if (isOutsideDns(flow)) {
+      notes.add(
+          what
+              + " gets no rule; add any names that it looks up there directly, as image builds do");
+      if (domain != null) {
+        subject(flow.from()).domains().allowLookup(domain);
       }
       return;
     }
-    if (flow.port().equals("icmp") || flow.port().startsWith("ip/")) {
-      notes.add(what + " gets no rule, because NetworkPolicy can name only TCP, UDP and SCTP");
+    if (flow.port().startsWith("ip/")) {
+      unwritable.add(
+          what + " gets no rule, because only a rule for all ports can allow this protocol");
+    }
+    // A worker's scope was checked against the destination, if that claims to be an endpoint.
+    if (domain != null && domains && !flow.to().endpoint()) {
+      subject(flow.from()).domains().allow(domain, flow, notes::add);
+    }
+    if (domain != null || flow.lookup() || flow.port().startsWith("ip/")) {
+      return;
+    }
+    String address = flow.to().address();
+    if (domains
+        && !flow.to().endpoint()
+        && address != null
+        && DomainPeer.isPublic(IpAddress.parse(address).toInetAddress())) {
+      notes.add(what + " is allowed by address, because no lookup was observed for it");
+    }
+    if (flow.port().equals(ICMP.toString())) {
+      allowPing(flow, egress, what);
       return;
     }
     PortRange port = PortRange.parse(flow.port());
@@ -174,6 +206,35 @@ final class PolicySuggester {
     if (egress) {
       ports(flow.from(), PolicyDirection.EGRESS, peers(flow.to())).add(port);
     }
+  }
+
+  private void allowPing(WorkloadFlowView flow, boolean egress, String what) {
+    if (egress && !shortEgress) {
+      unwritable.add(what + " gets no rule before feature level 4; upgrade every host");
+      return;
+    }
+    if (flow.to().endpoint()) {
+      subject(flow.to())
+          .pings()
+          .add(new Peers(PolicyDirection.INGRESS, pingPeers(flow.from(), what)));
+    }
+    if (egress) {
+      subject(flow.from())
+          .pings()
+          .add(new Peers(PolicyDirection.EGRESS, pingPeers(flow.to(), what)));
+    }
+  }
+
+  /** Only Weft's format can name ICMP, and its selectors have no expressions. */
+  private List<PolicyPeer> pingPeers(WorkloadView peer, String what) {
+    if (!peer.endpoint()) {
+      return peer.address() == null ? List.of() : peers(peer);
+    }
+    if (!selector(peer).expressions().isEmpty()) {
+      notes.add(
+          what + " is also allowed for other workloads; give " + peer.name() + " a distinct label");
+    }
+    return List.of(new PolicyPeer.Endpoints(new LabelSelector(peer.labels()), null));
   }
 
   /** Policies add up, so a published port keeps the address blocks that admit its clients now. */
@@ -225,20 +286,31 @@ final class PolicySuggester {
         .computeIfAbsent(new Peers(direction, peers), _ -> new TreeSet<>(DomainRules.PORT_ORDER));
   }
 
-  private Subject subject(WorkloadView workload) {
+  private void noteIfUnlabelled(WorkloadView workload) {
     if (workload.labels().isEmpty()) {
       notes.add(
           workload.name()
               + " has no identifying label, so all such endpoints share its rules; label it app=NAME");
     }
+  }
+
+  private Subject subject(WorkloadView workload) {
+    noteIfUnlabelled(workload);
     return subjects.computeIfAbsent(
         selector(workload),
         selector ->
-            new Subject(stem(workload), selector, new LinkedHashMap<>(), new DomainRules()));
+            new Subject(
+                stem(workload),
+                selector,
+                new LinkedHashMap<>(),
+                new LinkedHashSet<>(),
+                new DomainRules()));
   }
 
   private List<PolicyPeer> peers(WorkloadView peer) {
-    if (!peer.labels().isEmpty()) {
+    // Not by address, even without labels: a container's next run gets another one.
+    if (peer.endpoint()) {
+      noteIfUnlabelled(peer);
       return List.of(new PolicyPeer.Endpoints(selector(peer), null));
     }
     if (peer.address() == null) {
@@ -304,23 +376,53 @@ final class PolicySuggester {
                     new Policy.Rule(peers.list(), some, List.of()));
               }
             });
+    writePings(subject, policies);
     writeDomains(subject, policies);
   }
 
-  /** Only Weft's format has domains. Its names are cluster-wide, and it has no expressions. */
+  private void writePings(Subject subject, List<Policy> policies) {
+    if (subject.pings().isEmpty()) {
+      return;
+    }
+    String stem = startShortPolicy(subject, "-ping", policies);
+    for (Peers peers : subject.pings()) {
+      peers
+          .list()
+          .forEach(
+              peer ->
+                  append(
+                      policies,
+                      stem,
+                      peers.direction(),
+                      new Policy.Rule(List.of(peer), List.of(ICMP), List.of())));
+    }
+  }
+
   private void writeDomains(Subject subject, List<Policy> policies) {
     List<Policy.Rule> rules = subject.domains().rules();
     if (rules.isEmpty()) {
       return;
     }
-    String stem = slug(network.name() + "-" + subject.stem()) + "-sites";
+    String stem = startShortPolicy(subject, "-sites", policies);
+    rules.forEach(rule -> append(policies, stem, PolicyDirection.EGRESS, rule));
+    if (subject.domains().hasLookupOnlyNames()) {
+      notes.add(
+          "names that were only looked up get the unused port "
+              + DomainRules.LOOKUP_ONLY
+              + ", so that they still resolve");
+    }
+  }
+
+  /** Starts a policy in Weft's format, which has cluster-wide names and no expressions. */
+  private String startShortPolicy(Subject subject, String suffix, List<Policy> policies) {
+    String stem = slug(network.name() + "-" + subject.stem()) + suffix;
     policies.add(closed(stem, new LabelSelector(subject.selector().labels()), false));
     if (!subject.selector().expressions().isEmpty()) {
       notes.add(
           policies.getLast().name()
               + " also selects other workloads, which have its labels and more; give its own a distinct label");
     }
-    rules.forEach(rule -> append(policies, stem, PolicyDirection.EGRESS, rule));
+    return stem;
   }
 
   /** Starts another policy whenever the last would exceed the registry's limits. */
@@ -345,8 +447,9 @@ final class PolicySuggester {
       name = stem + "-" + n;
     }
     Map<PolicyDirection, List<Policy.Rule>> none = new TreeMap<>();
-    (kubernetes ? directions : List.of(PolicyDirection.EGRESS))
-        .forEach(direction -> none.put(direction, List.of()));
+    if (kubernetes) {
+      directions.forEach(direction -> none.put(direction, List.of()));
+    }
     return new Policy(name, network.name(), selector, none, kubernetes);
   }
 }

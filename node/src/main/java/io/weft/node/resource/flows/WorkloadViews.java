@@ -33,6 +33,14 @@ final class WorkloadViews {
 
   private WorkloadViews() {}
 
+  /** Marks a failed lookup, since refusing it breaks nothing that works now. */
+  static WorkloadView destination(Connection flow, List<String> moreKeys) {
+    WorkloadView to = byName(flow.to(), moreKeys);
+    return flow.isFailedLookup()
+        ? new WorkloadView(to.name() + " (unresolved)", to.labels(), null, false, to.domain())
+        : to;
+  }
+
   /** A private address stays apart from the name's others, since a rule must list it. */
   static WorkloadView byName(Party party, List<String> moreKeys) {
     String domain = party.domain();

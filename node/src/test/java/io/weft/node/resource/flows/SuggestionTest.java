@@ -82,7 +82,7 @@ class SuggestionTest {
         running.stream().map(p -> WorkloadViews.of(p, List.of())).toList();
     PolicyIndex index = PolicyIndex.EMPTY;
     for (PolicyView view :
-        new PolicySuggester(BLUE, egress, domains, current)
+        new PolicySuggester(BLUE, egress, domains, true, current)
             .suggest(report(0, current), workloads)
             .policies()) {
       Policy policy = PolicyViews.policy(view).withAudit(audit);
@@ -239,12 +239,13 @@ class SuggestionTest {
     history.add(tcp(job, outside(0), 22), false, false, NOW);
     for (int n = 0; n <= FlowHistory.MAX_PASSED; n++) {
       visit(job, "pool.example", outside(n).name());
-      history.add(Connection.lookup("blue", job, n + ".example"), n % 2 == 0, false, NOW);
+      history.add(Connection.lookup("blue", job, n + ".example"), false, false, NOW);
+      history.add(Connection.failedLookup("blue", job, n + ".invalid"), true, false, NOW);
     }
     WorkloadFlowsView report = report(0, PolicyIndex.EMPTY);
     assertThat(report.gaps()).isEmpty();
     assertThat(report.flows())
-        .hasSize(2 + 2 * FlowHistory.MAX_LOOKUPS)
+        .hasSize(2 + FlowHistory.MAX_LOOKUPS)
         .filteredOn(flow -> !flow.lookup())
         .map(flow -> flow.to().name())
         .containsExactly("pool.example", "198.18.0.0");
@@ -308,5 +309,64 @@ class SuggestionTest {
     assertThat(merged.view().flows())
         .map(flow -> flow.to().name())
         .containsExactly("198.18.0.1", "a.example", "b.example");
+  }
+
+  @Test
+  void aNameThatWasOnlyLookedUpResolvesButOpensNoUsefulPort() {
+    domains = true;
+    Party job = endpoint(Map.of("app", "job"));
+    Connection lookup = Connection.lookup("blue", job, "_http._tcp.a.example");
+    history.add(lookup, true, false, NOW);
+    history.add(Connection.failedLookup("blue", job, "a.example.corp"), true, false, NOW);
+    PolicyIndex policies = suggested(true, false, PolicyIndex.EMPTY);
+    assertThat(lookup.enforced(policies).allowed()).isTrue();
+    assertThat(tcp(job, outside(1), 443).named(lookup.to().name()).enforced(policies).allowed())
+        .isFalse();
+    assertThat(report(0, suggested(true, true, PolicyIndex.EMPTY)).flows())
+        .map(flow -> flow.to().name() + " " + flow.verdict())
+        .containsExactly("_http._tcp.a.example allowed", "a.example.corp (unresolved) would-deny");
+
+    IntStream.range(0, FlowHistory.MAX_PASSED)
+        .forEach(
+            n -> history.add(Connection.lookup("blue", job, n + ".example"), true, false, NOW));
+    assertThat(report(0, PolicyIndex.EMPTY).gaps())
+        .singleElement()
+        .asString()
+        .contains("dropped lookups");
+  }
+
+  @Test
+  void pingAndTheNextRunOfAnUnlabelledClientAreAllowed() {
+    Party db = endpoint(Map.of("app", "db"));
+    Party web = endpoint(Map.of("app", "web"));
+    Connection ping = new Connection("blue", web, db, 1, PortRange.parse("icmp"), false);
+    history.add(ping, true, false, NOW);
+    history.add(tcp(endpoint(Map.of()), db, 5432), true, false, NOW);
+    for (boolean egress : List.of(false, true)) {
+      PolicyIndex policies = suggested(egress, false, PolicyIndex.EMPTY);
+      assertThat(
+              Stream.of(
+                  ping,
+                  tcp(endpoint(Map.of()), db, 5432),
+                  tcp(web, db, 5432),
+                  tcp(db, outside(1), 80)))
+          .map(flow -> flow.enforced(policies).allowed())
+          .containsExactly(true, true, false, !egress);
+    }
+  }
+
+  @Test
+  void flowsThatTheSuggestionWouldBreakMakeItIncomplete() {
+    domains = true;
+    Party job = endpoint(Map.of("app", "job"));
+    history.add(tcp(job, outside(1), 53), true, false, NOW);
+    history.add(new Connection("blue", job, outside(2), 47, null, false), true, false, NOW);
+    assertThat(
+            new PolicySuggester(BLUE, true, true, true, PolicyIndex.EMPTY)
+                .suggest(report(0, PolicyIndex.EMPTY), List.of())
+                .gaps())
+        .satisfiesExactly(
+            gap -> assertThat(gap).contains("DNS server"),
+            gap -> assertThat(gap).contains("ip/47"));
   }
 }
