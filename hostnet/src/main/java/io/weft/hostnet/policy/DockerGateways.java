@@ -175,8 +175,7 @@ final class DockerGateways {
   }
 
   private List<SetElement> sampled() {
-    return Stream.ofNullable(links.get(BRIDGE))
-        .flatMap(bridge -> Stream.ofNullable(bridge.mac()))
+    return Optional.ofNullable(links.get(BRIDGE)).map(LinkState::mac).stream()
         .map(mac -> SetElement.of(SAMPLED, mac.octets()))
         .toList();
   }

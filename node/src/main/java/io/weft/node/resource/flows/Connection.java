@@ -149,7 +149,7 @@ record Connection(
 
   private Verdict resolve(List<NetworkPolicies> modes) {
     List<String> allowing =
-        Stream.ofNullable(from.selectable())
+        Optional.ofNullable(from.selectable()).stream()
             .flatMap(
                 client -> modes.stream().flatMap(mode -> mode.selecting(client.labels()).stream()))
             .filter(
