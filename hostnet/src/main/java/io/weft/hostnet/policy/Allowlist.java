@@ -32,7 +32,7 @@ record Allowlist(Map<String, List<Entry>> byPattern, List<IpPrefix> closed) {
           String set = SetNames.granted(network.vni(), rule);
           for (DomainPeer domain : rule.domains()) {
             byPattern
-                .computeIfAbsent(domain.pattern(), _ -> new ArrayList<>())
+                .computeIfAbsent(domain.enclosingPattern(), _ -> new ArrayList<>())
                 .add(new Entry(domain, set));
           }
         }

@@ -25,15 +25,11 @@ record CompiledGroup(
   public List<FilterPolicy> compile() {
     List<FilterPolicy> compiled = new ArrayList<>();
     policies.forEach(
-        (name, stored) ->
-            stored
-                .policy()
-                .directions()
-                .forEach(
-                    (direction, rules) ->
-                        compiled.add(
-                            new FilterPolicy(name, id, direction, rules(direction, rules)))));
-    return compiled;
+        (name, stored) -> {
+Policy policy = stored.policy();
+policy.directions().forEach((direction, rules) -> compiled.add(new FilterPolicy(name, id, direction, rules(direction, rules), policy.reject() && direction == PolicyDirection.EGRESS)));
+});
+return compiled;
   }
 
   private List<FilterPolicy.Rule> rules(PolicyDirection direction, List<Policy.Rule> rules) {

@@ -30,7 +30,7 @@ public record Party(IpAddress address, @Nullable EndpointRecord endpoint, @Nulla
   public static Optional<Party> parseDomain(String text) {
     try {
       String name = new DomainPeer(text, List.of()).pattern();
-      return text.contains(".") && !name.startsWith("*") && !name.endsWith(".weft")
+      return text.contains(".") && !name.contains("*") && !name.endsWith(".weft")
           ? Optional.of(named(name))
           : Optional.empty();
     } catch (IllegalArgumentException _) {

@@ -1,5 +1,6 @@
 package io.weft.node.input;
 
+import java.util.stream.Collectors;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.input.InputException;
@@ -37,6 +38,6 @@ public final class InputFiles {
 
   /** The usage error for a mistake in a file's content. */
   public static ApiException mistake(String file, InputException e) {
-    return new ApiException(ErrorKind.USAGE, file + ":" + e.line() + ": " + e.getMessage(), e);
+    return new ApiException(ErrorKind.USAGE, e.all().map(each -> file + ":" + each.line() + ": " + each.getMessage()).collect(Collectors.joining("\n")), e);
   }
 }

@@ -1,5 +1,6 @@
 package io.weft.node.input;
 
+import io.weft.overlay.format.DomainList;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -31,8 +32,7 @@ public final class PolicyViews {
   public static List<PolicyView> parse(
       String file, String text, @Nullable String network, Consumer<String> skipped) {
     try {
-      return PolicyFile.documents(text).stream()
-          .flatMap(root -> PolicyFile.read(root, network, skipped).stream())
+      return InputException.flatMapAll(PolicyFile.documents(text), root -> PolicyFile.read(root, network, skipped)).stream()
           .map(PolicyViews::view)
           .toList();
     } catch (InputException e) {
@@ -62,7 +62,7 @@ public final class PolicyViews {
                     .map(PolicyViews::egressView)
                     .toList()
                 : null,
-            policy.directions().containsKey(PolicyDirection.INGRESS) ? null : true)
+            policy.directions().containsKey(PolicyDirection.INGRESS) ? null : true, policy.reject() ? true : null)
         .withAudit(policy.audit());
   }
 
@@ -98,7 +98,11 @@ public final class PolicyViews {
     if (egressOnly && (request.egress() == null || !request.allow().isEmpty())) {
       throw new ApiException(ErrorKind.USAGE, "'egressOnly' needs 'egress' and an empty 'allow'");
     }
-    if (request.spec() != null) {
+    boolean reject = Objects.requireNonNullElse(request.reject(), false);
+if (reject && request.egress() == null) {
+throw new ApiException(ErrorKind.USAGE, Policy.REJECT_NEEDS_EGRESS);
+}
+if (request.spec() != null) {
       if (request.egress() != null) {
         throw new ApiException(
             ErrorKind.USAGE, "a policy has 'spec' or 'egress', not both: split it in two");
@@ -109,41 +113,54 @@ public final class PolicyViews {
     if (!egressOnly) {
       directions.put(
           PolicyDirection.INGRESS,
-          rules("allow", given(request.allow(), "the key 'allow'"), PolicyViews::rule));
+          rules("allow", given(request.allow(), "the key 'allow'"), view -> List.of(rule(view))));
     }
     if (request.egress() != null) {
       directions.put(
-          PolicyDirection.EGRESS, rules("egress", request.egress(), PolicyViews::egressRule));
+          PolicyDirection.EGRESS, rules("egress", request.egress(), PolicyViews::egressRules));
     }
     return new Policy(
         given(request.name(), "the key 'name'"),
         given(request.network(), "the key 'network'"),
         selector(given(request.select(), "the key 'select'")),
         directions,
-        false,
-        audit);
+        false, audit, reject);
   }
 
   private static <V> List<Policy.Rule> rules(
-      String key, List<V> views, Function<V, Policy.Rule> convert) {
-    List<Policy.Rule> rules = new ArrayList<>();
-    for (V view : views) {
-      String where = "rule " + (rules.size() + 1) + " of '" + key + "'";
-      try {
-        rules.add(convert.apply(given(view, where)));
-      } catch (IllegalArgumentException e) {
-        throw new ApiException(ErrorKind.USAGE, where + ": " + e.getMessage(), e);
-      }
-    }
-    return rules;
+      String key, List<V> views, Function<V, List<Policy.Rule>> convert) {
+List<Policy.Rule> rules = new ArrayList<>();
+List<String> errors = new ArrayList<>();
+for (int i = 0; i < views.size(); i++) {
+String where = "rule " + (i + 1) + " of '" + key + "'";
+try {
+rules.addAll(convert.apply(given(views.get(i), where)));
+} catch (IllegalArgumentException e) {
+errors.add(where + ": " + e.getMessage());
+}
+}
+if (!errors.isEmpty()) {
+throw new ApiException(ErrorKind.USAGE, String.join(". ", errors));
+}
+return rules;
   }
 
-  private static Policy.Rule egressRule(EgressRuleView rule) {
+  private static DomainList domains(List<String> entries) {
+DomainList domains = new DomainList();
+List<String> errors = new ArrayList<>();
+entries.forEach(entry -> errors.addAll(domains.add(given(entry, "a domain"))));
+if (!errors.isEmpty()) {
+throw new IllegalArgumentException(String.join(". ", errors));
+}
+return domains;
+}
+
+private static List<Policy.Rule> egressRules(EgressRuleView rule) {
     List<String> ranges = rule.privateRanges();
-    return Policy.Rule.egress(
+    return DomainList.rules(
         rule.to() == null ? null : selector(rule.to()),
         rule.cidr() == null ? null : IpPrefix.parseSubnet(rule.cidr()),
-        rule.domain(),
+        rule.domain() == null ? null : domains(rule.domain()),
         ranges == null ? null : ranges.stream().map(IpPrefix::parseSubnet).toList(),
         ports(rule.ports()));
   }

@@ -1,5 +1,7 @@
 package io.weft.overlay.format;
 
+import java.util.ArrayList;
+import java.util.Locale;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.input.InputException;
 import io.weft.overlay.input.YamlDocument;
@@ -77,13 +79,15 @@ public final class PolicyFile {
     List<Policy.Rule> egress = null;
     YamlNode.Entry egressOnly = null;
     boolean audit = false;
+YamlNode.Entry reject = null;
     for (YamlNode.Entry entry :
         expect(root, Mapping.class, "a policy has the keys " + KEYS).entries()) {
       switch (entry.key()) {
         case "name" -> name = value(entry, "name: db").text();
         case "network" -> network = value(entry, "network: blue").text();
         case "audit" -> audit = NetworkPolicyReader.audit(entry.value());
-        case "select" -> select = labels(entry);
+        case "reject" -> reject = isTrue(entry) ? entry : null;
+case "select" -> select = labels(entry);
         case "allow" ->
             allow =
                 expect(entry.value(), Sequence.class, RULES).items().stream()
@@ -91,12 +95,10 @@ public final class PolicyFile {
                     .toList();
         case "egress" ->
             egress =
-                expect(entry.value(), Sequence.class, EGRESS_RULES).items().stream()
-                    .map(PolicyFile::egressRule)
-                    .toList();
+                InputException.flatMapAll(expect(entry.value(), Sequence.class, EGRESS_RULES).items(), PolicyFile::egressRules);
         case "egressOnly" -> egressOnly = entry; // as in the API's JSON
         default ->
-            throw unknownKey(entry, "a policy has " + KEYS + ", and may have audit and egress");
+            throw unknownKey(entry, "a policy has " + KEYS + ", and may have audit, egress and reject");
       }
     }
     List<Policy.Rule> ingress = Objects.requireNonNullElse(allow, List.of());
@@ -108,7 +110,10 @@ public final class PolicyFile {
           egressOnly.line(),
           "'egressOnly' can only be true, with 'egress' and an empty 'allow'; remove it");
     }
-    Map<PolicyDirection, List<Policy.Rule>> directions = new TreeMap<>();
+    if (reject != null && egress == null) {
+throw new InputException(reject.line(), Policy.REJECT_NEEDS_EGRESS);
+}
+Map<PolicyDirection, List<Policy.Rule>> directions = new TreeMap<>();
     if (egress == null || (allow != null && egressOnly == null)) {
       directions.put(PolicyDirection.INGRESS, ingress);
     }
@@ -120,9 +125,16 @@ public final class PolicyFile {
         given(override != null ? override : network, root, "network: blue"),
         given(select, root, "select: {app: db}"),
         directions,
-        false,
-        audit);
-  }
+        false, audit, reject != null);
+}
+
+private static boolean isTrue(YamlNode.Entry entry) {
+return switch (value(entry, entry.key() + ": true").text().toLowerCase(Locale.ROOT)) {
+case "true" -> true;
+case "false" -> false;
+default -> throw new InputException(entry.line(), "'" + entry.key() + "' must be true or false");
+};
+}
 
   private static Policy.Rule rule(YamlNode node) {
     LabelSelector from = null;
@@ -145,10 +157,10 @@ public final class PolicyFile {
     return Policy.Rule.of(from, cidr, ports);
   }
 
-  private static Policy.Rule egressRule(YamlNode node) {
+  private static List<Policy.Rule> egressRules(YamlNode node) {
     LabelSelector to = null;
     IpPrefix cidr = null;
-    List<String> domains = null;
+    DomainList domains = null;
     List<IpPrefix> ranges = null;
     List<PortRange> ports = List.of();
     for (YamlNode.Entry entry : expect(node, Mapping.class, EGRESS_RULES).entries()) {
@@ -156,11 +168,7 @@ public final class PolicyFile {
         case "to" -> to = labels(entry);
         case "cidr" -> cidr = parse(value(entry, "cidr: 192.0.2.0/24"), IpPrefix::parseSubnet);
         case "domain" ->
-            domains =
-                values(
-                    entry,
-                    "[example.com, \"*.example.com\"]",
-                    name -> new DomainPeer(name, List.of()).pattern());
+            domains = domains(entry);
         case "private" -> ranges = values(entry, "[10.0.0.0/8]", IpPrefix::parseSubnet);
         case "ports" -> ports = ports(entry.value());
         default ->
@@ -169,19 +177,36 @@ public final class PolicyFile {
       }
     }
     try {
-      return Policy.Rule.egress(to, cidr, domains, ranges, ports);
+      return DomainList.rules(to, cidr, domains, ranges, ports);
     } catch (IllegalArgumentException e) {
       throw new InputException(node.line(), String.valueOf(e.getMessage()));
     }
   }
 
-  private static <T> List<T> values(
-      YamlNode.Entry entry, String example, Function<String, T> parser) {
-    String shape = "'" + entry.key() + "' must be one value or a list, like " + example;
-    List<YamlNode> items =
-        entry.value() instanceof Sequence list ? list.items() : List.of(entry.value());
-    return items.stream().map(item -> parse(expect(item, Scalar.class, shape), parser)).toList();
-  }
+  private static DomainList domains(YamlNode.Entry entry) {
+String shape = listShape(entry, "[example.com, \"*.example.com\"]");
+DomainList domains = new DomainList();
+List<InputException> errors = new ArrayList<>();
+for (YamlNode item : items(entry)) {
+List<String> messages = item instanceof Scalar scalar ? domains.add(scalar.text()) : List.of(shape);
+messages.forEach(message -> errors.add(new InputException(item.line(), message)));
+}
+InputException.throwIfAny(errors);
+return domains;
+}
+
+private static <T> List<T> values(YamlNode.Entry entry, String example, Function<String, T> parser) {
+String shape = listShape(entry, example);
+return InputException.flatMapAll(items(entry), item -> List.of(parse(expect(item, Scalar.class, shape), parser)));
+}
+
+private static String listShape(YamlNode.Entry entry, String example) {
+return "'" + entry.key() + "' must be one value or a list, like " + example;
+}
+
+private static List<YamlNode> items(YamlNode.Entry entry) {
+return entry.value() instanceof Sequence list ? list.items() : List.of(entry.value());
+}
 
   private static List<PortRange> ports(YamlNode node) {
     String shape = "'ports' must be a list like [tcp/80, icmp]; omit it to allow all ports";

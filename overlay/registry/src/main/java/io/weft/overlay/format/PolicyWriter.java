@@ -25,7 +25,10 @@ public final class PolicyWriter {
     if (policy.audit()) {
       lines.add("audit: true");
     }
-    lines.add("select: " + labels(policy.select()));
+    if (policy.reject()) {
+lines.add("reject: true");
+}
+lines.add("select: " + labels(policy.select()));
     policy
         .directions()
         .forEach(

@@ -1,5 +1,9 @@
 package io.weft.overlay.input;
 
+import java.util.stream.Stream;
+import java.util.function.Function;
+import java.util.ArrayList;
+import java.util.List;
 /** Unusable input. The message is one printable line and does not name the file. */
 public final class InputException extends RuntimeException {
   private static final long serialVersionUID = 1;
@@ -12,7 +16,35 @@ public final class InputException extends RuntimeException {
     this.line = line;
   }
 
-  /** The line, counted from 1. */
+  /** Maps every item, even after one fails, and then throws the errors together. */
+public static <T, R> List<R> flatMapAll(List<T> items, Function<T, List<R>> parser) {
+List<R> results = new ArrayList<>();
+List<InputException> errors = new ArrayList<>();
+for (T item : items) {
+try {
+results.addAll(parser.apply(item));
+} catch (InputException e) {
+errors.add(e);
+}
+}
+throwIfAny(errors);
+return results;
+}
+
+/** Throws the first error, with the rest attached for {@link #all}. */
+public static void throwIfAny(List<InputException> errors) {
+if (!errors.isEmpty()) {
+errors.stream().skip(1).forEach(errors.getFirst()::addSuppressed);
+throw errors.getFirst();
+}
+}
+
+/** This error and the others that were found in the same input. */
+public Stream<InputException> all() {
+return Stream.concat(Stream.of(this), Stream.of(getSuppressed()).flatMap(other -> other instanceof InputException e ? e.all() : Stream.empty()));
+}
+
+/** The line, counted from 1. */
   public int line() {
     return line;
   }

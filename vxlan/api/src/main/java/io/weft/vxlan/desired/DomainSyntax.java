@@ -21,14 +21,25 @@ final class DomainSyntax {
   static String normalize(String text) {
     String name = toAscii(text).toLowerCase(Locale.ROOT);
     name = name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
-    String defect = defect(name);
+    if (name.startsWith("**.") && name.lastIndexOf('*') == 1) {
+name = name.substring(1);
+}
+String defect = defect(name);
     if (defect != null) {
       throw new IllegalArgumentException("domain '" + text + "' " + defect);
     }
     return name;
   }
 
-  static boolean isNameCharacter(int c) {
+  /** The leading wildcard that stands for one or more labels, or "" if there is none. */
+static String subdomainPrefix(String pattern) {
+if (pattern.startsWith("**.")) {
+return "**.";
+}
+return pattern.startsWith("*.") && pattern.lastIndexOf('*') == 0 ? "*." : "";
+}
+
+static boolean isNameCharacter(int c) {
     return c < 128 && (Character.isLetterOrDigit(c) || c == '-' || c == '_' || c == '.');
   }
 
@@ -69,17 +80,20 @@ final class DomainSyntax {
     if (name.contains(":")) {
       return "has a port; put it under 'ports', as in [tcp/443]";
     }
-    if (name.equals("*")) {
+    if (name.equals("*") || name.equals("**")) {
       return "would match every name; to allow any destination, omit 'domain'";
     }
     if (name.startsWith(".")) {
       return "begins with a dot; for subdomains, write \"*" + name + "\"";
     }
-    String fixed = name.startsWith("*.") ? name.substring(2) : name;
-    if (fixed.contains("*")) {
-      return "has a misplaced wildcard; * must be the whole first label, as in \"*.example.com\"";
-    }
-    if (!fixed.chars().allMatch(DomainSyntax::isNameCharacter)) {
+    String fixed = name.substring(subdomainPrefix(name).length());
+if (fixed.contains("**")) {
+return "has a misplaced wildcard; ** must be the whole first label, as in \"**.example.com\"";
+}
+if (fixed.lastIndexOf('*') > fixed.lastIndexOf('.', fixed.lastIndexOf('.') - 1)) {
+return "has a misplaced wildcard; in the last two labels, * would match other owners' domains";
+}
+if (!fixed.chars().allMatch(c -> c == '*' || isNameCharacter(c))) {
       return "may have only letters, digits, '-', '_' and '.'; list several as [a.example, b.example]";
     }
     for (String label : fixed.split("\\.", -1)) {

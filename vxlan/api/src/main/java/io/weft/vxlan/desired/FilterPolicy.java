@@ -4,8 +4,15 @@ import java.util.List;
 
 /**
  * One direction of a policy: it isolates the endpoints of a group, and allows what a rule matches.
+ *
+ * @param reject whether the sender of a denied connection is told at once; only for egress
  */
-public record FilterPolicy(String name, String group, PolicyDirection direction, List<Rule> rules) {
+public record FilterPolicy(String name, String group, PolicyDirection direction, List<Rule> rules, boolean reject) {
+/** A policy that silently drops what it denies. */
+public FilterPolicy(String name, String group, PolicyDirection direction, List<Rule> rules) {
+this(name, group, direction, rules, false);
+}
+
   /** One more than its peers and ports, which is proportional to its nftables rules. */
   public int size() {
     return 1
@@ -20,7 +27,7 @@ public record FilterPolicy(String name, String group, PolicyDirection direction,
             .sum();
   }
 
-  /** Isolates the same endpoints, and allows nothing. */
+  /** Isolates the same endpoints, and silently drops everything. */
   public FilterPolicy withoutRules() {
     return new FilterPolicy(name, group, direction, List.of());
   }

@@ -42,6 +42,16 @@ class DomainPeerTest {
   }
 
   @Test
+void anInnerWildcardStaysWithinItsLabel() {
+List<String> names = List.of("S3.eu.x.com.", "a.s3.eu.x.com", "a.b.s3.eu.x.com", "s3.a.b.x.com", "s3..x.com", "s3.*.x.com", "s3.eu.x.com.net", "s3.x.com", "s3-eu-3.x.com");
+assertThat(names).filteredOn(peer("s3.*.x.com")::matches).isEqualTo(names.subList(0, 1));
+assertThat(names).filteredOn(peer("*.s3.*.x.com")::matches).isEqualTo(names.subList(1, 2));
+assertThat(names).filteredOn(peer("**.s3.*.x.com")::matches).isEqualTo(names.subList(1, 3));
+assertThat(names).filteredOn(peer("*3.x.com")::matches).isEqualTo(names.subList(7, 9));
+assertThat(names).filteredOn(peer("s*3*3.x.com")::matches).isEqualTo(names.subList(8, 9));
+}
+
+@Test
   void patternsAreNormalized() {
     assertThat(peer("Example.COM.").pattern()).isEqualTo("example.com");
     assertThat(peer("*.Bücher.example").pattern()).isEqualTo("*.xn--bcher-kva.example");
@@ -53,7 +63,7 @@ class DomainPeerTest {
     assertRefused("is a URL", "https://example.com", "example.com/a", "git@example.com:a");
     assertRefused("has a port", "example.com:443");
     assertRefused("under 'cidr'", "192.0.2.1", "192.0.2.0/24", "192.0.2.*", "::1", "[fd00::1]:80");
-    assertRefused("misplaced wildcard", "a.*.com", "*example.com", "**.example.com", "*.*.com");
+    assertRefused("misplaced wildcard", "a.*.com", "*example.com", "a.**.example.com", "*.*.com");
     assertRefused("every name", "*", "*.");
     assertRefused("write \"*.example.com\"", ".example.com");
     assertRefused("list several", "a.example b.example", "a.example,b.example");

@@ -1,5 +1,6 @@
 package io.weft.overlay.registry.policies;
 
+import io.weft.vxlan.desired.DomainPeer;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.MalformedRegistryException;
@@ -33,7 +34,13 @@ public final class PolicyCommands {
   public record ApplyPolicy(Policy policy) implements RegistryCommand {
     @Override
     public Capability requirement() {
-      if (!policy.kubernetes() && policy.directions().containsKey(PolicyDirection.EGRESS)) {
+      if (policy.reject()) {
+return Capability.REJECTION;
+}
+if (policy.hasDomains() && policy.rules().flatMap(Policy.Rule::domains).anyMatch(DomainPeer::isGlob)) {
+return Capability.DOMAIN_GLOBS;
+}
+if (!policy.kubernetes() && policy.directions().containsKey(PolicyDirection.EGRESS)) {
         return policy.hasDomains() ? Capability.DOMAIN_RULES : Capability.EGRESS_RULES;
       }
       if (policy.audit()) {
