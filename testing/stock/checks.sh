@@ -105,3 +105,8 @@ is_denied() { # SERVER CLIENT...
   eventually prints 'Connecting to.*status 143' \
     "${@:2}" busybox sh -c "timeout 3 wget --spider http://$1/busybox 2>&1; echo status \$?"
 }
+
+is_rejected() { # SERVER CLIENT...
+  eventually prints 'Connection refused' \
+    "${@:2}" busybox sh -c "timeout 10 wget --spider http://$1/busybox 2>&1; true"
+}

@@ -33,6 +33,11 @@ public final class FilterResolver {
 
   /** Omits networks whose policies are unknown: their endpoints keep the filters that they have. */
   public static List<PortFilter> resolve(DesiredPolicy desired) {
+    return resolve(desired, false);
+  }
+
+  /** {@code canReset} is whether the kernel can reject, for the policies that ask for it. */
+  public static List<PortFilter> resolve(DesiredPolicy desired, boolean canReset) {
     List<PortFilter> filters = new ArrayList<>();
     for (FilterNetwork network : desired.networks()) {
       if (!network.known() || desired.revision() == 0) {
@@ -48,7 +53,8 @@ public final class FilterResolver {
                   desired.revision(),
                   resolver.allowed(port, PolicyDirection.INGRESS),
                   resolver.allowed(port, PolicyDirection.EGRESS),
-                  network.gateway().stream().map(IpPrefix::address).toList()));
+                  network.gateway().stream().map(IpPrefix::address).toList(),
+                  canReset ? resolver.rejectExcept(port) : Optional.empty()));
         }
       }
     }
@@ -75,6 +81,18 @@ public final class FilterResolver {
       }
     }
     return policies.isEmpty() ? Optional.empty() : Optional.of(allowed);
+  }
+
+  /** An unknown address may belong to an allowed endpoint that gossip has yet to announce. */
+  private Optional<List<IpPrefix>> rejectExcept(FilterNetwork.Port port) {
+    if (network.selecting(port, PolicyDirection.EGRESS).stream().noneMatch(FilterPolicy::reject)) {
+      return Optional.empty();
+    }
+    List<IpPrefix> known = network.addresses().keySet().stream().map(IpPrefix::host).toList();
+    return Optional.of(
+        network.subnets().stream()
+            .flatMap(subnet -> new IpBlock(subnet, known).prefixes())
+            .toList());
   }
 
   private List<Allowance> toNamedPort(FilterPolicy.Rule rule, NamedPort named) {

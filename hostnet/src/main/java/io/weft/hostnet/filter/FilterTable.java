@@ -38,6 +38,8 @@ final class FilterTable {
   private static final String INGRESS = "ingress";
   private static final String EGRESS = "egress";
   private static final String OUTPUT = "postrouting";
+  private static final String RESET = "reset-denied";
+  private static final String RESET_HOOK = "output";
   private static final String PORTS = "ports-";
   private static final String NEWCOMERS = "newcomers";
   private static final String REVISION = "revision ";
@@ -45,6 +47,7 @@ final class FilterTable {
   /** After connection tracking (-200), and before the endpoint's own NAT changes a port (-100). */
   private static final int PRIORITY = -160;
 
+  private static final int AFTER_DNAT = 0;
   private static final int ICMP = 1;
 
   private static final int ICMPV6 = 58;
@@ -121,7 +124,24 @@ final class FilterTable {
       change.rule(OUTPUT).outByName(DeviceNames.INNER_GATEWAY).jump(EGRESS);
       allow(change, EGRESS, EGRESS + "-" + PORTS, Field::destination, filter.egress().get());
       change.rule(EGRESS).drop(REVISION + filter.revision());
+      filter
+          .rejectExcept()
+          .ifPresent(except -> reset(change, device, filter.egress().get(), except));
     }
+  }
+
+  /**
+   * The postrouting hook cannot reject. UDP needs no rule, since a dropped send fails with EPERM.
+   */
+  private static void reset(
+      Ruleset change, int device, List<Allowance> allowed, List<IpPrefix> except) {
+    change.chain(RESET_HOOK, TableChange.OUTPUT, AFTER_DNAT);
+    change.rule(RESET).afterDnat().accept(); // this hook still sees the old output device
+    except.forEach(prefix -> change.rule(RESET).to(prefix).accept());
+    peers(change::rule, RESET, EGRESS + "-" + PORTS, Field::destination, allowed);
+    change.rule(RESET).syn().reset();
+    change.rule(RESET_HOOK).syn().outBy(device).jump(RESET);
+    change.rule(RESET_HOOK).syn().outByName(DeviceNames.INNER_GATEWAY).jump(RESET);
   }
 
   private static void allow(

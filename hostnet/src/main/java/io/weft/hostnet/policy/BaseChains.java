@@ -72,6 +72,10 @@ final class BaseChains {
       GrantRecords.declare(rules);
     }
     if (layout.stateful()) {
+
+      if (layout.rejects()) {
+        RejectRules.rejectRetransmissions(rules, prerouting);
+      }
       trackBridged(prerouting);
       egress.enforceIn(hook("forward-egress", FORWARD, KernelIds.CHAIN_POLICY));
       String ingress = hook("forward-ingress", FORWARD, KernelIds.CHAIN_POLICY + 2);

@@ -98,7 +98,7 @@ final class DirectionRules {
     for (Layout.Network network : layout.networks()) {
       for (FilterPolicy policy : policies(network)) {
         NamedSet selected = NamedSet.of(SetNames.selected(network.vni(), policy.group()), device);
-        apply(network.vni(), policy, selected, chain, deny);
+        apply(network, policy, selected, chain, deny);
       }
     }
     rules.rule(chain).jump(deny);
@@ -107,19 +107,27 @@ final class DirectionRules {
     }
     rules.rule(drop).drop();
     rules.rule(deny).jump(drop);
+    if (!ingress && layout.rejects()) {
+      RejectRules.rememberAllowed(rules, allow);
+    }
     rules.rule(allow).accept();
   }
 
   /** Makes {@code chain} accept what a policy allows, and {@code deny} count the rest. */
-  void apply(int vni, FilterPolicy policy, NamedSet selected, String chain, String deny) {
+  void apply(
+      Layout.Network network, FilterPolicy policy, NamedSet selected, String chain, String deny) {
     if (!policy.rules().isEmpty()) {
       String name = "policy-" + SetNames.digest(direction + policy.name());
       if (written.add(policy)) {
-        allowing(name, vni, policy.rules());
+        allowing(name, network.vni(), policy.rules());
       }
       rules.rule(chain).in(selected).jump(name);
     }
     rules.rule(deny).in(selected).count(rules.counter(SetNames.denials(policy.name()))).end();
+    if (policy.reject() && layout.kernel().flowLog()) {
+      String reject = RejectRules.chain(rules, network);
+      rules.rule(deny).in(selected).jump(reject);
+    }
   }
 
   /** No policy keeps an endpoint from itself, also when a service leads back to it. */

@@ -241,6 +241,7 @@ public final class HostFilter {
         state.servicesOf(vni).isPresent() || host.link(DeviceNames.SERVICES + vni).isPresent(),
         network.policies(),
         network.gateway(),
+        network.subnets(),
         elements.remotes(vni).summary());
   }
 

@@ -16,13 +16,27 @@ import java.util.function.Consumer;
  * @param bridgeTables nf_tables has the bridge family, which source checks need
  * @param ownedTables a table can be protected from {@code nft flush ruleset} (Linux 5.12)
  * @param flowLog NFLOG and rate limits are available
+ * @param reset an inet table can send TCP resets, which only endpoint mode needs
  */
 public record KernelSupport(
-    boolean bridgeTables, Conntrack conntrack, boolean ownedTables, boolean flowLog) {
+    boolean bridgeTables,
+    Conntrack conntrack,
+    boolean ownedTables,
+    boolean flowLog,
+    boolean reset) {
   /** A kernel without nf_tables. */
   public static final KernelSupport NONE = new KernelSupport(false, Conntrack.NONE, false, false);
 
   private static final String PROBE = "weft-probe";
+
+  static final String LOAD_NFLOG =
+      "load nft_log, nft_limit and nfnetlink_log, then restart the agent";
+
+  /** A kernel without nft_reject_inet. */
+  public KernelSupport(
+      boolean bridgeTables, Conntrack conntrack, boolean ownedTables, boolean flowLog) {
+    this(bridgeTables, conntrack, ownedTables, flowLog, false);
+  }
 
   /** How the host can track bridged connections. */
   public enum Conntrack {
@@ -45,14 +59,16 @@ public record KernelSupport(
   public static KernelSupport probe() {
     Table bridge = Table.bridge(PROBE);
     try (LinuxNftables nft = LinuxNftables.open()) {
+      boolean reset = nft.accepts(Table.inet(PROBE), false, rule -> rule.syn().reset());
       if (!nft.accepts(bridge, false, RuleWriter::accept)) {
-        return NONE;
+        return new KernelSupport(false, Conntrack.NONE, false, false, reset);
       }
       return new KernelSupport(
           true,
           conntrack(nft),
           nft.accepts(bridge, true, RuleWriter::accept),
-          nft.accepts(bridge, false, rule -> rule.limit(1, 1).log(FlowLog.GROUP, PROBE).accept()));
+          nft.accepts(bridge, false, rule -> rule.limit(1, 1).log(FlowLog.GROUP, PROBE).accept()),
+          reset);
     } catch (LibcException _) {
       return NONE;
     }
@@ -82,7 +98,7 @@ public record KernelSupport(
   }
 
   KernelSupport tracking(Conntrack next) {
-    return new KernelSupport(bridgeTables, next, ownedTables, flowLog);
+    return new KernelSupport(bridgeTables, next, ownedTables, flowLog, reset);
   }
 
   /** Whether policy is enforced on the host, and not inside each endpoint's namespace. */
@@ -113,12 +129,15 @@ public record KernelSupport(
     }
     return flowLog
         ? Optional.empty()
-        : Optional.of(
-            new Weakness(
-                "flows and port scans are not reported",
-                "load nft_log, nft_limit and nfnetlink_log, then restart the agent"));
+        : Optional.of(new Weakness("flows and port scans are not reported", LOAD_NFLOG));
   }
 
   /** The consequence of a missing kernel feature, and its remedy. */
-  public record Weakness(String detail, String remedy) {}
+  public record Weakness(String detail, String remedy) {
+    Weakness and(Weakness other) {
+      return new Weakness(
+          detail + "; " + other.detail,
+          remedy.equals(other.remedy) ? remedy : remedy + "; " + other.remedy);
+    }
+  }
 }

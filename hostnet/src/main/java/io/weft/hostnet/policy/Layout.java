@@ -37,6 +37,7 @@ record Layout(
       boolean balanced,
       List<FilterPolicy> policies,
       List<IpPrefix> gateway,
+      List<IpPrefix> subnets,
       RemoteChecks.Summary remote) {
     Network(
         int vni,
@@ -44,7 +45,7 @@ record Layout(
         boolean balanced,
         List<FilterPolicy> policies,
         List<IpPrefix> gateway) {
-      this(vni, restricted, balanced, policies, gateway, RemoteChecks.Summary.NONE);
+      this(vni, restricted, balanced, policies, gateway, List.of(), RemoteChecks.Summary.NONE);
     }
 
     Network mapPolicies(UnaryOperator<FilterPolicy> change) {
@@ -54,6 +55,7 @@ record Layout(
           balanced,
           policies.stream().map(change).toList(),
           gateway,
+          subnets,
           new RemoteChecks.Summary(
               remote.checks().stream().map(change).toList(), remote.allIsolated()));
     }
@@ -84,6 +86,11 @@ record Layout(
 
   boolean restricted() {
     return anyEgress || networks.stream().anyMatch(Network::restricted);
+  }
+
+  /** Whether a policy rejects what it denies, and the kernel lets it. */
+  boolean rejects() {
+    return kernel.flowLog() && policies().anyMatch(FilterPolicy::reject);
   }
 
   boolean needsTables() {

@@ -33,6 +33,7 @@ public final class PolicyEnforcer {
   private final DomainGrants grants;
   private final PortFilters inEndpoints;
   private final HostProbes probes;
+  private final RejectService rejects = new RejectService();
   private final RuleBudget budget = new RuleBudget();
   private DesiredPolicy resolved = DesiredPolicy.NONE;
   private List<PortFilter> filters = List.of();
@@ -78,6 +79,7 @@ public final class PolicyEnforcer {
     boolean wasHostSide = hostSide();
     followModules(state, scope);
     active |= !desired.rollbackPossible();
+    rejects.update(desired, kernel, hostSide());
     ApplyReport report =
         onHost != null && active
             ? onHost.apply(state, planned.policy())
@@ -91,7 +93,7 @@ public final class PolicyEnforcer {
     ApplyReport exemption = probes.apply(hostSide() ? DesiredPolicy.NONE : desired);
     if (!hostSide()) {
       if (!desired.equals(resolved)) {
-        filters = FilterResolver.resolve(desired);
+        filters = FilterResolver.resolve(desired, kernel.reset());
       }
       resolved = desired;
       List<PortFilter> safe =
@@ -104,6 +106,11 @@ public final class PolicyEnforcer {
     }
     unenforced = (int) report.failures().stream().map(ApplyFailure::device).distinct().count();
     return report.and(exemption);
+  }
+
+  /** Stops responding to denied connections, which the kernel still drops. Thread-safe. */
+  public void stopRejecting() {
+    rejects.stop();
   }
 
   public DomainGrants grants() {
@@ -202,7 +209,8 @@ public final class PolicyEnforcer {
   /** The current gap in enforcement, if any. Thread-safe. */
   public Optional<KernelSupport.Weakness> weakness() {
     return active
-        ? kernel.weakness().or(() -> Optional.ofNullable(onHost).flatMap(HostFilter::weakness))
+        ? rejects.addTo(
+            kernel.weakness().or(() -> Optional.ofNullable(onHost).flatMap(HostFilter::weakness)))
         : Optional.of(
             new KernelSupport.Weakness(
                 "until feature level 2, policy is enforced inside each endpoint, without source checks or flows",

@@ -9,6 +9,7 @@ final class Protocols {
   static final List<Boolean> FAMILIES = List.of(false, true);
 
   static final int ETH_IPV4 = 0x0800;
+  static final int ETH_IPV6 = 0x86dd;
   static final int ETH_ARP = 0x0806;
   static final List<Integer> ETH_VLANS = List.of(0x8100, 0x88a8);
   static final int ICMP = 1;

@@ -213,7 +213,7 @@ final class RoutedEgress {
       for (FilterPolicy policy : egress.policies(network)) {
         NamedSet selected = sets.apply(selected(network.vni(), policy));
         if (layout.hasElements(selected.name())) {
-          egress.apply(network.vni(), policy, selected, chain, deny);
+          egress.apply(network, policy, selected, chain, deny);
         }
       }
     }

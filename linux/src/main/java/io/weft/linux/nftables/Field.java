@@ -44,6 +44,7 @@ public record Field(String expression, List<Integer> arguments, int bytes, int t
   public static final Field ND_TARGET = payload(TRANSPORT, 8, 16, TYPE_IPV6);
   public static final Field SOURCE_PORT = payload(TRANSPORT, 0, 2, TYPE_PORT);
   public static final Field DESTINATION_PORT = payload(TRANSPORT, 2, 2, TYPE_PORT);
+  public static final Field TCP_SEQUENCE = payload(TRANSPORT, 4, 4, TYPE_MARK);
   public static final Field TCP_FLAGS = payload(TRANSPORT, 13, 1, TYPE_INTEGER);
 
   public static final Field CONNECTION_STATUS = word("ct", 2);

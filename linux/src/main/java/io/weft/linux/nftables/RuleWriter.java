@@ -66,6 +66,10 @@ public final class RuleWriter {
   private static final int XFRM_IN = 0;
   private static final int XFRM_OUT = 1;
   private static final int ICMP = 1;
+  private static final int TCP = 6;
+  private static final int TCP_SYN = 0x02;
+  private static final int TCP_SYN_RST_ACK = 0x16;
+  private static final int REJECT_TCP_RST = 1;
   private static final int UDP = 17;
   private static final int ICMPV6 = 58;
   private static final int ICMP_HEADER_BYTES = 8;
@@ -256,6 +260,11 @@ public final class RuleWriter {
     return family(ipv6)
         .numbers("payload", REG, NETWORK_HEADER, ipv6 ? 6 : 0, 1)
         .compare(CMP_NEQ, octet(ipv6 ? UDP : 0x45));
+  }
+
+  /** Matches the TCP segment that opens a connection. */
+  public RuleWriter syn() {
+    return protocol(TCP).has(Field.TCP_FLAGS, TCP_SYN_RST_ACK, TCP_SYN);
   }
 
   /** Its ICMP type is this. */
@@ -481,6 +490,11 @@ public final class RuleWriter {
   /** Jumps to another chain, and continues here if that has no verdict. */
   public void jump(String chain) {
     verdict(() -> rule.attributeBe32(1, JUMP).attributeString(2, chain));
+  }
+
+  /** Drops a TCP segment, and sends a reset. Needs nft_reject_inet. */
+  public void reset() {
+    numbers("reject", REJECT_TCP_RST).end();
   }
 
   /** Drops it. */

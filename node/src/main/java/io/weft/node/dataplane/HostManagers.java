@@ -27,6 +27,7 @@ import java.util.function.Consumer;
 /** Assembles the managers of a host's kernel state. Closing it leaves that state in place. */
 public final class HostManagers implements AutoCloseable {
   private final Kernel kernel;
+  private final PolicyEnforcer enforcer;
   private final LinuxForwardingState forwarding;
   private final TrafficSampler sampler;
   private final Ipv6Proxy proxy;
@@ -40,6 +41,7 @@ public final class HostManagers implements AutoCloseable {
       PolicyEnforcer enforcer,
       Consumer<HostInput> inputs) {
     this.kernel = kernel;
+    this.enforcer = enforcer;
     PolicyManager policy = new PolicyManager(enforcer, inputs);
     forwarding = new LinuxForwardingState(Path.of(settings.socket() + ".forwarding"));
     ManagerChain chain =
@@ -84,6 +86,7 @@ public final class HostManagers implements AutoCloseable {
 
   @Override
   public void close() {
+    enforcer.stopRejecting();
     proxy.close();
     sampler.close();
     forwarding.close();

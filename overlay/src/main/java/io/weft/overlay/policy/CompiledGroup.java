@@ -26,10 +26,20 @@ record CompiledGroup(
     List<FilterPolicy> compiled = new ArrayList<>();
     policies.forEach(
         (name, stored) -> {
-Policy policy = stored.policy();
-policy.directions().forEach((direction, rules) -> compiled.add(new FilterPolicy(name, id, direction, rules(direction, rules), policy.reject() && direction == PolicyDirection.EGRESS)));
-});
-return compiled;
+          Policy policy = stored.policy();
+          policy
+              .directions()
+              .forEach(
+                  (direction, rules) ->
+                      compiled.add(
+                          new FilterPolicy(
+                              name,
+                              id,
+                              direction,
+                              rules(direction, rules),
+                              policy.reject() && direction == PolicyDirection.EGRESS)));
+        });
+    return compiled;
   }
 
   private List<FilterPolicy.Rule> rules(PolicyDirection direction, List<Policy.Rule> rules) {

@@ -210,7 +210,9 @@ final class FeatureParser {
 
   private static Optional<String> domain(String text) {
     try {
-      return Optional.of(new DomainPeer(text, List.of())).filter(peer -> !peer.isGlob()).map(DomainPeer::pattern);
+      return Optional.of(new DomainPeer(text, List.of()))
+          .filter(peer -> !peer.isGlob())
+          .map(DomainPeer::pattern);
     } catch (IllegalArgumentException _) {
       return Optional.empty();
     }

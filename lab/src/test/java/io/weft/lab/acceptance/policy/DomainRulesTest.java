@@ -21,6 +21,7 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.PortUnreachableException;
 import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -31,6 +32,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -45,13 +47,14 @@ class DomainRulesTest {
   private static final int TIMEOUT_MILLIS = 20_000;
 
   private boolean conntrack = true;
+  private UnaryOperator<KernelSupport> modules = real -> real;
 
   @AutoClose
   private final PolicyRig rig =
       new PolicyRig(
           real ->
               conntrack
-                  ? real
+                  ? modules.apply(real)
                   : new KernelSupport(
                       true, KernelSupport.Conntrack.NONE, real.ownedTables(), false));
 
@@ -62,6 +65,9 @@ class DomainRulesTest {
 
   @AutoClose
   private final ServerSocket server = outside.namespace().call(() -> new ServerSocket(443));
+
+  @AutoClose
+  private final DatagramSocket udpServer = outside.namespace().call(() -> new DatagramSocket(443));
 
   private long now = System.nanoTime();
 
@@ -262,7 +268,7 @@ class DomainRulesTest {
   }
 
   @Test
-  void grantsLastOnADefaultRouteLink() throws IOException {
+  void grantsAndRejectionWorkOnADefaultRouteLink() throws IOException {
     addUplink();
     String link = DeviceNames.gateway(job.record().id());
     host.sh(
@@ -273,6 +279,8 @@ class DomainRulesTest {
     enforce(RULE);
     answer("a.test", V4, SECOND);
     assertOnlyUnusedGrantsExpire();
+    reject(RULE);
+    assertRejected(SECOND);
   }
 
   @Test
@@ -290,6 +298,8 @@ class DomainRulesTest {
     host.awaitPorts();
     rig.sync();
     assertOnlyUnusedGrantsExpire();
+    reject(RULE);
+    assertRejected(SECOND);
   }
 
   @Test
@@ -302,6 +312,9 @@ class DomainRulesTest {
     outside.sh("ip route add 10.32.0.1 via 192.0.2.1");
     answer("a.test", V4, SECOND);
     assertOnlyUnusedGrantsExpire();
+    reject(RULE);
+    host.apply(host.routedPlan(IpPrefix.parse("10.32.0.254/16")), true);
+    assertRejected(SECOND);
   }
 
   @Test
@@ -334,6 +347,114 @@ class DomainRulesTest {
     }
     rig.sync();
     assertOpen(V4);
+  }
+
+  @Test
+  void aRejectingPolicyRefusesOnlyWhatItDenies() throws IOException {
+    reject("{domain: 's3.*.b.test:443'}");
+    answer("s3.eu.west.b.test", V4, V6);
+    assertRejected(V4, V6, "10.32.0.2", "fd00::2");
+    answer("s3.eu.b.test", V4, V6);
+    assertOpen(V4, V6);
+    assertThat(host.sh("nft list ruleset")).contains("reject-egress");
+    host.restart();
+    assertBlocked(job, SECOND);
+    rig.sync();
+    assertOpen(V4, V6);
+    assertRejected(SECOND);
+  }
+
+  @Test
+  void aTranslatedConnectionIsRefused() {
+    reject(RULE);
+    host.sh(
+"""
+ip route add default dev %s; ip address add 10.32.0.254/16 dev %<s
+echo 1 >/proc/sys/net/ipv4/ip_forward
+nft 'table ip t { chain c { type nat hook prerouting priority -100; tcp dport 443 dnat to 10.32.0.2:80; }; }'
+"""
+            .formatted(DeviceNames.bridge(rig.network.vni())));
+    host.apply(host.routedPlan(IpPrefix.parse("10.32.0.254/16")), true);
+    assertReset(V4);
+  }
+
+  @Test
+  void aBriefDenialResetsNothing() throws IOException {
+    String rules = "{cidr: " + V4 + "/32}, {to: {}}";
+    reject(rules);
+    Pod unplanned = rig.attach(host, Map.of("app", "ci"));
+    assertBlocked(unplanned, "10.32.0.2");
+    assertBlocked(job, "10.32.0.3");
+    try (Socket client = connect(job, V4, TIMEOUT_MILLIS);
+        Socket accepted = server.accept();
+        DatagramSocket udp = sendDatagram(V4)) {
+      reject("");
+      client.getOutputStream().write(7);
+      udp.send(new DatagramPacket(new byte[1], 1));
+      assertRejected(SECOND); // responses are sent in order
+      reject(rules);
+      assertCarries(client, accepted);
+      udp.setSoTimeout(1);
+      assertThatThrownBy(() -> udp.receive(new DatagramPacket(new byte[1], 1)))
+          .isInstanceOf(SocketTimeoutException.class);
+    }
+  }
+
+  @Test
+  void endpointModeRejects() throws IOException {
+    modules =
+        real -> new KernelSupport(true, KernelSupport.Conntrack.NONE, false, false, real.reset());
+    host.restart();
+    job.sh("ip link set lo up");
+    reject("{cidr: " + SECOND + "/32}");
+    for (String address : List.of(V4, V6, "10.32.0.2", "fd00::2")) {
+      assertReset(address);
+      assertThatThrownBy(() -> sendDatagram(address).close()).hasMessageContaining("not permitted");
+    }
+    assertBlocked(job, "10.32.0.3");
+    assertOpen(SECOND);
+  }
+
+  @Test
+  void aKernelThatCannotRejectDropsAndSaysSo() {
+    modules = real -> new KernelSupport(true, real.conntrack(), real.ownedTables(), false);
+    job.sh("ip link set lo up");
+    for (boolean hostSide : List.of(true, false)) {
+      conntrack = hostSide;
+      host.restart();
+      reject(RULE);
+      assertBlocked(job, V4, V6);
+      assertThat(host.enforcer.weakness().orElseThrow().detail()).contains("instead of rejected");
+    }
+  }
+
+  private void reject(String rules) {
+    rig.storeShort("{name: ci, select: {app: ci}, reject: true, egress: [" + rules + "]}");
+    rig.sync();
+  }
+
+  /** The destination listens on both protocols, so only the policy can refuse. */
+  private void assertRejected(String... addresses) throws IOException {
+    for (String address : addresses) {
+      assertReset(address);
+      try (DatagramSocket udp = sendDatagram(address)) {
+        assertThatThrownBy(() -> udp.receive(new DatagramPacket(new byte[1], 1)), "%s", address)
+            .isInstanceOf(PortUnreachableException.class);
+      }
+    }
+  }
+
+  private void assertReset(String address) {
+    assertThatThrownBy(() -> connect(job, address, TIMEOUT_MILLIS).close(), "%s", address)
+        .hasMessageContaining("refused");
+  }
+
+  private DatagramSocket sendDatagram(String address) throws IOException {
+    DatagramSocket udp = job.namespace().call(() -> new DatagramSocket(0));
+    udp.setSoTimeout(TIMEOUT_MILLIS);
+    udp.connect(InetAddress.ofLiteral(address), udpServer.getLocalPort());
+    udp.send(new DatagramPacket(new byte[1], 1));
+    return udp;
   }
 
   private void assertOnlyUnusedGrantsExpire() throws IOException {

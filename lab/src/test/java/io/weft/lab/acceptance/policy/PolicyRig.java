@@ -117,6 +117,7 @@ final class PolicyRig implements AutoCloseable {
 
     /** Stops and starts the enforcer, which then has applied nothing. */
     void restart() {
+      enforcer.stopRejecting();
       kernel.close();
       kernel = namespace.call(CachedKernel::openForLinks);
       enforcer = start();
@@ -296,9 +297,9 @@ final class PolicyRig implements AutoCloseable {
     assertThat(registry.policies()).hasSameSizeAs(specs);
   }
 
-  /** Adds or replaces a policy in Weft's own format, at feature level 4. */
+  /** Adds or replaces a policy in Weft's own format, at feature level 5. */
   void storeShort(String yaml) {
-    run(RaiseFeatureLevel.to(4, registry));
+    run(RaiseFeatureLevel.to(5, registry));
     PolicyViews.parse("test", yaml, "default", _ -> {})
         .forEach(view -> run(new PolicyCommands.ApplyPolicy(PolicyViews.policy(view))));
   }

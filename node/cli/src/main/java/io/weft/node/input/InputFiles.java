@@ -1,12 +1,12 @@
 package io.weft.node.input;
 
-import java.util.stream.Collectors;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.input.InputException;
 import io.weft.overlay.input.InputText;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
 
 /** Reads the files that a user names, reporting any failure as a usage error. */
 public final class InputFiles {
@@ -38,6 +38,11 @@ public final class InputFiles {
 
   /** The usage error for a mistake in a file's content. */
   public static ApiException mistake(String file, InputException e) {
-    return new ApiException(ErrorKind.USAGE, e.all().map(each -> file + ":" + each.line() + ": " + each.getMessage()).collect(Collectors.joining("\n")), e);
+    return new ApiException(
+        ErrorKind.USAGE,
+        e.all()
+            .map(each -> file + ":" + each.line() + ": " + each.getMessage())
+            .collect(Collectors.joining(". ")),
+        e);
   }
 }

@@ -1,12 +1,12 @@
 package io.weft.node.input;
 
-import io.weft.overlay.format.DomainList;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.EgressRuleView;
 import io.weft.node.api.view.PolicyRuleView;
 import io.weft.node.api.view.PolicyView;
+import io.weft.overlay.format.DomainList;
 import io.weft.overlay.format.PolicyFile;
 import io.weft.overlay.input.InputException;
 import io.weft.overlay.registry.LabelSelector;
@@ -32,7 +32,9 @@ public final class PolicyViews {
   public static List<PolicyView> parse(
       String file, String text, @Nullable String network, Consumer<String> skipped) {
     try {
-      return InputException.flatMapAll(PolicyFile.documents(text), root -> PolicyFile.read(root, network, skipped)).stream()
+      return InputException.flatMapAll(
+              PolicyFile.documents(text), root -> PolicyFile.read(root, network, skipped))
+          .stream()
           .map(PolicyViews::view)
           .toList();
     } catch (InputException e) {
@@ -62,7 +64,8 @@ public final class PolicyViews {
                     .map(PolicyViews::egressView)
                     .toList()
                 : null,
-            policy.directions().containsKey(PolicyDirection.INGRESS) ? null : true, policy.reject() ? true : null)
+            policy.directions().containsKey(PolicyDirection.INGRESS) ? null : true,
+            policy.reject() ? true : null)
         .withAudit(policy.audit());
   }
 
@@ -99,10 +102,10 @@ public final class PolicyViews {
       throw new ApiException(ErrorKind.USAGE, "'egressOnly' needs 'egress' and an empty 'allow'");
     }
     boolean reject = Objects.requireNonNullElse(request.reject(), false);
-if (reject && request.egress() == null) {
-throw new ApiException(ErrorKind.USAGE, Policy.REJECT_NEEDS_EGRESS);
-}
-if (request.spec() != null) {
+    if (reject && request.egress() == null) {
+      throw new ApiException(ErrorKind.USAGE, Policy.REJECT_NEEDS_EGRESS);
+    }
+    if (request.spec() != null) {
       if (request.egress() != null) {
         throw new ApiException(
             ErrorKind.USAGE, "a policy has 'spec' or 'egress', not both: split it in two");
@@ -124,38 +127,40 @@ if (request.spec() != null) {
         given(request.network(), "the key 'network'"),
         selector(given(request.select(), "the key 'select'")),
         directions,
-        false, audit, reject);
+        false,
+        audit,
+        reject);
   }
 
   private static <V> List<Policy.Rule> rules(
       String key, List<V> views, Function<V, List<Policy.Rule>> convert) {
-List<Policy.Rule> rules = new ArrayList<>();
-List<String> errors = new ArrayList<>();
-for (int i = 0; i < views.size(); i++) {
-String where = "rule " + (i + 1) + " of '" + key + "'";
-try {
-rules.addAll(convert.apply(given(views.get(i), where)));
-} catch (IllegalArgumentException e) {
-errors.add(where + ": " + e.getMessage());
-}
-}
-if (!errors.isEmpty()) {
-throw new ApiException(ErrorKind.USAGE, String.join(". ", errors));
-}
-return rules;
+    List<Policy.Rule> rules = new ArrayList<>();
+    List<String> errors = new ArrayList<>();
+    for (int i = 0; i < views.size(); i++) {
+      String where = "rule " + (i + 1) + " of '" + key + "'";
+      try {
+        rules.addAll(convert.apply(given(views.get(i), where)));
+      } catch (IllegalArgumentException e) {
+        errors.add(where + ": " + e.getMessage());
+      }
+    }
+    if (!errors.isEmpty()) {
+      throw new ApiException(ErrorKind.USAGE, String.join(". ", errors));
+    }
+    return rules;
   }
 
   private static DomainList domains(List<String> entries) {
-DomainList domains = new DomainList();
-List<String> errors = new ArrayList<>();
-entries.forEach(entry -> errors.addAll(domains.add(given(entry, "a domain"))));
-if (!errors.isEmpty()) {
-throw new IllegalArgumentException(String.join(". ", errors));
-}
-return domains;
-}
+    DomainList domains = new DomainList();
+    List<String> errors = new ArrayList<>();
+    entries.forEach(entry -> errors.addAll(domains.add(given(entry, "a domain"))));
+    if (!errors.isEmpty()) {
+      throw new IllegalArgumentException(String.join(". ", errors));
+    }
+    return domains;
+  }
 
-private static List<Policy.Rule> egressRules(EgressRuleView rule) {
+  private static List<Policy.Rule> egressRules(EgressRuleView rule) {
     List<String> ranges = rule.privateRanges();
     return DomainList.rules(
         rule.to() == null ? null : selector(rule.to()),

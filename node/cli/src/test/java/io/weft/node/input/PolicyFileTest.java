@@ -1,8 +1,5 @@
 package io.weft.node.input;
 
-import io.weft.overlay.registry.policies.PolicyCommands;
-import io.weft.overlay.registry.policies.PolicyAdmission;
-import io.weft.overlay.registry.codec.EncodedPolicy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +10,9 @@ import io.weft.node.api.view.PolicyView;
 import io.weft.overlay.format.NetworkPolicyWriter;
 import io.weft.overlay.format.PolicyWriter;
 import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.codec.EncodedPolicy;
+import io.weft.overlay.registry.policies.PolicyAdmission;
+import io.weft.overlay.registry.policies.PolicyCommands;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -169,8 +169,12 @@ class PolicyFileTest {
   }
 
   @Test
-void aPastedListIsExpandedAndSurvivesExport() {
-PolicyView view = parse(HEAD + """
+  void aPastedListIsExpandedAndSurvivesExport() {
+    PolicyView view =
+        parse(
+            HEAD
+                +
+"""
 reject: true
 egress:
 - ports: [udp/443]
@@ -178,28 +182,44 @@ egress:
     a.example:443 .b.example:22
     **.c.example:443, s3.*.d.example
 """);
-Policy policy = PolicyViews.policy(view);
-assertThat(policy.reject()).isTrue();
-assertThat(policy.rules().map(rule -> rule.peersText() + " " + rule.portsText())).containsExactly("a.example or *.c.example tcp/443", "b.example or *.b.example tcp/22", "s3.*.d.example udp/443");
-assertThat(parse(PolicyWriter.write(EncodedPolicy.of(policy).policy()))).isEqualTo(view);
-assertThat(parse(Json.line(view))).isEqualTo(view);
-}
+    Policy policy = PolicyViews.policy(view);
+    assertThat(policy.reject()).isTrue();
+    assertThat(policy.rules().map(rule -> rule.peersText() + " " + rule.portsText()))
+        .containsExactly(
+            "a.example or *.c.example tcp/443",
+            "b.example or *.b.example tcp/22",
+            "s3.*.d.example udp/443");
+    assertThat(parse(PolicyWriter.write(EncodedPolicy.of(policy).policy()))).isEqualTo(view);
+    assertThat(parse(Json.line(view))).isEqualTo(view);
+  }
 
-@Test
-void onlyNewStoredFormsNeedLevelFive() {
-Map.of("egress: [{domain: [.a.example:1, '**.b.example:2']}]", 4, "egress: [{domain: a.*.b.example}]", 5, "egress: []\nreject: true", 5).forEach((text, level) -> {
-Policy policy = new PolicyAdmission(3, null).storable(PolicyViews.policy(parse(HEAD + text)));
-assertThat(new PolicyCommands.ApplyPolicy(policy).requirement().level()).isEqualTo(level);
-});
-}
+  @Test
+  void onlyNewStoredFormsNeedLevelFive() {
+    Map.of(
+            "egress: [{domain: [.a.example:1, '**.b.example:2']}]",
+            4,
+            "egress: [{domain: a.*.b.example}]",
+            5,
+            "egress: []\nreject: true",
+            5)
+        .forEach(
+            (text, level) -> {
+              Policy policy =
+                  new PolicyAdmission(3, null).storable(PolicyViews.policy(parse(HEAD + text)));
+              assertThat(new PolicyCommands.ApplyPolicy(policy).requirement().level())
+                  .isEqualTo(level);
+            });
+  }
 
-@Test
-void allBadEntriesAreReportedTogether() {
-String text = HEAD + "egress:\n- domain: [a/b, ok.example, c:x]\n- domain: 192.0.2.1:80\n";
-assertThatThrownBy(() -> parse(text + "---\n" + text)).hasMessageContainingAll("f:5: domain 'a/b'", "f:5: domain 'c:x'", "f:6: domain '192", "f:13: domain '192");
-}
+  @Test
+  void allBadEntriesAreReportedTogether() {
+    String text = HEAD + "egress:\n- domain: [a/b, ok.example, c:x]\n- domain: 192.0.2.1:80\n";
+    assertThatThrownBy(() -> parse(text + "---\n" + text))
+        .hasMessageContainingAll(
+            "f:5: domain 'a/b'", "f:5: domain 'c:x'", "f:6: domain '192", "f:13: domain '192");
+  }
 
-@Test
+  @Test
   void aBadEgressRuleIsRefusedWithItsLine() {
     String rule = HEAD + "egress:\n- ";
     assertRefused(HEAD + "egress:", "f:4: 'egress' must be a list");
@@ -208,10 +228,10 @@ assertThatThrownBy(() -> parse(text + "---\n" + text)).hasMessageContainingAll("
     assertRefused(rule + "domain:", "f:5: 'domain' must be one value or a list");
     assertRefused(rule + "domains: [a.example]", "f:5: unknown key 'domains'");
     assertRefused(rule + "domain:\n  - a.example\n  - b:0", "f:7: domain 'b:0' needs a port");
-assertRefused(rule + "domain: [a.example:22, b.example]", "f:5: some names have a port");
-assertRefused(rule + "{domain: a.example:22, ports: [udp/1]}", "f:5: 'ports' has no effect");
-assertRefused(rule + "domain: a.example .com", "f:5: domain '.com' has only one label");
-assertRefused(HEAD + "reject: true", "f:4: 'reject' applies only to outbound");
+    assertRefused(rule + "domain: [a.example:22, b.example]", "f:5: some names have a port");
+    assertRefused(rule + "{domain: a.example:22, ports: [udp/1]}", "f:5: 'ports' has no effect");
+    assertRefused(rule + "domain: a.example .com", "f:5: domain '.com' has only one label");
+    assertRefused(HEAD + "reject: true", "f:4: 'reject' applies only to outbound");
     assertRefused(rule + "to: {domain: a.example}", "f:5: 'domain' is not a label");
     assertRefused(rule + "{to: {}, domain: a.example}", "f:5: a rule has only one of");
     assertRefused(rule + "private: [10.0.0.0/8]", "f:5: 'private' needs 'domain'");

@@ -47,7 +47,7 @@ public final class Manifest {
   /** Adds a file, and returns whether it has a document. Throws {@link InputException}. */
   public boolean read(String file, String text) {
     List<YamlNode> documents = PolicyFile.documents(text);
-    documents.forEach(document -> readDocument(file, document));
+    InputException.checkAll(documents, document -> readDocument(file, document));
     return !documents.isEmpty();
   }
 
@@ -103,9 +103,9 @@ public final class Manifest {
                     "unknown key '%s': a manifest has %s"
                         .formatted(section.key(), String.join(", ", SECTIONS)));
           };
-      for (YamlNode item : root.list(section.key(), node -> node)) {
-        Fields.located(item, reader).forEach(resource -> add(file, item, resource));
-      }
+      InputException.checkAll(
+          root.list(section.key(), node -> node),
+          item -> Fields.located(item, reader).forEach(resource -> add(file, item, resource)));
     }
   }
 

@@ -1,7 +1,5 @@
 package io.weft.overlay.format;
 
-import java.util.ArrayList;
-import java.util.Locale;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.input.InputException;
 import io.weft.overlay.input.YamlDocument;
@@ -12,10 +10,11 @@ import io.weft.overlay.input.YamlNode.Sequence;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.policies.PolicyCommands;
-import io.weft.vxlan.desired.DomainPeer;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -79,7 +78,7 @@ public final class PolicyFile {
     List<Policy.Rule> egress = null;
     YamlNode.Entry egressOnly = null;
     boolean audit = false;
-YamlNode.Entry reject = null;
+    YamlNode.Entry reject = null;
     for (YamlNode.Entry entry :
         expect(root, Mapping.class, "a policy has the keys " + KEYS).entries()) {
       switch (entry.key()) {
@@ -87,7 +86,7 @@ YamlNode.Entry reject = null;
         case "network" -> network = value(entry, "network: blue").text();
         case "audit" -> audit = NetworkPolicyReader.audit(entry.value());
         case "reject" -> reject = isTrue(entry) ? entry : null;
-case "select" -> select = labels(entry);
+        case "select" -> select = labels(entry);
         case "allow" ->
             allow =
                 expect(entry.value(), Sequence.class, RULES).items().stream()
@@ -95,10 +94,13 @@ case "select" -> select = labels(entry);
                     .toList();
         case "egress" ->
             egress =
-                InputException.flatMapAll(expect(entry.value(), Sequence.class, EGRESS_RULES).items(), PolicyFile::egressRules);
+                InputException.flatMapAll(
+                    expect(entry.value(), Sequence.class, EGRESS_RULES).items(),
+                    PolicyFile::egressRules);
         case "egressOnly" -> egressOnly = entry; // as in the API's JSON
         default ->
-            throw unknownKey(entry, "a policy has " + KEYS + ", and may have audit, egress and reject");
+            throw unknownKey(
+                entry, "a policy has " + KEYS + ", and may have audit, egress and reject");
       }
     }
     List<Policy.Rule> ingress = Objects.requireNonNullElse(allow, List.of());
@@ -111,9 +113,9 @@ case "select" -> select = labels(entry);
           "'egressOnly' can only be true, with 'egress' and an empty 'allow'; remove it");
     }
     if (reject != null && egress == null) {
-throw new InputException(reject.line(), Policy.REJECT_NEEDS_EGRESS);
-}
-Map<PolicyDirection, List<Policy.Rule>> directions = new TreeMap<>();
+      throw new InputException(reject.line(), Policy.REJECT_NEEDS_EGRESS);
+    }
+    Map<PolicyDirection, List<Policy.Rule>> directions = new TreeMap<>();
     if (egress == null || (allow != null && egressOnly == null)) {
       directions.put(PolicyDirection.INGRESS, ingress);
     }
@@ -125,16 +127,19 @@ Map<PolicyDirection, List<Policy.Rule>> directions = new TreeMap<>();
         given(override != null ? override : network, root, "network: blue"),
         given(select, root, "select: {app: db}"),
         directions,
-        false, audit, reject != null);
-}
+        false,
+        audit,
+        reject != null);
+  }
 
-private static boolean isTrue(YamlNode.Entry entry) {
-return switch (value(entry, entry.key() + ": true").text().toLowerCase(Locale.ROOT)) {
-case "true" -> true;
-case "false" -> false;
-default -> throw new InputException(entry.line(), "'" + entry.key() + "' must be true or false");
-};
-}
+  private static boolean isTrue(YamlNode.Entry entry) {
+    return switch (value(entry, entry.key() + ": true").text().toLowerCase(Locale.ROOT)) {
+      case "true" -> true;
+      case "false" -> false;
+      default ->
+          throw new InputException(entry.line(), "'" + entry.key() + "' must be true or false");
+    };
+  }
 
   private static Policy.Rule rule(YamlNode node) {
     LabelSelector from = null;
@@ -167,8 +172,7 @@ default -> throw new InputException(entry.line(), "'" + entry.key() + "' must be
       switch (entry.key()) {
         case "to" -> to = labels(entry);
         case "cidr" -> cidr = parse(value(entry, "cidr: 192.0.2.0/24"), IpPrefix::parseSubnet);
-        case "domain" ->
-            domains = domains(entry);
+        case "domain" -> domains = domains(entry);
         case "private" -> ranges = values(entry, "[10.0.0.0/8]", IpPrefix::parseSubnet);
         case "ports" -> ports = ports(entry.value());
         default ->
@@ -184,29 +188,32 @@ default -> throw new InputException(entry.line(), "'" + entry.key() + "' must be
   }
 
   private static DomainList domains(YamlNode.Entry entry) {
-String shape = listShape(entry, "[example.com, \"*.example.com\"]");
-DomainList domains = new DomainList();
-List<InputException> errors = new ArrayList<>();
-for (YamlNode item : items(entry)) {
-List<String> messages = item instanceof Scalar scalar ? domains.add(scalar.text()) : List.of(shape);
-messages.forEach(message -> errors.add(new InputException(item.line(), message)));
-}
-InputException.throwIfAny(errors);
-return domains;
-}
+    String shape = listShape(entry, "[example.com, \"*.example.com\"]");
+    DomainList domains = new DomainList();
+    List<InputException> errors = new ArrayList<>();
+    for (YamlNode item : items(entry)) {
+      List<String> messages =
+          item instanceof Scalar scalar ? domains.add(scalar.text()) : List.of(shape);
+      messages.forEach(message -> errors.add(new InputException(item.line(), message)));
+    }
+    InputException.throwIfAny(errors);
+    return domains;
+  }
 
-private static <T> List<T> values(YamlNode.Entry entry, String example, Function<String, T> parser) {
-String shape = listShape(entry, example);
-return InputException.flatMapAll(items(entry), item -> List.of(parse(expect(item, Scalar.class, shape), parser)));
-}
+  private static <T> List<T> values(
+      YamlNode.Entry entry, String example, Function<String, T> parser) {
+    String shape = listShape(entry, example);
+    return InputException.flatMapAll(
+        items(entry), item -> List.of(parse(expect(item, Scalar.class, shape), parser)));
+  }
 
-private static String listShape(YamlNode.Entry entry, String example) {
-return "'" + entry.key() + "' must be one value or a list, like " + example;
-}
+  private static String listShape(YamlNode.Entry entry, String example) {
+    return "'" + entry.key() + "' must be one value or a list, like " + example;
+  }
 
-private static List<YamlNode> items(YamlNode.Entry entry) {
-return entry.value() instanceof Sequence list ? list.items() : List.of(entry.value());
-}
+  private static List<YamlNode> items(YamlNode.Entry entry) {
+    return entry.value() instanceof Sequence list ? list.items() : List.of(entry.value());
+  }
 
   private static List<PortRange> ports(YamlNode node) {
     String shape = "'ports' must be a list like [tcp/80, icmp]; omit it to allow all ports";

@@ -26,9 +26,9 @@ public final class PolicyWriter {
       lines.add("audit: true");
     }
     if (policy.reject()) {
-lines.add("reject: true");
-}
-lines.add("select: " + labels(policy.select()));
+      lines.add("reject: true");
+    }
+    lines.add("select: " + labels(policy.select()));
     policy
         .directions()
         .forEach(

@@ -1,9 +1,11 @@
 package io.weft.overlay.input;
 
-import java.util.stream.Stream;
-import java.util.function.Function;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
 /** Unusable input. The message is one printable line and does not name the file. */
 public final class InputException extends RuntimeException {
   private static final long serialVersionUID = 1;
@@ -17,34 +19,42 @@ public final class InputException extends RuntimeException {
   }
 
   /** Maps every item, even after one fails, and then throws the errors together. */
-public static <T, R> List<R> flatMapAll(List<T> items, Function<T, List<R>> parser) {
-List<R> results = new ArrayList<>();
-List<InputException> errors = new ArrayList<>();
-for (T item : items) {
-try {
-results.addAll(parser.apply(item));
-} catch (InputException e) {
-errors.add(e);
-}
-}
-throwIfAny(errors);
-return results;
-}
+  public static <T, R> List<R> flatMapAll(List<T> items, Function<T, List<R>> parser) {
+    List<R> results = new ArrayList<>();
+    checkAll(items, item -> results.addAll(parser.apply(item)));
+    return results;
+  }
 
-/** Throws the first error, with the rest attached for {@link #all}. */
-public static void throwIfAny(List<InputException> errors) {
-if (!errors.isEmpty()) {
-errors.stream().skip(1).forEach(errors.getFirst()::addSuppressed);
-throw errors.getFirst();
-}
-}
+  /** Like {@link #flatMapAll}, for a step without a result. */
+  public static <T> void checkAll(List<T> items, Consumer<T> step) {
+    List<InputException> errors = new ArrayList<>();
+    for (T item : items) {
+      try {
+        step.accept(item);
+      } catch (InputException e) {
+        errors.add(e);
+      }
+    }
+    throwIfAny(errors);
+  }
 
-/** This error and the others that were found in the same input. */
-public Stream<InputException> all() {
-return Stream.concat(Stream.of(this), Stream.of(getSuppressed()).flatMap(other -> other instanceof InputException e ? e.all() : Stream.empty()));
-}
+  /** Throws the first error, with the rest attached for {@link #all}. */
+  public static void throwIfAny(List<InputException> errors) {
+    if (!errors.isEmpty()) {
+      errors.stream().skip(1).forEach(errors.getFirst()::addSuppressed);
+      throw errors.getFirst();
+    }
+  }
 
-/** The line, counted from 1. */
+  /** This error and the others that were found in the same input. */
+  public Stream<InputException> all() {
+    return Stream.concat(
+        Stream.of(this),
+        Stream.of(getSuppressed())
+            .flatMap(other -> other instanceof InputException e ? e.all() : Stream.empty()));
+  }
+
+  /** The line, counted from 1. */
   public int line() {
     return line;
   }

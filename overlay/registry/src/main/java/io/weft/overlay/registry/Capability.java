@@ -52,8 +52,8 @@ public enum Capability {
   COMPOSE_ORIGINS(5, "a Compose project"),
   DOCKER_INTERFACES(5, "setting docker-interfaces"),
   DOMAIN_GLOBS(5, "a wildcard inside a domain"),
-REJECTION(5, "'reject' in a policy"),
-KIND_UPDATES(5, "changing whether a network is internal");
+  REJECTION(5, "'reject' in a policy"),
+  KIND_UPDATES(5, "changing whether a network is internal");
 
   private final int level;
   private final String description;

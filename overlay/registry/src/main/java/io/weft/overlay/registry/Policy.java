@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param network its name
  * @param kubernetes whether it was written as a NetworkPolicy, rather than in Weft's own format
  * @param audit whether it only reports what it would deny, and neither isolates nor allows
- * @param reject whether its endpoints' denied outbound connections fail at once, instead of timing out
+ * @param reject whether its endpoints' denied outbound connections fail at once, instead of timing
+ *     out
  */
 public record Policy(
     String name,
@@ -31,16 +32,18 @@ public record Policy(
     LabelSelector select,
     Map<PolicyDirection, List<Rule>> directions,
     boolean kubernetes,
-    boolean audit, boolean reject) {
+    boolean audit,
+    boolean reject) {
   /** Begins the names of policies copied from Kubernetes, whose own names have no underscore. */
   public static final String KUBERNETES_PREFIX = "k8s_";
 
-  public static final String REJECT_NEEDS_EGRESS = "'reject' applies only to outbound connections; add 'egress', or remove it";
+  public static final String REJECT_NEEDS_EGRESS =
+      "'reject' applies only to outbound connections; add 'egress', or remove it";
 
-public Policy {
-if (reject && (kubernetes || !directions.containsKey(PolicyDirection.EGRESS))) {
-throw new IllegalArgumentException(REJECT_NEEDS_EGRESS);
-}
+  public Policy {
+    if (reject && (kubernetes || !directions.containsKey(PolicyDirection.EGRESS))) {
+      throw new IllegalArgumentException(REJECT_NEEDS_EGRESS);
+    }
     SortedMap<PolicyDirection, List<Rule>> copy = new TreeMap<>();
     directions.forEach((direction, rules) -> copy.put(direction, List.copyOf(rules)));
     copy.forEach(
@@ -62,11 +65,17 @@ throw new IllegalArgumentException(REJECT_NEEDS_EGRESS);
   }
 
   /** A policy that silently drops what it denies. */
-public Policy(String name, String network, LabelSelector select, Map<PolicyDirection, List<Rule>> directions, boolean kubernetes, boolean audit) {
-this(name, network, select, directions, kubernetes, audit, false);
-}
+  public Policy(
+      String name,
+      String network,
+      LabelSelector select,
+      Map<PolicyDirection, List<Rule>> directions,
+      boolean kubernetes,
+      boolean audit) {
+    this(name, network, select, directions, kubernetes, audit, false);
+  }
 
-/** An enforced policy. */
+  /** An enforced policy. */
   public Policy(
       String name,
       String network,
@@ -85,11 +94,11 @@ this(name, network, select, directions, kubernetes, audit, false);
     return wanted == audit
         ? this
         : new Policy(name, network, select, directions, kubernetes, wanted, reject);
-}
+  }
 
-public Policy withReject(boolean wanted) {
-return new Policy(name, network, select, directions, kubernetes, audit, wanted);
-}
+  public Policy withReject(boolean wanted) {
+    return new Policy(name, network, select, directions, kubernetes, audit, wanted);
+  }
 
   /** Unique in the cluster. A NetworkPolicy's name is unique only in its network. */
   public String id() {

@@ -1,18 +1,18 @@
 package io.weft.vxlan.desired;
 
-import java.util.Locale;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
  * An outside destination that an egress rule allows by name.
  *
- * @param pattern a name, or {@code *.} and a name for its subdomains at any depth, or a {@link DomainGlob}; normalized to
- *     lowercase ASCII without a trailing dot
+ * @param pattern a name, or {@code *.} and a name for its subdomains at any depth, or a {@link
+ *     DomainGlob}; normalized to lowercase ASCII without a trailing dot
  * @param privateRanges the non-public addresses that its answers may open
  */
 public record DomainPeer(String pattern, List<IpPrefix> privateRanges) {
@@ -45,9 +45,10 @@ public record DomainPeer(String pattern, List<IpPrefix> privateRanges) {
   public boolean matches(String name) {
     int end = name.length() - (name.endsWith(".") ? 1 : 0);
     if (isGlob()) {
-return name.chars().allMatch(DomainSyntax::isNameCharacter) && DomainGlob.matches(pattern, name.substring(0, end).toLowerCase(Locale.ROOT));
-}
-int wildcard = pattern.startsWith("*") ? 1 : 0;
+      return name.chars().allMatch(DomainSyntax::isNameCharacter)
+          && DomainGlob.matches(pattern, name.substring(0, end).toLowerCase(Locale.ROOT));
+    }
+    int wildcard = pattern.startsWith("*") ? 1 : 0;
     int fixed = pattern.length() - wildcard;
     return (wildcard == 0 ? end == fixed : end > fixed)
         && name.regionMatches(true, end - fixed, pattern, wildcard, fixed)
@@ -56,17 +57,19 @@ int wildcard = pattern.startsWith("*") ? 1 : 0;
   }
 
   /** Whether it has a wildcard other than a leading {@code *.}. */
-public boolean isGlob() {
-int last = pattern.lastIndexOf('*');
-return last > 0 || (last == 0 && !pattern.startsWith("*."));
-}
+  public boolean isGlob() {
+    int last = pattern.lastIndexOf('*');
+    return last > 0 || (last == 0 && !pattern.startsWith("*."));
+  }
 
-/** The narrowest name or {@code *.} pattern that covers this one, for use as an index key. */
-public String enclosingPattern() {
-return isGlob() ? "*" + pattern.substring(pattern.indexOf('.', pattern.lastIndexOf('*'))) : pattern;
-}
+  /** The narrowest name or {@code *.} pattern that covers this one, for use as an index key. */
+  public String enclosingPattern() {
+    return isGlob()
+        ? "*" + pattern.substring(pattern.indexOf('.', pattern.lastIndexOf('*')))
+        : pattern;
+  }
 
-/** Whether an answer for a matching name may open this address. */
+  /** Whether an answer for a matching name may open this address. */
   public boolean permits(InetAddress address) {
     IpAddress ip = IpAddress.of(address);
     return isPublic(ip) || privateRanges.stream().anyMatch(range -> range.contains(ip));

@@ -22,9 +22,9 @@ final class DomainSyntax {
     String name = toAscii(text).toLowerCase(Locale.ROOT);
     name = name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
     if (name.startsWith("**.") && name.lastIndexOf('*') == 1) {
-name = name.substring(1);
-}
-String defect = defect(name);
+      name = name.substring(1);
+    }
+    String defect = defect(name);
     if (defect != null) {
       throw new IllegalArgumentException("domain '" + text + "' " + defect);
     }
@@ -32,14 +32,14 @@ String defect = defect(name);
   }
 
   /** The leading wildcard that stands for one or more labels, or "" if there is none. */
-static String subdomainPrefix(String pattern) {
-if (pattern.startsWith("**.")) {
-return "**.";
-}
-return pattern.startsWith("*.") && pattern.lastIndexOf('*') == 0 ? "*." : "";
-}
+  static String subdomainPrefix(String pattern) {
+    if (pattern.startsWith("**.")) {
+      return "**.";
+    }
+    return pattern.startsWith("*.") && pattern.lastIndexOf('*') == 0 ? "*." : "";
+  }
 
-static boolean isNameCharacter(int c) {
+  static boolean isNameCharacter(int c) {
     return c < 128 && (Character.isLetterOrDigit(c) || c == '-' || c == '_' || c == '.');
   }
 
@@ -87,13 +87,13 @@ static boolean isNameCharacter(int c) {
       return "begins with a dot; for subdomains, write \"*" + name + "\"";
     }
     String fixed = name.substring(subdomainPrefix(name).length());
-if (fixed.contains("**")) {
-return "has a misplaced wildcard; ** must be the whole first label, as in \"**.example.com\"";
-}
-if (fixed.lastIndexOf('*') > fixed.lastIndexOf('.', fixed.lastIndexOf('.') - 1)) {
-return "has a misplaced wildcard; in the last two labels, * would match other owners' domains";
-}
-if (!fixed.chars().allMatch(c -> c == '*' || isNameCharacter(c))) {
+    if (fixed.contains("**")) {
+      return "has a misplaced wildcard; ** must be the whole first label, as in \"**.example.com\"";
+    }
+    if (fixed.lastIndexOf('*') > fixed.lastIndexOf('.', fixed.lastIndexOf('.') - 1)) {
+      return "has a misplaced wildcard; in the last two labels, * would match other owners' domains";
+    }
+    if (!fixed.chars().allMatch(c -> c == '*' || isNameCharacter(c))) {
       return "may have only letters, digits, '-', '_' and '.'; list several as [a.example, b.example]";
     }
     for (String label : fixed.split("\\.", -1)) {

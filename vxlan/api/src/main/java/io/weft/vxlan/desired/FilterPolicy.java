@@ -7,11 +7,12 @@ import java.util.List;
  *
  * @param reject whether the sender of a denied connection is told at once; only for egress
  */
-public record FilterPolicy(String name, String group, PolicyDirection direction, List<Rule> rules, boolean reject) {
-/** A policy that silently drops what it denies. */
-public FilterPolicy(String name, String group, PolicyDirection direction, List<Rule> rules) {
-this(name, group, direction, rules, false);
-}
+public record FilterPolicy(
+    String name, String group, PolicyDirection direction, List<Rule> rules, boolean reject) {
+  /** A policy that silently drops what it denies. */
+  public FilterPolicy(String name, String group, PolicyDirection direction, List<Rule> rules) {
+    this(name, group, direction, rules, false);
+  }
 
   /** One more than its peers and ports, which is proportional to its nftables rules. */
   public int size() {

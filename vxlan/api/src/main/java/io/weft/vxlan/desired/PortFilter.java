@@ -1,5 +1,6 @@
 package io.weft.vxlan.desired;
 
+import io.weft.linux.ip.IpPrefix;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +14,8 @@ import java.util.Optional;
  * @param allowed the allowed ingress besides replies; absent if ingress is unrestricted
  * @param egress the allowed egress, with destinations in place of sources
  * @param host the gateway addresses from which its own host always reaches it
+ * @param rejectExcept if present, denied outbound TCP connections are reset, except to these
+ *     addresses
  */
 public record PortFilter(
     LocalPort port,
@@ -20,7 +23,8 @@ public record PortFilter(
     long revision,
     Optional<List<Allowance>> allowed,
     Optional<List<Allowance>> egress,
-    List<InetAddress> host) {
+    List<InetAddress> host,
+    Optional<List<IpPrefix>> rejectExcept) {
   /** Copies the lists. */
   public PortFilter {
     allowed = allowed.map(List::copyOf);
@@ -31,12 +35,12 @@ public record PortFilter(
   /** Creates a filter that leaves egress open. */
   public PortFilter(
       LocalPort port, String netns, long revision, Optional<List<Allowance>> allowed) {
-    this(port, netns, revision, allowed, Optional.empty(), List.of());
+    this(port, netns, revision, allowed, Optional.empty(), List.of(), Optional.empty());
   }
 
   /** A copy of this filter without the exception for its host. */
   public PortFilter withoutHost() {
-    return new PortFilter(port, netns, revision, allowed, egress, List.of());
+    return new PortFilter(port, netns, revision, allowed, egress, List.of(), rejectExcept);
   }
 
   /** Whether it filters neither direction. */
@@ -47,6 +51,12 @@ public record PortFilter(
   /** A filter that passes only replies, and gives way to any policy. */
   public static PortFilter closed(LocalPort port, String netns) {
     return new PortFilter(
-        port, netns, 0, Optional.of(List.of()), Optional.of(List.of()), List.of());
+        port,
+        netns,
+        0,
+        Optional.of(List.of()),
+        Optional.of(List.of()),
+        List.of(),
+        Optional.empty());
   }
 }

@@ -42,16 +42,26 @@ class DomainPeerTest {
   }
 
   @Test
-void anInnerWildcardStaysWithinItsLabel() {
-List<String> names = List.of("S3.eu.x.com.", "a.s3.eu.x.com", "a.b.s3.eu.x.com", "s3.a.b.x.com", "s3..x.com", "s3.*.x.com", "s3.eu.x.com.net", "s3.x.com", "s3-eu-3.x.com");
-assertThat(names).filteredOn(peer("s3.*.x.com")::matches).isEqualTo(names.subList(0, 1));
-assertThat(names).filteredOn(peer("*.s3.*.x.com")::matches).isEqualTo(names.subList(1, 2));
-assertThat(names).filteredOn(peer("**.s3.*.x.com")::matches).isEqualTo(names.subList(1, 3));
-assertThat(names).filteredOn(peer("*3.x.com")::matches).isEqualTo(names.subList(7, 9));
-assertThat(names).filteredOn(peer("s*3*3.x.com")::matches).isEqualTo(names.subList(8, 9));
-}
+  void anInnerWildcardStaysWithinItsLabel() {
+    List<String> names =
+        List.of(
+            "S3.eu.x.com.",
+            "a.s3.eu.x.com",
+            "a.b.s3.eu.x.com",
+            "s3.a.b.x.com",
+            "s3..x.com",
+            "s3.*.x.com",
+            "s3.eu.x.com.net",
+            "s3.x.com",
+            "s3-eu-3.x.com");
+    assertThat(names).filteredOn(peer("s3.*.x.com")::matches).isEqualTo(names.subList(0, 1));
+    assertThat(names).filteredOn(peer("*.s3.*.x.com")::matches).isEqualTo(names.subList(1, 2));
+    assertThat(names).filteredOn(peer("**.s3.*.x.com")::matches).isEqualTo(names.subList(1, 3));
+    assertThat(names).filteredOn(peer("*3.x.com")::matches).isEqualTo(names.subList(7, 9));
+    assertThat(names).filteredOn(peer("s*3*3.x.com")::matches).isEqualTo(names.subList(8, 9));
+  }
 
-@Test
+  @Test
   void patternsAreNormalized() {
     assertThat(peer("Example.COM.").pattern()).isEqualTo("example.com");
     assertThat(peer("*.Bücher.example").pattern()).isEqualTo("*.xn--bcher-kva.example");

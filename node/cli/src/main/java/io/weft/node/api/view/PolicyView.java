@@ -27,7 +27,8 @@ public record PolicyView(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable PolicySpecView spec,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean audit,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<EgressRuleView> egress,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean egressOnly, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean reject) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean egressOnly,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean reject) {
   /** A request may omit {@code allow}, but released clients expect it in every response. */
   public PolicyView {
     if (allow == null && egress != null) {
@@ -37,11 +38,19 @@ public record PolicyView(
   }
 
   /** A policy that silently drops what it denies. */
-public PolicyView(String name, String network, SortedMap<String, String> select, List<PolicyRuleView> allow, @Nullable PolicySpecView spec, @Nullable Boolean audit, @Nullable List<EgressRuleView> egress, @Nullable Boolean egressOnly) {
-this(name, network, select, allow, spec, audit, egress, egressOnly, null);
-}
+  public PolicyView(
+      String name,
+      String network,
+      SortedMap<String, String> select,
+      List<PolicyRuleView> allow,
+      @Nullable PolicySpecView spec,
+      @Nullable Boolean audit,
+      @Nullable List<EgressRuleView> egress,
+      @Nullable Boolean egressOnly) {
+    this(name, network, select, allow, spec, audit, egress, egressOnly, null);
+  }
 
-/** A policy without {@code egress}. */
+  /** A policy without {@code egress}. */
   public PolicyView(
       String name,
       String network,

@@ -27,7 +27,8 @@ public final class PolicyCodec {
         NetworkPolicy.newBuilder()
             .setName(policy.name())
             .setNetwork(policy.network())
-            .setAudit(policy.audit()).setReject(policy.reject())
+            .setAudit(policy.audit())
+            .setReject(policy.reject())
             .setSelect(policy.select().encode());
     if (policy.kubernetes()) {
       policy
@@ -128,7 +129,8 @@ public final class PolicyCodec {
           selector(proto.getSelect()),
           directions,
           kubernetes,
-          proto.getAudit(), proto.getReject());
+          proto.getAudit(),
+          proto.getReject());
     } catch (IllegalArgumentException e) {
       throw new MalformedRegistryException(String.valueOf(e.getMessage()));
     }

@@ -30,7 +30,8 @@ public record PolicyAdmission(int featureLevel, @Nullable String podNetwork) {
         !Capability.EGRESS_RULES.availableAt(featureLevel)
             && Capability.KUBERNETES_POLICIES.availableAt(featureLevel)
             && concerns(policy)
-            && !policy.hasDomains() && !policy.reject()
+            && !policy.hasDomains()
+            && !policy.reject()
             && policy
                 .rules()
                 .flatMap(rule -> rule.ports().stream())

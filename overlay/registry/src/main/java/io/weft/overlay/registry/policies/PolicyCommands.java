@@ -1,6 +1,5 @@
 package io.weft.overlay.registry.policies;
 
-import io.weft.vxlan.desired.DomainPeer;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.MalformedRegistryException;
@@ -13,6 +12,7 @@ import io.weft.overlay.registry.state.CommandOutcome;
 import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.registry.state.RegistryData;
 import io.weft.overlay.registry.state.Requester;
+import io.weft.vxlan.desired.DomainPeer;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
 import java.util.ArrayList;
@@ -35,12 +35,13 @@ public final class PolicyCommands {
     @Override
     public Capability requirement() {
       if (policy.reject()) {
-return Capability.REJECTION;
-}
-if (policy.hasDomains() && policy.rules().flatMap(Policy.Rule::domains).anyMatch(DomainPeer::isGlob)) {
-return Capability.DOMAIN_GLOBS;
-}
-if (!policy.kubernetes() && policy.directions().containsKey(PolicyDirection.EGRESS)) {
+        return Capability.REJECTION;
+      }
+      if (policy.hasDomains()
+          && policy.rules().flatMap(Policy.Rule::domains).anyMatch(DomainPeer::isGlob)) {
+        return Capability.DOMAIN_GLOBS;
+      }
+      if (!policy.kubernetes() && policy.directions().containsKey(PolicyDirection.EGRESS)) {
         return policy.hasDomains() ? Capability.DOMAIN_RULES : Capability.EGRESS_RULES;
       }
       if (policy.audit()) {
