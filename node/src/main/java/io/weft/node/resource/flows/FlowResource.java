@@ -93,11 +93,7 @@ public final class FlowResource {
             .distinct()
             .toList();
     return new PolicySuggester(
-            network,
-            egress,
-            domains,
-            calls.supports(Capability.EGRESS_RULES),
-            calls.policies(PolicyQueries::policies))
+            network, egress, domains, calls::supports, calls.policies(PolicyQueries::policies))
         .suggest(observed, running);
   }
 

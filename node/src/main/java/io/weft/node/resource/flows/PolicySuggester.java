@@ -8,6 +8,7 @@ import io.weft.node.api.internal.WorkloadFlowsView;
 import io.weft.node.api.internal.WorkloadView;
 import io.weft.node.input.PolicyViews;
 import io.weft.overlay.input.InputText;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.Policy;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,6 +47,7 @@ final class PolicySuggester {
   private final Network network;
   private final boolean domains;
   private final boolean shortEgress;
+  private final boolean reject;
   private final PolicyIndex existing;
   private final List<IpPrefix> subnets;
   private final List<PolicyDirection> directions;
@@ -66,10 +69,15 @@ final class PolicySuggester {
       Set<Peers> pings,
       DomainRules domains) {}
 
-  /** {@code shortEgress} says that the cluster supports egress rules in Weft's own format. */
+  /** The suggestion uses only what a cluster that {@code supports} these capabilities can store. */
   PolicySuggester(
-      Network network, boolean egress, boolean domains, boolean shortEgress, PolicyIndex existing) {
-    this.shortEgress = shortEgress;
+      Network network,
+      boolean egress,
+      boolean domains,
+      Predicate<Capability> supports,
+      PolicyIndex existing) {
+    shortEgress = supports.test(Capability.EGRESS_RULES);
+    reject = supports.test(Capability.REJECTION);
     this.domains = domains;
     this.existing = existing;
     this.network = network;
@@ -435,10 +443,11 @@ final class PolicySuggester {
     policies.add(with(policies.removeLast(), direction, rule));
   }
 
-  private static Policy with(Policy policy, PolicyDirection direction, Policy.Rule rule) {
+  private Policy with(Policy policy, PolicyDirection direction, Policy.Rule rule) {
     Map<PolicyDirection, List<Policy.Rule>> rules = new TreeMap<>(policy.directions());
     rules.put(direction, Stream.concat(policy.rules(direction).stream(), Stream.of(rule)).toList());
-    return new Policy(policy.name(), policy.network(), policy.select(), rules, policy.kubernetes());
+    return new Policy(policy.name(), policy.network(), policy.select(), rules, policy.kubernetes())
+        .withReject(policy.reject() || (reject && rule.hasDomains()));
   }
 
   private Policy closed(String stem, LabelSelector selector, boolean kubernetes) {

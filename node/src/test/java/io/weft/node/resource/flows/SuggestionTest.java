@@ -82,7 +82,7 @@ class SuggestionTest {
         running.stream().map(p -> WorkloadViews.of(p, List.of())).toList();
     PolicyIndex index = PolicyIndex.EMPTY;
     for (PolicyView view :
-        new PolicySuggester(BLUE, egress, domains, true, current)
+        new PolicySuggester(BLUE, egress, domains, _ -> true, current)
             .suggest(report(0, current), workloads)
             .policies()) {
       Policy policy = PolicyViews.policy(view).withAudit(audit);
@@ -90,6 +90,21 @@ class SuggestionTest {
       index = index.with(EncodedPolicy.of(policy));
     }
     return index;
+  }
+
+  @Test
+  void domainSuggestionsRejectFromLevelFive() {
+    domains = true;
+    Party job = endpoint(Map.of("app", "job"));
+    visit(job, "example.com", "198.18.0.1");
+    for (int level : List.of(4, 5)) {
+      var suggester =
+          new PolicySuggester(
+              BLUE, true, true, needed -> needed.availableAt(level), PolicyIndex.EMPTY);
+      PolicyView sites =
+          suggester.suggest(report(0, PolicyIndex.EMPTY), List.of()).policies().getFirst();
+      assertThat(PolicyViews.policy(sites).reject()).isEqualTo(level == 5);
+    }
   }
 
   @Test
@@ -362,7 +377,7 @@ class SuggestionTest {
     history.add(tcp(job, outside(1), 53), true, false, NOW);
     history.add(new Connection("blue", job, outside(2), 47, null, false), true, false, NOW);
     assertThat(
-            new PolicySuggester(BLUE, true, true, true, PolicyIndex.EMPTY)
+            new PolicySuggester(BLUE, true, true, _ -> true, PolicyIndex.EMPTY)
                 .suggest(report(0, PolicyIndex.EMPTY), List.of())
                 .gaps())
         .satisfiesExactly(
