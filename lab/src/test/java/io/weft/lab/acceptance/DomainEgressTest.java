@@ -120,6 +120,10 @@ class DomainEgressTest {
       for (String mode : modes) {
         assertEnforcingKeepsTheSite(host, mode);
       }
+      // No policy of its second network selects the container, but those of its first still apply.
+      host.sh("docker network connect one two");
+      assertThat(host.run("weft policy explain --network one two 198.51.100.1 443").out())
+          .contains("this port is not allowed");
     }
   }
 

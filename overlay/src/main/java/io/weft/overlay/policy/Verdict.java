@@ -43,6 +43,15 @@ public record Verdict(Decision egress, Decision ingress) {
         : ingress;
   }
 
+  /**
+   * Whether this verdict replaces that of another network of the same container, for outbound
+   * traffic. If any network restricts the container, one of those must allow the connection.
+   */
+  public boolean overrides(Verdict other) {
+    return !egress.policies().isEmpty()
+        && (other.egress.policies().isEmpty() || (allowed() && !other.allowed()));
+  }
+
   /** The deciding reason, in one line. */
   public String text() {
     return deciding().detail();

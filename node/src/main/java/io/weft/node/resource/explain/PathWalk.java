@@ -7,6 +7,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.api.internal.StepView;
 import io.weft.node.resource.explain.CheckRequest.Kind;
 import io.weft.node.resource.policies.Destinations;
+import io.weft.node.resource.policies.Destinations.Attempt;
 import io.weft.overlay.input.Nearest;
 import io.weft.overlay.policy.Party;
 import io.weft.overlay.policy.PolicyEvaluator;
@@ -189,9 +190,9 @@ final class PathWalk {
 
   /** Looks the name up as the source would, which also opens its addresses under a domain rule. */
   private boolean domain(Target a, Party to, Destinations known) {
-    NetworkPolicies policies = topology.policies().in(topology.networkName(a));
-    if (PolicyEvaluator.refusesLookup(policies, new Party(a.address(false), a.endpoint()), to)) {
-      return add(policy(a, to));
+    Attempt attempt = known.deciding(attempt(a, to));
+    if (attempt.lookupRefused()) {
+      return add(policy(attempt));
     }
     if (!a.host().id().equals(topology.self())) {
       return add(
@@ -217,12 +218,10 @@ final class PathWalk {
     if (a.endpoint() == null) {
       return check(a, Kind.ROUTE, to) && probe(List.of(a), to);
     }
-    NetworkPolicies policies = topology.policies().in(topology.networkName(a));
-    Party from = new Party(a.address(to.isIpv6()), a.endpoint());
     return check(a, Kind.INTERFACE, a.address(to.isIpv6()))
         && check(a, Kind.ROUTE, to)
         && check(a, Kind.FORWARDING, to)
-        && add(policy(a, known.complete(policies, from, destination, port)))
+        && add(policy(known.deciding(attempt(a, destination))))
         && probe(List.of(a), to);
   }
 
@@ -264,11 +263,21 @@ final class PathWalk {
         .on(host);
   }
 
-  StepView policy(Target source, Party to) {
+  private Attempt attempt(Target source, Party to) {
     String network = topology.networkName(source);
     NetworkPolicies policies = topology.policies().in(network);
     Party from = new Party(source.address(to.address().isIpv6()), source.endpoint());
-    Verdict verdict = PolicyEvaluator.evaluate(policies, from, to, port);
+    return new Attempt(policies, from, to, port);
+  }
+
+  StepView policy(Target source, Party to) {
+    return policy(attempt(source, to));
+  }
+
+  private StepView policy(Attempt attempt) {
+    Party from = attempt.from();
+    Party to = attempt.to();
+    Verdict verdict = attempt.verdict();
     var step =
         new Expectation(
             "policy", "policy allows %s from %s to %s".formatted(port, from.name(), to.name()));
@@ -278,7 +287,7 @@ final class PathWalk {
     String hint = "add a rule for it with 'weft policy apply'";
     if (to.endpoint() == null
         && !to.unresolved()
-        && PolicyEvaluator.hasDomainRules(policies, from)) {
+        && PolicyEvaluator.hasDomainRules(attempt.policies(), from)) {
       if (to.domain() == null) {
         hint += "; to test domain rules, give a name";
       } else if (!DomainPeer.isPublic(to.address().toInetAddress())) {

@@ -65,9 +65,10 @@ record Explanations(
     Party a = party(from, source, ipv6);
     Party b = domain != null ? domain : party(to, target, ipv6);
     String name = networkOf(either);
-    Party known = destinations.complete(policies.in(name), a, b, number);
-    Verdict verdict = PolicyEvaluator.evaluate(policies.in(name), a, known, number);
-    Verdict audited = PolicyEvaluator.audit(policies.in(name), a, known, number);
+    var asked = new Destinations.Attempt(policies.in(name), a, b, number);
+    Destinations.Attempt known = destinations.deciding(asked);
+    Verdict verdict = known.verdict();
+    Verdict audited = destinations.audit(asked);
     Verdict.Decision deciding = verdict.deciding();
     return new PolicyVerdictView(
         a.name(),
@@ -77,7 +78,9 @@ record Explanations(
         deciding.policies().stream().findFirst().orElse(null),
         deciding.rule() == 0 ? null : deciding.rule(),
         reason(verdict.egress(), audited.egress())
-            + (verdict.egress().allowed() ? "" : caveat(policies.in(name), a, known)),
+            + (verdict.egress().allowed()
+                ? ""
+                : caveat(known.policies(), known.from(), known.to())),
         domain != null
             ? b.name() + " is not an endpoint, so it counts as an outside domain"
             : reason(verdict.ingress(), audited.ingress()));

@@ -43,7 +43,7 @@ public final class PolicyResource {
   }
 
   public Destinations destinations() {
-    return new Destinations(enforcer.grants());
+    return new Destinations(calls, enforcer.grants());
   }
 
   @Route(
