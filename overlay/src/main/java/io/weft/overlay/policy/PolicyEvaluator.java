@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Computes the verdict that the kernel's rules reach for a new connection. */
 public final class PolicyEvaluator {
+  private static final String UNLISTED_NAME = "no rule lists this name";
+
   private PolicyEvaluator() {}
 
   /**
@@ -81,7 +83,7 @@ public final class PolicyEvaluator {
             0,
             "the lookup is refused: no domain rule of %s matches %s"
                 .formatted(describe(names), to.name()),
-            Verdict.Decision.UNLISTED_NAME));
+            UNLISTED_NAME));
   }
 
   private static List<Policy> isolating(
@@ -172,7 +174,7 @@ public final class PolicyEvaluator {
     if (peer.endpoint() != null || selecting.stream().noneMatch(Policy::hasDomains)) {
       return "no rule allows this destination";
     }
-    return name != null ? Verdict.Decision.UNLISTED_NAME : "no known lookup returned this address";
+    return name != null ? UNLISTED_NAME : "no known lookup returned this address";
   }
 
   private static boolean listsPeer(

@@ -16,7 +16,6 @@ public record Verdict(Decision egress, Decision ingress) {
    */
   public record Decision(
       boolean allowed, List<String> policies, int rule, String reason, @Nullable String cause) {
-    static final String UNLISTED_NAME = "no rule lists this name";
 
     /** A decision whose reason has no shorter form. */
     public Decision(boolean allowed, List<String> policies, int rule, String reason) {
@@ -25,9 +24,7 @@ public record Verdict(Decision egress, Decision ingress) {
 
     /** The reason, followed by the cause if that adds to it. */
     public String detail() {
-      return cause == null || cause.equals(reason) || cause.equals(UNLISTED_NAME)
-          ? reason
-          : reason + " (" + cause + ")";
+      return cause == null || cause.equals(reason) ? reason : reason + " (" + cause + ")";
     }
   }
 

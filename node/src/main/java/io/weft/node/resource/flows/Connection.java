@@ -126,8 +126,7 @@ record Connection(
     Verdict verdict = evaluate.apply(this);
     for (Connection sibling : siblings) {
       Verdict other = evaluate.apply(sibling);
-      if (!other.egress().policies().isEmpty()
-          && (verdict.egress().policies().isEmpty() || (other.allowed() && !verdict.allowed()))) {
+      if (other.overrides(verdict)) {
         verdict = other;
       }
     }
