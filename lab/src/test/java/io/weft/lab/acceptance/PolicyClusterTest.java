@@ -169,7 +169,8 @@ final class PolicyClusterTest {
                   .steps()
                   .getLast()
                   .actual())
-          .endsWith("no domain rule of policy builds matches example.net");
+          .endsWith(
+              "no domain rule of policy builds matches example.net (no rule lists this name)");
     } finally {
       lab.client(1).removePolicy("builds");
     }
