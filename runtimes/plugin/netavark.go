@@ -33,8 +33,8 @@ func runNetavark(c *call) (int, *failure) {
 	return forward(c)
 }
 
-// podmanSpec returns the container's specification if it may have --dns, which netavark does not
-// pass on. "podman inspect" would wait for this call.
+// podmanSpec returns the container's specification if it may have --dns or --add-host, which
+// netavark does not pass on. "podman inspect" would wait for this call.
 func podmanSpec(container string) string {
 	_, parent, _ := strings.Cut(readOrEmpty(fmt.Sprintf("/proc/%d/status", os.Getppid())), "\nPPid:\t")
 	pid, _, _ := strings.Cut(parent, "\n")
@@ -42,7 +42,7 @@ func podmanSpec(container string) string {
 	if target, err := os.Readlink(podman); err != nil || !strings.Contains(target, "/podman") {
 		return ""
 	}
-	if !mayHaveDNS(strings.ReplaceAll(readOrEmpty("/proc/"+pid+"/cmdline"), "\x00", " ")) {
+	if !needsSpec(strings.ReplaceAll(readOrEmpty("/proc/"+pid+"/cmdline"), "\x00", " ")) {
 		return ""
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), podmanTimeout)
@@ -56,8 +56,8 @@ func podmanSpec(container string) string {
 	return string(spec)
 }
 
-func mayHaveDNS(commandLine string) bool {
-	for _, flag := range []string{" --dns", " --pod", " --requires"} {
+func needsSpec(commandLine string) bool {
+	for _, flag := range []string{" --dns", " --add-host", " --pod", " --requires"} {
 		if strings.Contains(commandLine, flag) {
 			return true
 		}

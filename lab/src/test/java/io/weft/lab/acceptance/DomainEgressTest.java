@@ -26,6 +26,8 @@ class DomainEgressTest {
               "cname=cdn.example.net,edge.example.net",
               "host-record=edge.example.net,198.51.100.1,2001:db8:100::1",
               "host-record=late.example.com,198.51.100.2",
+              // An HTTPS record with ipv4hint and ipv6hint.
+              "dns-rr=hint.example.com,65,00010000040004c63364040006001020010db8010000000000000000000004",
               "host-record=inner.example.com,10.200.0.1",
               "synth-domain=example.com,198.18.0.0/16,n-")
           .connect(host);
@@ -46,6 +48,10 @@ class DomainEgressTest {
             .isEqualTo("hello from www.example.com");
       }
       assertThat(host.sh(CURL + "'http://n-198-18-0-[1-100].example.com'")).hasLineCount(100);
+      host.sh("ip netns exec job dig -r hint.example.com TYPE65");
+      for (String hint : List.of("198.51.100.4", "[2001:db8:100::4]")) {
+        assertThat(host.sh(CURL + "-g -m 60 http://" + hint)).startsWith("hello");
+      }
       assertThat(denials(host)).containsOnly("packets 0");
       for (String url :
           List.of(

@@ -135,10 +135,14 @@ final class PodmanTest {
       assertThat(host.succeeds(fetch.formatted(1, "192.0.2.254"))).isFalse();
       assertThat(host.sh(fetch.formatted(30, "site.test"))).contains("192.0.2.3");
       assertThat(host.run(fetch.formatted(30, "other.test")).err()).contains("bad address");
+      host.sh(
+          podman + RUN + "--name added --network blue --add-host site.test:192.0.2.254" + SERVER);
+      assertThat(host.sh(fetch.replace("exec five", "exec added").formatted(30, "site.test")))
+          .contains("192.0.2.3");
       assertThat(host.log("dns")).contains("site.test").doesNotContain("other.test");
     } finally {
       host.kill("dns");
-      host.sh(podman + " rm -f own");
+      host.sh(podman + " rm -f own added");
       hosts.host(1).sh("weft policy rm sites");
     }
   }

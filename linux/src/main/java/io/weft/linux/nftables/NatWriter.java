@@ -127,6 +127,14 @@ public final class NatWriter {
     translate(DNAT, ipv6, portZero);
   }
 
+  /** DNAT to a port of the sender. */
+  public void toSenderPort(boolean ipv6, int port) {
+    expressions.load(List.of(Field.source(ipv6)));
+    expressions.immediate(
+        portRegister(ipv6), ByteBuffer.allocate(Short.BYTES).putShort((short) port).array());
+    translate(DNAT, ipv6, true);
+  }
+
   /** DNAT to port 0 of the same address. */
   public void toPortZero(boolean ipv6) {
     expressions.load(List.of(Field.destination(ipv6)));

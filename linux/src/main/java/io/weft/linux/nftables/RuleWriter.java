@@ -33,6 +33,7 @@ public final class RuleWriter {
   private static final int META_L4PROTO = 16;
   private static final int META_TIME_NS = 30;
   private static final int FIB_RESULT_OIF = 1;
+  private static final int FIB_RESULT_OIFNAME = 2;
   private static final int FIB_SADDR_IIF = 1 | 8;
   private static final int FIB_RESULT_ADDRTYPE = 3;
   private static final int FIB_SADDR = 1;
@@ -44,6 +45,7 @@ public final class RuleWriter {
   private static final int CT_DIRECTION = 1;
   private static final int CT_RELATED = 4;
   private static final int CT_INVALID = 1;
+  private static final int CT_ORIGINAL = 0;
   private static final int CT_REPLY = 1;
   private static final int CT_ZONE = 17;
   private static final int NAT_DNAT = 1;
@@ -342,6 +344,11 @@ public final class RuleWriter {
         .compare(CMP_EQ, hostOrder(RTN_LOCAL));
   }
 
+  /** The route to its destination uses a device whose name starts with this. */
+  public RuleWriter routedByName(String prefix) {
+    return numbers("fib", REG, FIB_RESULT_OIFNAME, FIB_DADDR).compare(CMP_EQ, ascii(prefix));
+  }
+
   /** Its connection has had destination NAT. */
   public RuleWriter afterDnat() {
     numbers("ct", REG, CT_STATUS);
@@ -416,12 +423,28 @@ public final class RuleWriter {
 
   /** Sets the conntrack zone; the chain must run before connection tracking. */
   public RuleWriter setConntrackZone(int zone) {
+    return setZone(zone, () -> {});
+  }
+
+  /**
+   * Like {@link #setConntrackZone}, but replies are tracked in the default zone and need no rule.
+   */
+  public RuleWriter setOriginalConntrackZone(int zone) {
+    return setZone(zone, () -> rule.attributeU8(3, CT_ORIGINAL));
+  }
+
+  private RuleWriter setZone(int zone, Runnable direction) {
     expressions.immediate(
         ByteBuffer.allocate(Short.BYTES)
             .order(ByteOrder.nativeOrder())
             .putShort((short) zone)
             .array());
-    return expression("ct", () -> rule.attributeBe32(2, CT_ZONE).attributeBe32(4, REG));
+    return expression(
+        "ct",
+        () -> {
+          rule.attributeBe32(2, CT_ZONE).attributeBe32(4, REG);
+          direction.run();
+        });
   }
 
   /** Ends the rule by translating the destination port of an IPv4 connection. */
@@ -430,6 +453,13 @@ public final class RuleWriter {
     expression(
         "nat",
         () -> rule.attributeBe32(1, NAT_DNAT).attributeBe32(2, NFPROTO_IPV4).attributeBe32(5, REG));
+    end();
+  }
+
+  /** Ends the rule by translating the destination to this port on the input device's address. */
+  public void redirect(int port) {
+    expressions.immediate(port(port));
+    numbers("redir", REG);
     end();
   }
 

@@ -6,10 +6,12 @@ import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.dns.EngineSandbox;
 import io.weft.overlay.dns.SharedName;
 import io.weft.vxlan.driver.DataPlane;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -31,6 +33,7 @@ public final class DnsService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DnsService.class);
 
   private static final Duration POLL = Duration.ofSeconds(1);
+  private static final int ADDED_HOSTS_SECONDS = 5;
 
   private final NetworkNamespace host = NetworkNamespace.current();
   private final Path resolvConf;
@@ -55,6 +58,8 @@ public final class DnsService implements AutoCloseable {
   private @Nullable ResolverSet resolvers;
   private @Nullable Future<?> poll;
   private @Nullable Future<?> resync;
+  private @Nullable Future<?> renewal;
+  private final AddedHosts addedHosts;
   private boolean closed;
 
   /**
@@ -77,6 +82,7 @@ public final class DnsService implements AutoCloseable {
     scopes = new Scopes(resolvConf);
     this.permits = permits.apply(host);
     gaps = new EgressGaps(host, scopes);
+    addedHosts = new AddedHosts(this.permits, stats);
     this.awaitUpdates = awaitUpdates;
   }
 
@@ -115,6 +121,29 @@ public final class DnsService implements AutoCloseable {
   /** Publishes the networks of Docker's sandboxes in search order, by namespace path. */
   public void describe(Map<String, EngineSandbox> sandboxes) {
     scopes.describe(sandboxes);
+    submit(() -> check(ResolverSet::updateNeighbours));
+  }
+
+  /**
+   * Sets a namespace's added hosts, and waits briefly until the filter permits the allowed ones.
+   * They must come from the engine, since a container can edit its /etc/hosts. Not for the control
+   * thread.
+   */
+  public void addHosts(String netns, Map<String, List<InetAddress>> hosts) {
+    if (hosts.isEmpty()) {
+      return;
+    }
+    awaitUpdates.run();
+    CompletableFuture<Void> permitted;
+    synchronized (this) {
+      permitted = addedHosts.put(netns, hosts, state);
+      reconcile();
+    }
+    // The next renewal retries a failure.
+    permitted
+        .handle((_, _) -> true)
+        .completeOnTimeout(false, ADDED_HOSTS_SECONDS, TimeUnit.SECONDS)
+        .join();
   }
 
   /** Sets the only listener. */
@@ -238,6 +267,7 @@ public final class DnsService implements AutoCloseable {
       resolvers =
           new ResolverSet(loop(), stats, scopes, paths::add, resolver -> submit(resolver::close));
     }
+    addedHosts.update(current);
     resolvers.reconcile(current);
     hostZones.update(current.exposed());
     if (!standby) {
@@ -248,6 +278,8 @@ public final class DnsService implements AutoCloseable {
 
   private void afterChange(ResolverSet set) {
     failures = set.failures();
+    renewal =
+        repeat(renewal, !addedHosts.isEmpty(), AddedHosts.RENEWAL, _ -> addedHosts.renew(state));
     poll = repeat(poll, set.needsPolling(), POLL, ResolverSet::poll);
     resync =
         repeat(resync, !state.clients().isEmpty(), DataPlane.RESYNC, all -> all.recheck(_ -> true));

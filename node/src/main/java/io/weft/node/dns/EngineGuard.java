@@ -55,6 +55,8 @@ final class EngineGuard {
     table.chain("sources", TableChange.PREROUTING, BEFORE_REASSEMBLY);
     table.rule("sources").notInBy(LOOPBACK).accept();
     table.rule("sources").fromHost().accept();
+    // The response to an intercepted query has the source of the server that the client chose.
+    table.rule("sources").afterDnat().reply().accept();
     table.rule("sources").drop();
   }
 }

@@ -23,4 +23,11 @@ public interface LookupListener {
 
   /** Called instead of {@link #onLookup} if the name does not exist or its servers failed. */
   default void onUnresolved(List<String> endpointIds, String name) {}
+
+  /**
+   * Reports addresses that a client has without having looked their name up, such as those of an
+   * added host. Any thread may call it.
+   */
+  default void onAddresses(
+      List<String> endpointIds, String name, List<InetAddress> addresses, int ttlSeconds) {}
 }

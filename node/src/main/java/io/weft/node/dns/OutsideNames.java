@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.dns.DnsResponseCode;
 import io.weft.node.dns.Responder.Scope;
 import io.weft.overlay.dns.EgressRules;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,11 +24,13 @@ final class OutsideNames {
   private final Forwarder forwarder;
   private final DnsStats stats;
   private final Quota waiting;
+  private final Permits permits;
 
   /** The name that last led to each CNAME target, for clients that follow a chain themselves. */
   private final LinkedHashMap<String, String> origins = new LinkedHashMap<>();
 
-  OutsideNames(DnsLoop loop, Forwarder forwarder, DnsStats stats) {
+  OutsideNames(DnsLoop loop, Forwarder forwarder, DnsStats stats, Permits permits) {
+    this.permits = permits;
     this.loop = loop;
     this.forwarder = forwarder;
     this.stats = stats;
@@ -89,12 +92,13 @@ final class OutsideNames {
   }
 
   private void admit(Request request, Scope scope, String name, ByteBuf response) {
-    if (!request.tcp() && (flags(response) & ResponseWriter.TRUNCATED) != 0) {
-      response.release(); // it may end in the middle of a record
+    Answer answer = Answer.parse(request.query(), response);
+    if (answer == null && !request.tcp() && WireRecord.isTruncated(response)) {
+      response.release(); // some servers omit even the question
       relay(request, request.response().truncate().finish(DnsResponseCode.NOERROR));
       return;
     }
-    Answer answer = Answer.parse(request.query(), response);
+
     if (answer == null || !waiting.tryAcquire()) {
       response.release();
       fail(request);
@@ -121,13 +125,24 @@ final class OutsideNames {
   }
 
   private void permit(Scope scope, String name, Answer answer, Consumer<Boolean> done) {
-    if (answer.addresses().isEmpty()) {
-      done.accept(true);
-      return;
+    List<CompletableFuture<Void>> pending = new ArrayList<>();
+    if (!answer.addresses().isEmpty()) {
+      pending.add(
+          permits.permit(scope.endpointIds(), name, answer.addresses(), answer.ttlSeconds()));
     }
-    await(
-        loop.permits().permit(scope.endpointIds(), name, answer.addresses(), answer.ttlSeconds()),
-        done);
+    EgressRules rules = scope.allowlist();
+    answer
+        .glue()
+        .forEach(
+            (server, addresses) -> {
+              if (rules != null && rules.allows(server)) {
+                pending.add(
+                    permits.permit(scope.endpointIds(), server, addresses, answer.ttlSeconds()));
+              }
+            });
+    CompletableFuture<Void> permit =
+        CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new));
+    await(permit, done);
   }
 
   private void await(CompletableFuture<Void> permit, Consumer<Boolean> done) {

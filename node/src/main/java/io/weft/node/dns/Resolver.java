@@ -14,6 +14,9 @@ import io.weft.linux.ffi.LibcException;
 import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.linux.nftables.LinuxNftables;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinkState;
+import io.weft.vxlan.kernel.LinuxKernel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,8 +24,10 @@ import java.net.StandardProtocolFamily;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.NetworkChannel;
 import java.nio.channels.ServerSocketChannel;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -41,6 +46,7 @@ final class Resolver implements AutoCloseable {
   private @Nullable LinuxNftables redirect;
   private @Nullable LinuxNftables responses;
   private @Nullable LinuxNftables guard;
+  private volatile @Nullable Interception interception;
 
   /** The state of Docker's resolver in the namespace. */
   enum Engine {
@@ -64,7 +70,8 @@ final class Resolver implements AutoCloseable {
     this.loop = loop;
     this.namespace = namespace;
     channels = new DefaultChannelGroup(loop.eventLoop(), true);
-    responder = new Responder(loop, new Forwarder(loop, channels, namespace), stats, scope);
+    responder =
+        new Responder(loop, new Forwarder(loop, channels, namespace), stats, scope, this::permit);
     try {
       redirect =
           namespace
@@ -111,25 +118,36 @@ final class Resolver implements AutoCloseable {
     }
   }
 
-  private record Bound(InetSocketAddress udp, InetSocketAddress tcp) {}
+  private record Bound(InetSocketAddress udp, InetSocketAddress tcp, List<Channel> sockets) {}
 
   /** Does not wait for the event loop: the kernel queues queries once the sockets are bound. */
   private Bound listen(InetSocketAddress local) {
+    boolean dualStack = local.getAddress().isAnyLocalAddress();
     NioDatagramChannel udp =
         new NioDatagramChannel(
-            bind(() -> DatagramChannel.open(StandardProtocolFamily.INET), local));
+            bind(
+                () ->
+                    dualStack
+                        ? DatagramChannel.open()
+                        : DatagramChannel.open(StandardProtocolFamily.INET),
+                local));
     udp.config()
         .setRecvByteBufAllocator(
             new FixedRecvByteBufAllocator(Query.MAX_BYTES).maxMessagesPerRead(DATAGRAMS_PER_READ));
     register(new Bootstrap().handler(new UdpHandler(responder)), udp);
     NioServerSocketChannel tcp =
         new NioServerSocketChannel(
-            bind(() -> ServerSocketChannel.open(StandardProtocolFamily.INET), local));
+            bind(
+                () ->
+                    dualStack
+                        ? ServerSocketChannel.open()
+                        : ServerSocketChannel.open(StandardProtocolFamily.INET),
+                local));
     register(
         new ServerBootstrap()
             .childHandler(TcpHandler.initializer(responder, loop.connectionQuota(), channels)),
         tcp);
-    return new Bound(udp.localAddress(), tcp.localAddress());
+    return new Bound(udp.localAddress(), tcp.localAddress(), List.of(udp, tcp));
   }
 
   private <C extends Channel> void register(AbstractBootstrap<?, C> bootstrap, C channel) {
@@ -165,6 +183,49 @@ final class Resolver implements AutoCloseable {
     responder.update(scope);
   }
 
+  /** Also answers the queries for outside servers that the plan selects. */
+  void intercept(Interception.Plan plan) {
+    Interception current = interception;
+    if (current != null) {
+      current.apply(plan);
+      return;
+    }
+    Bound bound = namespace.visit(() -> listen(new InetSocketAddress(0)));
+    current =
+        new Interception(namespace, bound.udp().getPort(), bound.tcp().getPort(), loop.isStandby());
+    try {
+      current.apply(plan);
+      interception = current;
+    } catch (RuntimeException e) {
+      bound.sockets().forEach(socket -> socket.close().awaitUninterruptibly());
+      current.close();
+      throw e;
+    }
+  }
+
+  void stopIntercepting() {
+    Interception current = interception;
+    if (current != null) {
+      current.drain();
+    }
+  }
+
+  private CompletableFuture<Void> permit(
+      List<String> endpointIds, String name, List<InetAddress> addresses, int ttlSeconds) {
+    CompletableFuture<Void> permit =
+        loop.permits().permit(endpointIds, name, addresses, ttlSeconds);
+    Interception current = interception;
+    return current == null
+        ? permit
+        : CompletableFuture.allOf(permit, current.exempt(name, addresses));
+  }
+
+  List<LinkState> links() {
+    try (Kernel kernel = LinuxKernel.open(namespace)) {
+      return List.copyOf(kernel.links());
+    }
+  }
+
   /** Lets the container reach Docker's resolver once this one is closed. */
   void liftGuard() {
     if (redirect != null && !loop.isStandby()) {
@@ -192,6 +253,7 @@ final class Resolver implements AutoCloseable {
       guard.close();
     }
     channels.close().awaitUninterruptibly();
+    Optional.ofNullable(interception).ifPresent(Interception::close);
     // On the event loop, which may be using the descriptor.
     loop.eventLoop().submit(namespace::close).awaitUninterruptibly();
   }

@@ -3,7 +3,9 @@ package io.weft.node.dns;
 import io.weft.collect.PersistentMap;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.dns.DnsState.Client;
+import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -53,6 +56,9 @@ final class ResolverSet {
 
   /** Namespaces that stay guarded because the filter has domain rules that the replica lacks. */
   private final Set<Inode> heldGuards = new HashSet<>();
+
+  /** Namespaces under domain rules that an endpoint's interface has not reached yet. */
+  private final Set<Inode> awaitingLinks = new HashSet<>();
 
   private PersistentMap<String, Client> clientsById = PersistentMap.empty();
 
@@ -109,7 +115,8 @@ final class ResolverSet {
     return !unlocated.isEmpty()
         || !unwatched.isEmpty()
         || !failures.isEmpty()
-        || !heldGuards.isEmpty();
+        || !heldGuards.isEmpty()
+        || !awaitingLinks.isEmpty();
   }
 
   /** Retries failures, and checks the paths that cause no notification. */
@@ -119,6 +126,7 @@ final class ResolverSet {
     check(ids);
     List.copyOf(failures.keySet()).forEach(this::update);
     List.copyOf(heldGuards).forEach(this::update);
+    List.copyOf(awaitingLinks).forEach(this::update);
   }
 
   private void check(List<String> ids) {
@@ -165,6 +173,7 @@ final class ResolverSet {
     List<Client> claimed = List.copyOf(clientsIn(inode).values());
     wanted.remove(inode, Map.of());
     String lastCause = failures.remove(inode);
+    awaitingLinks.remove(inode);
     try {
       serve(inode, claimed.stream().anyMatch(Client::dns) ? claimed : List.of());
     } catch (RuntimeException e) {
@@ -173,12 +182,12 @@ final class ResolverSet {
         LOG.warn("event=dns-guard-not-removed cause=\"{}\"", e.getMessage());
         return;
       }
-      String cause = String.valueOf(e.getMessage());
-      failures.put(inode, cause);
-      if (!cause.equals(lastCause)) {
-        LOG.warn(
-            "event=dns-unavailable netns=\"{}\" cause=\"{}\"", claimed.getFirst().netns(), cause);
-      }
+      failures.put(inode, String.valueOf(e.getMessage()));
+    }
+    String cause = failures.get(inode);
+    if (cause != null && !cause.equals(lastCause)) {
+      LOG.warn(
+          "event=dns-unavailable netns=\"{}\" cause=\"{}\"", claimed.getFirst().netns(), cause);
     }
   }
 
@@ -233,6 +242,47 @@ final class ResolverSet {
       LOG.debug("event=dns-started netns=\"{}\"", clients.getFirst().netns());
     }
     running.put(inode, new Running(resolver, engine, clients));
+    try {
+      intercept(inode, resolver, clients);
+    } catch (RuntimeException e) { // 127.0.0.11 still works
+      failures.put(
+          inode,
+          "cannot redirect queries for outside servers ("
+              + e.getMessage()
+              + "); load the modules nft_redir and nft_fib_inet");
+    }
+  }
+
+  private void intercept(Inode inode, Resolver resolver, List<Client> clients) {
+    if (clients.stream().noneMatch(Client::hasDomains)) {
+      resolver.stopIntercepting();
+      return;
+    }
+    List<LinkState> links = resolver.links();
+    // Docker adds its interfaces, named ethN by default, just before the process starts.
+    Set<String> uplinks = new TreeSet<>(Set.of("eth", DeviceNames.INNER_GATEWAY));
+    links.stream()
+        .filter(link -> clients.stream().anyMatch(c -> c.mac().equals(link.mac())))
+        .forEach(link -> uplinks.add(link.name() + '\0'));
+    if (!clients.stream()
+        .allMatch(c -> links.stream().anyMatch(link -> c.mac().equals(link.mac())))) {
+      awaitingLinks.add(inode);
+    }
+    resolver.intercept(
+        new Interception.Plan(
+            Scopes.rulesOf(clients), List.copyOf(uplinks), scopes.neighbours(clients)));
+  }
+
+  /** Follows the containers on the other drivers' networks, whose DNS servers are not outside. */
+  void updateNeighbours() {
+    Map.copyOf(running)
+        .forEach(
+            (inode, one) -> {
+              if (one.engine() == Resolver.Engine.GUARDED
+                  && scopes.otherNetworks(one.clients()).findAny().isPresent()) {
+                update(inode);
+              }
+            });
   }
 
   /** Stops all resolvers, and leaves their guards in force. */
@@ -241,6 +291,7 @@ final class ResolverSet {
   }
 
   void drain() {
+    running.values().forEach(one -> one.resolver().stopIntercepting());
     running.values().forEach(one -> one.resolver().drain());
   }
 

@@ -53,9 +53,10 @@ final class Responder {
       List<String> endpointIds,
       @Nullable EgressRules allowlist) {}
 
-  Responder(DnsLoop loop, Forwarder forwarder, DnsStats stats, Supplier<Scope> scope) {
+  Responder(
+      DnsLoop loop, Forwarder forwarder, DnsStats stats, Supplier<Scope> scope, Permits permits) {
     this.loop = loop.eventLoop();
-    outside = new OutsideNames(loop, forwarder, stats);
+    outside = new OutsideNames(loop, forwarder, stats, permits);
     this.forwarder = forwarder;
     this.stats = stats;
     this.scope = scope;

@@ -1,5 +1,6 @@
 package io.weft.node.dns;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.node.dns.DnsState.Client;
 import io.weft.node.dns.Responder.EngineNames;
 import io.weft.node.dns.Responder.Scope;
@@ -8,6 +9,7 @@ import io.weft.overlay.dns.EgressRules;
 import io.weft.overlay.dns.EngineSandbox;
 import io.weft.overlay.dns.SharedName;
 import io.weft.overlay.dns.Zone;
+import io.weft.overlay.registry.Network;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,6 +35,7 @@ final class Scopes {
   private final Path resolvConf;
   private volatile long serversExpireNanos = System.nanoTime();
   private volatile Zone zone = Zone.EMPTY;
+  private volatile List<Network> networks = List.of();
   private volatile List<InetAddress> hostServers = List.of();
   private volatile Map<String, EngineSandbox> sandboxes = Map.of();
 
@@ -47,6 +50,7 @@ final class Scopes {
   }
 
   synchronized void update(DnsState state) {
+    networks = state.networks();
     zone = zone.rebuild(state.networks(), state.endpoints()).with(state.preferences());
     changed();
   }
@@ -103,11 +107,8 @@ final class Scopes {
     Zone visible = zone.restrictTo(networksOf(clients));
     List<Client> docker = clients.stream().filter(Client::docker).toList();
     List<String> ids = clients.stream().map(Client::id).toList();
-    List<DnsState.Egress> isolated =
-        clients.stream().flatMap(client -> Stream.ofNullable(client.egress())).toList();
-    EgressRules rules =
-        new EgressRules(
-            isolated.stream().flatMap(egress -> egress.rules().rules().stream()).toList());
+    boolean isolated = clients.stream().anyMatch(client -> client.egress() != null);
+    EgressRules rules = rulesOf(clients);
     EgressRules allowlist = rules.hasDomains() ? rules : null;
     if (docker.isEmpty()) {
       List<Upstream> servers = hostServers.stream().map(Upstream::fromHost).toList();
@@ -127,7 +128,7 @@ final class Scopes {
     List<Upstream> servers = engine;
     if (allowlist != null) {
       servers = choice.trusted();
-    } else if (!isolated.isEmpty() && names != EngineNames.PENDING) {
+    } else if (isolated && names != EngineNames.PENDING) {
       servers = choice.filtered(rules);
     }
     Zone searched =
@@ -135,6 +136,37 @@ final class Scopes {
             ? visible.searchedAs(attachments)
             : visible.replacingEngine(attachments);
     return new Scope(searched, servers, names, ids, allowlist);
+  }
+
+  static EgressRules rulesOf(List<Client> clients) {
+    return new EgressRules(
+        clients.stream()
+            .flatMap(client -> Stream.ofNullable(client.egress()))
+            .flatMap(egress -> egress.rules().rules().stream())
+            .toList());
+  }
+
+  /** The subnets of a namespace's Weft networks, and the containers on its other networks. */
+  List<IpPrefix> neighbours(List<Client> clients) {
+    Set<String> own = networksOf(clients);
+    return Stream.concat(
+            networks.stream()
+                .filter(network -> own.contains(network.id()))
+                .flatMap(
+                    network ->
+                        Stream.concat(
+                            Stream.of(network.subnet()), Stream.ofNullable(network.subnet6()))),
+            otherNetworks(clients)
+                .flatMap(network -> network.containers().stream())
+                .flatMap(container -> container.addresses().stream())
+                .map(IpPrefix::host))
+        .toList();
+  }
+
+  Stream<Attachment> otherNetworks(List<Client> clients) {
+    DockerUpstreams docker = upstreamsOf(clients.getFirst().netns(), clients);
+    return docker.sandbox().attachments().stream()
+        .filter(a -> !docker.zone().contains(a.address()));
   }
 
   DockerUpstreams upstreamsOf(String netns, List<Client> clients) {

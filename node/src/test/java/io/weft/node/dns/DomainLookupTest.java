@@ -126,6 +126,64 @@ final class DomainLookupTest {
   }
 
   @Test
+  void aTruncatedAnswerKeepsAndOpensItsCompleteRecords() throws Exception {
+    String records = "c00c" + ADDRESS + "c00c0001";
+    send(client, HEADER + SITE);
+    respondWith("83800001002800000000" + SITE + records);
+    nextPermit().complete(null);
+    assertThat(receive(client)).startsWith("12348380").endsWith(records);
+
+    send(client, HEADER + SITE);
+    respondWith("83800000000000000000");
+    assertThat(receive(client)).as("still sends the client to TCP").matches("12348[37]80.*" + SITE);
+  }
+
+  @Test
+  void glueOpensOnlyUnderItsOwnAllowedName() throws Exception {
+    String question = name("mail", "site", "test") + "000f0001";
+    String allowed = name("www", "site", "test");
+    String other = name("www", "else", "test");
+    String mx = "c00c000f00010000003c00110001";
+    send(client, HEADER + question);
+    respondWith(
+        "81800001000200000003"
+            + question
+            + mx
+            + other
+            + mx
+            + allowed
+            + other
+            + ADDRESS
+            + name("stray", "site", "test")
+            + ADDRESS
+            + allowed
+            + ADDRESS);
+    nextPermit().complete(null);
+    assertThat(receive(client)).endsWith(ADDRESS);
+    assertThat(rig.permits).isEmpty();
+  }
+
+  @Test
+  void theTargetOfAnHttpsRecordIsAnAlias() throws Exception {
+    String question = name("www", "site", "test") + "00410001";
+    String target = name("cdn");
+    send(client, HEADER + question);
+    respondWith(
+        "81800001000100000001"
+            + question
+            + "c00c004100010000003c00070000"
+            + target
+            + target
+            + ADDRESS);
+    nextPermit().complete(null);
+    assertThat(receive(client)).endsWith(ADDRESS);
+    send(client, HEADER + target + A);
+    respond(target + A, target + ADDRESS);
+    nextPermit().complete(null);
+    assertThat(receive(client)).endsWith(ADDRESS);
+  }
+
+  @Test
   void aMalformedOrUnrelatedResponsePermitsNothing() throws Exception {
     for (String body :
         List.of(name("ftp", "site", "test") + A + "c00c", SITE + "c01f", SITE + "3f")) {
@@ -196,11 +254,16 @@ final class DomainLookupTest {
 
   /** Responds to the next query, and returns it without its ID. */
   private String respond(String question, String... records) throws IOException {
+    return respondWith(
+        "81800001%04x00000000".formatted(records.length) + question + String.join("", records));
+  }
+
+  private String respondWith(String afterId) throws IOException {
     DatagramPacket packet = new DatagramPacket(new byte[512], 512);
     upstream.receive(packet);
     String query = HexFormat.of().formatHex(packet.getData(), 0, packet.getLength());
-    String header = "%s81800001%04x00000000".formatted(query.substring(0, 4), records.length);
-    packet.setData(HexFormat.of().parseHex(header + question + String.join("", records)));
+
+    packet.setData(HexFormat.of().parseHex(query.substring(0, 4) + afterId));
     upstream.send(packet);
     return query.substring(4);
   }

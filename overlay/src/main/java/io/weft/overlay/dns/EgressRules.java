@@ -3,15 +3,17 @@ package io.weft.overlay.dns;
 import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.registry.Policy;
 import io.weft.vxlan.desired.DomainPeer;
+import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The egress rules of the policies that select an endpoint, as far as they concern DNS. */
 public record EgressRules(List<Policy.Rule> rules, List<DomainPeer> domains) {
-  private static final PortRange DNS = PortRange.parse("udp/53");
+  private static final int DNS_PORT = 53;
 
   public EgressRules(List<Policy.Rule> rules) {
     this(rules, rules.stream().flatMap(Policy.Rule::domains).toList());
@@ -39,11 +41,30 @@ public record EgressRules(List<Policy.Rule> rules, List<DomainPeer> domains) {
     return false;
   }
 
-  /** Whether the endpoint itself may query an outside server. */
-  public boolean reaches(InetAddress server) {
+  /** The addresses whose port 53 the rules open for this protocol. */
+  public List<IpBlock> serverBlocks(PortRange.Protocol protocol) {
+    return openingDns(protocol)
+        .flatMap(rule -> rule.peers().isEmpty() ? IpBlock.ANY.stream() : rule.blocks())
+        .toList();
+  }
+
+  /** Whether a domain rule opens port 53 of an address that the name resolved to. */
+  public boolean opensServer(PortRange.Protocol protocol, String name, InetAddress address) {
+    return openingDns(protocol)
+        .flatMap(Policy.Rule::domains)
+        .anyMatch(domain -> domain.matches(name) && domain.permits(address));
+  }
+
+  private Stream<Policy.Rule> openingDns(PortRange.Protocol protocol) {
+    PortRange dns = new PortRange(protocol, DNS_PORT, DNS_PORT);
     return rules.stream()
         .filter(
-            rule -> rule.portCount() == 0 || rule.ports().stream().anyMatch(p -> p.contains(DNS)))
+            rule -> rule.portCount() == 0 || rule.ports().stream().anyMatch(p -> p.contains(dns)));
+  }
+
+  /** Whether the endpoint itself may query an outside server. */
+  public boolean reaches(InetAddress server) {
+    return openingDns(PortRange.Protocol.UDP)
         .anyMatch(
             rule ->
                 rule.peers().isEmpty()

@@ -27,13 +27,17 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
   private static final String LABEL = "label.";
   private static final int MAX_PORTS = 1024;
 
-  static String run(Containers containers, PluginCall call) {
+  static String run(Containers containers, PodmanHosts hosts, PluginCall call) {
     try {
       NetavarkPlugin plugin = new NetavarkPlugin(containers, call.json());
       return PluginCall.success(
           switch (call.command()) {
             case "create" -> plugin.create();
-            case "setup" -> plugin.setup(call.netns(), hasOwnDns(call.args()));
+            case "setup" -> {
+              JsonNode status = plugin.setup(call.netns(), hasOwnDns(call.args()));
+              hosts.add(call.netns(), call.args());
+              yield status;
+            }
             case "teardown" -> {
               containers.release(plugin.owner(), false);
               yield null;

@@ -37,6 +37,9 @@ public final class RuntimePlugins implements RuntimeAdapter {
   /** Runs the queued removals. The plugin executable queues no more once the agent is serving. */
   @Override
   public void serving() {
+    if (Files.isDirectory(hosts().directory())) {
+      Thread.startVirtualThread(hosts()::restore);
+    }
     if (Files.isDirectory(queue())) {
       Thread.startVirtualThread(this::drain);
     }
@@ -44,6 +47,10 @@ public final class RuntimePlugins implements RuntimeAdapter {
 
   private Agent agent() {
     return Objects.requireNonNull(agent);
+  }
+
+  private PodmanHosts hosts() {
+    return new PodmanHosts(Path.of(agent().settings().socket() + ".hosts"), agent().dns());
   }
 
   private Path queue() {
@@ -59,7 +66,7 @@ public final class RuntimePlugins implements RuntimeAdapter {
     Containers containers = new Containers(agent().calls(), agent().dns());
     String response =
         call.protocol().equals("netavark")
-            ? NetavarkPlugin.run(containers, call)
+            ? NetavarkPlugin.run(containers, hosts(), call)
             : CniPlugin.run(containers, pods, call);
     LOG.debug(
         "event=plugin-call command={} response={}", InputText.excerpt(call.command()), response);

@@ -5,6 +5,7 @@ import io.weft.node.api.ApiException;
 import io.weft.overlay.dns.EngineSandbox;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +37,7 @@ final class ContainerNames implements AutoCloseable {
   private static final int IDLE_SECONDS = 10;
 
   private final Engine engine;
+  private final BiConsumer<String, Map<String, List<InetAddress>>> addedHosts;
   private final Consumer<Map<String, EngineSandbox>> listener;
   private final ThreadPoolExecutor inspectors =
       new ThreadPoolExecutor(
@@ -55,7 +58,11 @@ final class ContainerNames implements AutoCloseable {
   private Map<String, List<JsonNode>> listed = Map.of();
 
   /** The listener receives each sandbox's networks in search order, by namespace path. */
-  ContainerNames(Engine engine, Consumer<Map<String, EngineSandbox>> listener) {
+  ContainerNames(
+      Engine engine,
+      Consumer<Map<String, EngineSandbox>> listener,
+      BiConsumer<String, Map<String, List<InetAddress>>> addedHosts) {
+    this.addedHosts = addedHosts;
     this.engine = engine;
     this.listener = listener;
     inspectors.allowCoreThreadTimeOut(true);
@@ -117,6 +124,12 @@ final class ContainerNames implements AutoCloseable {
    */
   void joined(String id, LocalEndpoint endpoint) {
     inspectors.execute(() -> predict(id, endpoint));
+    try {
+      // In the engine's call, because no query delays the first connection to an added host.
+      addedHosts.accept(endpoint.netns(), ExtraHosts.of(engine.stored(id), engine));
+    } catch (IOException | ApiException _) {
+      // The inspection supplies them once the container runs.
+    }
   }
 
   private void predict(String id, LocalEndpoint endpoint) {
@@ -154,7 +167,12 @@ final class ContainerNames implements AutoCloseable {
   private void inspectUntilCurrent(String id) {
     try {
       while (takeStale(id)) {
-        store(id, parse(engine.inspect(id)));
+        JsonNode details = engine.inspect(id);
+        NamedContainer container = parse(details);
+        store(id, container);
+        if (!container.endpoints().isEmpty()) {
+          addedHosts.accept(container.sandbox(), ExtraHosts.of(details, engine));
+        }
       }
     } catch (IOException | ApiException | IllegalArgumentException e) {
       LOG.debug("event=docker-inspect-failed container={} cause=\"{}\"", id, e.getMessage());

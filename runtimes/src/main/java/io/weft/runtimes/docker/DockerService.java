@@ -76,7 +76,7 @@ public final class DockerService implements AutoCloseable {
             subnets,
             new ReturningContainers(control, engine, claims, () -> events != null));
     hostsFiles = new HostsFiles(control, engine, descriptions);
-    names = new ContainerNames(engine, dns::describe);
+    names = new ContainerNames(engine, dns::describe, dns::addHosts);
     sandboxes = new Sandboxes(control, descriptions, names, dns);
     containers = new ContainerController(control, engine, bindings, descriptions, sandboxes);
     health = new ContainerHealth(control, engine);

@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The few calls of Docker's Engine API that the driver makes. Thread-safe. */
@@ -225,6 +226,15 @@ final class Engine {
       nameServers = known;
     }
     return known;
+  }
+
+  /** The values of one of dockerd's settings; empty if the agent cannot see that process. */
+  Stream<String> setting(String name) {
+    try {
+      return EngineProcess.of(socket.resolveSibling("docker.pid")).setting(name);
+    } catch (IOException _) {
+      return Stream.empty();
+    }
   }
 
   /** The summaries of all containers. */

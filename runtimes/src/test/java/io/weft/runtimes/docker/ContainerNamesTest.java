@@ -18,7 +18,8 @@ class ContainerNamesTest {
     Path socket = directory.resolve("engine");
     BlockingQueue<Map<String, EngineSandbox>> published = new LinkedBlockingQueue<>();
     try (FakeEngine engine = new FakeEngine(socket);
-        ContainerNames names = new ContainerNames(new Engine(socket), published::add)) {
+        ContainerNames names =
+            new ContainerNames(new Engine(socket), published::add, (_, _) -> {})) {
       String network = engine.add(DriverRig.json("Name: local"));
       for (String name : List.of("started", "renamed")) {
         engine.containers.put(

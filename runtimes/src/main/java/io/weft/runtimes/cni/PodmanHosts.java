@@ -1,0 +1,71 @@
+package io.weft.runtimes.cni;
+
+import io.weft.node.dns.DnsService;
+import io.weft.node.dns.HostEntries;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes podman's {@code --add-host} values to the resolver. podman supplies them only when a
+ * container starts, so each namespace's are kept in a file for the next agent.
+ */
+record PodmanHosts(Path directory, DnsService dns) {
+  private static final Logger LOG = LoggerFactory.getLogger(PodmanHosts.class);
+
+  /** Takes the output of {@code podman generate spec}, which may be empty. */
+  void add(String netns, String spec) {
+    try {
+      List<String> entries = PluginCall.texts(PluginCall.JSON.readTree(spec).path("hostadd"));
+      if (!entries.isEmpty()) {
+        publish(netns, entries);
+        Files.createDirectories(directory);
+        Files.write(directory.resolve(URLEncoder.encode(netns, StandardCharsets.UTF_8)), entries);
+        prune();
+      }
+    } catch (IOException e) {
+      LOG.warn("event=added-hosts-not-saved cause=\"{}\"", e.toString());
+    }
+  }
+
+  void restore() {
+    try {
+      for (Path file : prune()) {
+        publish(netnsOf(file), Files.readAllLines(file));
+      }
+    } catch (IOException e) {
+      LOG.warn("event=added-hosts-not-restored cause=\"{}\"", e.toString());
+    }
+  }
+
+  /** Deletes the files of the namespaces that are gone, and returns the others. */
+  private List<Path> prune() throws IOException {
+    List<Path> kept = new ArrayList<>();
+    try (var files = Files.newDirectoryStream(directory)) {
+      for (Path file : files) {
+        if (Files.exists(Path.of(netnsOf(file)))) {
+          kept.add(file);
+        } else {
+          Files.deleteIfExists(file);
+        }
+      }
+    }
+    return kept;
+  }
+
+  private static String netnsOf(Path file) {
+    return URLDecoder.decode(file.getFileName().toString(), StandardCharsets.UTF_8);
+  }
+
+  private void publish(String netns, List<String> entries) {
+    // podman chooses the address of host-gateway later, and records it only in /etc/hosts.
+    dns.addHosts(netns, HostEntries.parse(entries.stream(), List::of));
+  }
+}
