@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Receives samples over NFLOG ({@code nfnetlink_log.h}). For one thread at a time. */
@@ -22,6 +23,9 @@ public final class FlowLog implements AutoCloseable {
 
   /** The log prefix of a packet that passed. That of a denied one is the direction. */
   public static final String ALLOWED = "allowed";
+
+  /** The log prefix of a {@link DnsSample}. */
+  public static final String DNS = "dns";
 
   private static final int NLMSG_ERROR = 2;
   private static final int PACKET = 0x400;
@@ -34,6 +38,7 @@ public final class FlowLog implements AutoCloseable {
   private static final int INPUT_DEVICE = 4;
   private static final int OUTPUT_DEVICE = 5;
   private static final int INPUT_PORT = 6;
+  private static final int OUTPUT_PORT = 7;
   private static final int PAYLOAD = 9;
   private static final int PREFIX = 10;
   private static final int SOCKET_OWNER = 11;
@@ -67,7 +72,7 @@ public final class FlowLog implements AutoCloseable {
   /**
    * The samples since the last call. Does not wait. Calls {@code lost} if the socket overflowed.
    */
-  public List<FlowSample> take(Runnable lost) {
+  public List<FlowSample> take(Runnable lost, Consumer<DnsSample> responses) {
     List<FlowSample> samples = new ArrayList<>();
     Map<Integer, String> devices = new HashMap<>();
     for (NetlinkMessage message : packets.take(lost)) {
@@ -77,7 +82,12 @@ public final class FlowLog implements AutoCloseable {
       int input = packet.find(INPUT_PORT) != null ? INPUT_PORT : INPUT_DEVICE;
       boolean fromHost = packet.find(input) == null;
       byte[] index = packet.octets(fromHost ? OUTPUT_DEVICE : input);
-      if (payload != null && index != null) {
+      byte[] output = packet.octets(packet.find(OUTPUT_PORT) != null ? OUTPUT_PORT : OUTPUT_DEVICE);
+      if (payload != null && output != null && packet.string(PREFIX, "").equals(DNS)) {
+        DnsSample.decode(
+                devices.computeIfAbsent(ByteBuffer.wrap(output).getInt(), this::name), payload)
+            .ifPresent(responses);
+      } else if (payload != null && index != null) {
         String prefix = packet.string(PREFIX, "");
         PolicyDirection denied =
             Stream.of(PolicyDirection.values())

@@ -63,7 +63,7 @@ public record FlowSample(
             hostSocket));
   }
 
-  private static int at(byte[] packet, int offset) {
+  static int at(byte[] packet, int offset) {
     return offset < packet.length ? packet[offset] & 0xff : 0;
   }
 

@@ -59,6 +59,7 @@ final class BaseChains {
       }
       if (layout.uplinks()) {
         chains.logFlows(DeviceNames.GATEWAY);
+        chains.logGatewayDns();
       }
     }
     return chains.rules;
@@ -262,6 +263,13 @@ final class BaseChains {
     }
   }
 
+  private void logGatewayDns() {
+    if (!owned && layout.kernel().flowLog()) {
+      FlowRules.logDnsResponses(
+          rules, hook("forwarded", FORWARD, LATE), rule -> rule.outByName(DeviceNames.GATEWAY));
+    }
+  }
+
   /** Frames between an endpoint and its host skip the forward hook. */
   private void logRoutedFlows() {
     if (owned || !layout.kernel().flowLog()) {
@@ -270,10 +278,16 @@ final class BaseChains {
     String flows = FlowRules.logAllowed(rules);
     if (layout.networks().stream().anyMatch(Layout.Network::routed)) {
       rules.rule(hook("received", INPUT, LATE)).inByName(DeviceNames.PORT).jump(flows);
+      FlowRules.logDnsResponses(
+          rules, hook("sent", TableChange.OUTPUT, LATE), rule -> rule.outByName(DeviceNames.PORT));
       rules.rule(hook("sent", TableChange.OUTPUT, LATE)).outByName(DeviceNames.PORT).jump(flows);
     }
     if (layout.uplinks()) {
       String inbound = FlowRules.expectReplies(rules);
+      FlowRules.logDnsResponses(
+          rules,
+          hook("sent", TableChange.OUTPUT, LATE),
+          rule -> rule.in(NamedSet.of(DockerGateways.SAMPLED, Field.SOURCE_MAC)));
       rules
           .rule(hook("received", INPUT, LATE))
           .in(NamedSet.of(DockerGateways.SAMPLED, Field.DESTINATION_MAC))

@@ -13,6 +13,7 @@ import io.weft.linux.nftables.Ruleset;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Samples connections for {@link FlowLog}. It needs no conntrack, so it works without a policy.
@@ -30,6 +31,8 @@ final class FlowRules {
   private static final int ACK = 0x10;
   private static final int ECHO = 8;
   private static final int ECHO_V6 = 128;
+  private static final int DNS_PORT = 53;
+  private static final int DNS_BYTES = 1_500;
 
   private FlowRules() {}
 
@@ -75,6 +78,22 @@ final class FlowRules {
     }
     rules.rule(datagrams).accept();
     return chain;
+  }
+
+  /** Logs DNS responses, which name the destinations of clients that bypass Weft's resolver. */
+  static void logDnsResponses(Ruleset rules, String base, UnaryOperator<RuleWriter> toEndpoint) {
+    String chain = "log-dns";
+    if (rules.chain(chain)) {
+      for (int protocol : List.of(Protocols.UDP, Protocols.TCP)) {
+        rules
+            .rule(chain)
+            .protocol(protocol)
+            .limit(PER_SECOND, BURST)
+            .log(FlowLog.GROUP, FlowLog.DNS, DNS_BYTES)
+            .end();
+      }
+    }
+    toEndpoint.apply(rules.rule(base).fromPort(DNS_PORT)).jump(chain);
   }
 
   /** Writes a chain that logs nothing, but keeps replies from counting as flows. */

@@ -45,7 +45,7 @@ class DomainAddressesTest {
       host.sh(RUN + ADDED + "-d --name job busybox sleep 3600");
       nestNamespace(host);
       nestEngine(host);
-      assertBuildStepReachesItsSite(host);
+      assertSuggestionHasTheNames(host);
       host.sh(
           """
     weft policy apply - <<END
@@ -104,6 +104,17 @@ class DomainAddressesTest {
             + "'");
     AcceptanceLab.until("the inner engine runs", () -> host.succeeds(INNER + "version"));
     host.sh(INNER + "import /run/busybox.tar busybox");
+  }
+
+  private static void assertSuggestionHasTheNames(Host host) throws Exception {
+    assertBuildStepReachesItsSite(host);
+    host.sh("docker exec job timeout 60 wget -qO- added.example.com");
+    host.sh(NESTED + DIG + "+tcp @192.0.2.254 www.example.com");
+    DockerChecks.eventually(
+        () ->
+            assertThat(host.sh("weft policy suggest jobs --domains"))
+                .contains("step.example.com", "added.example.com", "www.example.com")
+                .doesNotContain("198.51.100.", "added.example.org"));
   }
 
   private static void assertBuildStepReachesItsSite(Host host) {

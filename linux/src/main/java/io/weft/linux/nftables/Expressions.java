@@ -159,9 +159,13 @@ final class Expressions {
   }
 
   void log(int group, String prefix) {
+    log(group, prefix, LOG_BYTES);
+  }
+
+  void log(int group, String prefix, int bytes) {
     add(
         "log",
-        () -> rule.attributeBe16(1, group).attributeString(2, prefix).attributeBe32(3, LOG_BYTES));
+        () -> rule.attributeBe16(1, group).attributeString(2, prefix).attributeBe32(3, bytes));
   }
 
   void physdevIsBridged() {

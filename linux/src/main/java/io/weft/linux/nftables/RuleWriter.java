@@ -173,6 +173,12 @@ public final class RuleWriter {
     return this;
   }
 
+  /** Copies up to this many bytes of the packet to an NFLOG group. */
+  public RuleWriter log(int group, String prefix, int bytes) {
+    expressions.log(group, prefix, bytes);
+    return this;
+  }
+
   /** Sets the masked bits of the packet mark. */
   public RuleWriter setMark(int mask, int value) {
     expressions.load(List.of(Field.MARK));

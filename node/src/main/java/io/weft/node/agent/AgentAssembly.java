@@ -208,7 +208,7 @@ final class AgentAssembly {
     health.add(audit::problems);
     runtimes.forEach(runtime -> health.add(runtime::problems));
     AgentMetrics meters = new AgentMetrics(metrics, loop, health, dns.stats());
-    FlowMonitor flows = opened(new FlowMonitor(calls, enforcer));
+    FlowMonitor flows = opened(new FlowMonitor(calls, enforcer, dns::observeResponse));
     loop.afterEachStep(flows::observe);
     dns.onLookup(flows);
     PolicyResource policies = new PolicyResource(calls, enforcer);

@@ -1,5 +1,6 @@
 package io.weft.node.dns;
 
+import io.netty.buffer.Unpooled;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.api.view.HostZonesView;
 import io.weft.overlay.agent.control.Problem;
@@ -7,6 +8,7 @@ import io.weft.overlay.dns.EngineSandbox;
 import io.weft.overlay.dns.SharedName;
 import io.weft.vxlan.driver.DataPlane;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -144,6 +146,12 @@ public final class DnsService implements AutoCloseable {
         .handle((_, _) -> true)
         .completeOnTimeout(false, ADDED_HOSTS_SECONDS, TimeUnit.SECONDS)
         .join();
+  }
+
+  /** Reports a response that an outside server sent to the endpoint at this bridge port. */
+  public void observeResponse(String port, ByteBuffer message) {
+    DirectLookups.report(
+        state.clients().values(), port, Unpooled.wrappedBuffer(message), stats.listener());
   }
 
   /** Sets the only listener. */

@@ -49,7 +49,7 @@ final class OutsideNames {
           servers,
           response -> {
             Answer answer = Answer.parse(query, response);
-            report(scope, asked, answer, response);
+            report(stats.listener(), scope.endpointIds(), asked, answer, response);
             observe(scope, query, answer, () -> relay(request, response));
           });
       return;
@@ -71,6 +71,16 @@ final class OutsideNames {
 
   /** Passes an unrestricted answer to the filter. The client gets it even if that fails. */
   private void observe(Scope scope, Query query, @Nullable Answer answer, Runnable reply) {
+    if (answer != null && query.isOrdinary()) {
+      answer
+          .glue()
+          .forEach(
+              (server, addresses) -> {
+                var _ =
+                    loop.permits()
+                        .observe(scope.endpointIds(), server, addresses, answer.ttlSeconds());
+              });
+    }
     if (answer == null || !query.isOrdinary()) {
       reply.run();
       return;
@@ -115,7 +125,7 @@ final class OutsideNames {
         permitted -> {
           waiting.release();
           if (permitted) {
-            report(scope, name, answer, response);
+            report(stats.listener(), scope.endpointIds(), name, answer, response);
             relay(request, request.query().restore(response));
           } else {
             response.release();
@@ -169,14 +179,25 @@ final class OutsideNames {
     }
   }
 
-  private void report(Scope scope, String name, @Nullable Answer answer, ByteBuf response) {
-    LookupListener listener = stats.listener();
+  static void report(
+      LookupListener listener,
+      List<String> ids,
+      String name,
+      @Nullable Answer answer,
+      ByteBuf response) {
+    if (answer != null) {
+      answer
+          .glue()
+          .forEach(
+              (server, addresses) ->
+                  listener.onAddresses(ids, server, addresses, answer.ttlSeconds()));
+    }
     if (answer != null && !answer.addresses().isEmpty()) {
-      listener.onLookup(scope.endpointIds(), name, answer.addresses(), answer.ttlSeconds(), false);
+      listener.onLookup(ids, name, answer.addresses(), answer.ttlSeconds(), false);
     } else if ((flags(response) & 0xf) == DnsResponseCode.NOERROR.intValue()) {
-      listener.onLookup(scope.endpointIds(), name, List.of(), 0, false);
+      listener.onLookup(ids, name, List.of(), 0, false);
     } else {
-      listener.onUnresolved(scope.endpointIds(), name);
+      listener.onUnresolved(ids, name);
     }
   }
 

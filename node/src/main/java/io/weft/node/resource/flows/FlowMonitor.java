@@ -23,11 +23,13 @@ import io.weft.overlay.registry.Network;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -50,6 +52,7 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
 
   private final CoreClient core;
   private final PolicyEnforcer enforcer;
+  private final BiConsumer<String, ByteBuffer> dnsResponses;
   private final ScanDetector scans = new ScanDetector();
   private final FlowQueue queue = new FlowQueue(this::noteLoss);
   private final ResolvedNames resolved = new ResolvedNames();
@@ -67,7 +70,9 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
   private volatile @Nullable String unavailable;
   private Runnable stop = () -> {};
 
-  public FlowMonitor(CoreClient core, PolicyEnforcer enforcer) {
+  public FlowMonitor(
+      CoreClient core, PolicyEnforcer enforcer, BiConsumer<String, ByteBuffer> dnsResponses) {
+    this.dnsResponses = dnsResponses;
     this.core = core;
     this.enforcer = enforcer;
   }
@@ -94,11 +99,7 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
       List<InetAddress> addresses,
       int ttlSeconds,
       boolean refused) {
-    for (String id : endpointIds) {
-      resolved
-          .add(id, name, addresses, ttlSeconds, System.currentTimeMillis())
-          .forEach(sample -> queue.addRenamed(arrived(DeviceNames.port(id), sample)));
-    }
+    onAddresses(endpointIds, name, addresses, ttlSeconds);
     FlowQueue.Outcome outcome = refused ? FlowQueue.Outcome.REFUSED : FlowQueue.Outcome.ANSWERED;
     if (!queue.addLookup(new FlowQueue.Lookup(endpointIds, name, outcome)) && !refused) {
       noteGap(FlowHistory.Gap.LOOKUPS_SKIPPED);
@@ -108,6 +109,16 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
   @Override
   public void onUnresolved(List<String> endpointIds, String name) {
     var _ = queue.addLookup(new FlowQueue.Lookup(endpointIds, name, FlowQueue.Outcome.FAILED));
+  }
+
+  @Override
+  public void onAddresses(
+      List<String> endpointIds, String name, List<InetAddress> addresses, int ttlSeconds) {
+    for (String id : endpointIds) {
+      resolved
+          .add(id, name, addresses, ttlSeconds, System.currentTimeMillis())
+          .forEach(sample -> queue.addRenamed(arrived(DeviceNames.port(id), sample)));
+    }
   }
 
   private void subscribe() {
@@ -122,7 +133,10 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
               log.fd(),
               () -> {
                 // Without a pause, because a short job's interfaces are about to go.
-                log.take(this::noteLoss).forEach(sample -> queue.addSample(atPort(sample)));
+                log.take(
+                        this::noteLoss,
+                        dns -> dnsResponses.accept(enforcer.portOf(dns.device()), dns.message()))
+                    .forEach(sample -> queue.addSample(atPort(sample)));
                 return PollThread.FOREVER;
               });
       Thread batches = Thread.startVirtualThread(this::processBatches);
