@@ -99,7 +99,7 @@ class DomainAddressesTest {
     host.spawn(
         "inner",
         JOB
-            + "unshare --mount sh -c 'mount -t tmpfs plugins /run/docker/plugins; exec dockerd -H unix:///run/inner.sock --pidfile /run/inner.pid --data-root /var/lib/inner --exec-root /run/inner --storage-driver vfs --exec-opt native.cgroupdriver=cgroupfs --cgroup-parent $(grep -zA1 cgroup-parent /proc/$(cat /run/docker.pid)/cmdline | tail -zn1 | tr -d [:cntrl:]) --bip 172.31.0.1/24 --dns "
+            + "unshare --mount sh -c 'mount -t tmpfs plugins /run/docker/plugins; exec dockerd -H unix:///run/inner.sock --pidfile /run/inner.pid --data-root /var/lib/inner --exec-root /run/inner --storage-driver vfs --exec-opt native.cgroupdriver=cgroupfs --cgroup-parent $(cat /run/cgroup-parent) --bip 172.31.0.1/24 --dns "
             + Internet.RESOLVER
             + "'");
     AcceptanceLab.until("the inner engine runs", () -> host.succeeds(INNER + "version"));

@@ -8,7 +8,7 @@ import java.util.List;
 public interface LookupListener {
   /**
    * Called before the client gets a refusal, or a successful response of any type. It runs on the
-   * DNS event loop, so it must not block.
+   * DNS event loop or the flow reader, so it must not block.
    *
    * @param endpointIds the endpoints in the client's namespace
    * @param name printable and lower-case, without a trailing dot; the start of any CNAME chain

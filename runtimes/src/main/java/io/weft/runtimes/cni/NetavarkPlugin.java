@@ -34,8 +34,9 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
           switch (call.command()) {
             case "create" -> plugin.create();
             case "setup" -> {
-              JsonNode status = plugin.setup(call.netns(), hasOwnDns(call.args()));
-              hosts.add(call.netns(), call.args());
+              JsonNode status =
+                  plugin.setup(call.netns(), !flagValues(call.args(), "--dns").isEmpty());
+              hosts.add(call.netns(), flagValues(call.args(), "--add-host"));
               yield status;
             }
             case "teardown" -> {
@@ -90,8 +91,10 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
             input.path("internal").asBoolean() || network.kind() == NetworkKind.INTERNAL);
   }
 
-  /** Whether the container was created with {@code --dns}; its own arguments do not count. */
-  private static boolean hasOwnDns(String podmanSpec) {
+  /**
+   * The values of a flag in the command that created the container; its own arguments do not count.
+   */
+  private static List<String> flagValues(String podmanSpec, String flag) {
     try {
       JsonNode spec = PluginCall.JSON.readTree(podmanSpec);
       List<String> words = new ArrayList<>(PluginCall.texts(spec.path("containerCreateCommand")));
@@ -101,9 +104,17 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
         }
         words.removeLast();
       }
-      return words.stream().anyMatch(word -> word.equals("--dns") || word.startsWith("--dns="));
+      List<String> values = new ArrayList<>();
+      for (int i = 1; i < words.size(); i++) {
+        if (words.get(i - 1).equals(flag)) {
+          values.add(words.get(i));
+        } else if (words.get(i).startsWith(flag + "=")) {
+          values.add(words.get(i).substring(flag.length() + 1));
+        }
+      }
+      return values.stream().flatMap(list -> Stream.of(list.split(",", -1))).toList();
     } catch (JsonProcessingException _) {
-      return false;
+      return List.of();
     }
   }
 

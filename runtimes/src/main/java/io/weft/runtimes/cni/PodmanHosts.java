@@ -20,10 +20,9 @@ import org.slf4j.LoggerFactory;
 record PodmanHosts(Path directory, DnsService dns) {
   private static final Logger LOG = LoggerFactory.getLogger(PodmanHosts.class);
 
-  /** Takes the output of {@code podman generate spec}, which may be empty. */
-  void add(String netns, String spec) {
+  void add(String netns, List<String> entries) {
     try {
-      List<String> entries = PluginCall.texts(PluginCall.JSON.readTree(spec).path("hostadd"));
+
       if (!entries.isEmpty()) {
         publish(netns, entries);
         Files.createDirectories(directory);

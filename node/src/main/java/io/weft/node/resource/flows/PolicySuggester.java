@@ -171,9 +171,7 @@ final class PolicySuggester {
     String domain = flow.to().domain();
     // Docker forwards queries from the container's namespace, until a policy denies that.
     if (isOutsideDns(flow)) {
-      notes.add(
-          what
-              + " gets no rule; add any names that it looks up there directly, as image builds do");
+      notes.add(what + " gets no rule; check that the names it looks up there are listed");
       if (domain != null) {
         subject(flow.from()).domains().allowLookup(domain);
       }
