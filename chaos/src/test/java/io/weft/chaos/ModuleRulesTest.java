@@ -176,6 +176,7 @@ class ModuleRulesTest {
             "HostDown",
             // With a resolver's sockets
             "EngineGuard",
+            "Interception",
             "QueryRedirect",
             // In scratch namespaces
             "AgentTraining",
