@@ -135,6 +135,11 @@ final class FlowsTest {
     assertThat(report("").gaps()).singleElement().asString().startsWith("h2: the agent restarted");
     assertThat(report("?since=1").gaps()).isEmpty();
 
+    two.sh("nft delete table bridge weft-policy");
+    until(
+        "the flush is reported",
+        () -> report("").gaps().toString().contains("h2: flows were not sampled"));
+
     until(
         "the sampling limit is reported",
         () -> {
