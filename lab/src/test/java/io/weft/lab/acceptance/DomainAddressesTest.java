@@ -22,6 +22,8 @@ class DomainAddressesTest {
   void everyAddressOfAnAllowedNameWorks() throws Exception {
     try (DockerHosts hosts = DockerHosts.create("domain-addresses", 1)) {
       Host host = hosts.host(1);
+      // dnsmasq accepts TCP only on the addresses of an interface.
+      hosts.router().sh("for ip in 203.0.113.54 198.51.100.53; do ip address add $ip dev lo; done");
       Internet internet =
           new Internet(
               hosts,
