@@ -287,14 +287,18 @@ final class BaseChains {
       FlowRules.logDnsResponses(
           rules,
           hook("sent", TableChange.OUTPUT, LATE),
-          rule -> rule.in(NamedSet.of(DockerGateways.SAMPLED, Field.SOURCE_MAC)));
+          rule ->
+              rule.in(NamedSet.of(DockerGateways.SAMPLED, Field.SOURCE_MAC))
+                  .notIn(NamedSet.of(DockerGateways.UNSAMPLED, OIFNAME)));
       rules
           .rule(hook("received", INPUT, LATE))
           .in(NamedSet.of(DockerGateways.SAMPLED, Field.DESTINATION_MAC))
+          .notIn(NamedSet.of(DockerGateways.UNSAMPLED, IIFNAME))
           .jump(flows);
       rules
           .rule(hook("sent", TableChange.OUTPUT, LATE))
           .in(NamedSet.of(DockerGateways.SAMPLED, Field.SOURCE_MAC))
+          .notIn(NamedSet.of(DockerGateways.UNSAMPLED, OIFNAME))
           .jump(inbound);
     }
   }

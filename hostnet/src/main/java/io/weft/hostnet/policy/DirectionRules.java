@@ -127,6 +127,7 @@ final class DirectionRules {
     if (policy.reject() && layout.kernel().flowLog()) {
       String reject = RejectRules.chain(rules, network);
       rules.rule(deny).in(selected).jump(reject);
+      RejectRules.rememberFor(rules, selected);
     }
   }
 

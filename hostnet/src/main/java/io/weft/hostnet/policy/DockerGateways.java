@@ -9,6 +9,7 @@ import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -39,6 +40,12 @@ final class DockerGateways {
    */
   static final String SAMPLED = "flows-docker-bridge";
 
+  /** The ports of containers on no Weft network, which must not use up the sampling rate. */
+  static final String UNSAMPLED = "flows-docker-foreign";
+
+  /** A starting container's port looks foreign until Docker has moved its Weft interface too. */
+  private static final Duration DISCOVERY = Duration.ofSeconds(5);
+
   private static final int MAX_DEPARTED = 256;
 
   private final Kernel host;
@@ -46,6 +53,9 @@ final class DockerGateways {
 
   /** Gateway ports by Weft port, for as long as both exist. */
   private final Map<String, String> gatewayOf = new TreeMap<>();
+
+  /** When each gateway port was first seen without a Weft port, in nanoseconds. */
+  private final Map<String, Long> foreignSince = new TreeMap<>();
 
   private Map<String, LinkState> links = Map.of();
   private Set<String> ports = Set.of();
@@ -87,6 +97,16 @@ final class DockerGateways {
     }
     planned = desired;
     return elements;
+  }
+
+  /** The elements of {@link #UNSAMPLED}, as of the last call of {@link #elements}. */
+  List<SetElement> unsampled() {
+    long now = System.nanoTime();
+    foreignSince.keySet().removeIf(port -> !links.containsKey(port));
+    return foreignSince.entrySet().stream()
+        .filter(port -> now - port.getValue() > DISCOVERY.toNanos())
+        .map(port -> SetElement.of(UNSAMPLED, SetElement.device(port.getKey())))
+        .toList();
   }
 
   /** See {@link PolicyEnforcer#portOf}. */
@@ -155,6 +175,10 @@ final class DockerGateways {
     known.addAll(byNamespace.values());
     peers.keySet().retainAll(known);
     rememberSenders(peers.keySet());
+    Set<String> foreign = new HashSet<>(peers.keySet());
+    gatewayOf.values().forEach(foreign::remove);
+    foreignSince.keySet().retainAll(foreign);
+    foreign.forEach(port -> foreignSince.putIfAbsent(port, System.nanoTime()));
     return peers;
   }
 

@@ -204,6 +204,7 @@ public final class HostFilter {
       elements.replace("migration", migration.exemptions(desired, settled));
     }
     elements.replace("docker", gateways.elements(desired, layout));
+    elements.replace("docker-foreign", gateways.unsampled());
     grants.update(requested, gateways::devicesOf);
     if (kernel.conntrack() == KernelSupport.Conntrack.BR_NETFILTER) {
       bridges.apply(layout);

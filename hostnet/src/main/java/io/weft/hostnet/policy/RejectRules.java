@@ -12,6 +12,7 @@ import io.weft.linux.nftables.Ruleset;
  */
 final class RejectRules {
   private static final String CHAIN = "reject-egress";
+  private static final String ALLOWED_UDP = "allowed-udp";
   private static final int PER_SECOND = 200;
   private static final int BURST = 400;
   private static final int UDP_IDLE_MILLIS = 30_000;
@@ -54,7 +55,17 @@ final class RejectRules {
 
   /** UDP has no SYN, so a datagram counts as new unless its destination was allowed recently. */
   static void rememberAllowed(Ruleset rules, String allow) {
-    Protocols.FAMILIES.forEach(ipv6 -> udp(rules, allow, ipv6).update(recentUdp(ipv6)).end());
+    rules.chain(ALLOWED_UDP);
+    rules.rule(allow).protocol(Protocols.UDP).jump(ALLOWED_UDP);
+  }
+
+  /** Adds senders to {@link #rememberAllowed}. Others do not pay for a set update per datagram. */
+  static void rememberFor(Ruleset rules, NamedSet selected) {
+    String chain = "remember-udp";
+    if (rules.chain(chain)) {
+      Protocols.FAMILIES.forEach(ipv6 -> udp(rules, chain, ipv6).update(recentUdp(ipv6)).accept());
+    }
+    rules.rule(ALLOWED_UDP).in(selected).jump(chain);
   }
 
   /**

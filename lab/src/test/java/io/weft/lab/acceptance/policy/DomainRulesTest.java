@@ -36,6 +36,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Grants on the real kernel, in virtual time. An endpoint of the other host is the way out. */
@@ -362,6 +363,51 @@ class DomainRulesTest {
     rig.sync();
     assertOpen(V4, V6);
     assertRejected(SECOND);
+  }
+
+  @Test
+  void onlyTheDatagramsOfRejectingEndpointsAreRemembered() throws IOException {
+    String rules = "{cidr: " + V4 + "/32}";
+    rig.storeShort("{name: other, select: {app: other}, reject: true, egress: []}");
+    enforce(rules);
+    assertThat(rememberedAfterDatagram()).doesNotContain(V4);
+    reject(rules);
+    assertThat(rememberedAfterDatagram()).contains(V4);
+  }
+
+  private String rememberedAfterDatagram() throws IOException {
+    sendDatagram(V4).close();
+    udpServer.setSoTimeout(TIMEOUT_MILLIS);
+    udpServer.receive(new DatagramPacket(new byte[1], 1));
+    return listSets("recent-udp");
+  }
+
+  private String listSets(String prefix) {
+    return host.sh("nft list ruleset bridge | sed -n '/set " + prefix + "/,/}/p'");
+  }
+
+  @Test
+  @Tag("ci")
+  void containersOfOtherDriversAreNotSampled() throws InterruptedException {
+    host.sh(
+        "ip link add docker_gwbridge address 02:00:00:00:00:fe up type bridge; ip address add 172.18.0.254/24 dev docker_gwbridge");
+    List<Pod> pods = List.of(job, outside);
+    for (int n = 1; n <= pods.size(); n++) {
+      Pod pod = pods.get(n - 1);
+      host.sh(
+          "ip link add veth%d master docker_gwbridge up type veth peer name eth1 netns %s"
+              .formatted(n, pod.netns()));
+      pod.sh("ip address add 172.18.0.%d/24 dev eth1; ip link set eth1 up".formatted(n));
+    }
+    host.awaitPorts();
+    for (int tries = 0;
+        tries < 60 && !listSets("flows-docker-foreign").contains("elements");
+        tries++) {
+      Thread.sleep(500);
+      rig.sync();
+    }
+    pods.forEach(pod -> pod.sh("ping -c 1 -w 20 172.18.0.254"));
+    assertThat(listSets("flows-seen")).contains("172.18.0.1 ").doesNotContain("172.18.0.2 ");
   }
 
   @Test

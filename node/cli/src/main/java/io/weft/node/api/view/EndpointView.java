@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param runtime what manages it: attach, host or docker; null for another host's endpoint
  * @param allowedAddresses additional CIDRs that it may use
  * @param ports its exposed ports, such as tcp/80
- * @param published the host ports that Weft forwards to it, in the format of {@code docker ps};
- *     empty for another host's endpoint
  */
 public record EndpointView(
     String id,
@@ -30,44 +28,12 @@ public record EndpointView(
     List<String> aliases,
     @Nullable String runtime,
     List<String> allowedAddresses,
-    List<String> ports,
-    List<String> published) {
+    List<String> ports) {
   /** Older agents send no aliases. */
   public EndpointView {
     aliases = aliases == null ? List.of() : List.copyOf(aliases);
     allowedAddresses = allowedAddresses == null ? List.of() : List.copyOf(allowedAddresses);
     ports = ports == null ? List.of() : List.copyOf(ports);
-    published = published == null ? List.of() : List.copyOf(published);
-  }
-
-  /** An endpoint without published ports. */
-  public EndpointView(
-      String id,
-      String name,
-      String network,
-      String ip,
-      @Nullable String ip6,
-      String mac,
-      String host,
-      SortedMap<String, String> labels,
-      List<String> aliases,
-      @Nullable String runtime,
-      List<String> allowedAddresses,
-      List<String> ports) {
-    this(
-        id,
-        name,
-        network,
-        ip,
-        ip6,
-        mac,
-        host,
-        labels,
-        aliases,
-        runtime,
-        allowedAddresses,
-        ports,
-        List.of());
   }
 
   /** An endpoint without exposed ports. */

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param egress the permitted egress; if absent, egress is not isolated
  * @param egressOnly true if ingress is not isolated; implied by {@code egress} without {@code
  *     allow}
- * @param reject true if denied outbound connections fail at once
  */
 public record PolicyView(
     String name,
@@ -27,27 +26,13 @@ public record PolicyView(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable PolicySpecView spec,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean audit,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<EgressRuleView> egress,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean egressOnly,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean reject) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean egressOnly) {
   /** A request may omit {@code allow}, but released clients expect it in every response. */
   public PolicyView {
     if (allow == null && egress != null) {
       allow = List.of();
       egressOnly = Objects.requireNonNullElse(egressOnly, true);
     }
-  }
-
-  /** A policy that silently drops what it denies. */
-  public PolicyView(
-      String name,
-      String network,
-      SortedMap<String, String> select,
-      List<PolicyRuleView> allow,
-      @Nullable PolicySpecView spec,
-      @Nullable Boolean audit,
-      @Nullable List<EgressRuleView> egress,
-      @Nullable Boolean egressOnly) {
-    this(name, network, select, allow, spec, audit, egress, egressOnly, null);
   }
 
   /** A policy without {@code egress}. */
@@ -80,6 +65,6 @@ public record PolicyView(
   /** False is omitted, because older agents reject the key. */
   public PolicyView withAudit(boolean wanted) {
     return new PolicyView(
-        name, network, select, allow, spec, wanted ? true : null, egress, egressOnly, reject);
+        name, network, select, allow, spec, wanted ? true : null, egress, egressOnly);
   }
 }
