@@ -3,9 +3,9 @@ package io.weft.node.input;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.api.internal.Wire.PolicyView;
 import io.weft.node.api.view.EgressRuleView;
 import io.weft.node.api.view.PolicyRuleView;
-import io.weft.node.api.view.PolicyView;
 import io.weft.overlay.format.DomainList;
 import io.weft.overlay.format.PolicyFile;
 import io.weft.overlay.input.InputException;
@@ -49,7 +49,11 @@ public final class PolicyViews {
               policy.network(),
               policy.select().labels(),
               List.of(),
-              SpecViews.view(policy))
+              SpecViews.view(policy),
+              null,
+              null,
+              null,
+              null)
           .withAudit(policy.audit());
     }
     return new PolicyView(

@@ -2,12 +2,12 @@ package io.weft.node.resource.registry;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.api.internal.Wire.RegistryChangeView;
+import io.weft.node.api.internal.Wire.RegistryChangesView;
+import io.weft.node.api.internal.Wire.RegistryEntryView;
 import io.weft.node.api.view.FreshnessView;
 import io.weft.node.api.view.HostView;
-import io.weft.node.api.view.RegistryChangeView;
-import io.weft.node.api.view.RegistryChangesView;
 import io.weft.node.api.view.RegistryCopyView;
-import io.weft.node.api.view.RegistryEntryView;
 import io.weft.node.control.CoreClient;
 import io.weft.node.http.Param;
 import io.weft.node.http.Route;

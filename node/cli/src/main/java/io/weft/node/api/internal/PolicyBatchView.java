@@ -1,6 +1,6 @@
 package io.weft.node.api.internal;
 
-import io.weft.node.api.view.PolicyView;
+import io.weft.node.api.internal.Wire.PolicyView;
 import java.util.List;
 
 /** Policies that are applied together. */

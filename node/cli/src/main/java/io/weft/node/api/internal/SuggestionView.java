@@ -1,7 +1,7 @@
 package io.weft.node.api.internal;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.weft.node.api.view.PolicyView;
+import io.weft.node.api.internal.Wire.PolicyView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,12 +2,12 @@ package io.weft.node.cli.common;
 
 import io.weft.node.api.internal.NetworkDetails;
 import io.weft.node.api.internal.RouteView;
-import io.weft.node.api.view.EndpointView;
+import io.weft.node.api.internal.Wire.EndpointView;
+import io.weft.node.api.internal.Wire.PolicyView;
 import io.weft.node.api.view.EventView;
 import io.weft.node.api.view.LeaseView;
 import io.weft.node.api.view.MemberView;
 import io.weft.node.api.view.PeerView;
-import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.TokenStatusView;
 import io.weft.node.api.view.TunnelView;

@@ -3,7 +3,7 @@ package io.weft.node.cli.networks;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.view.EndpointView;
+import io.weft.node.api.internal.Wire.EndpointView;
 import io.weft.node.api.view.ExposeRequest;
 import io.weft.node.api.view.HostZonesView;
 import io.weft.node.cli.common.AgentCall;
@@ -57,9 +57,12 @@ public final class ExposeCommand extends AgentCall<EndpointView> {
   @Override
   protected EndpointView ask(ApiClient client) {
     EndpointView endpoint =
-        client.expose(
+        client.call(
+            "POST",
+            "/v1/exposed",
             new ExposeRequest(
-                network, ip, name, labels == null ? null : new TreeMap<>(labels), aliases, dns));
+                network, ip, name, labels == null ? null : new TreeMap<>(labels), aliases, dns),
+            EndpointView.class);
     if (dns != null && dns) {
       client.get("/v1/host-zones", HostZonesView.class).zones().stream()
           .filter(zone -> zone.network().equals(endpoint.network()))

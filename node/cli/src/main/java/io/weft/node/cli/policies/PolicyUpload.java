@@ -4,8 +4,8 @@ import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.internal.PolicyBatchView;
-import io.weft.node.api.view.PoliciesView;
-import io.weft.node.api.view.PolicyView;
+import io.weft.node.api.internal.Wire.PoliciesView;
+import io.weft.node.api.internal.Wire.PolicyView;
 import io.weft.node.input.PolicyViews;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Policy;
@@ -26,7 +26,7 @@ final class PolicyUpload {
   /** Returns the policies as the registry has them, in the order given. */
   static List<PolicyView> apply(ApiClient client, List<PolicyView> views) {
     if (views.size() == 1 && views.getFirst().egress() == null) {
-      return List.of(client.applyPolicy(views.getFirst()));
+      return send(client, views);
     }
     int level = client.status().featureLevel();
     // The agent converts them too, unless it is too old to know 'egress'.
@@ -92,7 +92,7 @@ final class PolicyUpload {
 
   private static List<PolicyView> send(ApiClient client, List<PolicyView> batch) {
     return batch.size() == 1
-        ? List.of(client.applyPolicy(batch.getFirst()))
+        ? List.of(client.call("POST", "/v1/policies", batch.getFirst(), PolicyView.class))
         : client
             .call("POST", "/v1/policy-batches", new PolicyBatchView(batch), PolicyBatchView.class)
             .policies();

@@ -1,0 +1,119 @@
+package io.weft.node.api.internal;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.weft.node.api.view.EgressRuleView;
+import io.weft.node.api.view.HostView;
+import io.weft.node.api.view.LeaseView;
+import io.weft.node.api.view.NetworkView;
+import io.weft.node.api.view.PolicyRuleView;
+import io.weft.node.api.view.PolicySpecView;
+import io.weft.node.api.view.RegistryRead;
+import io.weft.node.api.view.ServiceView;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The full JSON form of the views that have gained keys since their release, and of the views that
+ * contain them. A released record cannot gain a component, because record patterns would stop
+ * compiling. The agent and the CLI therefore exchange these records. Each has the name of its
+ * counterpart in {@code api.view}, which documents the shared keys, so that the OpenAPI schemas
+ * keep their names.
+ */
+public final class Wire {
+  private Wire() {}
+
+  /** Adds {@code reject}: true if denied outbound connections fail at once. */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  public record PolicyView(
+      String name,
+      String network,
+      SortedMap<String, String> select,
+      List<PolicyRuleView> allow,
+      @Nullable PolicySpecView spec,
+      @Nullable Boolean audit,
+      @Nullable List<EgressRuleView> egress,
+      @Nullable Boolean egressOnly,
+      @Nullable Boolean reject) {
+    /** A request may omit {@code allow}, but released clients expect it in every response. */
+    public PolicyView {
+      if (allow == null && egress != null) {
+        allow = List.of();
+        egressOnly = Objects.requireNonNullElse(egressOnly, true);
+      }
+    }
+
+    /** False is omitted, because older agents reject the key. */
+    public PolicyView withAudit(boolean wanted) {
+      return new PolicyView(
+          name, network, select, allow, spec, wanted ? true : null, egress, egressOnly, reject);
+    }
+  }
+
+  public record PoliciesView(
+      List<PolicyView> policies, boolean stale, long ageSeconds, SortedMap<String, Long> denied)
+      implements RegistryRead {
+    /** Older agents send no counts. */
+    public PoliciesView {
+      denied = Objects.requireNonNullElseGet(denied, TreeMap::new);
+    }
+  }
+
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  public record RegistryChangeView(
+      String kind,
+      String id,
+      @Nullable NetworkView network,
+      @Nullable LeaseView lease,
+      @Nullable HostView host,
+      @Nullable PolicyView policy,
+      @Nullable ServiceView service) {
+    public RegistryChangeView(
+        String kind,
+        String id,
+        @Nullable NetworkView network,
+        @Nullable LeaseView lease,
+        @Nullable HostView host) {
+      this(kind, id, network, lease, host, null, null);
+    }
+  }
+
+  public record RegistryEntryView(
+      long index, String time, boolean reset, List<RegistryChangeView> changes) {}
+
+  public record RegistryChangesView(
+      long index, List<RegistryEntryView> entries, boolean stale, long ageSeconds)
+      implements RegistryRead {}
+
+  /**
+   * Adds {@code published}: the host ports that Weft forwards to a local endpoint, in the format of
+   * {@code docker ps}.
+   */
+  public record EndpointView(
+      String id,
+      String name,
+      String network,
+      String ip,
+      @Nullable String ip6,
+      String mac,
+      String host,
+      SortedMap<String, String> labels,
+      List<String> aliases,
+      @Nullable String runtime,
+      List<String> allowedAddresses,
+      List<String> ports,
+      List<String> published) {
+    /** Older agents omit these lists. */
+    public EndpointView {
+      aliases = Objects.requireNonNullElse(aliases, List.of());
+      allowedAddresses = Objects.requireNonNullElse(allowedAddresses, List.of());
+      ports = Objects.requireNonNullElse(ports, List.of());
+      published = Objects.requireNonNullElse(published, List.of());
+    }
+  }
+
+  public record EndpointsView(List<EndpointView> endpoints, boolean stale, long ageSeconds)
+      implements RegistryRead {}
+}
