@@ -80,10 +80,11 @@ final class EgressGuideTest {
   }
 
   private void enforceAndFlood() throws Exception {
-    assertThat(
-            host.sh(
-                "weft policy suggest builds --domains >/run/p.yaml; weft policy apply /run/p.yaml; cat /run/p.yaml"))
-        .contains("203.0.113.7/32", "10.200.0.1/32")
+    assertThat(host.succeeds("weft policy suggest builds --domains >/run/p.yaml"))
+        .as("the suggestion is complete, although the literal wildcard gets no rule")
+        .isFalse();
+    assertThat(host.sh("weft policy apply /run/p.yaml; cat /run/p.yaml"))
+        .contains("not a host name", "203.0.113.7/32", "10.200.0.1/32")
         .doesNotContain("*");
     until(
         "another address is denied",

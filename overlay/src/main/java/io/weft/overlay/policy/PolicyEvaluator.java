@@ -4,6 +4,7 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyLabels;
+import io.weft.vxlan.desired.DomainPeer;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
 import java.util.ArrayList;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /** Computes the verdict that the kernel's rules reach for a new connection. */
 public final class PolicyEvaluator {
   private static final String UNLISTED_NAME = "no rule lists this name";
+  private static final List<PortRange> DNS =
+      List.of(PortRange.parse("udp/53"), PortRange.parse("tcp/53"));
 
   private PolicyEvaluator() {}
 
@@ -46,9 +49,44 @@ public final class PolicyEvaluator {
         to.endpoint() == null ? Map.of() : PolicyLabels.namedPorts(to.endpoint().labels());
     Predicate<Policy.Rule> onPort = rule -> covers(rule, named, port);
     return new Verdict(
-        refusedLookup(policies, from, to)
-            .orElseGet(() -> decide(policies, PolicyDirection.EGRESS, from, to, onPort)),
+        refusedLookup(policies, from, to).orElseGet(() -> egress(policies, from, to, port, onPort)),
         decide(policies, PolicyDirection.INGRESS, to, from, onPort));
+  }
+
+  /**
+   * Under domain rules, Weft's resolver answers the queries for an outside server that no rule
+   * allows. That replaces a public server, but a private one may have names of its own.
+   */
+  private static Verdict.Decision egress(
+      List<NetworkPolicies> policies,
+      Party from,
+      Party to,
+      @Nullable PortRange port,
+      Predicate<Policy.Rule> onPort) {
+    Verdict.Decision byRules = decide(policies, PolicyDirection.EGRESS, from, to, onPort);
+    if (byRules.allowed() || to.endpoint() != null || port == null || !DNS.contains(port)) {
+      return byRules;
+    }
+    List<String> names =
+        isolating(policies, PolicyDirection.EGRESS, from).stream()
+            .filter(Policy::hasDomains)
+            .map(Policy::name)
+            .toList();
+    if (names.isEmpty()) {
+      return byRules;
+    }
+    return to.unresolved() || DomainPeer.isPublic(to.address().toInetAddress())
+        ? new Verdict.Decision(
+            true,
+            names,
+            0,
+            "answered by Weft's resolver, under the domain rules of " + describe(names))
+        : new Verdict.Decision(
+            false,
+            byRules.policies(),
+            0,
+            byRules.reason(),
+            "Weft's resolver answers in place of outside servers, using the host's DNS");
   }
 
   /** Whether the resolver refuses the source's lookup of an {@link Party#unresolved} name. */

@@ -39,16 +39,16 @@ final class DomainRules {
   private final Map<String, Access> byName = new TreeMap<>();
 
   /** Allows the lookup of a name, and the flow's port if it has one. */
-  void allow(String name, WorkloadFlowView flow, Consumer<String> notes) {
+  void allow(String name, WorkloadFlowView flow, Consumer<String> notes, Consumer<String> gaps) {
     // Checked here too, because another host may have reported it.
     if (!ResolvedNames.isLiteral(name)) {
-      notes.accept(name + " gets no rule, because it is not a host name");
+      gaps.accept(name + " gets no rule, because it is not a host name");
       return;
     }
     String address = flow.to().address();
     InetAddress ip = address == null ? null : IpAddress.parse(address).toInetAddress();
     if (ip != null && ip.isLinkLocalAddress()) {
-      notes.accept(
+      gaps.accept(
           "%s resolved to the link-local address %s, which gets no rule; if you trust it, list it under 'private'"
               .formatted(name, address));
       return;

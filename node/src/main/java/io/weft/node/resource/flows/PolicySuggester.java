@@ -163,7 +163,7 @@ final class PolicySuggester {
     String what = "%s -> %s %s".formatted(flow.from().name(), flow.to().name(), flow.port());
     boolean egress = directions.contains(PolicyDirection.EGRESS) && flow.from().endpoint();
     if (isGroupAddress(flow.to())) {
-      notes.add(what + " has unknown receivers; add their ingress rules yourself");
+      unwritable.add(what + " has unknown receivers; add their ingress rules yourself");
     }
     if (!egress && !flow.to().endpoint()) {
       return;
@@ -183,7 +183,7 @@ final class PolicySuggester {
     }
     // A worker's scope was checked against the destination, if that claims to be an endpoint.
     if (domain != null && domains && !flow.to().endpoint()) {
-      subject(flow.from()).domains().allow(domain, flow, notes::add);
+      subject(flow.from()).domains().allow(domain, flow, notes::add, unwritable::add);
     }
     if (domain != null || flow.lookup() || flow.port().startsWith("ip/")) {
       return;

@@ -6,10 +6,10 @@ import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
 import io.weft.node.api.Json;
+import io.weft.node.api.internal.Wire.PolicyView;
 import io.weft.node.api.internal.WorkloadFlowView;
 import io.weft.node.api.internal.WorkloadFlowsView;
 import io.weft.node.api.internal.WorkloadView;
-import io.weft.node.api.view.PolicyView;
 import io.weft.node.input.PolicyViews;
 import io.weft.overlay.policy.Party;
 import io.weft.overlay.records.EndpointRecord;
@@ -383,5 +383,45 @@ class SuggestionTest {
         .satisfiesExactly(
             gap -> assertThat(gap).contains("DNS server"),
             gap -> assertThat(gap).contains("ip/47"));
+  }
+
+  @Test
+  void namesAndReceiversWithoutARuleMakeItIncomplete() {
+    domains = true;
+    Party job = endpoint(Map.of("app", "job"));
+    visit(job, "*.example", "198.18.0.1");
+    visit(job, "rebound.example", "169.254.0.9");
+    Party group = new Party(IpAddress.parse("239.1.1.1"), null);
+    history.add(
+        new Connection("blue", job, group, 17, PortRange.parse("udp/5000"), false),
+        true,
+        false,
+        NOW);
+    var suggester = new PolicySuggester(BLUE, true, true, _ -> true, PolicyIndex.EMPTY);
+    assertThat(String.join("\n", suggester.suggest(report(0, PolicyIndex.EMPTY), List.of()).gaps()))
+        .contains("not a host name", "link-local", "unknown receivers");
+  }
+
+  @Test
+  void queriesThatTheResolverAnswersForAPublicServerPassTheAudit() {
+    domains = true;
+    Party job = endpoint(Map.of("app", "job"));
+    visit(job, "a.example", "198.18.0.1");
+    PolicyIndex audited = suggested(true, true, PolicyIndex.EMPTY);
+    Connection query = tcp(job, outside(8), 53);
+    assertThat(query.wouldDeny(audited)).isEmpty();
+    assertThat(query.enforced(suggested(true, false, PolicyIndex.EMPTY)).text())
+        .startsWith("answered by Weft's resolver");
+
+    Party other = endpoint(Map.of("app", "other"));
+    Connection internal = tcp(job, new Party(IpAddress.parse("10.9.0.2"), null), 53);
+    assertThat(
+            List.of(
+                internal,
+                tcp(job, outside(8), 853),
+                tcp(job, other, 53),
+                tcp(other, outside(8), 53)))
+        .noneMatch(flow -> flow.wouldDeny(audited).isEmpty());
+    assertThat(internal.cause(audited)).contains("Weft's resolver");
   }
 }
