@@ -37,6 +37,10 @@ final class History {
 
   private int size;
   private int bytes;
+
+  /** A Bloom filter of the keys ever added. A search for an absent key would visit every record. */
+  private long keyBits;
+
   private @Nullable TreeMap<String, RecordItem> byKey;
 
   History() {}
@@ -46,6 +50,7 @@ final class History {
     deletedNanos = other.deletedNanos == null ? null : other.deletedNanos.clone();
     size = other.size;
     bytes = other.bytes;
+    keyBits = other.keyBits;
     byKey = other.byKey == null ? null : new TreeMap<>(other.byKey);
   }
 
@@ -106,6 +111,9 @@ final class History {
   }
 
   @Nullable RecordItem get(String key) {
+    if ((keyBits & keyBit(key)) == 0) {
+      return null;
+    }
     if (byKey != null) {
       return byKey.get(key);
     }
@@ -115,6 +123,10 @@ final class History {
       }
     }
     return null;
+  }
+
+  private static long keyBit(String key) {
+    return 1L << (key.hashCode() & (Long.SIZE - 1));
   }
 
   /** Appends the highest version, and returns the change that it replaces. */
@@ -134,6 +146,7 @@ final class History {
       deletedNanos[size] = sinceNanos;
     }
     held[size++] = item;
+    keyBits |= keyBit(item.key());
     if (byKey != null) {
       byKey.put(item.key(), item);
     } else if (size >= INDEX_THRESHOLD) {
@@ -171,6 +184,7 @@ final class History {
     deletedNanos = null;
     size = 0;
     bytes = 0;
+    keyBits = 0;
     byKey = null;
   }
 

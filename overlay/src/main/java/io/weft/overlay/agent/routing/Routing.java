@@ -269,7 +269,10 @@ public final class Routing {
       put(id, null);
       return;
     }
-    byte[] record = gossip.lastRecords(id, Reachability.KEY).get(Reachability.KEY);
+    byte[] record =
+        member.present()
+            ? gossip.record(id, Reachability.KEY).orElse(null)
+            : gossip.lastRecords(id, Reachability.KEY).get(Reachability.KEY);
     Reachability reach = record == null ? Reachability.DEFAULT : Reachability.decode(record);
     String region = member.labels().getOrDefault(REGION_LABEL, "");
     boolean gateway = !region.isEmpty() && Boolean.parseBoolean(member.labels().get(GATEWAY_LABEL));

@@ -9,10 +9,10 @@ import io.weft.overlay.records.EndpointReader;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.scope.WorkerScope;
 import io.weft.security.identity.NodeId;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
@@ -20,7 +20,7 @@ import java.util.function.Function;
  * scopes.
  */
 public final class RemoteEndpoints {
-  private final Map<NodeId, EndpointReader> readers = new TreeMap<>();
+  private final Map<NodeId, EndpointReader> readers = new LinkedHashMap<>();
   private ClusterEndpoints known = ClusterEndpoints.NONE;
   private ClusterEndpoints live = ClusterEndpoints.NONE;
   private Function<NodeId, Optional<WorkerScope>> scopes = _ -> Optional.empty();

@@ -277,7 +277,7 @@ public final class RegistryState implements RegistryView {
 
   @Override
   public Optional<Host> host(NodeId id) {
-    return Optional.ofNullable(data.hosts.get(id));
+    return Optional.ofNullable(data.host(id));
   }
 
   @Override
@@ -355,7 +355,7 @@ public final class RegistryState implements RegistryView {
 
   @Override
   public boolean revoked(NodeId id) {
-    Host host = data.hosts.get(id);
+    Host host = data.host(id);
     return host == null ? data.revocations.pruned(id) : host.state() == HostState.REVOKED;
   }
 

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -70,6 +71,10 @@ public final class RegistryData {
   public String cluster = "";
   public @Nullable Blob caCertificate;
   private final TreeMap<NodeId, Host> hostsById = new TreeMap<>();
+
+  /** The same hosts by hash, because every received message looks up its sender. */
+  private final Map<NodeId, Host> hostIndex = new LinkedHashMap<>();
+
   public final NavigableMap<NodeId, Host> hosts = Collections.unmodifiableNavigableMap(hostsById);
   private @Nullable List<Host> hostList;
   public final NetworkTable networks = new NetworkTable();
@@ -103,6 +108,7 @@ public final class RegistryData {
 
   void removeHost(NodeId id) {
     hostsById.remove(id);
+    hostIndex.remove(id);
     hostList = null;
     changedHosts.add(id);
   }
@@ -123,7 +129,12 @@ public final class RegistryData {
   public void putUnannounced(Host host) {
     Host shared = HOSTS.intern(host);
     hostsById.put(shared.id(), shared);
+    hostIndex.put(shared.id(), shared);
     hostList = null;
+  }
+
+  public @Nullable Host host(NodeId id) {
+    return hostIndex.get(id);
   }
 
   /** The hosts by ID, copied only after a change. */
