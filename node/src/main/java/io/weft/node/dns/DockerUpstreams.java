@@ -54,6 +54,21 @@ record DockerUpstreams(EngineSandbox sandbox, Zone zone, List<InetAddress> hostS
     return isInternal() ? null : hostServers.stream().map(Upstream::fromHost).toList();
   }
 
+  /** The container's servers whose answers it cannot forge even without {@link EngineGuard}. */
+  AnswerVerifier.Servers verifiers() {
+    List<InetAddress> custom = sandbox.servers();
+    List<Upstream> trusted = trusted();
+    if (trusted == null || (!custom.isEmpty() && custom.stream().allMatch(this::isForgeable))) {
+      return AnswerVerifier.Servers.NONE;
+    }
+    List<Upstream> fromHost = trusted.stream().filter(server -> !server.inside()).toList();
+    return new AnswerVerifier.Servers(
+        fromHost,
+        !sandbox.attachments().isEmpty()
+            && !sandbox.netAdmin()
+            && (custom.isEmpty() || custom.size() == fromHost.size()));
+  }
+
   /**
    * {@link EngineGuard} protects the answers that arrive over a Weft network, except from
    * NET_ADMIN.

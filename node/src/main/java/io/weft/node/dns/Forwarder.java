@@ -44,6 +44,10 @@ final class Forwarder {
     this.container = container;
   }
 
+  Forwarder withOwnQuota() {
+    return new Forwarder(loop, channels, container);
+  }
+
   /** Tries the servers in order and replies exactly once, with SERVFAIL if none responds. */
   void forward(Query query, boolean tcp, List<Upstream> servers, Consumer<ByteBuf> reply) {
     Channel channel = servers.isEmpty() ? null : open(tcp, servers.getFirst().inside());

@@ -4,12 +4,15 @@ import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.dns.DnsResponseCode;
 import io.weft.node.dns.Responder.Scope;
 import io.weft.overlay.dns.EgressRules;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +28,7 @@ final class OutsideNames {
   private final DnsStats stats;
   private final Quota waiting;
   private final Permits permits;
+  private final AnswerVerifier verifier;
 
   /** The name that last led to each CNAME target, for clients that follow a chain themselves. */
   private final LinkedHashMap<String, String> origins = new LinkedHashMap<>();
@@ -34,6 +38,7 @@ final class OutsideNames {
     this.loop = loop;
     this.forwarder = forwarder;
     this.stats = stats;
+    verifier = new AnswerVerifier(loop, forwarder);
     waiting = loop.forwardQuota();
   }
 
@@ -44,14 +49,7 @@ final class OutsideNames {
     EgressRules allowlist = scope.allowlist();
     if (allowlist == null && !loop.permits().refuses(scope.endpointIds(), asked)) {
       forwarder.forward(
-          query,
-          request.tcp(),
-          servers,
-          response -> {
-            Answer answer = Answer.parse(query, response);
-            report(stats.listener(), scope.endpointIds(), asked, answer, response);
-            observe(scope, query, answer, () -> relay(request, response));
-          });
+          query, request.tcp(), servers, response -> observe(request, scope, servers, response));
       return;
     }
     String name = allowlist == null ? null : allowedName(allowlist, asked);
@@ -70,26 +68,46 @@ final class OutsideNames {
   }
 
   /** Passes an unrestricted answer to the filter. The client gets it even if that fails. */
-  private void observe(Scope scope, Query query, @Nullable Answer answer, Runnable reply) {
-    if (answer != null && query.isOrdinary()) {
-      answer
-          .glue()
-          .forEach(
-              (server, addresses) -> {
-                var _ =
-                    loop.permits()
-                        .observe(scope.endpointIds(), server, addresses, answer.ttlSeconds());
-              });
+  private void observe(Request request, Scope scope, List<Upstream> servers, ByteBuf response) {
+    Query query = request.query();
+    String asked = query.hostName();
+    List<String> names = Stream.of(origins.getOrDefault(asked, asked), asked).distinct().toList();
+    BiConsumer<ByteBuf, CompletableFuture<Void>> reply =
+        (chosen, granted) -> {
+          report(stats.listener(), scope.endpointIds(), asked, Answer.parse(query, chosen), chosen);
+          await(granted, _ -> relay(request, chosen));
+        };
+    if (!query.isOrdinary() || loop.isStandby()) {
+      reply.accept(response, CompletableFuture.completedFuture(null));
+    } else if (servers.stream().anyMatch(Upstream::inside)) {
+      verifier.verify(
+          request, scope, names, response, answer -> grant(scope, names, answer), reply);
+    } else {
+      reply.accept(response, grant(scope, names, Answer.parse(query, response)));
     }
-    if (answer == null || !query.isOrdinary()) {
-      reply.run();
-      return;
+  }
+
+  /** Records a trusted answer under each name. The first name is the start of its CNAME chain. */
+  private CompletableFuture<Void> grant(Scope scope, List<String> names, @Nullable Answer answer) {
+    List<CompletableFuture<Void>> pending = new ArrayList<>();
+    if (answer != null) {
+      rememberAliases(names.getFirst(), answer);
+      BiConsumer<String, List<InetAddress>> observe =
+          (name, addresses) ->
+              pending.add(
+                  loop.permits()
+                      .observe(scope.endpointIds(), name, addresses, answer.ttlSeconds()));
+      answer.glue().forEach(observe);
+      names.forEach(name -> observe.accept(name, answer.addresses()));
     }
-    await(
-        loop.permits()
-            .observe(
-                scope.endpointIds(), query.hostName(), answer.addresses(), answer.ttlSeconds()),
-        _ -> reply.run());
+    return CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new));
+  }
+
+  private void rememberAliases(String name, Answer answer) {
+    answer.aliases().forEach(alias -> origins.putLast(alias, name));
+    while (origins.size() > MAX_ALIASES) {
+      origins.pollFirstEntry();
+    }
   }
 
   /** The name whose rules apply, or null. */
@@ -114,10 +132,7 @@ final class OutsideNames {
       fail(request);
       return;
     }
-    answer.aliases().forEach(alias -> origins.putLast(alias, name));
-    while (origins.size() > MAX_ALIASES) {
-      origins.pollFirstEntry();
-    }
+    rememberAliases(name, answer);
     permit(
         scope,
         name,

@@ -45,13 +45,15 @@ final class Responder {
    *
    * @param upstreams null if names outside the zone do not exist for this namespace
    * @param allowlist null without domain rules
+   * @param verifiers where to repeat the lookups that Docker's resolver answers
    */
   record Scope(
       Zone zone,
       @Nullable List<Upstream> upstreams,
       EngineNames engineNames,
       List<String> endpointIds,
-      @Nullable EgressRules allowlist) {}
+      @Nullable EgressRules allowlist,
+      AnswerVerifier.Servers verifiers) {}
 
   Responder(
       DnsLoop loop, Forwarder forwarder, DnsStats stats, Supplier<Scope> scope, Permits permits) {

@@ -100,7 +100,12 @@ final class Scopes {
   Supplier<Scope> authoritative(String networkId) {
     return () ->
         new Scope(
-            zone.restrictTo(Set.of(networkId)).forHost(), null, EngineNames.KNOWN, List.of(), null);
+            zone.restrictTo(Set.of(networkId)).forHost(),
+            null,
+            EngineNames.KNOWN,
+            List.of(),
+            null,
+            AnswerVerifier.Servers.NONE);
   }
 
   private Scope derive(List<Client> clients) {
@@ -113,7 +118,12 @@ final class Scopes {
     if (docker.isEmpty()) {
       List<Upstream> servers = hostServers.stream().map(Upstream::fromHost).toList();
       return new Scope(
-          visible, visible.isInternal() ? null : servers, EngineNames.KNOWN, ids, allowlist);
+          visible,
+          visible.isInternal() ? null : servers,
+          EngineNames.KNOWN,
+          ids,
+          allowlist,
+          AnswerVerifier.Servers.NONE);
     }
     DockerUpstreams choice = upstreamsOf(docker.getFirst().netns(), clients);
     List<Attachment> attachments = choice.sandbox().attachments();
@@ -135,7 +145,7 @@ final class Scopes {
         engine.equals(servers)
             ? visible.searchedAs(attachments)
             : visible.replacingEngine(attachments);
-    return new Scope(searched, servers, names, ids, allowlist);
+    return new Scope(searched, servers, names, ids, allowlist, choice.verifiers());
   }
 
   static EgressRules rulesOf(List<Client> clients) {

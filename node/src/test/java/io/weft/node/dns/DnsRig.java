@@ -49,6 +49,7 @@ final class DnsRig implements Permits {
   final List<Client> clients = new ArrayList<>();
 
   final BlockingQueue<Permit> permits = new LinkedBlockingQueue<>();
+  final BlockingQueue<String> observed = new LinkedBlockingQueue<>();
   volatile boolean filterRefuses;
 
   private final List<AutoCloseable> open = new ArrayList<>();
@@ -89,6 +90,13 @@ final class DnsRig implements Permits {
     Permit permit = new Permit(name, addresses, new CompletableFuture<>());
     permits.add(permit);
     return permit.done();
+  }
+
+  @Override
+  public CompletableFuture<Void> observe(
+      List<String> ids, String name, List<InetAddress> addresses, int ttl) {
+    addresses.forEach(address -> observed.add(name + " " + address.getHostAddress()));
+    return CompletableFuture.completedFuture(null);
   }
 
   Sandbox sandbox() throws IOException {

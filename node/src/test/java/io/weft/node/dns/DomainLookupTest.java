@@ -9,7 +9,9 @@ import io.weft.linux.ip.MacAddress;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.linux.nftables.LinuxNftables;
 import io.weft.linux.nftables.Table;
+import io.weft.overlay.dns.Attachment;
 import io.weft.overlay.dns.EgressRules;
+import io.weft.overlay.dns.EngineSandbox;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.registry.Policy;
 import java.io.IOException;
@@ -243,6 +245,54 @@ final class DomainLookupTest {
 
     rig.filterRefuses = false;
     DnsServiceTest.until(() -> tables.list(guard).isEmpty());
+  }
+
+  @Test
+  void onlyTheHostsAnswerBecomesADormantGrant() throws Exception {
+    DatagramSocket container = dockerContainer();
+    send(container, HEADER + SITE);
+    respond(SITE, "c00c" + A + "0000003c0004c6336401");
+    assertThat(rig.observed.poll(1, TimeUnit.MINUTES)).isEqualTo("www.site.test 198.51.100.1");
+    assertThat(receive(container)).startsWith("12348180");
+
+    assertThat(exchange(container, HEADER + SITE)).as("with a silent server").endsWith(ADDRESS);
+    assertThat(rig.observed).isEmpty();
+  }
+
+  @Test
+  void aContainerThatIsItsOwnServerGetsNoDormantGrant() throws Exception {
+    DatagramSocket container = dockerContainer(InetAddress.ofLiteral("127.0.0.1"));
+    assertThat(exchange(container, HEADER + SITE)).endsWith(ADDRESS);
+    assertThat(rig.observed).isEmpty();
+  }
+
+  @Test
+  void aChainThatTheClientFollowsIsRecordedUnderItsFirstName() throws Exception {
+    DnsRig.Sandbox sandbox = rig.sandbox();
+    rig.attach(sandbox, "blue", true);
+    DatagramSocket free = rig.udp(sandbox);
+    String target = name("cdn");
+    send(free, HEADER + SITE);
+    respond(SITE, "c00c000500010000003c0005" + target);
+    assertThat(receive(free)).endsWith(target);
+    send(free, HEADER + target + A);
+    respond(target + A, target + ADDRESS);
+    assertThat(receive(free)).endsWith(ADDRESS);
+    assertThat(rig.observed).containsExactly("www.site.test 192.0.2.7", "cdn 192.0.2.7");
+  }
+
+  /** A container without a policy, in which every name resolves to {@link #ADDRESS}. */
+  private DatagramSocket dockerContainer(InetAddress... servers) throws IOException {
+    DnsRig.Sandbox container = rig.sandbox();
+    String netns = container.path().toString();
+    rig.keep(new UpstreamServer(container.namespace(), "127.0.0.11", 53));
+    var blue =
+        new Attachment(
+            "blue", InetAddress.ofLiteral("10.1.0.1"), Map.of(), Map.of(), false, false, List.of());
+    rig.service.describe(Map.of(netns, new EngineSandbox(List.of(blue), List.of(servers), false)));
+    rig.clients.add(new DnsState.Client(netns, "blue", MacAddress.ZERO, true, true));
+    assertThat(rig.publish(container)).isTrue();
+    return rig.udp(container);
   }
 
   private CompletableFuture<Void> nextPermit() throws InterruptedException {
