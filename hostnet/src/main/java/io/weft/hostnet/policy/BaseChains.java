@@ -47,15 +47,18 @@ final class BaseChains {
     egress = new DirectionRules(rules, layout, PolicyDirection.EGRESS);
   }
 
-  /** The ruleset of one of the {@link PolicyTables}; empty if the table is not needed. */
-  static Ruleset render(Table table, Layout layout, boolean owned) {
+  /**
+   * The ruleset of one of the {@link PolicyTables}; empty if the table is not needed. {@code
+   * gatewaysMarked} is false until the bridge table marks the packets of Docker's known ports.
+   */
+  static Ruleset render(Table table, Layout layout, boolean owned, boolean gatewaysMarked) {
     BaseChains chains = new BaseChains(table, layout, owned);
     if (table.isBridge() && (owned ? layout.restricted() : layout.needsTables())) {
       chains.bridge();
     } else if (!table.isBridge()) {
       chains.setZones();
       if (layout.stateful()) {
-        chains.inet();
+        chains.inet(gatewaysMarked);
       }
       if (layout.uplinks()) {
         chains.logFlows(DeviceNames.GATEWAY);
@@ -212,7 +215,7 @@ final class BaseChains {
     }
   }
 
-  private void inet() {
+  private void inet(boolean gatewaysMarked) {
     String early = hook("prerouting", PREROUTING, KernelIds.CHAIN_POLICY_EARLY);
     if (marksReplies) {
       layout.networks().stream()
@@ -220,7 +223,9 @@ final class BaseChains {
           .forEach(network -> markReplies(DeviceNames.bridge(network.vni())));
     }
     if (layout.filtersEgress()) {
-      from(early, DockerGateways.BRIDGE).has(Field.MARK, KernelIds.MARK_KNOWN_GATEWAY, 0).drop();
+      if (gatewaysMarked) {
+        from(early, DockerGateways.BRIDGE).has(Field.MARK, KernelIds.MARK_KNOWN_GATEWAY, 0).drop();
+      }
       markReplies(DockerGateways.BRIDGE);
     }
     layout.networks().forEach(network -> network.gateway().forEach(this::markRouted));

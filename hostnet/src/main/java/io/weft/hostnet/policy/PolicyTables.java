@@ -65,9 +65,15 @@ final class PolicyTables {
 
   /** Returns whether it repaired the plain copy. */
   boolean apply(Layout desired, SetContents contents) {
+    boolean repaired = false;
+    if (adopted && layout != null && !layout.filtersEgress() && desired.filtersEgress()) {
+      // The inet table is written first, and would drop what the bridge table does not mark yet.
+      layout = null;
+      render(desired, false);
+      repaired = commit(contents);
+    }
     if (!desired.equals(layout)) {
-      plain.forEach(copy -> copy.rules = BaseChains.render(copy.rules.table(), desired, false));
-      owned.forEach(copy -> copy.rules = BaseChains.render(copy.rules.table(), desired, true));
+      render(desired, true);
       layout = desired;
     }
     if (!adopted && holder != null && nftables.list(Table.bridge(OWNED)).isPresent()) {
@@ -75,12 +81,19 @@ final class PolicyTables {
       apply(plain, contents);
       TableHolder.stopAll();
     }
-    boolean repaired = commit(contents);
+    repaired |= commit(contents);
     adopted = true;
     if (holder != null) {
       holder.keep(desired.restricted());
     }
     return repaired;
+  }
+
+  private void render(Layout desired, boolean gatewaysMarked) {
+    plain.forEach(
+        copy -> copy.rules = BaseChains.render(copy.rules.table(), desired, false, gatewaysMarked));
+    owned.forEach(
+        copy -> copy.rules = BaseChains.render(copy.rules.table(), desired, true, gatewaysMarked));
   }
 
   /** Writes changed elements under the current rules, and returns whether it repaired a table. */
