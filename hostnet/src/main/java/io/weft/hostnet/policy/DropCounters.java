@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 public final class DropCounters {
   static final String SPOOFED = "spoofed";
   static final String UNSAMPLED = "unsampled";
+  static final String UNSAMPLED_DNS = "unsampled-dns";
 
   private final Map<String, Long> packets = new HashMap<>();
 
@@ -37,6 +38,11 @@ public final class DropCounters {
   /** Packets that opened a new flow, but exceeded the sampling rate. */
   public long unsampled() {
     return packets.getOrDefault(UNSAMPLED, 0L);
+  }
+
+  /** DNS responses that exceeded the sampling rate. */
+  public long unsampledDns() {
+    return packets.getOrDefault(UNSAMPLED_DNS, 0L);
   }
 
   /** Frames that failed a source check. */

@@ -44,6 +44,16 @@ final class FlowRules {
     }
     String sample = sampler(rules, FlowLog.ALLOWED);
     String datagrams = "flows-datagrams";
+    for (boolean ipv6 : Protocols.FAMILIES) { // for logDnsResponses
+      rules
+          .rule(chain)
+          .family(ipv6)
+          .protocol(Protocols.TCP)
+          .has(Field.TCP_FLAGS, SYN | ACK, SYN)
+          .toPorts(DNS_PORT, DNS_PORT)
+          .update(datagramFlows(ipv6))
+          .end();
+    }
     rules.rule(chain).protocol(Protocols.TCP).has(Field.TCP_FLAGS, SYN | ACK, SYN).jump(sample);
     rules.rule(chain).protocol(Protocols.TCP).accept();
     rules.rule(chain).protocol(Protocols.UDP).jump(datagrams);
@@ -90,10 +100,17 @@ final class FlowRules {
             .protocol(protocol)
             .limit(PER_SECOND, BURST)
             .log(FlowLog.GROUP, FlowLog.DNS, DNS_BYTES)
-            .end();
+            .leave();
+        rules.rule(chain).protocol(protocol).count(rules.counter(DropCounters.UNSAMPLED_DNS)).end();
       }
     }
-    toEndpoint.apply(rules.rule(base).fromPort(DNS_PORT)).jump(chain);
+    // Anyone can send from port 53, so the endpoint must have started the exchange.
+    for (boolean ipv6 : Protocols.FAMILIES) {
+      toEndpoint
+          .apply(rules.rule(base).family(ipv6).fromPort(DNS_PORT))
+          .in(datagramReplies(ipv6))
+          .jump(chain);
+    }
   }
 
   /** Writes a chain that logs nothing, but keeps replies from counting as flows. */

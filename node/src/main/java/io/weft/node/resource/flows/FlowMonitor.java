@@ -65,6 +65,7 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
   private boolean undiscovered;
 
   private long unsampled;
+  private long unsampledDns;
   private long lastBatchMillis;
   private volatile Consumer<HostEvent> events = _ -> {};
   private volatile @Nullable String unavailable;
@@ -124,7 +125,9 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
   private void subscribe() {
     try {
       FlowLog log = new FlowLog();
-      unsampled = DropCounters.read(enforcer.kernel()).unsampled();
+      DropCounters counters = DropCounters.read(enforcer.kernel());
+      unsampled = counters.unsampled();
+      unsampledDns = counters.unsampledDns();
       Thread.startVirtualThread(this::noteRestart);
       enforcer.onRepair(() -> noteGap(FlowHistory.Gap.FLUSHED));
       PollThread reader =
@@ -329,7 +332,12 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
 
   private synchronized void checkUnsampled() {
     long before = unsampled;
-    unsampled = DropCounters.read(enforcer.kernel()).unsampled();
+    DropCounters counters = DropCounters.read(enforcer.kernel());
+    unsampled = counters.unsampled();
+    if (counters.unsampledDns() != unsampledDns && counters.unsampledDns() > 0) {
+      noteGap(FlowHistory.Gap.LOOKUPS_SKIPPED);
+    }
+    unsampledDns = counters.unsampledDns();
     if (unsampled != before && unsampled > 0) { // a rewritten table counts from 0
       history.missed(FlowHistory.Gap.SAMPLED, FlowHistory.ALL_NETWORKS, lastBatchMillis);
     }
