@@ -46,6 +46,11 @@ final class AddedHosts {
     return result == null ? CompletableFuture.completedFuture(null) : result.done();
   }
 
+  void remove(String netns) {
+    byNetns.remove(netns);
+    announced.remove(netns);
+  }
+
   boolean isEmpty() {
     return byNetns.isEmpty();
   }

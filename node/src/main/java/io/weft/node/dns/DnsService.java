@@ -133,6 +133,9 @@ public final class DnsService implements AutoCloseable {
    */
   public void addHosts(String netns, Map<String, List<InetAddress>> hosts) {
     if (hosts.isEmpty()) {
+      synchronized (this) {
+        addedHosts.remove(netns); // the path may have belonged to another container
+      }
       return;
     }
     awaitUpdates.run();

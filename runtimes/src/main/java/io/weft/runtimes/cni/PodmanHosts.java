@@ -21,12 +21,14 @@ record PodmanHosts(Path directory, DnsService dns) {
   private static final Logger LOG = LoggerFactory.getLogger(PodmanHosts.class);
 
   void add(String netns, List<String> entries) {
+    publish(netns, entries);
+    Path file = directory.resolve(URLEncoder.encode(netns, StandardCharsets.UTF_8));
     try {
-
-      if (!entries.isEmpty()) {
-        publish(netns, entries);
+      if (entries.isEmpty()) {
+        Files.deleteIfExists(file);
+      } else {
         Files.createDirectories(directory);
-        Files.write(directory.resolve(URLEncoder.encode(netns, StandardCharsets.UTF_8)), entries);
+        Files.write(file, entries);
         prune();
       }
     } catch (IOException e) {
