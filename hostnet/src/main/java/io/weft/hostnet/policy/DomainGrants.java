@@ -45,7 +45,7 @@ public final class DomainGrants {
 
   private static final long MAX_TTL_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
-  /** With more dormant grants than this, only endpoints that have few get new ones. */
+  /** With more dormant grants than this, a new one replaces the oldest of its endpoint. */
   private static final int MAX_DORMANT_PER_HOST = 16_384;
 
   public enum Decision {
@@ -77,6 +77,7 @@ public final class DomainGrants {
 
   private Map<Integer, Compiled> compiled = Map.of();
   private @Nullable DesiredPolicy plan;
+  private boolean restored;
 
   /** A network's allowlists by endpoint groups, which are valid while its policies are the same. */
   private record Compiled(
@@ -262,7 +263,7 @@ public final class DomainGrants {
   /** Follows a plan. {@code devices} gives the host-side interfaces of an endpoint ID. */
   synchronized void update(DesiredPolicy desired, Function<String, List<String>> devices) {
     if (plan == null) {
-      desired.networks().forEach(network -> network.ports().keySet().forEach(this::restore));
+      restoreOnce(desired);
       inherited.clear();
     }
     plan = desired;
@@ -303,6 +304,38 @@ public final class DomainGrants {
     }
     compiled = next;
     recordQueued();
+  }
+
+  /** The addresses of each endpoint that has expired grants and gets its first domain rule. */
+  synchronized Map<FilterNetwork.Port, List<InetAddress>> toSweepBefore(
+      DesiredPolicy desired, long now) {
+    restoreOnce(desired);
+    Map<FilterNetwork.Port, List<InetAddress>> due = new LinkedHashMap<>();
+    for (FilterNetwork network : desired.networks()) {
+      if (!hasDomainRules(network)) {
+        continue;
+      }
+      network
+          .ports()
+          .forEach(
+              (id, port) -> {
+                EndpointGrants grants = endpoints.get(id);
+                if (grants != null
+                    && !grants.isRestricted()
+                    && grants.hasExpired(now)
+                    && !Allowlist.of(network, port).byPattern().isEmpty()) {
+                  due.put(port, grants.beginScan(now).toList());
+                }
+              });
+    }
+    return due;
+  }
+
+  private void restoreOnce(DesiredPolicy desired) {
+    if (!restored) {
+      desired.networks().forEach(network -> network.ports().keySet().forEach(this::restore));
+      restored = true;
+    }
   }
 
   private void restore(String endpointId) {

@@ -55,6 +55,21 @@ final class EarlierConnections {
             .collect(Collectors.toSet());
   }
 
+  /** The servers of an endpoint's established TCP connections. */
+  Set<InetAddress> peersOf(FilterNetwork.Port port) {
+    try {
+      return sockets.in(port.netns()).stream()
+          .map(flow -> flow.destination().ip())
+          .collect(Collectors.toSet());
+    } catch (RuntimeException e) {
+      LOG.warn(
+          "event=sockets-not-read endpoint={} cause=\"{}\"",
+          port.port().endpointId(),
+          e.getMessage());
+      return Set.of();
+    }
+  }
+
   private void trackNetwork(FilterNetwork network, int zone) {
     long start = System.nanoTime();
     for (FilterNetwork.Port port : network.ports().values()) {

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -113,13 +114,19 @@ final class EndpointGrants {
     return leases.keySet().stream();
   }
 
-  /** Adds or extends the grant for an answer that the client already has, if there is room. */
+  /** Adds or extends the grant for an answer that the client already has. */
   void remember(DnsGrant grant, long until, boolean hostIsFull) {
-    if (size() < (hostIsFull ? NAME_SHARE : MAX_DORMANT)
-        || leases.containsKey(grant)
-        || opens(grant)) {
-      extend(grant, until);
+    if (size() >= (hostIsFull ? NAME_SHARE : MAX_DORMANT)
+        && !leases.containsKey(grant)
+        && !opens(grant)) {
+      Optional<DnsGrant> oldestDormant = stream().filter(old -> !opens(old)).findFirst();
+      oldestDormant.ifPresent(this::remove);
     }
+    extend(grant, until);
+  }
+
+  boolean hasExpired(long now) {
+    return leases.values().stream().anyMatch(lease -> lease.expiry() - now < 0);
   }
 
   /** Marks a grant as just answered, and returns whether the kernel needs no change for it. */

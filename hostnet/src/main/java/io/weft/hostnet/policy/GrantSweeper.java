@@ -5,13 +5,16 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.nftables.Field;
 import io.weft.linux.nftables.SetContents;
 import io.weft.linux.nftables.SetElement;
+import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +22,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,10 +66,7 @@ final class GrantSweeper {
     }
     scanned = grants.toSweep(now, periodic);
     if (!scanned.isEmpty()) {
-      scan =
-          new ConnectionScan(
-              host.conntrack(),
-              scanned.values().stream().flatMap(List::stream).collect(Collectors.toSet()));
+      scan = scanFor(scanned.values());
     }
   }
 
@@ -87,24 +89,12 @@ final class GrantSweeper {
       return false;
     }
     scan = null;
-    try {
-      result.done.join();
-    } catch (CompletionException e) {
-      LOG.warn("event=conntrack-scan-failed cause=\"{}\"", e.getMessage());
-      lastFailure = now;
+    if (!await(result, now)) {
       return false;
     }
     Map<String, List<IpPrefix>> sources = sourcesByDevice();
     for (var entry : scanned.entrySet()) {
-      // An unpinned port on Docker's bridge can have any address.
-      List<IpPrefix> own =
-          docker.devicesOf(entry.getKey()).stream()
-              .flatMap(
-                  device ->
-                      sources.containsKey(device) || DeviceNames.isGateway(device)
-                          ? sources.getOrDefault(device, List.of()).stream()
-                          : IpBlock.ANY.stream().map(IpBlock::cidr))
-              .toList();
+      List<IpPrefix> own = sourcesOf(entry.getKey(), sources);
       Set<InetAddress> covered = new HashSet<>(entry.getValue());
       grants.sweep(
           now,
@@ -113,6 +103,56 @@ final class GrantSweeper {
           result.from(own, true).or(ip -> !covered.contains(ip)));
     }
     return true;
+  }
+
+  /**
+   * Removes the expired, unused grants that a plan would activate. Without a policy conntrack may
+   * miss a connection, so {@code peers} gives the destinations of an endpoint's open sockets.
+   */
+  void sweepBefore(
+      DesiredPolicy desired, long now, Function<FilterNetwork.Port, Set<InetAddress>> peers) {
+    var due = grants.toSweepBefore(desired, now);
+    if (due.isEmpty()) {
+      return;
+    }
+    ConnectionScan result = scanFor(due.values());
+    boolean complete = await(result, now);
+    Map<String, List<IpPrefix>> sources = sourcesByDevice();
+    for (FilterNetwork.Port port : due.keySet()) {
+      String id = port.port().endpointId();
+      Predicate<InetAddress> used = peers.apply(port)::contains;
+      if (complete) {
+        used = used.or(result.from(sourcesOf(id, sources), false));
+      }
+      grants.sweep(now, id, used, used);
+    }
+  }
+
+  private ConnectionScan scanFor(Collection<List<InetAddress>> addresses) {
+    return new ConnectionScan(
+        host.conntrack(), addresses.stream().flatMap(List::stream).collect(Collectors.toSet()));
+  }
+
+  private boolean await(ConnectionScan result, long now) {
+    try {
+      result.done.join();
+    } catch (CompletionException e) {
+      LOG.warn("event=conntrack-scan-failed cause=\"{}\"", e.getMessage());
+      lastFailure = now;
+      return false;
+    }
+    return true;
+  }
+
+  private List<IpPrefix> sourcesOf(String endpointId, Map<String, List<IpPrefix>> sources) {
+    // An unpinned port on Docker's bridge can have any address.
+    return docker.devicesOf(endpointId).stream()
+        .flatMap(
+            device ->
+                sources.containsKey(device) || DeviceNames.isGateway(device)
+                    ? sources.getOrDefault(device, List.of()).stream()
+                    : IpBlock.ANY.stream().map(IpBlock::cidr))
+        .toList();
   }
 
   /**

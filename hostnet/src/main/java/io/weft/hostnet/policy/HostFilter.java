@@ -46,6 +46,9 @@ public final class HostFilter {
 
   private boolean repairedBetweenPasses;
 
+  /** The time of the last {@link #permit}. */
+  private @Nullable Long lastNanos;
+
   /** For a kernel whose features never change, and endpoints without filters of their own. */
   public HostFilter(Kernel host, KernelSupport support) {
     this(host, () -> support, null, null);
@@ -85,6 +88,7 @@ public final class HostFilter {
    * @return the answers that must be withheld, because an endpoint is full or its rules are missing
    */
   public List<DomainGrants.Answer> permit(long nowNanos, List<DomainGrants.Answer> answers) {
+    lastNanos = nowNanos;
     if (!installed) {
       return answers;
     }
@@ -143,6 +147,10 @@ public final class HostFilter {
                 action.accept(
                     name,
                     "it admits this host's new endpoints only once every peer has confirmed them, because remote endpoints have too many distinct rules"));
+  }
+
+  void setTime(long nowNanos) {
+    lastNanos = nowNanos;
   }
 
   void retryRejected() {
@@ -205,6 +213,9 @@ public final class HostFilter {
     }
     elements.replace("docker", gateways.elements(desired, layout));
     elements.replace("docker-foreign", gateways.unsampled());
+    if (lastNanos != null) {
+      sweeper.sweepBefore(requested, lastNanos, earlier == null ? _ -> Set.of() : earlier::peersOf);
+    }
     grants.update(requested, gateways::devicesOf);
     if (kernel.conntrack() == KernelSupport.Conntrack.BR_NETFILTER) {
       bridges.apply(layout);

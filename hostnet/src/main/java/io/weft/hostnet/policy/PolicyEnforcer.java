@@ -67,6 +67,9 @@ public final class PolicyEnforcer {
     inEndpoints = new PortFilters(host);
     probes = new HostProbes(host.nftables());
     active = onHost != null && onHost.inherited();
+    if (onHost != null) { // the first plan must know which inherited grants have expired
+      onHost.setTime(System.nanoTime());
+    }
   }
 
   /** Applies what has changed, and repairs drift. */

@@ -64,6 +64,9 @@ public final class DomainAccess {
    */
   public CompletableFuture<Void> permit(
       List<String> endpointIds, String name, List<InetAddress> addresses, long ttlSeconds) {
+    if (!enforcer.hostSide()) { // endpoint mode neither writes nor expires grants
+      return CompletableFuture.completedFuture(null);
+    }
     Request request =
         new Request(
             new DomainGrants.Answer(endpointIds, name, addresses, ttlSeconds),

@@ -104,7 +104,7 @@ class DomainRulesTest {
     answer("c.test", SECOND);
     try (Socket old = connect(job, V4, TIMEOUT_MILLIS);
         Socket accepted = server.accept()) {
-      advance(Duration.ofDays(2));
+      advance(Duration.ofMinutes(30));
       host.restart();
       assertThat(grants().refuses(ids, "c.test")).isFalse();
       rig.sync();
@@ -117,6 +117,46 @@ class DomainRulesTest {
       advance(Duration.ofDays(2));
       assertCarries(old, accepted);
     }
+  }
+
+  @Test
+  void aRuleActivatesAnExpiredGrantOnlyIfItIsInUse() throws IOException {
+    rig.sync();
+    answer("a.test", V4, SECOND);
+    try (Socket old = connect(job, V4, TIMEOUT_MILLIS);
+        Socket accepted = server.accept()) {
+      advance(Duration.ofDays(2));
+      host.restart();
+      tick();
+      enforce(RULE);
+      assertBlocked(job, SECOND);
+      assertCarries(old, accepted);
+      advance(Duration.ofMinutes(2));
+      assertBlocked(job, SECOND);
+      assertOpen(V4);
+    }
+  }
+
+  @Test
+  void aNewDormantGrantReplacesTheOldest() throws IOException {
+    rig.sync();
+    answer(
+        "a.test",
+        IntStream.range(0, 13).mapToObj(n -> block(n)).flatMap(Stream::of).toArray(String[]::new));
+    enforce(RULE);
+    assertOpen("198.18.12.254");
+    assertBlocked(job, "198.18.0.1");
+  }
+
+  @Test
+  void endpointModeRecordsNoAnswers() {
+    conntrack = false;
+    host.restart();
+    rig.sync();
+    DomainAccess access = new DomainAccess(host.enforcer, () -> {});
+    assertThat(access.permit(ids, "a.test", parse(V4), 1)).isCompleted();
+    assertThat(grants().hasUnrecorded()).isFalse();
+    assertThat(grants().addressesOf(ids.getFirst(), "a.test")).isEmpty();
   }
 
   @Test
