@@ -136,7 +136,7 @@ class DomainEgressTest {
   private static void assertEnforcingKeepsTheSite(Host host, String name) throws Exception {
     String apply =
         """
-        echo '{name: sites, network: %1$s, select: {app: %1$s},
+        echo '{name: sites-%1$s, network: %1$s, select: {app: %1$s},
           egress: [{domain: "*.example.com", ports: [tcp/80]}]}' | weft policy apply -
         """
             .formatted(name);
@@ -167,7 +167,7 @@ class DomainEgressTest {
     AcceptanceLab.until("the connection resumes", () -> host.log(name).contains("from after"));
     assertThat(host.sh(exec + " wget -qO- http://198.51.100.1")).startsWith("hello");
     assertThat(host.sh("weft explain " + name + " 198.51.100.1 80"))
-        .contains("allowed by policy sites");
+        .contains("allowed by policy sites-" + name);
     assertThat(host.sh("weft flows --all-hosts --network " + name))
         .containsPattern("feed.example.com +tcp/80 +allowed");
     assertThat(host.sh("weft flows --denied"))

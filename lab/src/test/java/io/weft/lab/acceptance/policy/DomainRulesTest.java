@@ -3,6 +3,7 @@ package io.weft.lab.acceptance.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weft.hostnet.flow.FlowLog;
 import io.weft.hostnet.policy.DomainGrants;
 import io.weft.hostnet.policy.DomainGrants.Answer;
 import io.weft.hostnet.policy.DomainGrants.Decision;
@@ -341,6 +342,44 @@ class DomainRulesTest {
     assertOnlyUnusedGrantsExpire();
     reject(RULE);
     assertRejected(SECOND);
+  }
+
+  @Test
+  void onlyASolicitedDnsResponseIsLogged() throws Exception {
+    addUplink();
+    rig.sync();
+    host.apply(host.routedPlan(IpPrefix.parse("10.32.0.254/16")), true);
+    host.sh("ip address add 10.32.0.254/16 dev " + DeviceNames.bridge(rig.network.vni()));
+    job.sh("ip route replace default via 10.32.0.254");
+    outside.sh("ip route add 10.32.0.1 via 192.0.2.1");
+    try (FlowLog log = host.namespace.call(FlowLog::new);
+        DatagramSocket dns =
+            outside.namespace().call(() -> new DatagramSocket(53, InetAddress.ofLiteral(V4)));
+        DatagramSocket service =
+            job.namespace()
+                .call(() -> new DatagramSocket(5000, InetAddress.ofLiteral("10.32.0.1")));
+        DatagramSocket client =
+            job.namespace()
+                .call(() -> new DatagramSocket(5001, InetAddress.ofLiteral("10.32.0.1")))) {
+      deliver(dns, service, 20);
+      deliver(service, dns, 20);
+      deliver(dns, service, 20);
+      deliver(client, dns, 30);
+      deliver(dns, client, 30);
+      List<Integer> sizes = new ArrayList<>();
+      for (int waited = 0; sizes.isEmpty() && waited < TIMEOUT_MILLIS; waited += 10) {
+        Thread.sleep(10);
+        var _ = log.take(() -> {}, sample -> sizes.add(sample.message().remaining()));
+      }
+      assertThat(sizes).containsExactly(30);
+    }
+  }
+
+  private static void deliver(DatagramSocket from, DatagramSocket to, int bytes)
+      throws IOException {
+    from.send(new DatagramPacket(new byte[bytes], bytes, to.getLocalSocketAddress()));
+    to.setSoTimeout(TIMEOUT_MILLIS);
+    to.receive(new DatagramPacket(new byte[bytes], bytes));
   }
 
   @Test
