@@ -11,6 +11,7 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.LoadController;
 import io.weft.overlay.agent.query.HostQueries;
 import io.weft.testing.Prerequisite;
+import io.weft.testing.Programs;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinuxKernel;
 import java.net.InetAddress;
@@ -36,7 +37,7 @@ class ThrottledAgentTest {
     Prerequisite.requireNetworkSetup();
     Path log = directory.resolve("log");
     Process agent =
-        new ProcessBuilder(
+        Programs.command(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "--enable-native-access=ALL-UNNAMED",
@@ -49,7 +50,7 @@ class ThrottledAgentTest {
             .start();
     try {
       var throttle =
-          new ProcessBuilder(
+          Programs.command(
               "sh", "-c", "kill -STOP $0; sleep 0.5; kill -CONT $0", Long.toString(agent.pid()));
       long deadline = System.nanoTime() + Duration.ofMinutes(3).toNanos();
       for (String output = ""; !output.contains(STARVED); output = Files.readString(log)) {
