@@ -129,7 +129,7 @@ class DomainEgressTest {
       // No policy of its second network selects the container, but those of its first still apply.
       host.sh("docker network connect one two");
       assertThat(host.run("weft policy explain --network one two 198.51.100.1 443").out())
-          .contains("this port is not allowed");
+          .contains("no rule lists this port");
     }
   }
 
@@ -145,7 +145,7 @@ class DomainEgressTest {
     for (var denied :
         List.of(
             List.of("198.51.100.2 80", "no rule lists this name"),
-            List.of("198.51.100.1 443", "this port is not allowed"),
+            List.of("198.51.100.1 443", "no rule lists this port"),
             List.of("10.200.0.1 80", "is a private address"),
             List.of("198.51.100.3 80", "no known lookup"))) {
       String reason = denied.getLast();

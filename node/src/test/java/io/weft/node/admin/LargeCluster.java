@@ -113,7 +113,7 @@ record LargeCluster(int hosts, String userText) implements AdminContent {
                     "tcp/5432",
                     "would-deny",
                     List.of("db"),
-                    "this port is not allowed"),
+                    "no rule lists this port"),
                 new DashboardState.FlowRow(
                     "shop", userText, "shop/api", "tcp/22", "denied", List.of(userText), userText)),
             List.of(userText)),

@@ -201,7 +201,7 @@ public final class PolicyEvaluator {
                     policy.rules(direction).stream()
                         .anyMatch(rule -> listsPeer(policy, direction, rule, peer)));
     if (otherPort && naming.stream().noneMatch(onPort)) {
-      return "this port is not allowed";
+      return "no rule lists this port";
     }
     if (!naming.isEmpty()) {
       return peer.address() + " is a private address; list it under 'private'";
