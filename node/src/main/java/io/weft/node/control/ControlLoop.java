@@ -159,7 +159,12 @@ public final class ControlLoop implements AutoCloseable {
         Work work = wait > 0 ? queue.poll(wait, TimeUnit.NANOSECONDS) : queue.poll();
         long wokeNanos = System.nanoTime();
         long sleepNanos = work == null ? wait : Math.min(wait, work.queuedNanos() - idleNanos);
-        cpu.wokeLate(idleNanos + Math.max(0, sleepNanos), wokeNanos);
+        long dueNanos = idleNanos + Math.max(0, sleepNanos);
+        if (work == null) {
+          cpu.wokeLate(dueNanos, wokeNanos);
+        } else {
+          cpu.inputWaited(dueNanos, wokeNanos);
+        }
         run(work, wokeNanos);
         cpu.worked(wokeNanos, System.nanoTime());
       }

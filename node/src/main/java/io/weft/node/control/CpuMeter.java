@@ -20,6 +20,7 @@ final class CpuMeter {
   private CpuUsage previous = new CpuUsage(0, 0);
   private long sampledNanos;
   private long lateNanos;
+  private long inputNanos;
   private long busyNanos;
 
   CpuMeter(long nowNanos) {
@@ -28,6 +29,11 @@ final class CpuMeter {
 
   void wokeLate(long dueNanos, long nowNanos) {
     lateNanos += pauses.count(dueNanos, nowNanos);
+  }
+
+  /** An input's delay includes that of the thread that queued it, so it is only an upper bound. */
+  void inputWaited(long queuedNanos, long nowNanos) {
+    inputNanos += pauses.count(queuedNanos, nowNanos);
   }
 
   void worked(long startNanos, long nowNanos) {
@@ -56,7 +62,8 @@ final class CpuMeter {
       runNanos = totals.runNanos() - previous.runNanos();
       // Linux 6.12 and later can count sleep as run-queue delay. A thread can only have waited
       // while it had work.
-      queuedNanos = Math.min(totals.waitNanos() - previous.waitNanos(), lateNanos + busyNanos);
+      queuedNanos =
+          Math.min(totals.waitNanos() - previous.waitNanos(), lateNanos + inputNanos + busyNanos);
       previous = totals;
     }
     long periodNanos = nowNanos - sampledNanos;
@@ -68,6 +75,7 @@ final class CpuMeter {
     long waitNanos = Math.max(queuedNanos, lateNanos + (long) (demand * stalledNanos));
     sampledNanos = nowNanos;
     lateNanos = 0;
+    inputNanos = 0;
     busyNanos = 0;
     return new CpuUsage(runNanos, waitNanos);
   }

@@ -20,6 +20,12 @@ class CpuMeterTest {
   }
 
   @Test
+  void aLateInputCountsOnlyAsFarAsTheSchedulerConfirmsIt() {
+    meter.inputWaited(0, 100 * MS);
+    assertThat(meter.sample(500 * MS, new CpuUsage(MS, 10 * MS), 0).waitNanos()).isEqualTo(10 * MS);
+  }
+
+  @Test
   void aLongWaitCountsInFullOnlyIfItRepeats() {
     meter.wokeLate(0, 900 * MS);
     assertThat(meter.sample(900 * MS, new CpuUsage(MS, 900 * MS), 0).waitNanos())
