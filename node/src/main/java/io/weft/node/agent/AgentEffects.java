@@ -43,7 +43,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /** Carries out what the core wants: on the network, in the engine, in the kernel, on the disk. */
 final class AgentEffects implements HostEffects {
@@ -311,12 +310,18 @@ final class AgentEffects implements HostEffects {
   public void emit(HostEvent event) {
     // What users fire is theirs, any text and as much as they like: it is no matter for the log.
     if (event.userEvent() == null) {
-      LOG.atLevel(FailureEvents.includes(event.type()) ? Level.WARN : Level.INFO)
-          .log(
-              "event={} subject={} cause={}",
-              event.type(),
-              Json.line(event.subject()),
-              Json.line(event.cause()));
+      String line =
+          "event="
+              + event.type()
+              + " subject="
+              + Json.quote(event.subject())
+              + " cause="
+              + Json.quote(event.cause());
+      if (FailureEvents.includes(event.type())) {
+        LOG.warn(line);
+      } else {
+        LOG.info(line);
+      }
     }
     if (event.type().equals("leader-changed")) {
       raft.leaderChanged();

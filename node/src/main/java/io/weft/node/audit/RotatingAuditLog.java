@@ -63,7 +63,12 @@ public final class RotatingAuditLog implements AutoCloseable {
     size = file.toFile().length();
   }
 
-  /** Syncs what has been written. */
+  /** Syncs the entries, and leaves the head file to the next {@link #force}. */
+  public void forceEntries() throws IOException {
+    (log != null ? log : current()).force();
+  }
+
+  /** Syncs the entries and updates the head file. */
   public void force() throws IOException {
     sync(current());
   }

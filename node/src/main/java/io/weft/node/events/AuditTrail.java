@@ -192,18 +192,19 @@ public final class AuditTrail implements AutoCloseable {
 
   private synchronized void forceNow() {
     try {
-      force();
+      drain();
+      log.force();
+      failure = null;
     } catch (IOException e) {
       failed(e);
       wakeup.release(); // to retry
     }
   }
 
-  /** Syncs all recorded events. */
+  /** Syncs all recorded events. Each save of the replica calls this, so it skips the head file. */
   public synchronized void force() throws IOException {
     drain();
-    log.force();
-    failure = null;
+    log.forceEntries();
   }
 
   @Override
@@ -217,7 +218,8 @@ public final class AuditTrail implements AutoCloseable {
     }
     synchronized (this) {
       try (log) {
-        force();
+        drain();
+        log.force();
       }
     }
   }

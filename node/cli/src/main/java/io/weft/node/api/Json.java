@@ -59,6 +59,17 @@ public final class Json {
     }
   }
 
+  /** The text as a JSON string. Plain text is spared the cost of a generator. */
+  public static String quote(String text) {
+    for (int at = 0; at < text.length(); at++) {
+      char c = text.charAt(at);
+      if (c < ' ' || c > '~' || c == '"' || c == '\\') {
+        return line(text);
+      }
+    }
+    return '"' + text + '"';
+  }
+
   public static String line(Object value) {
     return new String(bytes(value), java.nio.charset.StandardCharsets.UTF_8);
   }

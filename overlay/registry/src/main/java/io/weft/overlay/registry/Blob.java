@@ -11,8 +11,9 @@ import java.util.HexFormat;
 public final class Blob implements Comparable<Blob> {
   public static final Blob EMPTY = new Blob(new byte[0]);
 
-  /** Shared by the replicas of a simulation. */
   private static final Interner<Blob> BLOBS = Interners.newWeakInterner();
+
+  private static volatile boolean interning;
 
   private final byte[] bytes;
 
@@ -22,7 +23,15 @@ public final class Blob implements Comparable<Blob> {
 
   /** A copy of the bytes. */
   public static Blob of(byte[] bytes) {
-    return BLOBS.intern(new Blob(bytes.clone()));
+    Blob blob = new Blob(bytes.clone());
+    return interning ? BLOBS.intern(blob) : blob;
+  }
+
+  /**
+   * Lets the replicas of a simulation share equal blobs. An agent would only pay for the hashing.
+   */
+  public static void enableInterning() {
+    interning = true;
   }
 
   public static Blob sha256(byte[] input) {

@@ -121,7 +121,12 @@ public record Policy(
   }
 
   public boolean hasDomains() {
-    return rules(PolicyDirection.EGRESS).stream().anyMatch(Rule::hasDomains);
+    for (Rule rule : rules(PolicyDirection.EGRESS)) {
+      if (rule.hasDomains()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The policy's selector and those of its peers. */
@@ -251,7 +256,12 @@ public record Policy(
 
     /** The non-public addresses that its domains may open. */
     public List<IpPrefix> privateRanges() {
-      return domains().findFirst().map(DomainPeer::privateRanges).orElse(List.of());
+      for (PolicyPeer peer : peers) {
+        if (peer instanceof PolicyPeer.Domain(DomainPeer domain)) {
+          return domain.privateRanges();
+        }
+      }
+      return List.of();
     }
 
     /** How many ports, ranges and names it lists. */

@@ -5,7 +5,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -90,9 +89,9 @@ public final class PolicyIndex {
 
   /** The names of the networks that have enforced policies. */
   public Set<String> networks() {
-    return networksWithAudited().stream()
-        .filter(name -> lazy(name).hasEnforced())
-        .collect(Collectors.toCollection(TreeSet::new));
+    Set<String> names = new TreeSet<>(networksWithAudited());
+    names.removeIf(name -> !lazy(name).hasEnforced());
+    return names;
   }
 
   /** The names of the networks that have policies in either mode. */

@@ -10,6 +10,7 @@ import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.agent.underlay.UnderlayInput;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.consensus.EpochEngine;
+import io.weft.overlay.registry.Blob;
 import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeys;
 import io.weft.simulator.scenario.ScenarioHost;
@@ -27,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  * that outlive it.
  */
 public final class FleetHost implements Machine {
+  static {
+    Blob.enableInterning();
+  }
+
   public enum Phase {
     /** No identity: the host never ran, was wiped or has left. */
     NEW,
@@ -228,7 +233,7 @@ public final class FleetHost implements Machine {
   public void found() {
     Identities.Made made = Identities.of(spec.name(), number, wipes);
     disk.identity = made;
-    disk.wrappedCaKey = io.weft.overlay.registry.Blob.of(Identities.wrappedFor(made.identity()));
+    disk.wrappedCaKey = Blob.of(Identities.wrappedFor(made.identity()));
     start();
   }
 
