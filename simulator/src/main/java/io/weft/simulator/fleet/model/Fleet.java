@@ -47,7 +47,7 @@ public final class Fleet extends Environment {
       hosts.put(spec.number(), host);
       byName.put(spec.name(), host);
       host.kernel().audited(audits(host));
-      fabric().attach(spec.number(), new HostInbox(host));
+      fabric().attach(spec.number(), new HostInbox(host, this::byId));
     }
   }
 

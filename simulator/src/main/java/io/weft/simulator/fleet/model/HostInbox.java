@@ -8,12 +8,16 @@ import io.weft.security.identity.CertifiedRole;
 import io.weft.security.identity.NodeId;
 import io.weft.simulator.network.FabricHost;
 import io.weft.vxlan.desired.TunnelPath;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Delivers network input to a host's agent or join command. */
 final class HostInbox implements FabricHost {
   private final FleetHost host;
+  private final Function<NodeId, @Nullable FleetHost> hostsById;
 
-  HostInbox(FleetHost host) {
+  HostInbox(FleetHost host, Function<NodeId, @Nullable FleetHost> hostsById) {
+    this.hostsById = hostsById;
     this.host = host;
   }
 
@@ -106,12 +110,11 @@ final class HostInbox implements FabricHost {
   }
 
   private void presentCertificate(NodeId peer) {
-    for (Machine other : host.peers()) {
-      Identities.Made made = other.disk().identity;
-      if (made != null && made.identity().id().equals(peer)) {
-        CertifiedRole.of(made.identity().certificate())
-            .ifPresent(role -> put(new PeerAccess.Certified(peer, role)));
-      }
+    FleetHost other = hostsById.apply(peer);
+    Identities.Made made = other == null ? null : other.disk().identity;
+    if (made != null) {
+      CertifiedRole.of(made.identity().certificate())
+          .ifPresent(role -> put(new PeerAccess.Certified(peer, role)));
     }
   }
 
