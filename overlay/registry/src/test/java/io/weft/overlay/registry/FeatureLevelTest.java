@@ -13,6 +13,8 @@ import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.consensus.ReplicaHaltedException;
 import io.weft.overlay.registry.cluster.ClusterCommands.RaiseFeatureLevel;
 import io.weft.overlay.registry.hosts.HostCommands.RegisterHost;
+import io.weft.overlay.registry.hosts.TokenCommands.CreateToken;
+import io.weft.overlay.registry.hosts.TokenCommands.UseToken;
 import io.weft.overlay.registry.leases.LeaseCommands.LeaseBlockAt;
 import io.weft.overlay.registry.machine.RegistryCodec;
 import io.weft.overlay.registry.machine.RegistryMachine;
@@ -50,6 +52,28 @@ class FeatureLevelTest {
     assertThat(Stream.of(Capability.values()).collect(groupingBy(Capability::level, counting())))
         .as("capabilities by level; a new one belongs to level %d", FeatureLevel.SUPPORTED)
         .containsAllEntriesOf(Map.of(1, 1L, 2, 16L, 3, 15L, 4, 8L));
+  }
+
+  @Test
+  void usedUpTokensMakeRoomFromLevel5() {
+    commands.done(RaiseFeatureLevel.to(4, commands.state));
+    for (int i = 0; i < RegistryLimits.MAX_TOKENS; i++) {
+      commands.done(new CreateToken("t" + i, Commands.HASH, 50_000 + i, 1));
+    }
+    UseToken first = new UseToken("t8", Commands.HASH, host(8), "eight");
+    UseToken second = new UseToken("t9", Commands.HASH, host(9), "nine");
+    commands.done(first);
+    commands.done(second);
+    CreateToken extra = new CreateToken("a", Commands.HASH, 60_000, 1);
+    assertThat(commands.refused(extra).code()).isEqualTo(RefusalCode.LIMIT);
+
+    commands.done(RaiseFeatureLevel.to(5, commands.state));
+    commands.done(extra);
+    assertThat(commands.refused(first).code()).isEqualTo(RefusalCode.UNKNOWN);
+    commands.done(second); // a retry
+    commands.done(new CreateToken("b", Commands.HASH, 60_000, 1));
+    assertThat(commands.refused(new CreateToken("c", Commands.HASH, 60_000, 1)).code())
+        .isEqualTo(RefusalCode.LIMIT);
   }
 
   @Test

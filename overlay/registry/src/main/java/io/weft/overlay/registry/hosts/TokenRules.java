@@ -1,5 +1,6 @@
 package io.weft.overlay.registry.hosts;
 
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.HostAnswer;
@@ -18,6 +19,7 @@ import io.weft.overlay.registry.state.Refusals;
 import io.weft.overlay.registry.state.RegistryData;
 import io.weft.security.identity.NodeId;
 import java.security.MessageDigest;
+import java.util.Comparator;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -47,6 +49,14 @@ final class TokenRules {
     if (data.tokens.size() >= RegistryLimits.MAX_TOKENS) {
       // Only when full, so that an expired token is still reported as expired.
       data.tokens.values().removeIf(t -> t.expiresAtMillis() <= data.timeMillis);
+    }
+    if (data.tokens.size() >= RegistryLimits.MAX_TOKENS
+        && Capability.TOKEN_EVICTION.availableAt(data.featureLevel)) {
+      // Only one goes, because a host that has just used a token up may still retry its join.
+      data.tokens.values().stream()
+          .filter(t -> t.usesLeft() == 0)
+          .min(Comparator.comparingLong(Token::expiresAtMillis).thenComparing(Token::id))
+          .ifPresent(t -> data.tokens.remove(t.id()));
     }
     if (data.tokens.size() >= RegistryLimits.MAX_TOKENS) {
       return new Refused(
