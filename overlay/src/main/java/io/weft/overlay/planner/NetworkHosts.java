@@ -1,11 +1,9 @@
 package io.weft.overlay.planner;
 
-import io.weft.linux.ip.AddressOrder;
 import io.weft.overlay.planner.HostPlan.HostRoute;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.desired.FloodList;
 import java.net.InetAddress;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,10 +16,10 @@ final class NetworkHosts {
   private final Map<NodeId, HostRoute> reached = new LinkedHashMap<>();
   private final TreeMap<Integer, Integer> hostsByMtu = new TreeMap<>();
 
-  /** Sorted. An address is here twice while it passes from one host to another. */
-  private final List<InetAddress> vteps = new ArrayList<>();
+  /** An address has two hosts while it passes from one to another. */
+  private final Map<InetAddress, Integer> hostsByVtep = new LinkedHashMap<>();
 
-  private @Nullable List<InetAddress> floodTo;
+  private FloodList floodTo = FloodList.EMPTY;
 
   /** Sets the route to a host; null if the network sends it no frames. */
   void put(NodeId host, @Nullable HostRoute route) {
@@ -33,18 +31,13 @@ final class NetworkHosts {
     if (Objects.equals(from, to)) {
       return;
     }
-    floodTo = null;
-    if (from != null) {
-      vteps.remove(position(from));
+    if (from != null && hostsByVtep.merge(from, -1, Integer::sum) == 0) {
+      hostsByVtep.remove(from);
+      floodTo = floodTo.without(from);
     }
-    if (to != null) {
-      vteps.add(position(to), to);
+    if (to != null && hostsByVtep.merge(to, 1, Integer::sum) == 1) {
+      floodTo = floodTo.with(to);
     }
-  }
-
-  private int position(InetAddress vtep) {
-    int at = Collections.binarySearch(vteps, vtep, AddressOrder.BY_OCTETS);
-    return at < 0 ? -at - 1 : at;
   }
 
   private void countMtu(@Nullable HostRoute route, int change) {
@@ -56,9 +49,6 @@ final class NetworkHosts {
 
   /** Sorted by address; the same list until a host is added or removed. */
   List<InetAddress> floodTo() {
-    if (floodTo == null) {
-      floodTo = List.copyOf(vteps);
-    }
     return floodTo;
   }
 

@@ -125,6 +125,24 @@ public final class PersistentMap<K, V> extends AbstractMap<K, V> {
     return weight(root) - 1;
   }
 
+  /** The key at this position in key order, in logarithmic time. */
+  public K keyAt(int index) {
+    int rest = index;
+    Node<K, V> node = root;
+    while (node != null) {
+      int smaller = weight(node.left) - 1;
+      if (rest == smaller) {
+        return node.key;
+      } else if (rest < smaller) {
+        node = node.left;
+      } else {
+        rest -= smaller + 1;
+        node = node.right;
+      }
+    }
+    throw new IndexOutOfBoundsException(index);
+  }
+
   /** A copy of the entries from one key up to, but without, another. */
   public SortedMap<K, V> range(K from, K to) {
     SortedMap<K, V> found = new TreeMap<>(order);

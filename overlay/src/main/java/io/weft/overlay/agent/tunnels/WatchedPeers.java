@@ -1,7 +1,6 @@
 package io.weft.overlay.agent.tunnels;
 
 import io.weft.gossip.Member;
-import io.weft.linux.ip.AddressOrder;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.records.DriverKind;
@@ -12,7 +11,6 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -63,9 +61,7 @@ public final class WatchedPeers {
   /** The largest MTU of the networks shared with a peer. The planner sorts the flood lists. */
   private static Optional<Integer> largestMtu(DesiredState plan, InetAddress peer) {
     return plan.networks().stream()
-        .filter(
-            network ->
-                Collections.binarySearch(network.floodTo(), peer, AddressOrder.BY_OCTETS) >= 0)
+        .filter(network -> network.floodTo().contains(peer))
         .map(DesiredNetwork::mtu)
         .max(Comparator.naturalOrder());
   }

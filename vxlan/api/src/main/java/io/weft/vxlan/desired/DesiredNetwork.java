@@ -50,7 +50,7 @@ public record DesiredNetwork(
       throw new IllegalArgumentException(
           "MTU " + mtu + " of VNI " + vni + " is not in " + MIN_MTU + ".." + MAX_MTU);
     }
-    floodTo = List.copyOf(floodTo);
+    floodTo = floodTo instanceof FloodList ? floodTo : List.copyOf(floodTo);
   }
 
   /** From lists. The last claim to a MAC or an address wins. */
