@@ -23,7 +23,11 @@ public final class Selections {
   }
 
   /** A service and a live view of its endpoints, in the order of their IDs. */
-  public record Selection(Service service, Network network, Collection<PlacedEndpoint> endpoints) {}
+  public record Selection(Service service, Network network, Collection<PlacedEndpoint> endpoints) {
+    public boolean selects(EndpointRecord endpoint) {
+      return new Key(network.id(), service.balancing().selector()).matches(endpoint);
+    }
+  }
 
   private final Map<String, Selection> byService = new TreeMap<>();
   private Map<Key, SortedMap<String, PlacedEndpoint>> groups = new LinkedHashMap<>();
@@ -68,11 +72,6 @@ public final class Selections {
             group.put(endpoint.id() + host.hex(), new PlacedEndpoint(host, endpoint));
           }
         });
-  }
-
-  /** Whether any service selects this endpoint. */
-  public boolean selects(EndpointRecord endpoint) {
-    return groups.keySet().stream().anyMatch(key -> key.matches(endpoint));
   }
 
   public Collection<Selection> all() {

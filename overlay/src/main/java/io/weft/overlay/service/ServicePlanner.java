@@ -1,5 +1,6 @@
 package io.weft.overlay.service;
 
+import io.weft.collect.PersistentMap;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.planner.NetworkEndpoints;
@@ -25,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -47,6 +49,7 @@ public final class ServicePlanner {
   private final List<Integer> agentPorts;
   private final Function<Selection, List<Backend>> backendsOf;
   private final Predicate<Selection> steady;
+  private final Map<String, BackendNeighbours> neighboursByNetwork = new TreeMap<>();
   private Map<String, Planned> planned = Map.of();
 
   /** The agent's own ports are never published, since that would cut the host off. */
@@ -59,11 +62,18 @@ public final class ServicePlanner {
     this.steady = steady;
   }
 
+  /** Makes the next plan read all backends. Required after a service or a network has changed. */
+  public void reset() {
+    neighboursByNetwork.clear();
+  }
+
+  /** Plans all services, but reads the backends only of those named in {@code dirty}. */
   public List<ServiceNetwork> plan(
       RegistryView registry,
       PolicyIndex index,
       List<NetworkEndpoints> networks,
-      Collection<Selection> all) {
+      Collection<Selection> all,
+      Set<String> dirty) {
     Map<String, Planned> before = planned;
     planned = new TreeMap<>();
     List<ServiceNetwork> result = new ArrayList<>();
@@ -71,7 +81,7 @@ public final class ServicePlanner {
       List<Selection> own =
           all.stream().filter(s -> s.network().id().equals(network.id())).toList();
       if (!own.isEmpty()) {
-        result.add(planNetwork(network, own, registry, index, before));
+        result.add(planNetwork(network, own, registry, index, before, dirty));
       }
     }
     return result;
@@ -82,27 +92,28 @@ public final class ServicePlanner {
       List<Selection> selections,
       RegistryView registry,
       PolicyIndex index,
-      Map<String, Planned> before) {
+      Map<String, Planned> before,
+      Set<String> dirty) {
     Network known = selections.getFirst().network();
     NetworkPolicies policies = index.in(known.name());
     boolean gateway = network.local().values().stream().anyMatch(e -> e.gateway() != null);
-    Map<InetAddress, String> clients = new LinkedHashMap<>();
-    Map<InetAddress, MacAddress> neighbours = new LinkedHashMap<>();
-    for (EndpointRecord endpoint : network.local().values()) {
-      if (endpoint.gateway() == null) {
-        for (InetAddress ip : endpoint.ips()) {
-          clients.put(ip, DeviceNames.port(endpoint.id()));
-          neighbours.put(ip, endpoint.mac());
-        }
-      }
-    }
+    BackendNeighbours macs =
+        neighboursByNetwork.computeIfAbsent(network.id(), _ -> new BackendNeighbours());
     List<Frontend> frontends = new ArrayList<>();
     for (Selection selection : selections) {
       Service service = selection.service();
+      Planned entry = before.get(service.name());
+      if (entry != null
+          && entry.inputs().gateway() == gateway
+          && macs.has(service.name())
+          && !dirty.contains(service.name())) {
+        planned.put(service.name(), entry);
+        frontends.addAll(entry.frontends());
+        continue;
+      }
       List<Backend> backends =
           backendsOf.apply(selection).stream().filter(b -> holdsItsAddresses(network, b)).toList();
-      backends.forEach(
-          b -> b.endpoint().ips().forEach(ip -> neighbours.put(ip, b.endpoint().mac())));
+      macs.put(service.name(), backends);
       Inputs inputs =
           new Inputs(
               service,
@@ -110,7 +121,6 @@ public final class ServicePlanner {
               steady.test(selection),
               gateway,
               service.balancing().publishes() ? policies : NetworkPolicies.NONE);
-      Planned entry = before.get(service.name());
       if (entry == null || !entry.inputs().equals(inputs)) {
         entry =
             new Planned(
@@ -124,6 +134,16 @@ public final class ServicePlanner {
       }
       planned.put(service.name(), entry);
       frontends.addAll(entry.frontends());
+    }
+    Map<InetAddress, String> clients = new LinkedHashMap<>();
+    PersistentMap<InetAddress, MacAddress> neighbours = macs.all();
+    for (EndpointRecord endpoint : network.local().values()) {
+      if (endpoint.gateway() == null) {
+        for (InetAddress ip : endpoint.ips()) {
+          clients.put(ip, DeviceNames.port(endpoint.id()));
+          neighbours = neighbours.with(ip, macs.all().getOrDefault(ip, endpoint.mac()));
+        }
+      }
     }
     List<IpPrefix> subnets =
         Stream.concat(Stream.of(known.subnet()), Stream.ofNullable(known.subnet6())).toList();

@@ -80,6 +80,20 @@ final class LoadBalancingTest {
   }
 
   @Test
+  void aSharedBackendIsANeighbourUntilItGoes() {
+    create("other", null, Frontend.Algorithm.ROUND_ROBIN).granted();
+    EndpointRecord shared = backends.get(1);
+    world.get(2).failing.add(shared.id());
+    world.run(2_000);
+    assertThat(slots(1, "other")).isEqualTo(slots(1, "web")).containsExactly(1, 3);
+    assertThat(services(1).planned().getFirst().neighbours()).containsValue(shared.mac());
+    world.get(2).put(new HostInput.Vanished(shared.id()));
+    world.run(2_000);
+    assertThat(services(1).planned().getFirst().neighbours().values())
+        .containsOnly(backends.get(0).mac(), backends.get(2).mac());
+  }
+
+  @Test
   void aNewHealthCheckEmptiesNoRotation() {
     world.get(3).failing.add(backends.get(2).id());
     world.run(2_000);

@@ -9,7 +9,6 @@ import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
-import io.weft.overlay.planner.PlacedEndpoint;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.HealthCheck;
 import io.weft.overlay.registry.Service;
@@ -41,8 +40,8 @@ public final class HealthController implements Controller {
   /** An endpoint that is still attached by then returns to service. */
   private static final long DETACH_MILLIS = 5_000;
 
-  /** A state has changed, or the checks must be selected again. */
-  record Changed() implements Signal {}
+  /** A backend's state has changed, or its checks must be selected again. */
+  record Changed(EndpointRecord backend) implements Signal {}
 
   private static final class Watched {
     LocalEndpoint endpoint;
@@ -143,9 +142,9 @@ public final class HealthController implements Controller {
     Map<String, Set<HealthCheck>> wanted = new TreeMap<>();
     for (Selection selection : selections) {
       Service service = selection.service();
-      for (PlacedEndpoint placed : selection.endpoints()) {
-        if (placed.host().equals(context.self)) {
-          String id = placed.endpoint().id();
+      for (EndpointRecord endpoint : local.records().values()) {
+        if (selection.selects(endpoint)) {
+          String id = endpoint.id();
           Set<HealthCheck> checks = wanted.computeIfAbsent(id, _ -> new LinkedHashSet<>());
           checks.add(service.balancing().health());
           Watched known = watched.get(id);
@@ -209,7 +208,7 @@ public final class HealthController implements Controller {
           new GossipInput.PutRecord(
               HealthRecord.KEY_PREFIX + backend.endpoint.record().id(),
               backend.published.encode()));
-      context.bus.publish(new Changed());
+      context.bus.publish(new Changed(backend.endpoint.record()));
     }
   }
 
@@ -252,7 +251,7 @@ public final class HealthController implements Controller {
   private void retireUntil(Watched backend, long nanos) {
     backend.retireNanos = nanos;
     nextNanos = Math.min(nextNanos, nanos);
-    context.bus.publish(new Changed());
+    context.bus.publish(new Changed(backend.endpoint.record()));
   }
 
   @Override

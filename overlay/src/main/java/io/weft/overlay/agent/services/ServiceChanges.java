@@ -8,13 +8,16 @@ import io.weft.overlay.planner.PlacedEndpoint;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.service.Selections;
+import io.weft.overlay.service.Selections.Selection;
 import io.weft.security.identity.NodeId;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a new plan affects the services. A rekey, a join or a remote endpoint that no
- * service selects does not, and so visits no backends.
+ * Tracks which services must be planned again. A change of an endpoint affects only the services
+ * that select it; a rekey or a join affects none.
  */
 final class ServiceChanges {
   private final ClusterContext cluster;
@@ -24,10 +27,16 @@ final class ServiceChanges {
   private ClusterEndpoints endpoints = ClusterEndpoints.NONE;
   private List<NetworkEndpoints> networks = List.of();
 
-  /** The inputs of which any change counts. */
+  /** The inputs that all services depend on. */
   private List<Object> settings = List.of();
 
-  private boolean affected;
+  /** This host's endpoints, which are clients even if no service selects them. */
+  private List<Object> clients = List.of();
+
+  private Set<String> dirty = new TreeSet<>();
+  private boolean everything;
+  private boolean localChanged;
+  private boolean gatewayChanged;
 
   ServiceChanges(
       ClusterContext cluster,
@@ -44,26 +53,46 @@ final class ServiceChanges {
     endpoints.of(host).values().forEach(this::endpointChanged);
   }
 
-  /** Returns whether anything that the services depend on has changed since the last call. */
-  boolean take() {
+  void allChanged() {
+    everything = true;
+  }
+
+  void localHealthChanged(EndpointRecord backend) {
+    localChanged = true;
+    endpointChanged(backend);
+  }
+
+  /** An endpoint that is still unknown counts as changed when it arrives. */
+  void remoteHealthChanged(NodeId host, String endpointId) {
+    EndpointRecord backend = endpoints.of(host).get(endpointId);
+    if (backend != null) {
+      endpointChanged(backend);
+    }
+  }
+
+  /** Compares the inputs with those of the last call, and returns whether a new plan is needed. */
+  boolean update(ClusterEndpoints known) {
     if (selections.all().isEmpty()) {
       // Without services nobody calls again, and old snapshots would only hold memory.
       endpoints = ClusterEndpoints.NONE;
       networks = List.of();
       settings = List.of();
+      clients = List.of();
+      everything = true;
       return true;
     }
     List<Object> now =
         List.of(
-            local.published(),
             cluster.directory().ownLabels(),
             cluster.replica().policies(),
             cluster.replica().view().featureLevel(),
             plans.unreachablePeers(),
-            plans.networks().stream().map(n -> List.of(n.id(), n.known(), n.local())).toList());
-    ClusterEndpoints known = cluster.directory().endpoints().known();
-    affected |= !now.equals(settings);
-    if (!affected) {
+            plans.networks().stream().map(n -> List.of(n.id(), n.known())).toList());
+    List<Object> own =
+        List.of(local.published(), plans.networks().stream().map(NetworkEndpoints::local).toList());
+    localChanged |= !own.equals(clients);
+    everything |= !now.equals(settings);
+    if (!everything) {
       known.diff(endpoints, (_, e) -> endpointChanged(e), (_, e) -> endpointChanged(e));
       for (int i = 0; i < networks.size(); i++) {
         plans
@@ -81,19 +110,45 @@ final class ServiceChanges {
     settings = now;
     endpoints = known;
     networks = plans.networks();
-    boolean result = affected;
-    affected = false;
-    return result;
+    clients = own;
+    return affectsChecks() || gatewayChanged || !dirty.isEmpty();
+  }
+
+  boolean affectsAll() {
+    return everything;
+  }
+
+  /** Whether this host may have to start or stop health checks. */
+  boolean affectsChecks() {
+    return everything || localChanged;
+  }
+
+  /** Returns the names of the affected services, and forgets all changes. */
+  Set<String> take() {
+    Set<String> taken = dirty;
+    if (everything) {
+      selections.all().forEach(selection -> taken.add(selection.service().name()));
+    }
+    dirty = new TreeSet<>();
+    everything = false;
+    localChanged = false;
+    gatewayChanged = false;
+    return taken;
   }
 
   private void endpointChanged(EndpointRecord endpoint) {
-    affected |= selections.selects(endpoint);
+    for (Selection selection : selections.all()) {
+      if (selection.selects(endpoint)) {
+        dirty.add(selection.service().name());
+      }
+    }
   }
 
   /** Gateways count too, as the return paths of services that preserve the client's address. */
   private void holderChanged(@Nullable PlacedEndpoint holder) {
-    affected |=
-        holder != null
-            && (holder.endpoint().gateway() != null || selections.selects(holder.endpoint()));
+    if (holder != null) {
+      gatewayChanged |= holder.endpoint().gateway() != null;
+      endpointChanged(holder.endpoint());
+    }
   }
 }

@@ -16,6 +16,7 @@ import io.weft.overlay.agent.tunnels.TakeoverController;
 import io.weft.overlay.agent.underlay.UnderlayInput;
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.planner.PlacedEndpoint;
+import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
@@ -73,7 +74,7 @@ public final class ServiceController implements Controller {
   private final Map<RecordKey, HealthRecord> remoteHealth = new LinkedHashMap<>();
 
   /** By service, the endpoints that their hosts last reported as healthy. */
-  private Map<String, Set<String>> serving = Map.of();
+  private final Map<String, Set<String>> serving = new TreeMap<>();
 
   private Set<NodeId> tunnelsDown = Set.of();
   private @Nullable List<ServiceNetwork> planned;
@@ -85,6 +86,7 @@ public final class ServiceController implements Controller {
   private long takeoverPollNanos = Long.MAX_VALUE;
   private boolean servicesStale = true;
   private boolean stale;
+  private boolean healthChanged;
 
   public ServiceController(
       ClusterContext cluster,
@@ -113,7 +115,12 @@ public final class ServiceController implements Controller {
         Signal.RegistryUpdated.class, signal -> servicesStale |= changesServices(signal.update()));
     bus.on(Signal.FromGossip.class, signal -> gossiped(signal.event()));
     bus.on(Signal.PeerChanged.class, peer -> changes.memberChanged(peer.member().id()));
-    bus.on(HealthController.Changed.class, _ -> stale = true);
+    bus.on(
+        HealthController.Changed.class,
+        changed -> {
+          changes.localHealthChanged(changed.backend());
+          healthChanged = true;
+        });
     bus.on(UnderlayInput.Paths.class, paths -> measured(paths.statuses()));
     bus.on(
         ServiceInput.Sampled.class,
@@ -149,13 +156,15 @@ public final class ServiceController implements Controller {
     NodeId host = event.member().id();
     if (event instanceof GossipEvent.MemberForgotten || event instanceof GossipEvent.MemberLeft) {
       remoteHealth.keySet().removeIf(key -> key.host().equals(host));
+      changes.memberChanged(host);
     } else if (event instanceof GossipEvent.RecordChanged record
         && record.key().startsWith(HealthRecord.KEY_PREFIX)) {
       byte[] value = record.value();
       remoteHealth.compute(
           new RecordKey(host, record.key()),
           (_, _) -> value == null ? null : HealthRecord.decode(value));
-      stale = true;
+      changes.remoteHealthChanged(host, record.key().substring(HealthRecord.KEY_PREFIX.length()));
+      healthChanged = true;
     }
   }
 
@@ -186,7 +195,8 @@ public final class ServiceController implements Controller {
   @Override
   public boolean isDirty() {
     return servicesStale
-        || (!services.isEmpty() && (stale || topologyRevision != plans.topologyRevision()));
+        || (!services.isEmpty()
+            && (stale || healthChanged || topologyRevision != plans.topologyRevision()));
   }
 
   /** Whether replacing the kernel's rules now would make a service refuse connections. */
@@ -211,16 +221,30 @@ public final class ServiceController implements Controller {
       stale = true;
       selections.update(cluster.replica().view());
       services = selections.all().stream().map(Selection::service).toList();
+      serving.keySet().removeIf(name -> selections.of(name).isEmpty());
     }
-    selections.update(cluster.directory().endpoints().known().with(context.self, local.records()));
-    if (!changes.take() && !stale) {
-      topologyRevision = plans.topologyRevision();
-      return;
+    ClusterEndpoints endpoints =
+        cluster.directory().endpoints().known().with(context.self, local.records());
+    selections.update(endpoints);
+    if (stale) {
+      changes.allChanged();
     }
-    health.select(selections.all(), topologyRevision < 0);
-    serving = healthyBackends();
+    boolean affected = changes.update(endpoints);
+    if (changes.affectsChecks()) {
+      health.select(selections.all(), topologyRevision < 0);
+    }
     topologyRevision = plans.topologyRevision();
     stale = false;
+    healthChanged = false;
+    if (!affected) {
+      return;
+    }
+    if (changes.affectsAll()) {
+      planner.reset();
+    }
+    Set<String> dirty = changes.take();
+    dirty.forEach(
+        name -> selections.of(name).ifPresent(s -> serving.put(name, healthyBackends(s))));
     revision++;
     if (takeoverPollNanos == Long.MAX_VALUE) {
       List<ServiceNetwork> next =
@@ -228,7 +252,8 @@ public final class ServiceController implements Controller {
               cluster.replica().view(),
               cluster.replica().policies(),
               plans.networks(),
-              selections.all());
+              selections.all(),
+              dirty);
       if (!next.equals(planned)) {
         planned = next;
         plans.balance(Optional.of(next));
@@ -294,17 +319,13 @@ public final class ServiceController implements Controller {
     return backends;
   }
 
-  private Map<String, Set<String>> healthyBackends() {
-    Map<String, Set<String>> healthy = new TreeMap<>();
-    for (Selection selection : selections.all()) {
-      Service service = selection.service();
-      int checkId = service.balancing().health().id();
-      for (PlacedEndpoint placed : selection.endpoints()) {
-        if (reportedState(service, checkId, placed) == BackendState.HEALTHY) {
-          healthy
-              .computeIfAbsent(service.name(), _ -> new LinkedHashSet<>())
-              .add(placed.endpoint().id());
-        }
+  private Set<String> healthyBackends(Selection selection) {
+    Set<String> healthy = new LinkedHashSet<>();
+    Service service = selection.service();
+    int checkId = service.balancing().health().id();
+    for (PlacedEndpoint placed : selection.endpoints()) {
+      if (reportedState(service, checkId, placed) == BackendState.HEALTHY) {
+        healthy.add(placed.endpoint().id());
       }
     }
     return healthy;
