@@ -58,7 +58,7 @@ public final class WatchedPeers {
     return a.generation() >= b.generation() ? a : b;
   }
 
-  /** The largest MTU of the networks shared with a peer. The planner sorts the flood lists. */
+  /** The largest MTU of the networks shared with a peer. */
   private static Optional<Integer> largestMtu(DesiredState plan, InetAddress peer) {
     return plan.networks().stream()
         .filter(network -> network.floodTo().contains(peer))
