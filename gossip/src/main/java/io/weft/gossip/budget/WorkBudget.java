@@ -46,9 +46,14 @@ public final class WorkBudget {
     return stretch;
   }
 
-  /** The factor for suspicion timeouts; higher, because a starting peer is even slower. */
+  /**
+   * The factor for suspicion timeouts. It is quadratic, because a starting peer is even slower than
+   * this host. It is weighted by the share of time spent waiting, because a host that runs little
+   * reaches a high stretch through delays far shorter than a suspicion.
+   */
   public int suspicionStretch() {
-    return Math.min(price(), MAX_STRETCH);
+    double waitingShare = Math.min(1, recentWaitNanos / WINDOW_NANOS);
+    return Math.clamp((long) Math.ceil(price() * waitingShare), 1, MAX_STRETCH);
   }
 
   /** The factor for costs. Quadratic, so that work falls faster than the CPU share. */

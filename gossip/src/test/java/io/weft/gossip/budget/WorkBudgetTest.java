@@ -3,6 +3,8 @@ package io.weft.gossip.budget;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class WorkBudgetTest {
   private static final long MILLI = 1_000_000;
@@ -41,13 +43,29 @@ class WorkBudgetTest {
     assertThat(budget.isLate()).isFalse();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "10, 100, 2, 1",
+    "10, 130, 3, 2",
+    "40, 300, 3, 3",
+    "100, 770, 3, 8",
+    "30, 500, 6, 16",
+    "5, 995, 16, 16"
+  })
+  void suspicionsLengthenWithTheTimeSpentWaiting(
+      int runMillis, int waitMillis, int stretch, int suspicionStretch) {
+    run(30, runMillis, waitMillis, Work.PROBE);
+    assertThat(budget.stretch()).isEqualTo(stretch);
+    assertThat(budget.suspicionStretch()).isEqualTo(suspicionStretch);
+  }
+
   @Test
-  void suspicionsLengthenWithTheSquareOfTheStretchUpToItsLimit() {
-    run(30, 100, 770, Work.PROBE);
-    assertThat(budget.stretch()).isEqualTo(3);
-    assertThat(budget.suspicionStretch()).isEqualTo(9);
-    run(30, 5, 995, Work.PROBE);
+  void suspicionsShortenSoonAfterTheLoadEnds() {
+    run(30, 40, 600, Work.PROBE);
     assertThat(budget.suspicionStretch()).isEqualTo(WorkBudget.MAX_STRETCH);
+    run(7, 10, 20, Work.PROBE);
+    assertThat(budget.isLate()).isTrue();
+    assertThat(budget.suspicionStretch()).isLessThanOrEqualTo(2);
   }
 
   @Test
