@@ -47,13 +47,22 @@ public final class WorkBudget {
   }
 
   /**
-   * The factor for suspicion timeouts. It is quadratic, because a starting peer is even slower than
-   * this host. It is weighted by the share of time spent waiting, because a host that runs little
+   * The factor for suspicion timeouts. It is quadratic, because a peer may be even slower than this
+   * host. It is weighted by the share of time spent waiting, because a host that runs little
    * reaches a high stretch through delays far shorter than a suspicion.
    */
   public int suspicionStretch() {
     double waitingShare = Math.min(1, recentWaitNanos / WINDOW_NANOS);
     return Math.clamp((long) Math.ceil(price() * waitingShare), 1, MAX_STRETCH);
+  }
+
+  /**
+   * The factor for suspicions of a peer that is still starting. A start needs seconds of CPU time,
+   * so contention that barely delays this host can stall that peer.
+   */
+  public int startupStretch() {
+    boolean contended = recentWaitNanos > Math.max(recentRunNanos, BASE_RUN_NANOS);
+    return contended ? MAX_STRETCH : 1;
   }
 
   /** The factor for costs. Quadratic, so that work falls faster than the CPU share. */

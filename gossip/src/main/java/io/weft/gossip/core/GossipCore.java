@@ -466,7 +466,7 @@ public final class GossipCore {
 
   private void runDue(Step step) {
     if (schedule.suspicionNanos <= step.nowNanos()) {
-      members.runDue(step, schedule.budget.suspicionStretch(), outbox::linked);
+      members.runDue(step, schedule.budget, outbox::linked);
     }
     if (!leaving && prober.tick(step)) {
       eachInterval(step);

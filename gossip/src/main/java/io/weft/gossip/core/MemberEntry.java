@@ -19,7 +19,12 @@ final class MemberEntry {
   /** EWMA weight of a new RTT sample. */
   private static final float WEIGHT = 0.2f;
 
+  private static final long STARTUP_NANOS = 60_000 * Step.NANOS_PER_MILLI;
+
   MemberItem item;
+
+  /** When this node first learned of the member. */
+  long addedNanos = NEVER;
 
   // Maintained by MemberIndex.
   @Nullable FailureState failureState;
@@ -123,6 +128,11 @@ final class MemberEntry {
     linkOnly = false;
     contraryAcks = 0;
     stalledNanos = NEVER;
+  }
+
+  /** Whether the member is new here and has not yet acknowledged two probes. */
+  boolean isStarting(long nowNanos) {
+    return addedNanos > nowNanos - STARTUP_NANOS && secondLastMillis < 0;
   }
 
   boolean heardWithin(long nowNanos, long nanos) {

@@ -3,6 +3,7 @@ package io.weft.gossip.core;
 import io.weft.gossip.GossipConfig;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
+import io.weft.gossip.budget.WorkBudget;
 import io.weft.gossip.core.CounterLimits.Origin;
 import io.weft.gossip.wire.MemberItem;
 import io.weft.security.identity.NodeId;
@@ -270,6 +271,7 @@ final class Members {
     departed.remove(item.id());
     expired.remove(item.id());
     MemberEntry entry = new MemberEntry(item);
+    entry.addedNanos = step.nowNanos();
     table.put(item.id(), entry);
     step.out().memberChanged(item.id());
     if (capped) {
@@ -418,11 +420,13 @@ final class Members {
    * Marks members whose suspicion timed out as failed. If this host is late or the suspect seems
    * starved, it waits longer and probes again.
    */
-  void runDue(Step step, int stretch, Predicate<NodeId> linked) {
+  void runDue(Step step, WorkBudget budget, Predicate<NodeId> linked) {
     for (MemberEntry e = index.firstExpired(step.nowNanos());
         e != null;
         e = index.firstExpired(step.nowNanos())) {
       Suspicion suspicion = e.suspicion();
+      int stretch =
+          e.isStarting(step.nowNanos()) ? budget.startupStretch() : budget.suspicionStretch();
       long endNanos =
           suspicion == null
               ? step.nowNanos()

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What three hosts do when they measure a shortage of CPU time. */
 class StarvationTest {
@@ -75,6 +77,21 @@ class StarvationTest {
     run(90, STARVED);
     assertThat(world.underlay.walk(world.get(1), world.get(3))).containsExactly(3);
     assertThat(world.underlay.walk(world.get(3), world.get(1))).containsExactly(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"60, 0, false", "60, 15, true", "0, 0, true"})
+  void onlyAStartingPeerGetsMoreTimeUnderMildContention(
+      long waitMillis, int ageSeconds, boolean failsSoon) {
+    HostInput usage = new HostInput.CpuUsage(20_000_000, waitMillis * 1_000_000);
+    run(5, usage);
+    world.joined(4, 1);
+    run(ageSeconds, usage);
+    world.network.cut(4);
+    run(20, usage);
+    assertThat(world.get(2).saw("member-failed")).isEqualTo(failsSoon);
+    run(45, usage);
+    assertThat(world.get(2).saw("member-failed")).isTrue();
   }
 
   @Test
