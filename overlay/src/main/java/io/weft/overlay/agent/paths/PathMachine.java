@@ -90,11 +90,25 @@ final class PathMachine {
     if (!canUseRawEsp() || request == UdpRequest.ACTIVE) {
       return;
     }
-    if (routing.enabled() && (routing.behindNat(peer) || routing.behindNat(context.self))) {
+    if (routing.enabled() && isNatKnown()) {
       evidence.forgetNat(); // a detour crosses that NAT without replacing the keys
     } else if (cluster.directory().isAt(peer, record.vtep()) && evidence.confirmsNat(source)) {
       natFound("its gossip comes from " + IpText.of(source) + ", not " + IpText.of(record.vtep()));
     }
+  }
+
+  /**
+   * Whether any host at either end's address reports a NAT. A request for UDP and its echo name
+   * addresses, so they would interrupt the tunnels of all hosts that share one (INV-NET-4).
+   */
+  private boolean isNatKnown() {
+    return routing.behindNat(context.self)
+        || isBehindNat(record.vtep())
+        || isBehindNat(context.options.address().ip());
+  }
+
+  private boolean isBehindNat(InetAddress address) {
+    return cluster.directory().hostIndex().at(address).stream().anyMatch(routing::behindNat);
   }
 
   private void natFound(String sign) {
