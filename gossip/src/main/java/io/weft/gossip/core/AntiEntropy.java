@@ -375,6 +375,11 @@ final class AntiEntropy {
       }
 
       @Override
+      public boolean hasDiscarded(String key) {
+        return step.out().hasDiscarded(entry.id(), key);
+      }
+
+      @Override
       public boolean retains(String key) {
         return key.equals(Labels.KEY) ? step.out().distrustsPeers() : step.out().isPermanent(key);
       }

@@ -111,6 +111,14 @@ public interface GossipEffects {
     return false;
   }
 
+  /**
+   * Whether the host has discarded this record's value as obsolete. If so, the owner's next write
+   * is reported as a change even if it has the same value.
+   */
+  default boolean hasDiscarded(NodeId owner, String key) {
+    return false;
+  }
+
   /** Sends over the peer's link. Without one, drops the message; the core retries. */
   void sendLink(NodeId to, byte[] payload);
 

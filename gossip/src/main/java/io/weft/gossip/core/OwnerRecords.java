@@ -67,6 +67,11 @@ final class OwnerRecords {
       return true;
     }
 
+    /** See {@link GossipEffects#hasDiscarded}. */
+    default boolean hasDiscarded(String key) {
+      return false;
+    }
+
     /** Whether the key's stale value stays until it is replaced. */
     default boolean retains(String key) {
       return false;
@@ -357,7 +362,7 @@ final class OwnerRecords {
         }
         byte[] shown = value(item.key());
         append(nowNanos, item);
-        if (!Arrays.equals(shown, item.value())) {
+        if (!Arrays.equals(shown, item.value()) || changes.hasDiscarded(item.key())) {
           changes.changed(item.key(), item.value());
         }
       }

@@ -32,7 +32,7 @@ public final class EndpointReader {
    */
   private PersistentMap<String, EndpointRecord> inherited = PersistentMap.empty();
 
-  /** Inherited endpoints that are hidden, because a newer one has their address (INV-POL-1). */
+  /** Inherited endpoints that are hidden, because a newer one took their address, by gossip key. */
   private PersistentMap<String, EndpointRecord> displaced = PersistentMap.empty();
 
   private long generation;
@@ -52,6 +52,15 @@ public final class EndpointReader {
     return endpoints;
   }
 
+  /**
+   * Whether the record is hidden because a newer endpoint took its address. It stays hidden after
+   * that endpoint is withdrawn, whose last frames would otherwise get its access (INV-POL-1). It
+   * returns only if the peer publishes it again, as after restoring a disk.
+   */
+  public boolean isDisplaced(String key) {
+    return displaced.containsKey(key);
+  }
+
   /** Sets the peer's generation, to which the following changes belong. */
   public void generation(long current) {
     if (current != generation) {
@@ -68,8 +77,7 @@ public final class EndpointReader {
       EndpointRecord endpoint = value == null ? null : decode(key, value);
       endpoints = endpoints.with(endpoint == null ? id : endpoint.id(), endpoint);
       inherited = inherited.without(id);
-      displaced = displaced.without(id);
-      restoreUndisputed();
+      displaced = displaced.without(key);
       if (endpoint != null) {
         displaceFormerOwners(endpoint);
       }
@@ -84,20 +92,9 @@ public final class EndpointReader {
   private void displaceFormerOwners(EndpointRecord owner) {
     for (EndpointRecord old : inherited.values()) {
       if (shareAddress(old, owner)) {
-        displaced = displaced.with(old.id(), old);
+        displaced = displaced.with(old.key(), old);
         endpoints = endpoints.without(old.id());
         inherited = inherited.without(old.id());
-      }
-    }
-  }
-
-  /** A restored disk can republish a displaced record unchanged, which gossip does not report. */
-  private void restoreUndisputed() {
-    for (EndpointRecord old : displaced.values()) {
-      if (endpoints.values().stream().noneMatch(other -> shareAddress(old, other))) {
-        displaced = displaced.without(old.id());
-        endpoints = endpoints.with(old.id(), old);
-        inherited = inherited.with(old.id(), old);
       }
     }
   }

@@ -10,6 +10,7 @@ import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.EndpointOptions;
 import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.records.ClusterEndpoints;
+import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.networks.NetworkCommands;
@@ -164,6 +165,51 @@ class StalePeerTest {
     world.get(2).restart();
     world.run(10_000);
     assertThat(restored()).hasSize(1).doesNotContain(moving);
+  }
+
+  @Test
+  void anEndpointWhoseDeletionWasLostReturnsOnlyIfItIsPublishedAgain() { // INV-POL-1
+    EndpointRecord former =
+        world.await(world.attaching(2, world.order("blue", RESERVED))).granted().record();
+    world.run(2_000);
+    var backup = world.get(2).saved;
+    var interfaces = List.copyOf(world.get(2).interfaces);
+    world.network.cut(2);
+    world.await(world.detaching(2, former.id())).granted();
+    world.get(2).crash();
+    world.run(1_000);
+    world.network.heal();
+    world.get(2).start();
+    world.run(5_000);
+    assertThat(plannedEndpoints()).contains(former.id());
+
+    String next =
+        world.await(world.attaching(2, world.order("blue", RESERVED))).granted().record().id();
+    world.until("host 1 plans the new owner", () -> plannedEndpoints().contains(next));
+    world.await(world.detaching(2, next)).granted();
+    world.until("host 1 drops the new owner", () -> !plannedEndpoints().contains(next));
+    assertThat(plannedEndpoints()).doesNotContain(former.id());
+
+    // An agent on a restored disk publishes the same bytes that its peers still hold.
+    world.get(2).crash();
+    world.get(2).saved = backup;
+    world.get(2).interfaces.addAll(interfaces);
+    world.get(2).start();
+    world.until("the endpoint returns", () -> plannedEndpoints().contains(former.id()));
+  }
+
+  private List<String> plannedEndpoints() {
+    return world
+        .get(1)
+        .core()
+        .controller(PlanController.class)
+        .networks()
+        .getFirst()
+        .holders()
+        .values()
+        .stream()
+        .map(holder -> holder.endpoint().id())
+        .toList();
   }
 
   private Set<String> restored() {

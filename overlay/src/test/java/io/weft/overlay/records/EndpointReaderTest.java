@@ -40,9 +40,24 @@ class EndpointReaderTest {
   }
 
   @Test
-  void aRecordFromARestoredDiskReturnsWhenItsSuccessorExpires() {
+  void theFormerOwnerStaysHiddenWhenItsSuccessorIsWithdrawn() { // INV-POL-1
+    reader.changed(NEW_OWNER.key(), null);
+
+    assertThat(reader.endpoints().values()).containsExactly(NEIGHBOUR, ELSEWHERE);
+  }
+
+  @Test
+  void theFormerOwnerStaysHiddenAfterAnotherRestart() { // INV-POL-1
     reader.generation(3);
     reader.changed(NEW_OWNER.key(), null);
+
+    assertThat(reader.endpoints().values()).containsExactly(NEIGHBOUR, ELSEWHERE);
+  }
+
+  @Test
+  void aRecordFromARestoredDiskDisplacesItsSuccessor() {
+    reader.generation(3);
+    put(DELETED);
 
     assertThat(reader.endpoints().values()).containsExactly(DELETED, NEIGHBOUR, ELSEWHERE);
   }

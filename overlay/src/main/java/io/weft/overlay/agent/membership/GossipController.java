@@ -172,6 +172,11 @@ public final class GossipController implements Controller {
         }
 
         @Override
+        public boolean hasDiscarded(NodeId owner, String key) {
+          return directory.endpoints().isDisplaced(owner, key);
+        }
+
+        @Override
         public void sendLink(NodeId to, byte[] payload) {
           if (to.equals(sender)) { // a small request can ask for the whole table
             access.charge(to, Budget.GOSSIP_KIB, payload.length / 1024);

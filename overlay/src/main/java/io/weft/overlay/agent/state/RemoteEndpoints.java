@@ -47,6 +47,12 @@ public final class RemoteEndpoints {
     return reader == null ? PersistentMap.empty() : reader.endpoints();
   }
 
+  /** See {@link EndpointReader#isDisplaced}. */
+  public boolean isDisplaced(NodeId host, String key) {
+    EndpointReader reader = readers.get(host);
+    return reader != null && reader.isDisplaced(key);
+  }
+
   public void scopeChanged(Member member) {
     admit(member.id(), PersistentMap.empty());
     updateLive(member);
