@@ -117,6 +117,21 @@ class PathSelectionTest {
   }
 
   @Test
+  void aRelayIsNotUsedUntilItKnowsKeysThatChangedDuringItsSetup_INV_SEC_3() {
+    var before = tunnel(1, 3).outbound();
+    world.get(2).applyDelayMillis = 200;
+    underlay.impair(1, 3, 0, 100);
+    PathController relay = world.get(2).core().controller(PathController.class);
+    world.until("host 2 is installing a circuit", () -> relay.circuits() > 0);
+    assertThat(atHome()).isTrue();
+
+    world.get(1).put(new HostInput.RotateTunnelKeys(new Answer<>()));
+    runWithoutLoss(15_000);
+    assertThat(tunnel(1, 3).outbound()).isNotEqualTo(before);
+    assertThat(relayed()).isTrue();
+  }
+
+  @Test
   void aCircuitOutlivesTheAgentAtOneEnd_INV_NET_4() {
     relay();
     world.get(3).crash();

@@ -263,13 +263,25 @@ final class PathProber {
           }
           if (setup.getSequence() > confirmedSequence && candidate == path.current()) {
             confirmedSequence = setup.getSequence();
-            use(new Best(candidate, first, setup.getSpiList()));
+            circuitConfirmed(new Best(candidate, first, setup.getSpiList()));
           }
           evidence.peerResponded();
           peerDetours(response.getDetour());
           select();
           host.changed(peer);
         });
+  }
+
+  /**
+   * Switches to a circuit unless the keys changed while its setup was in flight. Its relays would
+   * drop frames with the new SPI until the next setup lists it (INV-SEC-3).
+   */
+  private void circuitConfirmed(Best circuit) {
+    if (circuit.spis().containsAll(host.spis(peer))) {
+      use(circuit);
+    } else {
+      schedule.soon();
+    }
   }
 
   private void select() {
