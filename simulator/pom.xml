@@ -64,4 +64,19 @@
     </dependency>
   </dependencies>
 
+  <profiles>
+    <!-- The tagged simulations run long enough for the optimizing compiler, tuned as in the launcher's
+         fleet_flags. Escape analysis is off because it would hide allocations from WorkPerChangeTest. -->
+    <profile>
+      <id>long-simulations</id>
+      <activation>
+        <property>
+          <name>groups</name>
+        </property>
+      </activation>
+      <properties>
+        <test.jvm>-XX:+UseSerialGC -Xms1g -XX:-DoEscapeAnalysis -XX:-OmitStackTraceInFastThrow -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6 -XX:LoopOptsCount=5 -XX:PerMethodTrapLimit=0 -XX:PerBytecodeTrapLimit=0 -XX:TypeProfileLevel=0</test.jvm>
+      </properties>
+    </profile>
+  </profiles>
 </project>
