@@ -102,6 +102,8 @@
     <testcontainers.version>2.0.5</testcontainers.version>
     <!-- Tests run much code a few times each: the optimising compiler would cost more than it gains. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm>
+    <!-- Flags for the test JVMs of all modules; .ci/run sets them. -->
+    <test.jvm.extra/>
     <!-- Test helpers that two modules share. A test jar would make the launcher's build compile tests. -->
     <test.fixtures>src/fixtures/java</test.fixtures>
     <!-- The quick suite; see "Test tiers" in CONTRIBUTING.md. -->
@@ -446,7 +448,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xshare:auto ${test.jvm}</argLine>
+          <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xshare:auto ${test.jvm} ${test.jvm.extra}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <environmentVariables>
             <!-- Agents that tests start end before the optimising compiler would pay. -->
