@@ -219,7 +219,17 @@ final class DockerHosts implements AutoCloseable {
         WeftProcess.PROGRAM.shortPrefix().stream()
             .map(word -> "'" + word.replace("'", "'\\''") + "'")
             .collect(joining(" "));
-    Path file = Files.writeString(logs.resolve("weft"), "#!/bin/sh\nexec " + command + " \"$@\"\n");
+    // As in the real launcher, commands that only call the API load the small AOT cache.
+    String script =
+        """
+        #!/bin/sh
+        for word; do
+          case $word in agent|up|down|restart|init|join|doctor|registry) exec %s "$@" ;; esac
+        done
+        exec %s "$@"
+        """
+            .formatted(command, command.replace("/agent.aot", "/cli.aot"));
+    Path file = Files.writeString(logs.resolve("weft"), script);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
