@@ -12,6 +12,7 @@ import javax.tools.JavaCompiler;
 import javax.tools.JavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The programs of the benchmarks stand beside the modules, and nothing else compiles them: once
  * bench/cluster/registry was broken by a change of the agent, and nobody noticed.
  */
+@Tag("ci")
 class BenchesTest {
   static List<Path> programs() throws IOException {
     try (Stream<Path> folders = Files.walk(Path.of("..", "bench"), 2)) {

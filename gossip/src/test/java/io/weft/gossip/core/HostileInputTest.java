@@ -19,6 +19,7 @@ import io.weft.testing.PropertyTest;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HostileInputTest {
@@ -47,6 +48,7 @@ class HostileInputTest {
    * (INV-SYN-1, INV-SYN-3).
    */
   @PropertyTest(tries = 200)
+  @Tag("ci")
   void noSequenceOfMessagesGoodOrBadMakesAStepThrowOrAVersionGoBack(Inputs inputs) {
     long seed = inputs.get("seed", Gen.seeds());
     Random random = new Random(seed);

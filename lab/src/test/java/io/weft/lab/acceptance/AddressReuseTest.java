@@ -20,6 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Addresses change owner on real agents, while a client's neighbour cache never expires. */
 @Tag("netns")
+@Tag("ci")
 @ExtendWith(SharedLab.class)
 class AddressReuseTest {
   @Test

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** One namespace with two endpoints of the same network. */
 @Tag("netns")
+@Tag("ci")
 @ExtendWith(SharedLab.class)
 final class SharedNamespaceTest {
   private static final String NETWORK = "twice";

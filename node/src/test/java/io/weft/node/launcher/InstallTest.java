@@ -15,12 +15,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A checkout that is built is installed and removed again; its Java only says how it was called.
  */
+@Tag("ci")
 final class InstallTest {
   private static final Path PACKAGING = Path.of("src", "main", "packaging");
 

@@ -34,11 +34,13 @@ import io.weft.raft.scenario.VoteAfterSilence;
 import io.weft.raft.scenario.VoteForOneTakenOut;
 import io.weft.raft.scenario.VoteOfOneThatForgot;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Each patch against the original: the fault is there without it, and gone with it (INV-RAFT-1).
  */
+@Tag("ci")
 class PatchesTest {
   private static void shows(
       Class<?> scenario, Class<? extends Patch> patch, String without, String with)

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The CA is replaced, and at no time two hosts refuse each other. */
+@Tag("ci")
 class CaRotationTest {
   @TempDir Path directory = Path.of("set by JUnit");
   private HostWorld world = new HostWorld(0, directory);

@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * At level 3, where gossip proves no sender, a worker's claims about other members cost no link and
  * no vote (INV-SEC-6).
  */
+@Tag("ci")
 class ForgedMembershipTest {
   private static final PeerAddress NOWHERE = PeerAddress.parse("0.0.0.66:7940");
   private static final long REPLACE_MILLIS = 10_000;

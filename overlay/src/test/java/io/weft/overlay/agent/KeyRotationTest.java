@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * The gossip key is rotated: nobody who is there loses a datagram, nobody who was away stays out.
  */
+@Tag("ci")
 class KeyRotationTest {
   @TempDir Path directory = Path.of("set by JUnit");
   private HostWorld world = new HostWorld(0, directory);

@@ -35,10 +35,12 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Services on three whole control planes, in virtual time. Host N runs backend N. */
+@Tag("ci")
 final class LoadBalancingTest {
   private static final SortedMap<String, String> WEB = new TreeMap<>(Map.of("app", "web"));
 

@@ -16,12 +16,14 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three hosts with the {@code kernel} driver; what the third sends may pass a NAT. */
+@Tag("ci")
 class NatTest {
   private static final long MIN_NAT_MILLIS = 10_000;
   private static final long MAX_NAT_MILLIS = 600_000;

@@ -35,12 +35,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The registry goes on from one host's copy; old voters come back with old data. */
+@Tag("ci")
 class RecoveryTest {
   /** With a subnet of its own: the registry chooses none a short time after a recovery. */
   private static final CreateNetwork RED =

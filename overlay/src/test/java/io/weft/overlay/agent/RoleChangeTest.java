@@ -10,12 +10,14 @@ import io.weft.overlay.request.Refusal;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Workers, promotion and demotion, with real cores and Raft. */
+@Tag("ci")
 class RoleChangeTest {
   @TempDir Path directory = Path.of("set by JUnit");
   private HostWorld world = new HostWorld(0, directory);

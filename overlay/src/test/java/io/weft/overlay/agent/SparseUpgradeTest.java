@@ -6,9 +6,11 @@ import io.weft.overlay.agent.replication.UpgradeBlockers;
 import io.weft.overlay.config.TopologyConfig;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("ci")
 final class SparseUpgradeTest {
   @Test
   void theLevelRisesAlthoughTheLeaderNeedsNoLinkToMostHosts(@TempDir Path directory) {

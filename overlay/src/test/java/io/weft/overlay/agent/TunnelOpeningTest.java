@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** INV-POL-1 for the frames that wait for an on-demand tunnel from host 1 to host 2. */
+@Tag("ci")
 class TunnelOpeningTest {
   private final HostWorld world;
   private final SimHost sender;

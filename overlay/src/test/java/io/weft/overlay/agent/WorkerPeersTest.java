@@ -55,6 +55,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A worker's limits as a peer. The simulator's rogue worker covers forged state. */
+@Tag("ci")
 class WorkerPeersTest {
   private static final int DATAGRAM_KIB = 32;
 

@@ -12,6 +12,7 @@ import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TunnelKeySimulationTest {
@@ -155,6 +156,7 @@ class TunnelKeySimulationTest {
   }
 
   @PropertyTest(tries = 40)
+  @Tag("ci")
   void linksThatBreakInMidExchangeLoseNoPacketAndHeal(Inputs inputs) {
     long seed = inputs.get("seed", Gen.seeds());
     TunnelWorld world = hosts(seed);
@@ -202,6 +204,7 @@ class TunnelKeySimulationTest {
   }
 
   @PropertyTest(tries = 200)
+  @Tag("ci")
   void nonsenseFromAPeerIsCountedAndChangesNothing(Inputs inputs) {
     byte[] nonsense = inputs.get("nonsense", Gen.bytes(0, 60));
     TunnelWorld world = hosts(9);

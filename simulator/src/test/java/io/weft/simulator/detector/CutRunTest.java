@@ -53,6 +53,7 @@ class CutRunTest {
   /** Gone, back, gone, back, and gone for good: Rapid's aim, for which it needs a consensus. */
   @ParameterizedTest
   @EnumSource(names = {"FLIP_FLOP", "INGRESS_LOSS"})
+  @Tag("ci")
   void flappingOrLossyMemberEventuallyStaysOut(CutPlan.Fault fault) {
     CutResult cut = CutRun.of(new CutPlan(5, 100, Preset.WEFT.config(), 3, fault, 240 * SECOND));
     assertThat(cut.falsePositivesAtHealthy()).isZero();

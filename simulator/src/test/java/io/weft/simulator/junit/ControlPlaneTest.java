@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ class ControlPlaneTest {
   }
 
   @Test
+  @Tag("ci")
   void onlyARelayBridgesACutPath(@TempDir Path reports) {
     Simulation.Script<ControlPlane> script =
         cluster -> {

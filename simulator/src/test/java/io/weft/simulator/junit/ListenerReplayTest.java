@@ -19,9 +19,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Property: replaying any listener's events gives the peers in members() and records(). */
+@Tag("ci")
 class ListenerReplayTest {
   /** Short retention, so that members are forgotten and tombstones collected within a run. */
   private static final GossipConfig CONFIG = GossipConfig.defaults().withRetention(8_000, 8_000);

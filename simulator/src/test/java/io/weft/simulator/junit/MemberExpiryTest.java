@@ -10,6 +10,7 @@ import io.weft.gossip.embed.Membership;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -174,6 +175,7 @@ class MemberExpiryTest {
   }
 
   @Test
+  @Tag("ci")
   void membersWithAndWithoutExpiryConvergeAfterRandomFaults() { // INV-MEM-5
     Simulation.members(10)
         .seeds(10)

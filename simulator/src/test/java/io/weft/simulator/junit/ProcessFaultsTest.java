@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ScheduledFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -197,6 +198,7 @@ class ProcessFaultsTest {
   }
 
   @Test
+  @Tag("ci")
   void agentsRecoverFromTheSameFaults() {
     Simulation.controlPlane(3)
         .run(

@@ -12,10 +12,12 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What the JVM has counted for the encryptors' own threads, while real traffic passes. */
+@Tag("ci")
 class AllocationTest {
   /** The JDK makes an object for each system call's errno, until its best compiler has seen it. */
   private static final int MOST_ROUNDS = 300;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The {@code user} driver with its encryptor in a process of its own, on the first host. */
+@Tag("ci")
 class DetachedEncryptorTest {
   private final TwoHosts hosts = new TwoHosts(false);
   private final Path folder;

@@ -36,6 +36,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** INV-NET-2 and INV-NET-3 on the model kernel, from any state to any other. */
@@ -110,6 +111,7 @@ class ReconcilerPropertyTest {
   }
 
   @PropertyTest(tries = 200)
+  @Tag("ci")
   void anIncrementalPassMakesTheChangesOfAFullOne(Inputs inputs) {
     ModelKernel kernel = new ModelKernel();
     compareWithFullPasses(kernel, kernel, new Random(inputs.get("history", Gen.seeds())), 40);

@@ -251,6 +251,7 @@ class SimCommandTest {
   }
 
   @Test
+  @Tag("ci")
   void an_experiment_varies_scenario_fields_and_keeps_undetected_outages() throws IOException {
     String file =
         file(

@@ -49,6 +49,7 @@ final class WhatIfCommandTest {
   }
 
   @Test
+  @Tag("ci")
   void theWorstLossComesFirstAndIsExplained() throws IOException {
     Path report = directory.resolve("report.html");
     assertThat(whatIf(1, SHOP, "--check", "--report=" + report).replaceAll(" +", " "))

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** INV-EVT-1: an accepted event arrives exactly once, or its loss is reported. */
+@Tag("ci")
 final class EventDeliveryTest {
   private static final String CORE = "io.weft.gossip.core.";
 
@@ -61,7 +62,6 @@ final class EventDeliveryTest {
         Mutant.of("gaps are silent", new Mutant.DoesNothing(CORE + "EventStore", "reportGap")));
   }
 
-  @Tag("ci")
   @ParameterizedTest
   @MethodSource("mutants")
   void findsPlantedBug(Mutant mutant) throws ReflectiveOperationException {
@@ -106,7 +106,6 @@ final class EventDeliveryTest {
         });
   }
 
-  @Tag("ci")
   @Test
   void peersSupplyTheEventsOfACrashedSenderAndReportThoseEvicted() {
     run(

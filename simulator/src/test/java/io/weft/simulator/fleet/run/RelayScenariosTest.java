@@ -6,9 +6,11 @@ import io.weft.simulator.fleet.RunObserver;
 import io.weft.simulator.fleet.RunResult;
 import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.Scenarios;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("ci")
 final class RelayScenariosTest {
   @ParameterizedTest
   @ValueSource(strings = {"relay-chain", "behind-nats", "region-gateways"})

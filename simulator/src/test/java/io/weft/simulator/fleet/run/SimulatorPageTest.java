@@ -11,9 +11,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The scenario in docs/reference/scenarios.md is read and run as it stands there. */
+@Tag("ci")
 class SimulatorPageTest {
   private static final Path PAGE = Path.of("..", "docs", "reference", "scenarios.md");
   private static final String INDENT = "    ";

@@ -10,6 +10,7 @@ import io.weft.simulator.scenario.ScenarioResult;
 import io.weft.simulator.scenario.Scenarios;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class StorageScenariosTest {
@@ -38,6 +39,7 @@ class StorageScenariosTest {
   }
 
   @Test
+  @Tag("ci")
   void agentsRunAndRestartOnFullDisksAndRecover() {
     run(
         """

@@ -22,6 +22,7 @@ class WorkerScenariosTest {
   }
 
   @Test
+  @Tag("ci")
   void aRogueWorkerChangesNothingOutsideItsScope_INV_SEC_6() {
     RunResult result = run(Scenarios.named("rogue-worker").orElseThrow(), 1);
 
