@@ -3,6 +3,7 @@ package io.weft.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.raft.patch.CampaignAfterCatchUp;
+import io.weft.raft.patch.ClampPendingAppends;
 import io.weft.raft.patch.CommitOnHeartbeat;
 import io.weft.raft.patch.CountOnlyMembers;
 import io.weft.raft.patch.FollowLaterLeader;
@@ -17,6 +18,7 @@ import io.weft.raft.patch.RefuseStaleConfigure;
 import io.weft.raft.patch.StepDownOnConfigure;
 import io.weft.raft.patch.VoteAfterLogReset;
 import io.weft.raft.patch.VoteForUnknown;
+import io.weft.raft.scenario.AppendOutlivesItsTerm;
 import io.weft.raft.scenario.ConfigureOfALaterTerm;
 import io.weft.raft.scenario.ConfigureOfAnOldTerm;
 import io.weft.raft.scenario.LeaderLostDuringCatchUp;
@@ -170,5 +172,14 @@ class PatchesTest {
         KeepElectionTimer.class,
         "follows b: true, campaigns: false",
         "follows b: false, campaigns: true");
+  }
+
+  @Test
+  void patch20ReelectedLeaderKeepsReplicatingAfterAnOldAppendEnds() throws Exception {
+    shows(
+        AppendOutlivesItsTerm.class,
+        ClampPendingAppends.class,
+        "LEADER, sends heartbeats: false",
+        "LEADER, sends heartbeats: true");
   }
 }

@@ -26,7 +26,8 @@ public final class Patches {
           new KeepAcknowledgedEntries(),
           new OneChangeAtATime(),
           new CampaignAfterCatchUp(),
-          new KeepElectionTimer());
+          new KeepElectionTimer(),
+          new ClampPendingAppends());
 
   /** Adaptations: injected clock, timeouts and thread, and fewer dependencies. */
   public static final List<Patch> ADAPTATIONS =
