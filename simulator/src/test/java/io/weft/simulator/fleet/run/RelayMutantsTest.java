@@ -18,7 +18,7 @@ final class RelayMutantsTest {
             "INV-NET-6",
             Mutant.of(
                 "relays confirm circuits but install nothing",
-                new Mutant.DoesNothing("io.weft.overlay.agent.paths.Circuits", "entries"))),
+                new Mutant.DoesNothing("io.weft.overlay.agent.paths.Circuits", "entries("))),
         Arguments.of(
             "INV-NET-7",
             Mutant.of(
