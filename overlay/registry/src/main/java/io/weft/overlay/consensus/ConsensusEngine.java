@@ -26,7 +26,7 @@ public interface ConsensusEngine extends AutoCloseable {
 
   /**
    * Joins the given voters, which may include this node. Completes when it has caught up and is a
-   * voter.
+   * voter. A stopped node that is already a voter resumes from disk.
    */
   CompletableFuture<Void> join(List<NodeId> voters);
 

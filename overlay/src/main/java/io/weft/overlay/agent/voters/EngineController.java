@@ -67,6 +67,8 @@ public final class EngineController implements Controller {
   private final PendingVoters pending;
   private @Nullable EngineTask running;
   private boolean genesisProposed;
+
+  /** Whether to try resuming from disk when no other voter is known. */
   private boolean restartNext;
 
   /**
@@ -257,7 +259,6 @@ public final class EngineController implements Controller {
     restartNext =
         switch (task) {
           case EngineTask.Bootstrap t -> ok;
-          // Alternate between resuming from disk and joining again.
           case EngineTask.Restart t -> ok;
           case EngineTask.JoinVoters t -> true;
           case EngineTask.LeaveVoters t -> !ok;
@@ -374,10 +375,11 @@ public final class EngineController implements Controller {
     boolean votes = voters.engineServes();
     if (shouldVote && voters.status().role() == EngineStatus.Role.STOPPED) {
       List<NodeId> present = List.copyOf(voters.voterHosts().keySet());
-      if (restartNext) {
-        run(new EngineTask.Restart());
-      } else if (!present.isEmpty()) {
+      // A restart resumes a join through the voters stored on disk, which may have left since.
+      if (!present.isEmpty()) {
         run(new EngineTask.JoinVoters(present));
+      } else if (restartNext) {
+        run(new EngineTask.Restart());
       }
       return;
     }

@@ -57,8 +57,8 @@ final class Joins {
       return removeSelf(voters).thenCompose(none -> resume(voters));
     }
     if (state.isPresent() && state.get().stage() == StateFile.Stage.VOTER) {
-      throw new IllegalStateException(
-          "this node is already a voter according to " + config.directory());
+      open.get().resume();
+      return CompletableFuture.completedFuture(null);
     }
     return resume(voters);
   }

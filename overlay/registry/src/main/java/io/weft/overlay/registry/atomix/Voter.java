@@ -6,6 +6,7 @@ import io.atomix.protocols.raft.cluster.RaftMember;
 import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
 import io.atomix.protocols.raft.impl.RaftContext;
 import io.atomix.protocols.raft.impl.WaitingSnapshot;
+import io.atomix.protocols.raft.protocol.JoinRequest;
 import io.atomix.protocols.raft.roles.WeftHooks;
 import io.atomix.protocols.raft.storage.RaftStorage;
 import io.atomix.protocols.raft.storage.system.Configuration;
@@ -188,7 +189,26 @@ final class Voter {
     configurations.recoverFromLog();
     CompletableFuture<Void> joined = new CompletableFuture<>();
     join(voters, joined);
+    contactUnknown(voters);
     return joined;
+  }
+
+  /**
+   * Atomix resumes a join only through the voters in its configuration, which may all have left. A
+   * leader that admits this node through another voter sends it the current configuration.
+   */
+  private void contactUnknown(List<NodeId> contacts) {
+    List<NodeId> unknown = contacts.stream().filter(id -> !voters().contains(id)).toList();
+    RaftMember member = raft.getCluster().getMember();
+    if (stopped || member.getType() != RaftMember.Type.PROMOTABLE || unknown.isEmpty()) {
+      return;
+    }
+    for (NodeId contact : unknown) {
+      var _ = peers.join(Members.id(contact), JoinRequest.builder().withMember(member).build());
+    }
+    var _ =
+        runtime.schedule(
+            Duration.ofMillis(config.electionTimeoutMillis() * 2), () -> contactUnknown(unknown));
   }
 
   private void join(List<NodeId> voters, CompletableFuture<Void> joined) {

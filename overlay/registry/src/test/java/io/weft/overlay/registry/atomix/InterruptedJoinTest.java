@@ -67,6 +67,40 @@ class InterruptedJoinTest {
     }
   }
 
+  /** The newcomer's log has an uncommitted configuration that names only former voters. */
+  @Test
+  void aJoinResumesAfterAllVotersWereReplaced() {
+    VirtualCluster cluster = new VirtualCluster(1).grown(3);
+    Node newcomer = cluster.add(4);
+    cluster.isolate(1, 4);
+    var _ = newcomer.engine.join(List.of(Node.idOf(1)));
+    cluster.world.run(10_000);
+    cluster.kill(4);
+    cluster.heal();
+    cluster.await(cluster.add(5).engine.join(List.of(Node.idOf(2))));
+    List<NodeId> current = List.of(Node.idOf(5));
+    for (int former = 1; former <= 3; former++) {
+      cluster.await(cluster.get(former).engine.leave(current));
+    }
+
+    cluster.await(cluster.add(4).engine.join(current));
+
+    assertThat(cluster.submit(cluster.get(4), "joined")).isEqualTo("at 0");
+    cluster.close();
+  }
+
+  @Test
+  void aStoppedVoterThatJoinsResumesFromItsLog() {
+    VirtualCluster cluster = new VirtualCluster(1).grown(2);
+    cluster.submit(cluster.get(1), "before");
+    cluster.kill(2);
+
+    cluster.await(cluster.add(2).engine.join(List.of(Node.idOf(1))));
+
+    assertThat(cluster.submit(cluster.leader(), "after")).isEqualTo("at 1");
+    cluster.close();
+  }
+
   /** A leader asks ever more rarely who gives no answer, but at once who speaks again: seed 394. */
   @ParameterizedTest
   @ValueSource(ints = {10, 20, 30, 40})
