@@ -44,7 +44,6 @@ final class ControlQueue {
 
   void put(HostInput input) {
     long nowNanos = host.world().nowNanos();
-    // After a quota ends, the core needs samples until it has seen that.
     if (awake || host.cpu().isLimited() || core.stretch() > 1) {
       queue.addLast(new Queued(input, nowNanos));
       if (!awake) {
@@ -57,7 +56,14 @@ final class ControlQueue {
       host.cpu().charge(CpuCost.STEP);
     }
     receive(input);
-    step.accept(List.of(input));
+    // The core forgets a wait only through later samples, so they continue after a quota ends.
+    boolean sampleDue = sampleNanos > 0 && nowNanos >= sampleNanos;
+    step.accept(sampleDue ? List.of(sample(nowNanos), input) : List.of(input));
+  }
+
+  private HostInput sample(long nowNanos) {
+    sampleNanos = nowNanos + SAMPLE_NANOS;
+    return host.cpu().control.sample();
   }
 
   private void wake() {
@@ -84,8 +90,7 @@ final class ControlQueue {
       }
     }
     if (nowNanos >= sampleNanos) {
-      sampleNanos = nowNanos + SAMPLE_NANOS;
-      batch.addFirst(cpu.control.sample());
+      batch.addFirst(sample(nowNanos));
     }
     step.accept(batch);
     if (host.life() == life) {

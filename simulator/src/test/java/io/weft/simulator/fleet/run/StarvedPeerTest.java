@@ -45,6 +45,20 @@ final class StarvedPeerTest {
         .allSatisfy(seconds -> assertThat(seconds).isBetween(12.0, 18.0));
   }
 
+  /** Every member is new to the restarted host 4, so it gives host 5 the time for a start. */
+  @Test
+  void theExtraTimeForANewMemberEndsAfterTheContention() {
+    String slowRestart =
+        """
+        - {at: 18s, for: 2s, crash: {hosts: [4]}}
+          - {at: 19s, for: 2s, cpu: {hosts: [4], cores: 0.2}}
+        """;
+    assertThat(secondsUntilFailures("isolate: {hosts: [5]}", slowRestart))
+        .filteredOn(seconds -> seconds > 2)
+        .hasSize(4)
+        .allSatisfy(seconds -> assertThat(seconds).isLessThan(25));
+  }
+
   private static List<Double> secondsUntilFailures(String fault) {
     return secondsUntilFailures(fault, "");
   }
