@@ -42,7 +42,7 @@ public final class HostManagers implements AutoCloseable {
       Consumer<HostInput> inputs) {
     this.kernel = kernel;
     this.enforcer = enforcer;
-    PolicyManager policy = new PolicyManager(enforcer, inputs);
+    PolicyManager policy = new PolicyManager(kernel, enforcer, inputs);
     forwarding = new LinuxForwardingState(Path.of(settings.socket() + ".forwarding"));
     ManagerChain chain =
         new ManagerChain(

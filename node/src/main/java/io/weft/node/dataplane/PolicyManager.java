@@ -1,5 +1,6 @@
 package io.weft.node.dataplane;
 
+import io.weft.hostnet.managers.UnfilteredPorts;
 import io.weft.hostnet.policy.PolicyEnforcer;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
@@ -7,6 +8,7 @@ import io.weft.overlay.agent.policy.PolicyController;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
@@ -19,14 +21,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Enforces policy, keeps unfiltered ports off their bridges, and reports to the control plane. */
 final class PolicyManager implements Manager {
+  private final Kernel kernel;
   private final PolicyEnforcer enforcer;
   private final Consumer<HostInput> inputs;
-  private final UnfilteredPorts unfiltered = new UnfilteredPorts();
   private @Nullable HostInput reported;
   private boolean stale;
   private Map<String, String> overLimit = Map.of();
 
-  PolicyManager(PolicyEnforcer enforcer, Consumer<HostInput> inputs) {
+  PolicyManager(Kernel kernel, PolicyEnforcer enforcer, Consumer<HostInput> inputs) {
+    this.kernel = kernel;
     this.enforcer = enforcer;
     this.inputs = inputs;
   }
@@ -51,7 +54,7 @@ final class PolicyManager implements Manager {
 
   @Override
   public DesiredState admit(DesiredState desired, ApplyReport result) {
-    return unfiltered.withhold(desired, result.failures());
+    return UnfilteredPorts.withhold(kernel, desired, result.failures());
   }
 
   void shut(WireOrder order) {
@@ -63,13 +66,8 @@ final class PolicyManager implements Manager {
     }
   }
 
-  void attached(String endpointId) {
-    unfiltered.created(endpointId);
-  }
-
   void detached(String endpointId) {
     enforcer.forget(endpointId);
-    unfiltered.removed(endpointId);
   }
 
   private void report(List<String> failures) {

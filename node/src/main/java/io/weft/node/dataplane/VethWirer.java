@@ -26,11 +26,6 @@ public final class VethWirer implements PortWirer {
 
   @Override
   public void attach(WireOrder order) {
-    create(order);
-    policy.attached(order.endpointId());
-  }
-
-  private void create(WireOrder order) {
     if (order.netns().isEmpty()) {
       wiring.create(order.ifName(), order.endpointId(), order.mac(), order.mtu());
       return;

@@ -46,6 +46,7 @@ public final class FilterModel {
   private DesiredPolicy applied = DesiredPolicy.NONE;
   private final Map<Integer, List<FilterPolicy>> remoteChecks = new TreeMap<>();
   private long highestRevision;
+  private long failedPasses;
   private boolean stale;
   private boolean flushed;
 
@@ -66,6 +67,9 @@ public final class FilterModel {
     }
     stale = filter.refuses(desired.policy());
     ApplyReport report = filter.apply(desired);
+    if (!report.complete()) {
+      failedPasses++;
+    }
     if (!stale) {
       remoteChecks.clear();
       for (FilterNetwork network : desired.policy().networks()) {
@@ -117,9 +121,9 @@ public final class FilterModel {
     return stale;
   }
 
-  /** Rises with each change. */
+  /** Rises with each change, and with each failed pass, which may leave a port without rules. */
   public long version() {
-    return kernel.nftables().generation();
+    return kernel.nftables().generation() + failedPasses;
   }
 
   /** The latest policy revision that has been in force since the machine booted. */

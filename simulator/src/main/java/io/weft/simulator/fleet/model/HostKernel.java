@@ -4,6 +4,7 @@ import io.weft.hostnet.gateway.ForwardingState;
 import io.weft.hostnet.gateway.ModelForwardingState;
 import io.weft.hostnet.managers.AddressFence;
 import io.weft.hostnet.managers.ManagerChain;
+import io.weft.hostnet.managers.UnfilteredPorts;
 import io.weft.hostnet.service.ServiceManager;
 import io.weft.linux.ip.AddressOrder;
 import io.weft.linux.ip.IpPrefix;
@@ -211,6 +212,11 @@ public final class HostKernel {
     @Override
     public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
       return filtered ? features.filter().apply(desired, ownedCopy) : ApplyReport.UNCHANGED;
+    }
+
+    @Override
+    public DesiredState admit(DesiredState desired, ApplyReport result) {
+      return UnfilteredPorts.withhold(kernel, desired, result.failures());
     }
   }
 
