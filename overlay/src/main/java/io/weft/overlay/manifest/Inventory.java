@@ -4,6 +4,7 @@ import io.weft.overlay.format.Resource;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.registry.DeclaredRoute;
+import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.Policy;
@@ -36,6 +37,7 @@ public record Inventory(
     PolicyIndex policies,
     Map<ResourceId, DeclaredRoute> routes,
     List<DeclaredRoute> advertised,
+    Collection<DnsRecordSet> dns,
     Map<ResourceId, String> owners) {
   public static Inventory of(RegistryView registry, Map<NodeId, List<EndpointRecord>> endpoints) {
     List<DeclaredRoute> advertised = new ArrayList<>();
@@ -55,6 +57,7 @@ public record Inventory(
         registry.policyIndex(),
         registry.routes(),
         advertised,
+        registry.dnsRecords().values(),
         registry.owners());
   }
 
@@ -82,6 +85,7 @@ public record Inventory(
     Stream.concat(advertised.stream(), routes.values().stream())
         .map(Resource.OfRoute::new)
         .forEach(add);
+    dns.stream().map(Resource.OfDns::new).forEach(add);
     return all;
   }
 

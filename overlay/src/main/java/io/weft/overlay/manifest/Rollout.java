@@ -6,6 +6,7 @@ import io.weft.overlay.format.Resource;
 import io.weft.overlay.format.ServiceOptions;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.DeclaredRoute;
+import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.RegistryLimits;
@@ -14,6 +15,7 @@ import io.weft.overlay.registry.ServiceSpec;
 import io.weft.overlay.registry.batch.Adopt;
 import io.weft.overlay.registry.batch.Batch;
 import io.weft.overlay.registry.codec.ResultCodec;
+import io.weft.overlay.registry.dns.ChangeDns;
 import io.weft.overlay.registry.machine.RegistryCodec;
 import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.overlay.registry.networks.NetworkCommands;
@@ -53,6 +55,7 @@ public final class Rollout {
     EXPLICIT_ADDRESS,
     SERVICE,
     ROUTE,
+    DNS,
     REMOVE_POLICY,
     REMOVE_NETWORK
   }
@@ -169,6 +172,8 @@ public final class Rollout {
               exists ? Phase.CHANGED_POLICY : phaseOfNew(policy),
               id,
               new PolicyCommands.ApplyPolicy(policy));
+      case Resource.OfDns(DnsRecordSet set) ->
+          add(Phase.DNS, id, new ChangeDns(ChangeDns.Action.SET, set));
       // A route that was advertised by hand is new to the registry, so a batch would own it.
       case Resource.OfRoute(DeclaredRoute route) ->
           steps.add(
@@ -211,6 +216,8 @@ public final class Rollout {
     switch (resource) {
       case Resource.OfService _ ->
           add(Phase.RELEASE, id, new ServiceCommands.RemoveService(id.name()));
+      case Resource.OfDns(DnsRecordSet set) ->
+          add(Phase.RELEASE, id, new ChangeDns(ChangeDns.Action.REMOVE, set.withValues(List.of())));
       case Resource.OfRoute _ -> add(Phase.RELEASE, id, new RouteCommands.RemoveRoute(id));
       case Resource.OfPolicy(Policy policy) ->
           add(Phase.REMOVE_POLICY, id, new PolicyCommands.RemovePolicy(policy.id()));

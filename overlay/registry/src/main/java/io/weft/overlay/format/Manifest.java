@@ -8,6 +8,7 @@ import io.weft.overlay.input.Literals;
 import io.weft.overlay.input.YamlNode;
 import io.weft.overlay.registry.ComposeOrigin;
 import io.weft.overlay.registry.DeclaredRoute;
+import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.NetworkKind;
@@ -36,7 +37,7 @@ import java.util.stream.Stream;
  */
 public final class Manifest {
   private static final List<String> SECTIONS =
-      List.of("networks", "services", "policies", "routes");
+      List.of("networks", "services", "policies", "routes", "dns");
   private static final String[] SERVICE_KEYS =
       Stream.concat(Stream.of("name", "network", "ip", "select"), ServiceOptions.KEYS.stream())
           .toArray(String[]::new);
@@ -97,6 +98,7 @@ public final class Manifest {
             case "services" -> node -> List.of(service(node));
             case "policies" -> Manifest::policies;
             case "routes" -> node -> List.of(route(node));
+            case "dns" -> node -> List.of(dns(node));
             default ->
                 throw new InputException(
                     section.line(),
@@ -239,6 +241,24 @@ public final class Manifest {
             number(fields, "metric", Literals::integer, 0, DeclaredRoute.MAX_METRIC)
                 .orElse(DeclaredRoute.DEFAULT_METRIC),
             flag(fields, "masquerade").orElse(true)));
+  }
+
+  private static Resource dns(YamlNode node) {
+    Fields fields = new Fields(node, "a DNS record", "network", "name", "type", "values");
+    String network = Fields.text(fields.require("network"));
+    var type = Fields.located(fields.require("type"), n -> DnsRecordSet.Type.parse(Fields.text(n)));
+    DnsRecordSet set =
+        Fields.located(
+            fields.require("name"),
+            n -> new DnsRecordSet(network, Fields.text(n), type, List.of()));
+    // Each value is parsed alone first, so that an error names its line.
+    Function<YamlNode, String> value =
+        n -> set.withValues(List.of(Fields.text(n))).values().getFirst();
+    return new Resource.OfDns(
+        set.withValues(
+            fields.require("values") instanceof YamlNode.Scalar one
+                ? List.of(Fields.located(one, value))
+                : fields.list("values", value)));
   }
 
   private static Optional<Boolean> flag(Fields fields, String key) {

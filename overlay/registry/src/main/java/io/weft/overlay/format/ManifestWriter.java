@@ -1,6 +1,7 @@
 package io.weft.overlay.format;
 
 import io.weft.overlay.registry.DeclaredRoute;
+import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.ResourceId;
@@ -22,8 +23,16 @@ public final class ManifestWriter {
     StringBuilder file = new StringBuilder();
     for (ResourceId.Kind kind : ResourceId.Kind.values()) {
       List<Resource> section = resources.stream().filter(r -> r.id().kind() == kind).toList();
-      file.append(kind == ResourceId.Kind.POLICY ? "policies" : kind.text() + "s")
-          .append(section.isEmpty() ? ": []\n" : ":\n");
+      if (kind == ResourceId.Kind.DNS && section.isEmpty()) {
+        continue; // older releases refuse the key
+      }
+      String key =
+          switch (kind) {
+            case POLICY -> "policies";
+            case DNS -> "dns";
+            case NETWORK, SERVICE, ROUTE -> kind.text() + "s";
+          };
+      file.append(key).append(section.isEmpty() ? ": []\n" : ":\n");
       section.forEach(
           resource -> file.append("  - ").append(item(resource).indent(4).stripLeading()));
     }
@@ -39,6 +48,7 @@ public final class ManifestWriter {
       case Resource.OfService service -> writer.service(service.settings());
       case Resource.OfPolicy policy -> writer.text.append(PolicyWriter.write(policy.policy()));
       case Resource.OfRoute route -> writer.route(route.route());
+      case Resource.OfDns dns -> writer.dns(dns.records());
     }
     return writer.text.toString();
   }
@@ -90,6 +100,13 @@ public final class ManifestWriter {
     put("host", route.host());
     put("metric", route.metric(), DeclaredRoute.DEFAULT_METRIC);
     put("masquerade", route.masquerade(), true);
+  }
+
+  private void dns(DnsRecordSet set) {
+    put("network", set.network());
+    put("name", set.name());
+    put("type", set.type());
+    put("values", set.values());
   }
 
   private void put(String key, @Nullable Object value, Object... defaults) {

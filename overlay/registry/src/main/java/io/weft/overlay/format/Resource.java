@@ -2,6 +2,7 @@ package io.weft.overlay.format;
 
 import io.weft.overlay.registry.ComposeOrigin;
 import io.weft.overlay.registry.DeclaredRoute;
+import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.ResourceId;
@@ -92,6 +93,19 @@ public sealed interface Resource {
     @Override
     public String network() {
       return policy.network();
+    }
+  }
+
+  /** A DNS record set or forwarded zone. */
+  record OfDns(DnsRecordSet records) implements Resource {
+    @Override
+    public ResourceId id() {
+      return records.id();
+    }
+
+    @Override
+    public String network() {
+      return records.network();
     }
   }
 

@@ -50,6 +50,7 @@ public enum Capability {
   AUTHENTICATED_GOSSIP(4, "authenticating gossip per sender"),
 
   COMPOSE_ORIGINS(5, "a Compose project"),
+  DNS_RECORDS(5, "a custom DNS record or forwarded zone"),
   DOCKER_INTERFACES(5, "setting docker-interfaces"),
   DOMAIN_GLOBS(5, "a wildcard inside a domain"),
   REJECTION(5, "'reject' in a policy"),

@@ -87,6 +87,16 @@ public sealed interface RegistryChange {
     }
   }
 
+  /** A DNS record set or forwarded zone was created or updated. */
+  record DnsIs(DnsRecordSet records) implements RegistryChange {
+    @Override
+    public String key() {
+      return records.id().name();
+    }
+  }
+
+  record DnsGone(String key) implements RegistryChange {}
+
   /** The whole state, as changes to an empty registry. */
   static List<RegistryChange> all(RegistryView view) {
     List<RegistryChange> all = new ArrayList<>();
@@ -95,6 +105,7 @@ public sealed interface RegistryChange {
     view.leases().forEach(lease -> all.add(new LeaseIs(lease)));
     view.policyIndex().byId().forEach((id, policy) -> all.add(new PolicyIs(id, policy)));
     view.services().forEach(service -> all.add(new ServiceIs(service)));
+    view.dnsRecords().values().forEach(set -> all.add(new DnsIs(set)));
     return all;
   }
 }

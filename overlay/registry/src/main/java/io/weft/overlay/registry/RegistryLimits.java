@@ -57,6 +57,19 @@ public final class RegistryLimits {
   /** Routes that manifests declare. */
   public static final int MAX_ROUTES = 4096;
 
+  /** Custom DNS record sets and forwarded zones, across all networks. */
+  public static final int MAX_DNS_SETS = 4096;
+
+  /** Bytes of the values of all DNS record sets. */
+  public static final int MAX_DNS_BYTES = 2 << 20;
+
+  /** Values in one DNS record set. */
+  public static final int MAX_DNS_VALUES = 32;
+
+  public static final int MAX_DNS_SET_BYTES = 4096;
+  public static final int MAX_TXT_BYTES = 2048;
+  public static final int MAX_ZONE_SERVERS = 3;
+
   /** Drained or reweighted backends of one service. */
   public static final int MAX_BACKEND_SETTINGS = 128;
 

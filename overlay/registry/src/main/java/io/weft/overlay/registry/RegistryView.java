@@ -99,6 +99,13 @@ public interface RegistryView {
   /** The routes that manifests declare. */
   PersistentMap<ResourceId, DeclaredRoute> routes();
 
+  /** Custom DNS records and forwarded zones. The instance stays the same until one changes. */
+  PersistentMap<ResourceId, DnsRecordSet> dnsRecords();
+
+  default List<DnsRecordSet> dnsRecords(String networkName) {
+    return DnsRecordSet.of(dnsRecords(), networkName);
+  }
+
   /** The owner of each resource that a manifest or labels manage. */
   PersistentMap<ResourceId, String> owners();
 

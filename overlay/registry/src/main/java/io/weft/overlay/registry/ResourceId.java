@@ -12,7 +12,8 @@ public record ResourceId(Kind kind, String name) implements Comparable<ResourceI
     NETWORK,
     SERVICE,
     POLICY,
-    ROUTE;
+    ROUTE,
+    DNS;
 
     public String text() {
       return name().toLowerCase(Locale.ROOT);

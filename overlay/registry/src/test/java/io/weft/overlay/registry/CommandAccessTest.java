@@ -9,6 +9,7 @@ import io.weft.overlay.format.ServiceOptions;
 import io.weft.overlay.registry.batch.Adopt;
 import io.weft.overlay.registry.batch.Batch;
 import io.weft.overlay.registry.cluster.ClusterCommands;
+import io.weft.overlay.registry.dns.ChangeDns;
 import io.weft.overlay.registry.hosts.HostCommands;
 import io.weft.overlay.registry.hosts.TokenCommands;
 import io.weft.overlay.registry.hosts.WorkerCommands;
@@ -41,6 +42,8 @@ class CommandAccessTest {
   private static final NodeId OTHER_WORKER = host(4);
   private static final NodeId STRANGER = host(5);
   private static final IpPrefix BLOCK = Commands.block("10.32.0.0/24");
+  private static final DnsRecordSet RECORD =
+      new DnsRecordSet("blue", "db", DnsRecordSet.Type.CNAME, List.of("web"));
   private static final Policy POLICY =
       new Policy("db", "blue", new LabelSelector(new TreeMap<>()), List.of());
 
@@ -90,6 +93,9 @@ class CommandAccessTest {
           admins(new NetworkCommands.UpdateNetwork("blue", true)),
           admins(new RouteCommands.PutRoute(new DeclaredRoute("blue", BLOCK, "h", 1, true))),
           admins(new RouteCommands.RemoveRoute(DeclaredRoute.id("blue", BLOCK, "h"))),
+          admins(new ChangeDns(ChangeDns.Action.ADD, RECORD)),
+          admins(new ChangeDns(ChangeDns.Action.SET, RECORD)),
+          admins(new ChangeDns(ChangeDns.Action.REMOVE, RECORD)),
           admins(new Adopt(ResourceId.network("blue"), "default")),
           admins(new Batch(ResourceId.LABELS, List.of())),
           admins(

@@ -159,6 +159,8 @@ class RegistryPropertyTest {
       case RegistryChange.ServiceIs c -> copy.put("service " + c.key(), c.service());
       case RegistryChange.ServiceGone c ->
           assertThat(copy.remove("service " + c.key())).isNotNull();
+      case RegistryChange.DnsIs c -> copy.put("dns " + c.key(), c.records());
+      case RegistryChange.DnsGone c -> assertThat(copy.remove("dns " + c.key())).isNotNull();
       case RegistryChange.HostGone c -> copy.remove("host " + c.key());
       case RegistryChange.HostIs c -> copy.put("host " + c.key(), c.host());
     }

@@ -26,7 +26,7 @@ public record Adopt(ResourceId id, String owner) implements RegistryCommand {
 
   @Override
   public Capability requirement() {
-    return Capability.ADOPTION;
+    return id.kind() == ResourceId.Kind.DNS ? Capability.DNS_RECORDS : Capability.ADOPTION;
   }
 
   @Override
@@ -53,6 +53,7 @@ public record Adopt(ResourceId id, String owner) implements RegistryCommand {
       case NETWORK -> data.networks.named(id.name()) != null;
       case SERVICE -> data.services.containsKey(id.name());
       case ROUTE -> data.routes.containsKey(id);
+      case DNS -> data.dns.containsKey(id);
       case POLICY -> {
         String[] parts = id.name().split("/", 2);
         yield parts.length == 2 && data.policies.named(parts[0], parts[1]).isPresent();

@@ -4,9 +4,11 @@ import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.DeclaredRoute;
+import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.RefusalCode;
 import io.weft.overlay.registry.ResourceId;
+import io.weft.overlay.registry.dns.ChangeDns;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.policies.PolicyCommands;
 import io.weft.overlay.registry.proto.Command;
@@ -121,6 +123,10 @@ public record Batch(String owner, List<RegistryCommand> steps) implements Regist
       case RouteCommands.PutRoute(DeclaredRoute route) ->
           new Target(data.routes.containsKey(route.id()) ? Verb.UPDATE : Verb.CREATE, route.id());
       case RouteCommands.RemoveRoute(ResourceId id) -> new Target(Verb.REMOVE, id);
+      case ChangeDns(ChangeDns.Action action, DnsRecordSet set) -> {
+        Verb put = data.dns.containsKey(set.id()) ? Verb.UPDATE : Verb.CREATE;
+        yield new Target(action == ChangeDns.Action.REMOVE ? Verb.REMOVE : put, set.id());
+      }
       case Adopt adopt -> new Target(Verb.UPDATE, adopt.id());
       default -> null;
     };

@@ -8,6 +8,7 @@ import io.weft.overlay.registry.batch.Adopt;
 import io.weft.overlay.registry.batch.Batch;
 import io.weft.overlay.registry.cluster.ClusterCommands;
 import io.weft.overlay.registry.codec.ProtoValues;
+import io.weft.overlay.registry.dns.ChangeDns;
 import io.weft.overlay.registry.hosts.HostCommands;
 import io.weft.overlay.registry.hosts.TokenCommands;
 import io.weft.overlay.registry.hosts.WorkerCommands;
@@ -57,6 +58,7 @@ public final class RegistryCodec {
           CaCommands::decode,
           ServiceCommands::decode,
           RouteCommands::decode,
+          ChangeDns::decode,
           RegistryCodec::batch,
           Adopt::decode,
           KeyCommands::decode);

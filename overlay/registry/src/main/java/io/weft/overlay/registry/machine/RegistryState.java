@@ -11,6 +11,7 @@ import io.weft.overlay.registry.CommandResult.Done;
 import io.weft.overlay.registry.CommandResult.Nothing;
 import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.DeclaredRoute;
+import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
@@ -308,6 +309,11 @@ public final class RegistryState implements RegistryView {
   @Override
   public PersistentMap<ResourceId, DeclaredRoute> routes() {
     return data.routes;
+  }
+
+  @Override
+  public PersistentMap<ResourceId, DnsRecordSet> dnsRecords() {
+    return data.dns;
   }
 
   @Override

@@ -16,6 +16,7 @@ import io.weft.overlay.registry.RefusalCode;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.cluster.RecoveryEpoch;
+import io.weft.overlay.registry.dns.DnsRules;
 import io.weft.overlay.registry.leases.ReservedRules;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.networks.NetworkCommands.RemoveNetwork;
@@ -289,6 +290,7 @@ final class NetworkRules {
     }
     ServiceRules.removeAll(data, network);
     RouteRules.removeAll(data, network);
+    DnsRules.removeAll(data, network);
     data.disown(ResourceId.network(c.name()));
     return new Done(new NetworkAnswer(network));
   }

@@ -6,6 +6,7 @@ import io.weft.collect.PersistentMap;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CaRotation;
 import io.weft.overlay.registry.DeclaredRoute;
+import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.Lease;
@@ -94,13 +95,18 @@ public final class RegistryData {
 
   public PersistentMap<ResourceId, DeclaredRoute> routes = PersistentMap.empty();
 
+  public PersistentMap<ResourceId, DnsRecordSet> dns = PersistentMap.empty();
+
+  /** The total size of the values in {@link #dns}. */
+  public int dnsBytes;
+
   /** See {@link RegistryView#owners}. */
   public PersistentMap<ResourceId, String> owners = PersistentMap.empty();
 
   /** The sequence of the last policy change; initially 0. */
   public long policyRevision;
 
-  /** The current entry's changes to policies and services. */
+  /** The current entry's changes to policies, services and DNS records. */
   public final List<RegistryChange> changedByName = new ArrayList<>();
 
   /** The hosts that the current entry changed. */

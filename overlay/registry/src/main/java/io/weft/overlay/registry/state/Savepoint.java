@@ -2,6 +2,7 @@ package io.weft.overlay.registry.state;
 
 import io.weft.collect.PersistentMap;
 import io.weft.overlay.registry.DeclaredRoute;
+import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.Service;
@@ -9,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Undoes the current entry's changes to networks, services, policies and routes, except for the
- * removal of a network.
+ * Undoes the current entry's changes to networks, services, policies, routes and DNS records,
+ * except for the removal of a network.
  */
 public final class Savepoint {
   private final RegistryData data;
@@ -18,6 +19,8 @@ public final class Savepoint {
   private final PolicyIndex policies;
   private final long policyRevision;
   private final PersistentMap<ResourceId, DeclaredRoute> routes;
+  private final PersistentMap<ResourceId, DnsRecordSet> dns;
+  private final int dnsBytes;
   private final PersistentMap<ResourceId, String> owners;
 
   /** Must precede the entry's first change. */
@@ -27,6 +30,8 @@ public final class Savepoint {
     policies = data.policies;
     policyRevision = data.policyRevision;
     routes = data.routes;
+    dns = data.dns;
+    dnsBytes = data.dnsBytes;
     owners = data.owners;
   }
 
@@ -37,6 +42,8 @@ public final class Savepoint {
     data.policies = policies;
     data.policyRevision = policyRevision;
     data.routes = routes;
+    data.dns = dns;
+    data.dnsBytes = dnsBytes;
     data.owners = owners;
     data.changedByName.clear();
   }

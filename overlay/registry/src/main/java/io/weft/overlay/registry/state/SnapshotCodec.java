@@ -3,10 +3,12 @@ package io.weft.overlay.registry.state;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.overlay.registry.DeclaredRoute;
+import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.VoterPolicy;
+import io.weft.overlay.registry.codec.DnsCodec;
 import io.weft.overlay.registry.codec.EncodedPolicy;
 import io.weft.overlay.registry.codec.OwnershipCodec;
 import io.weft.overlay.registry.codec.ProtoValues;
@@ -91,6 +93,7 @@ public final class SnapshotCodec {
     }
     data.services.values().forEach(s -> snapshot.addServices(ServiceCodec.encode(s)));
     data.routes.values().forEach(route -> snapshot.addRoutes(RouteCodec.encode(route)));
+    data.dns.values().forEach(set -> snapshot.addDns(DnsCodec.encode(set)));
     data.owners.forEach((id, owner) -> snapshot.addOwners(OwnershipCodec.encode(id, owner)));
     data.cachedResults.forEach(
         (key, result) ->
@@ -188,6 +191,11 @@ public final class SnapshotCodec {
     for (var proto : snapshot.getRoutesList()) {
       DeclaredRoute route = RouteCodec.decode(proto);
       data.routes = data.routes.with(route.id(), route);
+    }
+    for (var proto : snapshot.getDnsList()) {
+      DnsRecordSet set = DnsCodec.decode(proto);
+      data.dns = data.dns.with(set.id(), set);
+      data.dnsBytes += set.valueBytes();
     }
     for (var proto : snapshot.getOwnersList()) {
       data.owners = data.owners.with(OwnershipCodec.resource(proto), proto.getOwner());

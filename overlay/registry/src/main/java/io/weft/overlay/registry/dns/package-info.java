@@ -1,0 +1,5 @@
+/** Custom DNS records and forwarded zones. */
+@NullMarked
+package io.weft.overlay.registry.dns;
+
+import org.jspecify.annotations.NullMarked;

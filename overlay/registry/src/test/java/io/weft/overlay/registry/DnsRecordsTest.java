@@ -1,0 +1,162 @@
+package io.weft.overlay.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.weft.overlay.registry.DnsRecordSet.Type;
+import io.weft.overlay.registry.batch.Batch;
+import io.weft.overlay.registry.cluster.ClusterCommands.RaiseFeatureLevel;
+import io.weft.overlay.registry.dns.ChangeDns;
+import io.weft.overlay.registry.dns.ChangeDns.Action;
+import io.weft.overlay.registry.machine.RegistryState;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
+import io.weft.overlay.registry.networks.NetworkCommands.RemoveNetwork;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DnsRecordsTest {
+  private final Commands log = cluster(5);
+
+  private static Commands cluster(int level) {
+    Commands commands = Commands.cluster(1);
+    commands.done(RaiseFeatureLevel.to(level, commands.state));
+    commands.done(CreateNetwork.named("blue"));
+    return commands;
+  }
+
+  private static DnsRecordSet set(String name, Type type, String... values) {
+    return new DnsRecordSet("blue", name, type, List.of(values));
+  }
+
+  private static ChangeDns add(String name, Type type, String... values) {
+    return new ChangeDns(Action.ADD, set(name, type, values));
+  }
+
+  private static ChangeDns remove(String name, Type type, String... values) {
+    return new ChangeDns(Action.REMOVE, set(name, type, values));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "AAAA, FD00:0::01, fd00::1",
+    "CNAME, Web.Example., web.example",
+    "SRV, Web:80, 0 0 80 web",
+    "SRV, 10  05 80 web., 10 5 80 web",
+    "FORWARD, 192.0.2.1:53, 192.0.2.1",
+    "FORWARD, fd00::1:53, fd00::1:53",
+    "FORWARD, [fd00:0::1]:5353, [fd00::1]:5353"
+  })
+  void spellingsOfOneValueAreEqual(Type type, String typed, String canonical) {
+    assertThat(set("x", type, typed, canonical).values()).containsExactly(canonical);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a..b, TXT, x, not a DNS name",
+    "., FORWARD, 192.0.2.1, not a DNS name",
+    "a.*.b, TXT, x, not a valid wildcard",
+    "*, TXT, x, not a valid wildcard",
+    "x, A, fd00::1, use type AAAA",
+    "x, A, 10.1, not an IP address",
+    "x, AAAA, fe80::1%lo, names an interface",
+    "x, CNAME, 192.0.2.1, an A record",
+    "x, CNAME, *.b, cannot be a target",
+    "x, SRV, 80 web, PRIORITY WEIGHT PORT TARGET",
+    "x, SRV, web:65536, not a port",
+    "x, FORWARD, 192.0.2.1:0, not a port",
+    "x, FORWARD, 0.0.0.0, not a unicast",
+    "x, FORWARD, 127.0.0.11, own resolver"
+  })
+  void malformedInputNamesItsCause(String name, Type type, String value, String cause) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> set(name, type, value))
+        .withMessageContaining(cause);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "alias, A, 192.0.2.1, remove the CNAME",
+    "alias, CNAME, other, --replace",
+    "text, CNAME, web, remove the TXT",
+    "self, CNAME, SELF., itself",
+    "db.red.weft, A, 192.0.2.1, reserved",
+    "weft, FORWARD, 192.0.2.1, itself",
+    "blue.weft, FORWARD, 192.0.2.1, itself",
+    "*.corp, FORWARD, 192.0.2.1, subdomains",
+    "skyblue.weft, FORWARD, 192.0.2.4, at most 3"
+  })
+  void aRefusalChangesNothing(String name, Type type, String value, String cause) {
+    log.done(add("alias", Type.CNAME, "web"));
+    log.done(add("text", Type.TXT, "x"));
+    log.done(add("skyblue.weft", Type.FORWARD, "192.0.2.1", "192.0.2.2", "192.0.2.3"));
+    var before = log.state.dnsRecords();
+    Batch batch = new Batch("ci", List.of(add("first", Type.TXT, "x"), add(name, type, value)));
+    assertThat(log.refused(batch).message()).contains(cause);
+    assertThat(log.state.dnsRecords()).isSameAs(before);
+    assertThat(log.state.changes()).isEmpty();
+  }
+
+  @Test
+  void valuesAreAddedAndRemovedOneByOne() {
+    log.done(add("db", Type.A, "192.0.2.2"));
+    log.done(add("DB.", Type.A, "192.0.2.1"));
+    assertThat(log.state.changes())
+        .containsExactly(new RegistryChange.DnsIs(set("db", Type.A, "192.0.2.1", "192.0.2.2")));
+    log.done(remove("db", Type.A, "192.0.2.1"));
+    assertThat(log.refused(remove("db", Type.A, "192.0.2.1")).code())
+        .isEqualTo(RefusalCode.UNKNOWN);
+    log.done(remove("db", Type.A, "192.0.2.2"));
+    assertThat(log.state.changes()).containsExactly(new RegistryChange.DnsGone("blue/db/A"));
+  }
+
+  @Test
+  void recordsSurviveASnapshotAndAreRemovedWithTheirNetwork() throws Exception {
+    log.done(CreateNetwork.named("blue2"));
+    DnsRecordSet other = new DnsRecordSet("blue2", "x", Type.TXT, List.of("x"));
+    log.done(new ChangeDns(Action.SET, other));
+    log.done(new Batch("ci", List.of(add("corp", Type.FORWARD, "192.0.2.2", "192.0.2.1"))));
+    log.state = RegistryState.restore(log.state.snapshot());
+    assertThat(log.state.dnsRecords("blue"))
+        .flatMap(DnsRecordSet::values)
+        .containsExactly("192.0.2.2", "192.0.2.1");
+    log.done(new RemoveNetwork("blue"));
+    assertThat(log.state.dnsRecords().values()).containsExactly(other);
+    assertThat(log.state.owners()).isEmpty();
+  }
+
+  @Test
+  void sizesAreLimitedAlsoAfterASnapshot() throws Exception {
+    String full = "é".repeat(RegistryLimits.MAX_TXT_BYTES / 2);
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> set("x", Type.TXT, full + "x"))
+        .withMessageContaining("2048 bytes, not 2049");
+    assertThat(log.refused(add("x", Type.TXT, full, full.substring(1), "abc")).message())
+        .contains("4096 bytes");
+    for (int i = 0; i < RegistryLimits.MAX_DNS_BYTES / RegistryLimits.MAX_TXT_BYTES; i++) {
+      log.done(add("n" + i, Type.TXT, full));
+    }
+    log.state = RegistryState.restore(log.state.snapshot());
+    assertThat(log.refused(add("x", Type.TXT, "x")).code()).isEqualTo(RefusalCode.LIMIT);
+    log.done(remove("n0", Type.TXT));
+    log.done(add("x", Type.TXT, full));
+  }
+
+  @Test
+  void countsAreLimited() {
+    for (int i = 0; i < RegistryLimits.MAX_DNS_SETS; i++) {
+      log.done(add("n" + i, Type.TXT, "v0"));
+    }
+    for (int i = 1; i < RegistryLimits.MAX_DNS_VALUES; i++) {
+      log.done(add("n0", Type.TXT, "v" + i));
+    }
+    assertThat(log.refused(add("n0", Type.TXT, "x")).message()).contains("32 values");
+    assertThat(log.refused(add("x", Type.TXT, "x")).message()).contains("4096 DNS record sets");
+  }
+
+  @Test
+  void recordsNeedFeatureLevel5() {
+    assertThat(cluster(4).refused(add("x", Type.TXT, "x")).message()).contains("level 5");
+  }
+}
