@@ -20,6 +20,7 @@ import io.weft.node.resource.keys.KeyResource;
 import io.weft.node.resource.manifests.ManifestResource;
 import io.weft.node.resource.members.MemberResource;
 import io.weft.node.resource.members.TopologyResource;
+import io.weft.node.resource.networks.DnsResource;
 import io.weft.node.resource.networks.NetworkResource;
 import io.weft.node.resource.policies.PolicyResource;
 import io.weft.node.resource.registry.RecoveryResource;
@@ -88,6 +89,7 @@ public record AgentApi(
           new Resource<>(
               EndpointResource.class, a -> new EndpointResource(a.calls, a.options, a.dns)),
           new Resource<>(RouteResource.class, a -> new RouteResource(a.calls)),
+          new Resource<>(DnsResource.class, a -> new DnsResource(a.calls)),
           new Resource<>(PolicyResource.class, AgentApi::policies),
           new Resource<>(FlowResource.class, AgentApi::flows),
           new Resource<>(ServiceResource.class, a -> new ServiceResource(a.calls)),

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.node.api.Json;
+import io.weft.node.api.internal.DnsRecordView;
 import io.weft.node.api.view.BackendView;
 import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.TunnelView;
@@ -14,6 +15,7 @@ import io.weft.node.events.EventLog;
 import io.weft.node.events.FailureEvents;
 import io.weft.node.health.HealthMonitor;
 import io.weft.node.report.Redaction;
+import io.weft.node.resource.networks.DnsResource;
 import io.weft.node.resource.policies.PolicyResource;
 import io.weft.node.resource.services.ServiceViews;
 import io.weft.node.resource.status.StatusResource;
@@ -21,7 +23,9 @@ import io.weft.node.resource.tunnels.TunnelResource;
 import io.weft.overlay.agent.query.PolicyQueries;
 import io.weft.overlay.health.ClusterProblems;
 import io.weft.overlay.health.Quorum;
+import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -43,6 +47,7 @@ public record Dashboard(
     FlowPanel flows) {
   private static final int MAX_EVENTS = 100;
   private static final int MAX_SERVICES = 100;
+  private static final int MAX_DNS_SETS = 100;
 
   /** Every tunnel rekeys regularly, which would crowd out all other events. */
   private static final String ROUTINE_EVENT = "key-rotated";
@@ -82,6 +87,7 @@ public record Dashboard(
         PolicyPanel.of(calls.policies(PolicyQueries::policies), policies, flows.resource()),
         flows.get(),
         services(),
+        dns(),
         recentEvents());
   }
 
@@ -106,6 +112,18 @@ public record Dashboard(
   private static boolean isHealthy(ServiceView service) {
     List<BackendView> backends = Objects.requireNonNull(service.backends());
     return !backends.isEmpty() && backends.stream().allMatch(b -> b.state().equals("healthy"));
+  }
+
+  private DashboardState.Dns dns() {
+    var all = calls.registry(RegistryView::dnsRecords).values();
+    return new DashboardState.Dns(
+        all.size(), all.stream().limit(MAX_DNS_SETS).map(Dashboard::dnsRow).toList());
+  }
+
+  /** A TXT value may hold a token. */
+  private static DnsRecordView dnsRow(DnsRecordSet set) {
+    return DnsResource.view(
+        set.type() == DnsRecordSet.Type.TXT ? set.withValues(List.of("(hidden)")) : set);
   }
 
   private static String role(NodeId host, Quorum quorum) {

@@ -1,5 +1,6 @@
 package io.weft.node.dashboard;
 
+import io.weft.node.api.internal.DnsRecordView;
 import io.weft.node.api.internal.FlowView;
 import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.StatusView;
@@ -18,6 +19,7 @@ public record DashboardState(
     Policies policy,
     @Nullable Flows flows,
     Services services,
+    Dns dns,
     List<EventRow> events) {
   /** A member, and this host's tunnel to it. */
   public record HostRow(
@@ -59,6 +61,9 @@ public record DashboardState(
 
   /** The first load-balanced services, those in trouble before the others. */
   public record Services(int total, List<ServiceView> rows) {}
+
+  /** The first custom DNS record sets and forwarded zones. */
+  public record Dns(int total, List<DnsRecordView> rows) {}
 
   /** An event, without a user event's payload. */
   public record EventRow(String time, String type, String subject, String cause, boolean failure) {}

@@ -2,7 +2,7 @@
 import { badge, byId, render } from './dom.js';
 import { renderFlows } from './flows.js';
 import { renderLinks, renderMap } from './map.js';
-import { renderEndpoints, renderEvents, renderHealth, renderNetworks, renderPolicies, renderServices, renderSummary } from './panels.js';
+import { renderDns, renderEndpoints, renderEvents, renderHealth, renderNetworks, renderPolicies, renderServices, renderSummary } from './panels.js';
 import { Throughput } from './throughput.js';
 
 const POLL_MILLIS = 2000;
@@ -32,6 +32,7 @@ function show(state) {
   renderPolicies(state.policy);
   renderFlows(state.flows, flowSearch.value);
   renderServices(state.services);
+  renderDns(state.dns);
   renderEndpoints(state.endpoints);
   renderEvents(state);
   showMap();

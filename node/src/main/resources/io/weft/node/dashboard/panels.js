@@ -133,6 +133,14 @@ export function renderEndpoints({ total, matched, rows }) {
   render('endpoints', table(['Name', 'Network', 'Addresses', 'Host', 'Labels'], cells, total ? 'No endpoint matches the search.' : 'No endpoints yet.'));
 }
 
+/** @param {State['dns']} dns */
+export function renderDns({ total, rows }) {
+  render('dns-count', rows.length < total ? `${count(total)} in total; showing ${rows.length}` : '');
+  const cells = rows.map(({ name, network, type, values }) =>
+    [el('b', name), network, type, values.map(value => el('span.chip', value))]);
+  render('dns', table(['Name', 'Network', 'Type', 'Values'], cells, 'No custom records or forwarded zones.'));
+}
+
 /** @param {State} state */
 export function renderEvents({ events, hosts }) {
   const names = new Map(hosts.map(host => [host.id.slice(0, 12), host.name]));

@@ -10,6 +10,7 @@ export interface State {
   policy: { mode: 'host' | 'endpoint'; spoofed: number; policies: Policy[]; denials: Denial[] | null };
   flows: { total: number; rows: Flow[]; gaps: string[] } | null;
   services: { total: number; rows: Service[] };
+  dns: { total: number; rows: { network: string; name: string; type: string; values: string[] }[] };
   events: { time: string; type: string; subject: string; cause: string; failure: boolean }[];
 }
 

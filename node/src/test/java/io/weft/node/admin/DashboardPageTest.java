@@ -34,8 +34,8 @@ class DashboardPageTest {
         assertThat(browser.count("#markup")).isZero();
         assertThat(
                 browser.texts(
-                    "#identity, #warnings, #hosts, #networks, #policies, #denials, #flows, #flow-gaps, #services, #endpoints, #events"))
-            .hasSize(11)
+                    "#identity, #warnings, #hosts, #networks, #policies, #denials, #flows, #flow-gaps, #services, #dns, #endpoints, #events"))
+            .hasSize(12)
             .allMatch(text -> text.contains(MARKUP));
 
         assertThat(browser.count("#flow-map .flow")).isEqualTo(4);

@@ -2,6 +2,7 @@ package io.weft.node.admin;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.node.api.WeftVersion;
+import io.weft.node.api.internal.DnsRecordView;
 import io.weft.node.api.internal.FlowView;
 import io.weft.node.api.view.BackendView;
 import io.weft.node.api.view.BalancerView;
@@ -118,6 +119,16 @@ record LargeCluster(int hosts, String userText) implements AdminContent {
                     "shop", userText, "shop/api", "tcp/22", "denied", List.of(userText), userText)),
             List.of(userText)),
         services(),
+        new DashboardState.Dns(
+            2,
+            List.of(
+                new DnsRecordView("1", "shop", "*.apps.example", "CNAME", List.of(userText)),
+                new DnsRecordView(
+                    "2",
+                    "shop",
+                    "corp.example",
+                    "FORWARD",
+                    List.of("192.0.2.53", "192.0.2.54:5353")))),
         List.of(new EventRow(Instant.EPOCH.toString(), "user-event", userText, userText, false)));
   }
 

@@ -34,6 +34,7 @@ final class ResourceVerbs {
       case "policy" -> addInspect(command, ResourceType.POLICY);
       case "service" -> addInspect(command, ResourceType.SERVICE);
       case "route" -> addInspect(command, ResourceType.ROUTE);
+      case "dns" -> addInspect(command, ResourceType.RECORD);
       case "token" -> addInspect(command, ResourceType.TOKEN);
       case "keys" ->
           addVerb(command, "ls", new KeysCommand(), "List the keys.", "").aliases("inspect");

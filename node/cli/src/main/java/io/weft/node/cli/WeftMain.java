@@ -25,6 +25,7 @@ import io.weft.node.cli.members.QueryCommand;
 import io.weft.node.cli.members.RttCommand;
 import io.weft.node.cli.networks.AttachCommand;
 import io.weft.node.cli.networks.DetachCommand;
+import io.weft.node.cli.networks.DnsCommand;
 import io.weft.node.cli.networks.EndpointsCommand;
 import io.weft.node.cli.networks.ExposeCommand;
 import io.weft.node.cli.networks.IpamCommand;
@@ -196,6 +197,7 @@ public final class WeftMain extends CommandGroup {
         new ExposeCommand(),
         new UnexposeCommand(),
         new RouteCommand(),
+        new DnsCommand(),
         new KeysCommand(),
         new CaCommand());
     providers.forEach(provider -> all.addAll(provider.maintenanceCommands()));

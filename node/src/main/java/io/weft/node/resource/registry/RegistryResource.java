@@ -13,6 +13,7 @@ import io.weft.node.http.Param;
 import io.weft.node.http.Route;
 import io.weft.node.input.PolicyViews;
 import io.weft.node.resource.ipam.IpamResource;
+import io.weft.node.resource.networks.DnsResource;
 import io.weft.node.resource.networks.NetworkResource;
 import io.weft.node.resource.services.ServiceViews;
 import io.weft.overlay.agent.control.HostInput;
@@ -139,12 +140,16 @@ public final class RegistryResource {
       case RegistryChange.LeaseGone c -> new RegistryChangeView("lease", id, null, null, null);
       case RegistryChange.PolicyIs c ->
           new RegistryChangeView(
-              "policy", id, null, null, null, PolicyViews.view(c.policy()), null);
+              "policy", id, null, null, null, PolicyViews.view(c.policy()), null, null);
       case RegistryChange.ServiceIs c ->
           new RegistryChangeView(
-              "service", id, null, null, null, null, ServiceViews.definition(c.service()));
+              "service", id, null, null, null, null, ServiceViews.definition(c.service()), null);
       case RegistryChange.ServiceGone c -> new RegistryChangeView("service", id, null, null, null);
       case RegistryChange.PolicyGone c -> new RegistryChangeView("policy", id, null, null, null);
+      case RegistryChange.DnsIs c ->
+          new RegistryChangeView(
+              "dns", id, null, null, null, null, null, DnsResource.view(c.records()));
+      case RegistryChange.DnsGone c -> new RegistryChangeView("dns", id, null, null, null);
       case RegistryChange.HostGone c -> new RegistryChangeView("host", id, null, null, null);
       case RegistryChange.HostIs c ->
           new RegistryChangeView(

@@ -66,6 +66,11 @@ final class ManifestTest {
            {domain: [example.com, "*.example.com"], private: 10.0.0.0/8, ports: [tcp/443]}]}
       routes:
         - {network: blue, subnet: 192.168.1.0/24, host: h2, metric: 0, masquerade: false}
+      dns:
+        - {network: blue, name: "*.Apps.example.", type: cname, values: web}
+        - {network: blue, name: "no", type: TXT, values: [1.10, "null", " é: #\\"\\n"]}
+        - {network: blue, name: _db._tcp, type: SRV, values: ["db:5432", 1 2 3 web]}
+        - {network: closed, name: corp, type: FORWARD, values: ["[fd00::1]:54", 192.0.2.1]}
       ---
       apiVersion: networking.k8s.io/v1
       kind: NetworkPolicy
@@ -126,6 +131,23 @@ final class ManifestTest {
       assertThatThrownBy(() -> apply("networks: [{name: blue, kind: internal}]\n" + use))
           .hasMessageContaining("has routes or published services");
     }
+  }
+
+  @Test
+  void anAdoptedRecordChangesItsTypeInOneBatch() throws Exception {
+    String record = BLUE + "dns:\n- network: blue\n  name: db\n  type: ";
+    createByHand(record + "A\n  values: [192.0.2.1, 192.0.2.2]");
+    assertThat(warnings("default", BLUE)).contains("dns blue/db/A is unmanaged", "weft dns rm");
+    assertThat(apply(record + "A\n  values: [192.0.2.2, 192.0.2.1]")).isEmpty();
+    assertThatThrownBy(() -> apply(record + "A\n  values:\n  - 192.0.2.1\n  - web"))
+        .hasMessageContaining("f:8: 'web' is not an IP address");
+    adopt = true;
+    apply(record + "A\n  values: [192.0.2.1]");
+    assertThat(export()).doesNotContain("192.0.2.2");
+    assertThat(apply(record + "CNAME\n  values: [web]")).hasSize(1);
+    assertThat(export()).contains("type: CNAME").doesNotContain("type: A");
+    apply(BLUE);
+    assertThat(export()).doesNotContain("dns");
   }
 
   @Test
@@ -338,9 +360,9 @@ final class ManifestTest {
         new ObjectMapper()
             .readTree(Path.of("src/main/packaging/weft.schema.json").toFile())
             .get("definitions");
-    for (String kind : List.of("network", "service", "route")) {
+    for (String kind : List.of("network", "service", "route", "dns")) {
       Iterable<String> keys = definitions.get(kind).get("properties")::fieldNames;
-      assertThatThrownBy(() -> apply(kind + "s: [{x: 1}]"))
+      assertThatThrownBy(() -> apply((kind.equals("dns") ? kind : kind + "s") + ": [{x: 1}]"))
           .hasMessageEndingWith(" has " + String.join(", ", keys));
     }
   }

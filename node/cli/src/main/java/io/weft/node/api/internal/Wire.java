@@ -61,6 +61,7 @@ public final class Wire {
     }
   }
 
+  /** Adds the kind and key {@code dns}: a custom record set or forwarded zone. */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record RegistryChangeView(
       String kind,
@@ -69,14 +70,15 @@ public final class Wire {
       @Nullable LeaseView lease,
       @Nullable HostView host,
       @Nullable PolicyView policy,
-      @Nullable ServiceView service) {
+      @Nullable ServiceView service,
+      @Nullable DnsRecordView dns) {
     public RegistryChangeView(
         String kind,
         String id,
         @Nullable NetworkView network,
         @Nullable LeaseView lease,
         @Nullable HostView host) {
-      this(kind, id, network, lease, host, null, null);
+      this(kind, id, network, lease, host, null, null, null);
     }
   }
 

@@ -9,7 +9,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "apply",
     description = {
-      "Create and change networks, services, policies and routes from files.",
+      "Apply files of networks, services, policies, routes and DNS records.",
       "Everything is validated first. See docs/guides/apply.md for the format."
     },
     footer = {"", "Example:", "  weft apply -f weft.yaml --prune"})

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 
 @Command(
     name = "export",
-    description = "Print the networks, services, policies and routes for 'weft apply'.",
+    description = "Print the cluster's resources as a manifest for 'weft apply'.",
     footer = {"", "Example:", "  weft export >weft.yaml"})
 public final class ExportCommand implements Callable<Integer> {
   @Mixin private final SocketOption socket = new SocketOption();

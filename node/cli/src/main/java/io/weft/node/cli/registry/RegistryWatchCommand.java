@@ -2,6 +2,7 @@ package io.weft.node.cli.registry;
 
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.Json;
+import io.weft.node.api.internal.DnsRecordView;
 import io.weft.node.api.internal.Wire.PolicyView;
 import io.weft.node.api.internal.Wire.RegistryChangeView;
 import io.weft.node.api.internal.Wire.RegistryChangesView;
@@ -96,6 +97,10 @@ public final class RegistryWatchCommand implements Callable<Integer> {
     ServiceView service = change.service();
     if (service != null) {
       return "service %s  %s  %s".formatted(service.name(), service.network(), service.ip());
+    }
+    DnsRecordView dns = change.dns();
+    if (dns != null) {
+      return "dns %s  %s".formatted(dns.id(), Table.printable(String.join(", ", dns.values())));
     }
     HostView host = change.host();
     return host != null
