@@ -1,3 +1,4 @@
+import io.weft.collect.PersistentMap;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.core.GossipInput;
 import io.weft.hostnet.policy.KernelSupport;
@@ -56,6 +57,7 @@ final class RemoteChange implements AutoCloseable {
       new IncrementalReconciler(new Reconciler(7943, true), kernel, VxlanFactory.IN_PLACE);
   private final Planner planner;
   private ClusterEndpoints endpoints = ClusterEndpoints.NONE;
+  private PersistentMap<String, String> paths = PersistentMap.empty();
   private Zone zone = Zone.EMPTY;
   private long index;
 
@@ -76,6 +78,7 @@ final class RemoteChange implements AutoCloseable {
             new PlannerInput(
                 id(0), vtep(0), DriverKind.KERNEL, UdpPeers.NONE, 1400, registry, peers));
     EndpointRecord own = endpoint(0, 0);
+    paths = paths.with(own.id(), "/proc/self/fd/" + namespace.fd());
     new PortWiring(kernel).create("eth0", own.id(), own.mac(), 1400);
     apply();
   }
@@ -131,9 +134,9 @@ final class RemoteChange implements AutoCloseable {
   }
 
   private void apply() {
-    String netns = "/proc/self/fd/" + namespace.fd();
+
     DesiredState desired =
-        policies.addTo(planner.plan(endpoints), registry, registry.policyIndex(), _ -> netns);
+        policies.addTo(planner.plan(endpoints, paths), registry, registry.policyIndex());
     zone = zone.rebuild(registry.networks(), endpoints);
     var filtered = enforcer.apply(desired, ReconcileDepth.CHANGES);
     var report = reconciler.reconcile(desired);

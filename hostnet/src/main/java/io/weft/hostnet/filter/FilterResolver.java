@@ -45,11 +45,10 @@ public final class FilterResolver {
       }
       FilterResolver resolver = new FilterResolver(network);
       for (FilterNetwork.Port port : network.ports().values()) {
-        if (!port.netns().isEmpty()) {
+        if (!port.port().netns().isEmpty()) {
           filters.add(
               new PortFilter(
                   port.port(),
-                  port.netns(),
                   desired.revision(),
                   resolver.allowed(port, PolicyDirection.INGRESS),
                   resolver.allowed(port, PolicyDirection.EGRESS),

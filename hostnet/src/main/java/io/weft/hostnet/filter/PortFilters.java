@@ -46,8 +46,8 @@ public final class PortFilters {
    *
    * @throws IllegalStateException with one line that says why it cannot be done
    */
-  public void shut(LocalPort port, String netns) {
-    PortFilter filter = PortFilter.closed(port, netns);
+  public void shut(LocalPort port) {
+    PortFilter filter = PortFilter.closed(port);
     try {
       inside(filter, table -> reconcile(table, filter, true, new ArrayList<>()));
     } catch (RuntimeException e) {
@@ -161,7 +161,7 @@ public final class PortFilters {
   }
 
   private void inside(PortFilter filter, Consumer<FilterTable> work) {
-    try (Kernel inside = host.enter(filter.netns())) {
+    try (Kernel inside = host.enter(filter.port().netns())) {
       work.accept(new FilterTable(inside, filter.port()));
     }
   }
@@ -169,7 +169,7 @@ public final class PortFilters {
   private static String failure(PortFilter filter, RuntimeException cause) {
     return ("policy cannot be enforced on endpoint %s in %s: %s; check that the kernel has nf_tables"
             + " (inet, ct) and that the path refers to the endpoint's namespace")
-        .formatted(filter.port().endpointId(), filter.netns(), cause.getMessage());
+        .formatted(filter.port().endpointId(), filter.port().netns(), cause.getMessage());
   }
 
   private boolean isReachable(PortFilter filter) {
@@ -184,6 +184,6 @@ public final class PortFilters {
   private static String mayStayShut(PortFilter filter) {
     return ("endpoint %s was not found in %s, so any existing filter stays in place; reattach it if"
             + " its traffic is blocked")
-        .formatted(filter.port().endpointId(), filter.netns());
+        .formatted(filter.port().endpointId(), filter.port().netns());
   }
 }

@@ -122,7 +122,7 @@ public final class HostInterfaces implements Manager {
     if (known.isPresent()) {
       return known.get();
     }
-    try (Kernel inside = host.enter(port.netns())) {
+    try (Kernel inside = host.enter(port.port().netns())) {
       return derive(inside.addresses().stream().map(InterfaceAddress::prefix), ipv6)
           .filter(
               own -> host.addresses().stream().noneMatch(a -> a.prefix().equals(own.getFirst())))

@@ -220,7 +220,7 @@ final class DockerGateways {
             found.add(SetElement.of(SetNames.ISOLATED_GATEWAYS, SetElement.device(gateway)));
           }
           sources
-              .pin(gateway, peers.getOrDefault(gateway, 0), port.netns())
+              .pin(gateway, peers.getOrDefault(gateway, 0), port.port().netns())
               .ifPresent(failures::add);
           owned.add(gateway);
         }

@@ -58,7 +58,7 @@ final class EarlierConnections {
   /** The servers of an endpoint's established TCP connections. */
   Set<InetAddress> peersOf(FilterNetwork.Port port) {
     try {
-      return sockets.in(port.netns()).stream()
+      return sockets.in(port.port().netns()).stream()
           .map(flow -> flow.destination().ip())
           .collect(Collectors.toSet());
     } catch (RuntimeException e) {
@@ -78,10 +78,10 @@ final class EarlierConnections {
         return;
       }
       try {
-        if (!port.netns().isEmpty()) {
+        if (!port.port().netns().isEmpty()) {
           host.conntrack()
               .establish(
-                  sockets.in(port.netns()).stream()
+                  sockets.in(port.port().netns()).stream()
                       .filter(flow -> speaksFor(network, port, flow))
                       .toList(),
                   zone);

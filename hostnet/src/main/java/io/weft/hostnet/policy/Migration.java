@@ -47,7 +47,7 @@ final class Migration {
     Set<List<String>> now = new HashSet<>();
     for (FilterNetwork network : desired.networks()) {
       for (FilterNetwork.Port port : network.ports().values()) {
-        List<String> place = List.of(port.port().endpointId(), port.netns());
+        List<String> place = List.of(port.port().endpointId(), port.port().netns());
         now.add(place);
         if (before == null || !before.contains(place)) {
           // An endpoint can write such a table itself, to escape the host's rules after a restart.
@@ -111,10 +111,10 @@ final class Migration {
   }
 
   private void inside(FilterNetwork.Port port, Consumer<Kernel> work) {
-    if (port.netns().isEmpty()) {
+    if (port.port().netns().isEmpty()) {
       return;
     }
-    try (Kernel namespace = host.enter(port.netns())) {
+    try (Kernel namespace = host.enter(port.port().netns())) {
       work.accept(namespace);
     } catch (RuntimeException e) {
       // A filter that stays can only block more than the host's rules do.

@@ -75,7 +75,7 @@ public final class PolicyEnforcer {
   /** Applies what has changed, and repairs drift. */
   public ApplyReport apply(DesiredState planned, ReconcileDepth scope) {
     DesiredPolicy desired = budget.fit(planned.policy());
-    DesiredState state = planned.filtered(desired);
+    DesiredState state = planned.withPolicy(desired);
     if (onHost != null && scope == ReconcileDepth.RESYNC) {
       onHost.retryRejected();
     }
@@ -174,9 +174,9 @@ public final class PolicyEnforcer {
    *
    * @throws IllegalStateException if it cannot be filtered
    */
-  public void shut(LocalPort port, String netns) {
+  public void shut(LocalPort port) {
     if (!hostSide()) {
-      inEndpoints.shut(port, netns);
+      inEndpoints.shut(port);
     }
   }
 

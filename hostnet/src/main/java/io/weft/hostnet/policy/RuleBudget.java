@@ -165,7 +165,6 @@ final class RuleBudget {
     FilterNetwork.Identity old = port.identity();
     return new FilterNetwork.Port(
         port.port(),
-        port.netns(),
         new FilterNetwork.Identity(
             old.localId(), old.mac(), old.allowed(), List.of(group), old.namedPorts()));
   }

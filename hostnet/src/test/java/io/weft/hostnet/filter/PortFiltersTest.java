@@ -69,7 +69,7 @@ class PortFiltersTest {
     host.change(new KernelChange.CreateBridge("wfb9", 1400));
     host.change(new KernelChange.SetUp("wfb9", true));
     attach(client, CLIENT, 1, () -> {});
-    attach(server, SERVER, 2, () -> filters.shut(SERVER, netns));
+    attach(server, SERVER, 2, () -> filters.shut(SERVER.withNetns(netns)));
   }
 
   @AfterEach
@@ -100,11 +100,12 @@ class PortFiltersTest {
   }
 
   private List<PortFilter> only(long revision, Allowance... allowed) {
-    return List.of(new PortFilter(SERVER, netns, revision, Optional.of(List.of(allowed))));
+    return List.of(
+        new PortFilter(SERVER.withNetns(netns), revision, Optional.of(List.of(allowed))));
   }
 
   private List<PortFilter> open(long revision) {
-    return List.of(new PortFilter(SERVER, netns, revision, Optional.empty()));
+    return List.of(new PortFilter(SERVER.withNetns(netns), revision, Optional.empty()));
   }
 
   private void apply(List<PortFilter> desired, boolean settled) {
@@ -301,11 +302,13 @@ class PortFiltersTest {
   @Test
   void unfilterableEndpointIsReportedAndNotAttached() {
     String strangers = Namespaces.path(client).toString();
-    assertThat(filters.apply(List.of(PortFilter.closed(SERVER, strangers)), true).failures())
+    assertThat(
+            filters.apply(List.of(PortFilter.closed(SERVER.withNetns(strangers))), true).failures())
         .extracting(ApplyFailure::device)
         .containsExactly(SERVER.deviceName());
     wiring.detach(SERVER.endpointId());
-    assertThatThrownBy(() -> attach(server, SERVER, 2, () -> filters.shut(SERVER, strangers)))
+    assertThatThrownBy(
+            () -> attach(server, SERVER, 2, () -> filters.shut(SERVER.withNetns(strangers))))
         .hasMessageContaining("policy cannot be enforced");
     assertThat(wiring.attached()).containsExactly(CLIENT.endpointId());
   }
@@ -338,7 +341,8 @@ class PortFiltersTest {
   void aFilterThatCannotBeReachedIsNotTakenForRemoved() throws IOException {
     for (String path : List.of(Namespaces.path(client).toString(), "/proc/0/ns/net")) {
       apply(only(1), true);
-      List<PortFilter> astray = List.of(new PortFilter(SERVER, path, 2, Optional.empty()));
+      List<PortFilter> astray =
+          List.of(new PortFilter(SERVER.withNetns(path), 2, Optional.empty()));
       ApplyReport report = filters.apply(astray, true);
       assertThat(report.found()).isEmpty();
       assertThat(report.failures()).hasSize(1);

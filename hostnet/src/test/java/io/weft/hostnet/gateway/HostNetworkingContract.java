@@ -124,7 +124,7 @@ abstract class HostNetworkingContract {
     var filter = new FilterNetwork(7, true, List.of(), ports, owners, List.of(), preserved);
     DesiredState desired =
         new DesiredState(InetAddress.ofLiteral("10.99.0.1"), List.of(network), List.of(), settled)
-            .filtered(new DesiredPolicy(1, List.of(filter), false, false))
+            .withPolicy(new DesiredPolicy(1, List.of(filter), false, false))
             .withServices(services)
             .withPublished(published);
     assertThat(
@@ -151,7 +151,8 @@ abstract class HostNetworkingContract {
     var identity =
         new FilterNetwork.Identity(
             port.endpointId(), port.mac(), List.of(), List.of(), new TreeMap<>());
-    ports = ports.with(port.endpointId(), new FilterNetwork.Port(port, insidePath, identity));
+    ports =
+        ports.with(port.endpointId(), new FilterNetwork.Port(port.withNetns(insidePath), identity));
     for (String ip : List.of("10.7.0." + n, "fd07::" + n)) {
       owners = owners.with(InetAddress.ofLiteral(ip), identity);
     }
@@ -454,8 +455,8 @@ abstract class HostNetworkingContract {
     String id = attach(1);
     LocalPort port = ports.get(id).port();
     PortFilters filters = new PortFilters(host);
-    filters.shut(port, insidePath);
-    List<PortFilter> closed = List.of(PortFilter.closed(port, insidePath));
+    filters.shut(port.withNetns(insidePath));
+    List<PortFilter> closed = List.of(PortFilter.closed(port.withNetns(insidePath)));
     assertThat(filters.apply(closed, true)).isEqualTo(ApplyReport.UNCHANGED);
     PortFilters.remove(inside, port);
     assertThat(filters.apply(closed, true).found()).hasSize(1);

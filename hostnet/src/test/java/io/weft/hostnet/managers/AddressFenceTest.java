@@ -33,7 +33,7 @@ class AddressFenceTest {
 
   private static void assertAfterRestart(TwoHosts hosts, AddressExpiry expiry, boolean passes)
       throws IOException {
-    DesiredState desired = DesiredState.empty(InetAddress.getLoopbackAddress()).expiring(expiry);
+    DesiredState desired = DesiredState.empty(InetAddress.getLoopbackAddress()).withExpiry(expiry);
     try (Kernel kernel = LinuxKernel.open(hosts.one.namespace)) {
       ApplyReport report =
           hosts.one.namespace.call(

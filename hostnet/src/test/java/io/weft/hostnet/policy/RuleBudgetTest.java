@@ -54,7 +54,7 @@ class RuleBudgetTest {
       policies.add(new FilterPolicy(name.apply(size), id, PolicyDirection.EGRESS, List.of(rule)));
       MacAddress mac = new MacAddress(0x0200_0000_0000L + size);
       var identity = new FilterNetwork.Identity(id, mac, List.of(), List.of(id), new TreeMap<>());
-      ports = ports.with(id, new FilterNetwork.Port(new LocalPort(id, mac), "", identity));
+      ports = ports.with(id, new FilterNetwork.Port(new LocalPort(id, mac), identity));
     }
     FilterNetwork empty = FilterNetwork.empty(1);
     var network =

@@ -297,7 +297,7 @@ final class AgentAssembly {
             dns,
             router,
             name -> networks.removeNetwork(name, false),
-            (port, netns) -> worker.call(() -> host.shutPort(port, netns)),
+            port -> worker.call(() -> host.shutPort(port)),
             limit -> worker.call(() -> host.limitRoute(limit)),
             emit);
     runtimes.forEach(runtime -> opened(runtime).start(agent));

@@ -67,8 +67,8 @@ public final class HostManagers implements AutoCloseable {
   }
 
   /** Installs a closed filter in an endpoint's namespace. For the worker's thread. */
-  public void shutPort(LocalPort port, String netns) {
-    new PortFilters(kernel).shut(port, netns);
+  public void shutPort(LocalPort port) {
+    new PortFilters(kernel).shut(port);
   }
 
   /** For the worker's thread. */

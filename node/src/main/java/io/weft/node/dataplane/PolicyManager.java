@@ -59,7 +59,7 @@ final class PolicyManager implements Manager {
 
   void shut(WireOrder order) {
     try {
-      enforcer.shut(new LocalPort(order.endpointId(), order.mac()), order.netns());
+      enforcer.shut(new LocalPort(order.endpointId(), order.mac()).withNetns(order.netns()));
     } catch (IllegalStateException e) {
       report(List.of(String.valueOf(e.getMessage())));
       throw e;

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -30,7 +29,7 @@ public interface RuntimeAdapter extends AutoCloseable {
       DnsService dns,
       Router router,
       Function<String, CompletableFuture<NetworkView>> networkRemover,
-      BiConsumer<LocalPort, String> portCloser,
+      Consumer<LocalPort> portCloser,
       Consumer<RouteLimit> routeLimiter,
       Consumer<HostEvent> events) {}
 

@@ -241,8 +241,12 @@ public final class EndpointController implements LifecycleView {
 
   /** The namespace that holds the endpoint's interface; empty if it has none or was released. */
   public String netnsOf(String id) {
-    LocalEndpoint endpoint = table.get(id);
-    return endpoint != null && endpoint.stage() == Stage.JOINED ? endpoint.netns() : "";
+    return namespaces().getOrDefault(id, "");
+  }
+
+  /** The namespace paths of the endpoints whose interfaces are in place, by ID. */
+  public PersistentMap<String, String> namespaces() {
+    return table.namespaces();
   }
 
   /**

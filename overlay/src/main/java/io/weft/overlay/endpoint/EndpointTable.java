@@ -37,6 +37,7 @@ final class EndpointTable {
   private PersistentMap<String, LocalEndpoint> byId = PersistentMap.empty();
   private PersistentMap<String, LocalEndpoint> published = PersistentMap.empty();
   private PersistentMap<String, EndpointRecord> records = PersistentMap.empty();
+  private PersistentMap<String, String> namespaces = PersistentMap.empty();
   private final RoutedEndpoints routed = new RoutedEndpoints();
   private boolean releaseAsked;
   private List<ReturnRange> returns;
@@ -110,6 +111,8 @@ final class EndpointTable {
     byId = byId.with(id, now);
     published = published.with(id, visible);
     records = records.with(id, visible == null ? null : visible.record());
+    namespaces =
+        namespaces.with(id, now != null && now.stage() == Stage.JOINED ? now.netns() : null);
     routed.replace(id, old, now);
   }
 
@@ -146,6 +149,10 @@ final class EndpointTable {
 
   PersistentMap<String, EndpointRecord> records() {
     return records;
+  }
+
+  PersistentMap<String, String> namespaces() {
+    return namespaces;
   }
 
   RoutedEndpoints routed() {

@@ -3,6 +3,7 @@ package io.weft.overlay.planner;
 import io.weft.collect.PersistentMap;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
+import io.weft.vxlan.desired.LocalPort;
 import java.net.InetAddress;
 import java.util.Optional;
 
@@ -11,6 +12,7 @@ import java.util.Optional;
  *
  * @param known empty while the registry replica lacks the network
  * @param local this host's endpoints, by ID
+ * @param ports the local endpoints other than gateways, by device name
  * @param holders the endpoint, local or remote, whose claim to each address prevails
  */
 public record NetworkEndpoints(
@@ -18,4 +20,5 @@ public record NetworkEndpoints(
     int vni,
     Optional<Network> known,
     PersistentMap<String, EndpointRecord> local,
+    PersistentMap<String, LocalPort> ports,
     PersistentMap<InetAddress, PlacedEndpoint> holders) {}

@@ -9,8 +9,10 @@ import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.desired.Bandwidth;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredRouting;
+import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.RemoteEndpoint;
 import java.net.InetAddress;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /** Maintains one network's ports and forwarding entries as its endpoints and hosts change. */
 final class NetworkPlan {
@@ -34,6 +37,7 @@ final class NetworkPlan {
   private final Set<NodeId> withoutAddress = new TreeSet<>();
   private final Set<NodeId> dirtyHosts = new TreeSet<>();
   private final HostPlan hosts;
+  private final UnaryOperator<String> namespaces;
   private ClusterEndpoints members = ClusterEndpoints.NONE;
   private PersistentMap<String, LocalPort> ports = PersistentMap.empty();
   private PersistentMap<MacAddress, InetAddress> fdb = PersistentMap.empty();
@@ -41,7 +45,12 @@ final class NetworkPlan {
       PersistentMap.empty(AddressOrder.BY_OCTETS);
   private int withAllowedAddresses;
 
-  NetworkPlan(LocalNetwork network, HostPlan hosts, ClusterEndpoints all) {
+  NetworkPlan(
+      LocalNetwork network,
+      HostPlan hosts,
+      ClusterEndpoints all,
+      UnaryOperator<String> namespaces) {
+    this.namespaces = namespaces;
     this.network = network;
     this.hosts = hosts;
     claims = new Claims(network);
@@ -61,14 +70,26 @@ final class NetworkPlan {
     dirtyHosts.add(host);
     if (endpoint.gateway() != null) {
       routes.update(new PlacedEndpoint(host, endpoint), endpoint.gateway(), local, added);
+    } else if (local && added) {
+      planPort(endpoint.id());
     } else if (local) {
-      LocalPort port = new LocalPort(endpoint.id(), endpoint.mac());
-      ports = ports.with(port.deviceName(), added ? port : null);
+      ports = ports.without(DeviceNames.port(endpoint.id()));
     }
     if (!endpoint.allowedAddresses().isEmpty()) {
       withAllowedAddresses += added ? 1 : -1;
     }
     claims.update(new PlacedEndpoint(host, endpoint), added && hosts.route(host) != null);
+  }
+
+  /**
+   * Describes a local endpoint for the managers. Ignores gateways and other networks' endpoints.
+   */
+  void planPort(String id) {
+    EndpointRecord endpoint = members.of(hosts.input().self()).get(id);
+    if (endpoint != null && endpoint.gateway() == null) {
+      LocalPort port = new LocalPort(id, endpoint.mac(), namespaces.apply(id), Bandwidth.UNLIMITED);
+      ports = ports.with(port.deviceName(), port);
+    }
   }
 
   void routeChanged(NodeId host) {
@@ -115,6 +136,7 @@ final class NetworkPlan {
         network.vni(),
         network.known(),
         members.of(hosts.input().self()),
+        ports,
         claims.holders());
   }
 

@@ -45,6 +45,7 @@ public final class Planner {
   private final FrameScopes scopes = new FrameScopes();
   private final HostPlan hosts;
   private ClusterEndpoints endpoints = ClusterEndpoints.NONE;
+  private PersistentMap<String, String> namespaces = PersistentMap.empty();
 
   /** Starts from nothing, so the first plan is a full one. */
   public Planner(PlannerInput input) {
@@ -78,10 +79,17 @@ public final class Planner {
     }
   }
 
-  /** Plans for these endpoints, which include this host's. */
-  public Plan plan(ClusterEndpoints now) {
+  /**
+   * Plans for these endpoints, which include this host's.
+   *
+   * @param paths the namespace path of each local endpoint that has one, by ID
+   */
+  public Plan plan(ClusterEndpoints now, PersistentMap<String, String> paths) {
+    PersistentMap<String, String> before = namespaces;
+    namespaces = paths;
     now.diff(endpoints, (host, e) -> update(host, e, false), (host, e) -> update(host, e, true));
     endpoints = now;
+    paths.diff(before, (id, _, _) -> networks.values().forEach(network -> network.planPort(id)));
     List<Finding> findings = new ArrayList<>();
     hosts.tunnels().addFindingsTo(findings);
     selectNetworks(findings);
@@ -97,6 +105,10 @@ public final class Planner {
             hosts.input().localVtep(), desired, scopes.tunnels(hosts, now, networks.keySet())),
         findings,
         placed);
+  }
+
+  private String netnsOf(String id) {
+    return namespaces.getOrDefault(id, "");
   }
 
   private void update(NodeId host, EndpointRecord endpoint, boolean added) {
@@ -138,7 +150,7 @@ public final class Planner {
           if (!ours) {
             networks.remove(id);
           } else if (existing == null || !existing.network().equals(network)) {
-            networks.put(id, new NetworkPlan(network, hosts, endpoints));
+            networks.put(id, new NetworkPlan(network, hosts, endpoints, this::netnsOf));
           }
         });
   }

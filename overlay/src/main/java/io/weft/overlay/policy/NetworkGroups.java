@@ -14,6 +14,7 @@ import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.PolicyLabels;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Service;
+import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.PolicyGroup;
@@ -25,7 +26,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +46,7 @@ final class NetworkGroups {
   private NetworkPolicies definitions = NetworkPolicies.NONE;
   private PersistentMap<String, PolicyGroup> catalog = PersistentMap.empty();
   private PersistentMap<String, EndpointRecord> local = PersistentMap.empty();
+  private PersistentMap<String, LocalPort> localPorts = PersistentMap.empty();
   private PersistentMap<String, EndpointRecord> unconfirmed = PersistentMap.empty();
   private PersistentMap<InetAddress, PlacedEndpoint> holders =
       PersistentMap.empty(AddressOrder.BY_OCTETS);
@@ -60,12 +61,17 @@ final class NetworkGroups {
       RegistryView registry,
       PolicyIndex index,
       NetworkEndpoints network,
-      UnaryOperator<String> namespaces,
       List<IpPrefix> gateway,
       PersistentMap<String, EndpointRecord> nowUnconfirmed) {
-    Set<String> changed = new TreeSet<>(withoutNamespace);
+    Set<String> changed = new TreeSet<>();
     network.local().diff(local, (id, _, _) -> changed.add(id));
     local = network.local();
+    network
+        .ports()
+        .diff(
+            localPorts,
+            (_, old, port) -> changed.add(Objects.requireNonNullElse(port, old).endpointId()));
+    localPorts = network.ports();
     PersistentMap<String, EndpointRecord> wasUnconfirmed = unconfirmed;
     unconfirmed = nowUnconfirmed;
     Network definition = network.known().orElse(null);
@@ -84,7 +90,7 @@ final class NetworkGroups {
     holders = network.holders();
     followNodes();
     unconfirmed.diff(wasUnconfirmed, (id, _, _) -> updateAddresses(id));
-    changed.forEach(id -> updatePort(id, namespaces));
+    changed.forEach(this::updatePort);
     matches = new LinkedHashMap<>();
     return new FilterNetwork(
         network.vni(),
@@ -176,11 +182,12 @@ final class NetworkGroups {
             : addresses.with(ip, identity(holder.endpoint(), addressGroups(ip, holder.endpoint())));
   }
 
-  private void updatePort(String id, UnaryOperator<String> namespaces) {
+  private void updatePort(String id) {
     withoutNamespace.remove(id);
     preserved = preserved.without(id);
     EndpointRecord endpoint = local.get(id);
-    if (endpoint == null || endpoint.gateway() != null) {
+    LocalPort port = localPorts.get(DeviceNames.port(id));
+    if (endpoint == null || port == null) {
       ports = ports.without(id);
       return;
     }
@@ -188,15 +195,10 @@ final class NetworkGroups {
     if (!targets.isEmpty()) {
       preserved = preserved.with(id, targets);
     }
-    String netns = namespaces.apply(id);
-    if (netns.isEmpty()) {
+    if (port.netns().isEmpty()) {
       withoutNamespace.add(id);
     }
-    ports =
-        ports.with(
-            id,
-            new FilterNetwork.Port(
-                new LocalPort(id, endpoint.mac()), netns, identity(endpoint, List.of())));
+    ports = ports.with(id, new FilterNetwork.Port(port, identity(endpoint, List.of())));
   }
 
   private List<String> addressGroups(InetAddress ip, EndpointRecord owner) {

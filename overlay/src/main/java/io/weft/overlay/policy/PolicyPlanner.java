@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 
 /**
  * Turns policies and labels into a {@link DesiredPolicy}. It revisits only the endpoints that
@@ -39,13 +38,8 @@ public final class PolicyPlanner {
     restored = ids;
   }
 
-  /**
-   * Adds policy to a plan.
-   *
-   * @param namespaces each local endpoint's namespace path by ID; empty while it has none
-   */
-  public DesiredState addTo(
-      Plan plan, RegistryView registry, PolicyIndex policies, UnaryOperator<String> namespaces) {
+  /** Adds policy to a plan. */
+  public DesiredState addTo(Plan plan, RegistryView registry, PolicyIndex policies) {
     List<DesiredNetwork> devices = new ArrayList<>(plan.desired().networks());
     Map<Integer, List<IpPrefix>> gateways = new TreeMap<>();
     for (DesiredNetwork device : devices) {
@@ -61,7 +55,7 @@ public final class PolicyPlanner {
           Objects.requireNonNullElseGet(networks.get(network.id()), NetworkGroups::new);
       next.put(network.id(), groups);
       List<IpPrefix> gateway = gateways.getOrDefault(network.vni(), List.of());
-      planned.add(groups.plan(registry, policies, network, namespaces, gateway, unconfirmed));
+      planned.add(groups.plan(registry, policies, network, gateway, unconfirmed));
       // On some kernels the filter lives in the endpoint's namespace, so the port waits for one.
       groups
           .selectedWithoutNamespace()
@@ -69,7 +63,7 @@ public final class PolicyPlanner {
     }
     networks = next;
     return new DesiredState(plan.desired().localVtep(), devices, plan.desired().tunnels())
-        .filtered(
+        .withPolicy(
             new DesiredPolicy(
                 planned.isEmpty() ? 0 : registry.policyRevision(),
                 planned,

@@ -28,7 +28,6 @@ import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.policies.PolicyCommands;
 import io.weft.overlay.request.Reply;
 import io.weft.vxlan.desired.LocalPort;
-import io.weft.vxlan.desired.PortFilter;
 import io.weft.vxlan.desired.PortRange;
 import java.nio.file.Path;
 import java.util.List;
@@ -220,7 +219,7 @@ class LifecycleTest {
     granted(join(Stage.JOINED));
     assertThat(plannedPorts()).hasSize(1);
     assertThat(FilterResolver.resolve(Objects.requireNonNull(host.plan).policy()))
-        .map(PortFilter::netns)
+        .map(filter -> filter.port().netns())
         .containsExactly("/sandbox");
   }
 

@@ -63,9 +63,13 @@ class IncrementalPlannerTest {
                 endpoints.with(host, endpoints.of(host).with(id, endpoint(id, network, random)));
       }
       if (random.nextBoolean()) {
-        assertThat(planner.plan(endpoints))
+        var paths = world.namespaces();
+        for (String local : paths.keySet()) {
+          paths = random.nextInt(4) == 0 ? paths.without(local) : paths;
+        }
+        assertThat(planner.plan(endpoints, paths))
             .as("step %d", step)
-            .isEqualTo(new Planner(world.input()).plan(endpoints));
+            .isEqualTo(new Planner(world.input()).plan(endpoints, paths));
       }
     }
   }

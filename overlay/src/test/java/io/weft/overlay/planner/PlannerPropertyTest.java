@@ -68,8 +68,8 @@ class PlannerPropertyTest {
             input.innerMtu(),
             input.registry(),
             peers);
-    assertThat(new Planner(shuffled).plan(world.endpoints()))
-        .isEqualTo(new Planner(input).plan(world.endpoints()));
+    assertThat(new Planner(shuffled).plan(world.endpoints(), world.namespaces()))
+        .isEqualTo(new Planner(input).plan(world.endpoints(), world.namespaces()));
   }
 
   @PropertyTest(tries = 400)

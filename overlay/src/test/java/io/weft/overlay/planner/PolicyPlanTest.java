@@ -46,19 +46,13 @@ class PolicyPlanTest {
 
   private List<PortFilter> filters() {
     return FilterResolver.resolve(
-        planner
-            .addTo(
-                world.plan(),
-                world.registry,
-                world.registry.policyIndex(),
-                id -> "/run/netns/" + id)
-            .policy());
+        planner.addTo(world.plan(), world.registry, world.registry.policyIndex()).policy());
   }
 
   private Optional<List<Allowance>> allowed() {
     String id = world.locals.getFirst().id();
     return filters().stream()
-        .filter(filter -> filter.netns().endsWith(id))
+        .filter(filter -> filter.port().netns().endsWith(id))
         .findFirst()
         .orElseThrow()
         .allowed();

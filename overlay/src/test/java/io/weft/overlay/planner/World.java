@@ -1,5 +1,6 @@
 package io.weft.overlay.planner;
 
+import io.weft.collect.PersistentMap;
 import io.weft.gossip.MemberState;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.DriverKind;
@@ -186,6 +187,14 @@ final class World {
   }
 
   Plan plan() {
-    return new Planner(input()).plan(endpoints());
+    return new Planner(input()).plan(endpoints(), namespaces());
+  }
+
+  PersistentMap<String, String> namespaces() {
+    PersistentMap<String, String> paths = PersistentMap.empty();
+    for (EndpointRecord local : locals) {
+      paths = paths.with(local.id(), "/run/netns/" + local.id());
+    }
+    return paths;
   }
 }

@@ -39,7 +39,7 @@ public interface ControlPlane {
   void removeNetwork(String name);
 
   /** Installs a closed filter in an endpoint's namespace, and waits for it. */
-  void shutPort(LocalPort port, String netns);
+  void shutPort(LocalPort port);
 
   /** Lowers the MTU of a container's default route, and waits for it. */
   void limitRoute(RouteLimit limit);

@@ -58,8 +58,8 @@ public final class DockerSupport implements RuntimeAdapter {
     }
 
     @Override
-    public void shutPort(LocalPort port, String netns) {
-      agent.portCloser().accept(port, netns);
+    public void shutPort(LocalPort port) {
+      agent.portCloser().accept(port);
     }
 
     @Override

@@ -249,7 +249,7 @@ final class Sandboxes implements AutoCloseable {
               || control.registry(registry -> !registry.supports(Capability.HOST_POLICY)))
           && policies.selects(metadata.labels())) {
         // Throws if no filter can be installed, and the port stays closed.
-        control.shutPort(new LocalPort(record.id(), record.mac()), netns);
+        control.shutPort(new LocalPort(record.id(), record.mac()).withNetns(netns));
       }
       stage = Stage.JOINED;
     } else {

@@ -167,7 +167,7 @@ final class LocalControlPlane implements ControlPlane, EndpointHost {
   }
 
   @Override
-  public void shutPort(LocalPort port, String netns) {
+  public void shutPort(LocalPort port) {
     throw new UnsupportedOperationException("there is no kernel");
   }
 

@@ -3,7 +3,7 @@ package io.weft.vxlan.attach;
 import io.weft.collect.PersistentMap;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
-import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.driver.Managers;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.manager.ApplyFailure;
@@ -13,8 +13,9 @@ import io.weft.vxlan.manager.ReconcileDepth;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,9 +31,9 @@ public final class EndpointMtus implements Manager {
 
   private record Target(int mtu, boolean mayRaise) {}
 
-  private record Network(Target target, PersistentMap<String, FilterNetwork.Port> ports) {}
+  private record Network(Target target, PersistentMap<String, LocalPort> ports) {}
 
-  private record Update(FilterNetwork.Port port, Target target, int failures) {}
+  private record Update(LocalPort port, Target target, int failures) {}
 
   private final Kernel host;
   private final LinkedHashMap<String, Update> queue = new LinkedHashMap<>();
@@ -98,8 +99,7 @@ public final class EndpointMtus implements Manager {
   }
 
   private void track(DesiredState desired) {
-    Map<Integer, PersistentMap<String, FilterNetwork.Port>> byVni = new TreeMap<>();
-    desired.policy().networks().forEach(network -> byVni.put(network.vni(), network.ports()));
+
     Map<Integer, Network> gone = networks;
     networks = new TreeMap<>();
     for (DesiredNetwork network : desired.networks()) {
@@ -109,32 +109,37 @@ public final class EndpointMtus implements Manager {
           desired.settled().byDefault()
               || (old != null && (old.target.mayRaise || old.target.mtu != network.mtu()));
       Target target = new Target(network.mtu(), mayRaise);
-      var ports = byVni.getOrDefault(network.vni(), PersistentMap.empty());
+      var ports = network.portsByDevice();
       networks.put(network.vni(), new Network(target, ports));
       if (old != null) {
         ports.diff(
             old.ports,
-            (id, before, port) -> {
-              if (before == null || port == null || !before.netns().equals(port.netns())) {
-                schedule(id, port, target);
+            (_, before, port) -> {
+              if (port == null) {
+                forget(Objects.requireNonNull(before));
+              } else if (before == null || !before.netns().equals(port.netns())) {
+                schedule(port, target);
               }
             });
       }
       if (old == null || !old.target.equals(target)) {
-        ports.forEach((id, port) -> schedule(id, port, target));
+        ports.values().forEach(port -> schedule(port, target));
       }
     }
-    gone.values().forEach(old -> old.ports.keySet().forEach(id -> schedule(id, null, old.target)));
+    gone.values().forEach(old -> old.ports.values().forEach(this::forget));
   }
 
-  private void schedule(String id, FilterNetwork.@Nullable Port port, Target target) {
-    failed.remove(id);
-    if (port == null || port.netns().isEmpty()) {
-      queue.remove(id);
-      applied.remove(id);
+  private void schedule(LocalPort port, Target target) {
+    if (port.netns().isEmpty()) {
+      forget(port);
     } else {
-      queue.put(id, new Update(port, target, 0));
+      failed.remove(port.endpointId());
+      queue.put(port.endpointId(), new Update(port, target, 0));
     }
+  }
+
+  private void forget(LocalPort port) {
+    Stream.of(failed, queue, applied).forEach(byId -> byId.remove(port.endpointId()));
   }
 
   private void attempt(String id, Update update) {
@@ -142,7 +147,7 @@ public final class EndpointMtus implements Manager {
       if (EndpointInterface.update(
           host,
           update.port.netns(),
-          update.port.port().mac(),
+          update.port.mac(),
           update.target.mtu,
           update.target.mayRaise)) {
         applied.put(id, update.target.mtu);

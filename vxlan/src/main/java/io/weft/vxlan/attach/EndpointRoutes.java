@@ -185,8 +185,8 @@ public final class EndpointRoutes implements Manager {
             (id, old, port) -> {
               if (old == null
                   || port == null
-                  || !old.netns().equals(port.netns())
-                  || !old.port().equals(port.port())) {
+                  || !old.port().netns().equals(port.port().netns())
+                  || !old.port().mac().equals(port.port().mac())) {
                 place(id, network);
               }
             });
@@ -203,13 +203,13 @@ public final class EndpointRoutes implements Manager {
       namespace(old.netns).departed.add(old);
     }
     FilterNetwork.Port port = network.endpoints.ports().get(id);
-    if (port == null || port.netns().isEmpty()) {
+    if (port == null || port.port().netns().isEmpty()) {
       return;
     }
-    OptionalLong netns = host.namespaceId(port.netns());
+    OptionalLong netns = host.namespaceId(port.port().netns());
     if (netns.isPresent()) {
       Endpoint endpoint =
-          new Endpoint(id, network, port.port().mac(), port.netns(), netns.getAsLong());
+          new Endpoint(id, network, port.port().mac(), port.port().netns(), netns.getAsLong());
       endpoints.put(id, endpoint);
       namespace(endpoint.netns).members.add(endpoint);
       touch(id);

@@ -261,7 +261,7 @@ final class KernelDataPlane implements DataPlane {
       associations.removeAll();
       namespace.run(GuardTable::remove);
     }
-    return gone.and(applyScopes(nothing.settled(Settled.ALL)));
+    return gone.and(applyScopes(nothing.withSettled(Settled.ALL)));
   }
 
   /** The kernel forgets an SA's counters with the SA: they are read before one can go. */

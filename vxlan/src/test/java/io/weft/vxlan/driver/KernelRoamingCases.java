@@ -86,7 +86,7 @@ class KernelRoamingCases {
         apply(hosts.one, state(hosts, hosts.one, mtu, UDP, List.of(2, 3), 3));
         follow(hosts, keys(hosts, mtu, 3));
         pings.awaitAnswers();
-        follow(hosts, keys(hosts, mtu, 3).relaying(List.of()));
+        follow(hosts, keys(hosts, mtu, 3).withRelays(List.of()));
         assertThat(sh(hosts.two.namespace, "nft list tables"))
             .contains("weft-paths")
             .doesNotContain(TABLE);
@@ -184,7 +184,7 @@ class KernelRoamingCases {
             .map(t -> t.withPath(new TunnelPath.Home(sources.get(t.peer()))))
             .toList();
     var next = new DesiredState(state.localVtep(), state.networks(), tunnels, state.settled());
-    return state.forwarding().pathProbes() ? next.relaying(List.of()) : next;
+    return state.forwarding().pathProbes() ? next.withRelays(List.of()) : next;
   }
 
   /** Sends it from this port, and waits until the second host has opened or refused it. */

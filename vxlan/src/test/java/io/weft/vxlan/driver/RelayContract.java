@@ -177,7 +177,7 @@ abstract class RelayContract {
       KernelHosts.apply(
           hosts.two, hosts.state(hosts.two, hosts.tunnel(hosts.two, TunnelPath.HOME)));
       KernelHosts.apply(
-          hosts.one, hosts.state(hosts.one, keyed.withKeys(List.of(), null)).onDemand(true));
+          hosts.one, hosts.state(hosts.one, keyed.withKeys(List.of(), null)).withOnDemand(true));
       hosts.one.plane().probeLink().send(hosts.two.vtep(), new byte[64]);
       Namespaces.ip(hosts.one.endpoint, "addr add 239.1.1.1/32 dev eth7 autojoin");
       assertThat(hosts.inbox(hosts.one).poll(200, TimeUnit.MILLISECONDS))
@@ -189,7 +189,7 @@ abstract class RelayContract {
             new DatagramPacket(new byte[bytes], bytes, InetAddress.ofLiteral(destination), PORT));
       }
       assertThat(next(hosts, hosts.one)).isEqualTo(new SidebandMessage.Demand(hosts.two.vtep()));
-      KernelHosts.apply(hosts.one, hosts.state(hosts.one, keyed).onDemand(true));
+      KernelHosts.apply(hosts.one, hosts.state(hosts.one, keyed).withOnDemand(true));
 
       server.setSoTimeout(WAIT_MILLIS);
       for (int bytes = 1; bytes <= 3; bytes++) {
@@ -216,7 +216,7 @@ abstract class RelayContract {
       hosts.one.tuning = Tuning.DEFAULT; // makes an encryptor hand over
       hosts.open(hosts.one, driver());
       DesiredTunnel keyless = hosts.tunnel(hosts.one, TunnelPath.HOME).withKeys(List.of(), null);
-      KernelHosts.apply(hosts.one, hosts.state(hosts.one, keyless).onDemand(true));
+      KernelHosts.apply(hosts.one, hosts.state(hosts.one, keyless).withOnDemand(true));
       carries(hosts);
 
       hosts.three.plane().inject(new SidebandMessage.Probe(udp(hosts.one).address(), new byte[1]));

@@ -109,7 +109,7 @@ final class RelayHosts implements AutoCloseable {
     DesiredNetwork network =
         new DesiredNetwork(
             TwoHosts.VNI, mtu, List.of(end.port()), List.of(remote), List.of(tunnel.peer()));
-    return new DesiredState(end.vtep(), List.of(network), List.of(tunnel)).relaying(List.of());
+    return new DesiredState(end.vtep(), List.of(network), List.of(tunnel)).withRelays(List.of());
   }
 
   void paths(TunnelPath ofOne, TunnelPath ofTwo) {
@@ -124,7 +124,7 @@ final class RelayHosts implements AutoCloseable {
       entries.add(new RelayEntry(towardsOne, TwoHosts.key(1, 2, generation).spi(), towardsTwo));
       entries.add(new RelayEntry(towardsTwo, TwoHosts.key(2, 1, generation).spi(), towardsOne));
     }
-    KernelHosts.apply(relay, DesiredState.empty(relay.vtep()).relaying(entries));
+    KernelHosts.apply(relay, DesiredState.empty(relay.vtep()).withRelays(entries));
   }
 
   /** Adds or deletes blackhole routes between the ends. */

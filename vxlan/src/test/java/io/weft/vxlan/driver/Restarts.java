@@ -46,7 +46,7 @@ final class Restarts {
     // It knows its networks first, then where endpoints are, then its peers, then keys. The probes'
     // device of a killed run may stand in the way a moment longer.
     DesiredState keyless =
-        hosts.desired(hosts.one, mtu, List.of()).settled(Settled.only(List.of()));
+        hosts.desired(hosts.one, mtu, List.of()).withSettled(Settled.only(List.of()));
     DesiredState alone = alone(keyless);
     UserDriverTest.await(() -> hosts.one.plane().apply(alone).complete());
     assertThat(hosts.echo(false, UserDriverTest.content(64), 25)).as("not heard of yet").isTrue();

@@ -129,7 +129,7 @@ abstract class ScopeContract {
           tunnel.withKeys(List.of(), null).withScope(scope(TwoHosts.VNI));
       for (List<DesiredTunnel> known : List.of(List.<DesiredTunnel>of(), List.of(withoutRecords))) {
         KernelHosts.apply(
-            hosts.two, hosts.desired(hosts.two, mtu, known).settled(Settled.only(List.of())));
+            hosts.two, hosts.desired(hosts.two, mtu, known).withSettled(Settled.only(List.of())));
         assertEnforced(hosts);
       }
       KernelHosts.apply(hosts.two, hosts.desired(hosts.two, mtu, withoutRecords));

@@ -68,7 +68,7 @@ class MovedPeerTest {
             vtep);
     DesiredNetwork network = new DesiredNetwork(1, 1400, List.of(), List.of(remote), List.of());
     reconciler.reconcile(
-        new DesiredState(HERE, List.of(network), List.of(tunnels)).settled(settled));
+        new DesiredState(HERE, List.of(network), List.of(tunnels)).withSettled(settled));
     return kernel.dump().fdb().stream().map(FdbEntry::vtep).toList();
   }
 

@@ -83,7 +83,7 @@ class ReconcilerPropertyTest {
     RandomGenerator random = new Random(heard);
     DesiredState desired =
         desired(new Random(after))
-            .settled(Settled.only(random.nextBoolean() ? List.of(vtep(random)) : List.of()));
+            .withSettled(Settled.only(random.nextBoolean() ? List.of(vtep(random)) : List.of()));
 
     ReconcileReport report = reconciler.reconcile(kernel, VxlanFactory.IN_PLACE, desired);
 
@@ -190,7 +190,7 @@ class ReconcilerPropertyTest {
       switch (random.nextInt(10)) {
         case 0 -> desired = desired(random);
         case 1 -> damage(other, random);
-        case 2 -> desired = desired.settled(Settled.allBut(List.of(vtep(random))));
+        case 2 -> desired = desired.withSettled(Settled.allBut(List.of(vtep(random))));
         case 3, 4, 5 -> desired = withOtherEndpoints(desired, random);
         default -> damageOneEntry(other, random);
       }
@@ -268,7 +268,7 @@ class ReconcilerPropertyTest {
   private static DesiredState one(
       List<LocalPort> ports, List<RemoteEndpoint> remotes, Settled settled) {
     DesiredNetwork network = new DesiredNetwork(1, 1400, ports, remotes, List.of());
-    return new DesiredState(HERE, List.of(network), List.of()).settled(settled);
+    return new DesiredState(HERE, List.of(network), List.of()).withSettled(settled);
   }
 
   private static void foreign(Kernel kernel) {

@@ -316,7 +316,7 @@ class PolicyEnforcerTest {
         n.ports()
             .with(
                 db.record().id(),
-                new FilterNetwork.Port(port.port(), netns.toString(), port.identity()));
+                new FilterNetwork.Port(port.port().withNetns(netns.toString()), port.identity()));
     var plan =
         new DesiredPolicy(
             1,
@@ -456,7 +456,9 @@ class PolicyEnforcerTest {
     assertEnforced();
     Pod late = rig.attach(host, Map.of("app", "db"));
     new PortFilters(host.kernel)
-        .shut(new LocalPort(late.record().id(), late.record().mac()), late.netns().toString());
+        .shut(
+            new LocalPort(late.record().id(), late.record().mac())
+                .withNetns(late.netns().toString()));
     rig.sync();
     assertDelivery(web, late, 53, true);
   }

@@ -42,6 +42,7 @@ import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.desired.Settled;
 import io.weft.vxlan.kernel.CachedKernel;
@@ -57,7 +58,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -127,16 +127,20 @@ final class PolicyRig implements AutoCloseable {
       PersistentMap<String, EndpointRecord> local = PersistentMap.empty();
       PersistentMap<InetAddress, PlacedEndpoint> holders =
           PersistentMap.empty(AddressOrder.BY_OCTETS);
-      Map<String, String> paths = new HashMap<>();
+      PersistentMap<String, LocalPort> ports = PersistentMap.empty();
       for (Pod pod : known) {
-        local = pod.node().equals(this) ? local.with(pod.record().id(), pod.record()) : local;
-        paths.put(pod.record().id(), path(pod.namespace()));
+        if (pod.node().equals(this)) {
+          var port = new LocalPort(pod.record().id(), pod.record().mac());
+          local = local.with(port.endpointId(), pod.record());
+          ports = ports.with(port.deviceName(), port.withNetns(path(pod.namespace())));
+        }
         for (InetAddress ip : pod.record().ips()) {
           holders = holders.with(ip, new PlacedEndpoint(NODE, pod.record()));
         }
       }
       NetworkEndpoints endpoints =
-          new NetworkEndpoints(network.id(), network.vni(), Optional.of(network), local, holders);
+          new NetworkEndpoints(
+              network.id(), network.vni(), Optional.of(network), local, ports, holders);
       planner.unconfirmed(unconfirmed ? local : PersistentMap.empty());
       return planner
           .addTo(
@@ -145,8 +149,7 @@ final class PolicyRig implements AutoCloseable {
                   List.of(),
                   List.of(endpoints)),
               registry,
-              registry.policyIndex(),
-              id -> paths.getOrDefault(id, ""))
+              registry.policyIndex())
           .policy();
     }
 
@@ -175,8 +178,8 @@ final class PolicyRig implements AutoCloseable {
     ApplyReport apply(DesiredPolicy desired, Settled settled) {
       DesiredState state =
           DesiredState.empty(InetAddress.getLoopbackAddress())
-              .filtered(desired)
-              .settled(settled)
+              .withPolicy(desired)
+              .withSettled(settled)
               .withServices(Optional.ofNullable(services));
       ApplyReport report =
           namespace.call(() -> enforcer.apply(state, scope).and(balancer.apply(state, scope)));

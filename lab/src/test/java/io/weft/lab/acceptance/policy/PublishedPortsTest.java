@@ -487,7 +487,7 @@ class PublishedPortsTest {
       DesiredPolicy policy = policy(preserve);
       node.apply(policy, true);
       proxyFailures = proxy.apply(desired, ReconcileDepth.DRIFT).failures();
-      assertThat(routes.apply(desired.filtered(policy), ReconcileDepth.CHANGES).failures())
+      assertThat(routes.apply(desired.withPolicy(policy), ReconcileDepth.CHANGES).failures())
           .isEmpty();
     }
 

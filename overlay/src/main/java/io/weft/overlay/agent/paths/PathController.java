@@ -266,7 +266,7 @@ public final class PathController implements Controller {
           .filter(Objects::nonNull)
           .forEach(handles::add);
     }
-    return enabled ? plan.relaying(circuits.entries()).expectingDetours(handles) : plan;
+    return enabled ? plan.withRelays(circuits.entries()).withExpectedDetours(handles) : plan;
   }
 
   /** The plan of this step has this version. */

@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.plan;
 
+import io.weft.collect.PersistentMap;
 import io.weft.overlay.planner.Plan;
 import io.weft.overlay.planner.Planner;
 import io.weft.overlay.planner.PlannerInput;
@@ -22,11 +23,12 @@ final class PlanCheck {
     input = all;
   }
 
-  void verify(Plan incremental, ClusterEndpoints endpoints) {
+  void verify(
+      Plan incremental, ClusterEndpoints endpoints, PersistentMap<String, String> namespaces) {
     if (++plans % interval != 0) {
       return;
     }
-    Plan full = new Planner(Objects.requireNonNull(input)).plan(endpoints);
+    Plan full = new Planner(Objects.requireNonNull(input)).plan(endpoints, namespaces);
     if (!full.equals(incremental)) {
       throw new IllegalStateException(
           "INV-NET-2: the incremental plan differs from a full one:%n%s%n%s"

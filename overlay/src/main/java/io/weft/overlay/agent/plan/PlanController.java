@@ -218,9 +218,9 @@ public final class PlanController implements Controller {
       planner = withCurrentHosts();
     }
     ClusterEndpoints endpoints = directory.endpoints().known().with(context.self, local.records());
-    Plan plan = planner.plan(endpoints);
+    Plan plan = planner.plan(endpoints, local.namespaces());
     if (check != null) {
-      check.verify(plan, endpoints);
+      check.verify(plan, endpoints, local.namespaces());
     }
     log.endpoints(endpoints);
     networks = plan.networks();
@@ -230,9 +230,9 @@ public final class PlanController implements Controller {
     forgetKeysOfLosers(plan.findings());
     DesiredState desired =
         takeover
-            .addedTo(policies.addTo(plan, replica.view(), replica.policies(), local::netnsOf))
+            .addedTo(policies.addTo(plan, replica.view(), replica.policies()))
             .withPublished(local.routed())
-            .onDemand(topology.isSparse());
+            .withOnDemand(topology.isSparse());
     publish(paths.addedTo(desired), hostsChanged);
     moves.planned(plan.networks());
   }
@@ -246,7 +246,7 @@ public final class PlanController implements Controller {
   }
 
   private void publish(DesiredState planned, boolean hostsChanged) {
-    DesiredState desired = planned.withServices(services).expiring(expiry.get());
+    DesiredState desired = planned.withServices(services).withExpiry(expiry.get());
     if (!desired.equals(last)) {
       context.plan(desired);
       log.planned(context.planVersion(), hostsChanged, last, desired);

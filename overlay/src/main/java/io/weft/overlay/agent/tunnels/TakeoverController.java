@@ -85,7 +85,7 @@ public final class TakeoverController implements Controller {
 
   /** A plan, with what of the former run's may stay beside it. */
   public DesiredState addedTo(DesiredState planned) {
-    DesiredState desired = planned.settled(settled);
+    DesiredState desired = planned.withSettled(settled);
     return formerKeys ? desired : desired.withoutFormerKeys();
   }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -74,124 +75,48 @@ public record DesiredState(
   }
 
   /** A copy of this state in which only these hosts' endpoints are fully known. */
-  public DesiredState settled(Settled hosts) {
-    return hosts.equals(settled)
-        ? this
-        : new DesiredState(
-            localVtep,
-            networks,
-            tunnels,
-            hosts,
-            policy,
-            formerKeys,
-            forwarding,
-            services,
-            published,
-            expiry);
+  public DesiredState withSettled(Settled hosts) {
+    return hosts.equals(settled) ? this : copy(next -> next.settled = hosts);
   }
 
-  public DesiredState withServices(Optional<List<ServiceNetwork>> next) {
-    return new DesiredState(
-        localVtep,
-        networks,
-        tunnels,
-        settled,
-        policy,
-        formerKeys,
-        forwarding,
-        next,
-        published,
-        expiry);
+  public DesiredState withServices(Optional<List<ServiceNetwork>> value) {
+    return copy(next -> next.services = value);
   }
 
-  public DesiredState withPublished(PersistentMap<String, RoutedEndpoint> next) {
-    return new DesiredState(
-        localVtep,
-        networks,
-        tunnels,
-        settled,
-        policy,
-        formerKeys,
-        forwarding,
-        services,
-        next,
-        expiry);
+  public DesiredState withPublished(PersistentMap<String, RoutedEndpoint> value) {
+    return copy(next -> next.published = value);
   }
 
-  public DesiredState expiring(AddressExpiry next) {
-    return next.equals(expiry)
-        ? this
-        : new DesiredState(
-            localVtep,
-            networks,
-            tunnels,
-            settled,
-            policy,
-            formerKeys,
-            forwarding,
-            services,
-            published,
-            next);
+  public DesiredState withExpiry(AddressExpiry value) {
+    return value.equals(expiry) ? this : copy(next -> next.expiry = value);
   }
 
-  public DesiredState withNetworks(List<DesiredNetwork> next) {
-    return new DesiredState(
-        localVtep,
-        next,
-        tunnels,
-        settled,
-        policy,
-        formerKeys,
-        forwarding,
-        services,
-        published,
-        expiry);
+  public DesiredState withNetworks(List<DesiredNetwork> value) {
+    return copy(next -> next.networks = value);
   }
 
-  /** A copy of this state with the given policy. */
-  public DesiredState filtered(DesiredPolicy by) {
-    return by.equals(policy)
-        ? this
-        : new DesiredState(
-            localVtep,
-            networks,
-            tunnels,
-            settled,
-            by,
-            formerKeys,
-            forwarding,
-            services,
-            published,
-            expiry);
+  public DesiredState withPolicy(DesiredPolicy value) {
+    return value.equals(policy) ? this : copy(next -> next.policy = value);
   }
 
   /** A copy of this state that forbids using the previous agent's keys. */
   public DesiredState withoutFormerKeys() {
-    return new DesiredState(
-        localVtep,
-        networks,
-        tunnels,
-        settled,
-        policy,
-        false,
-        forwarding,
-        services,
-        published,
-        expiry);
+    return copy(next -> next.formerKeys = false);
   }
 
   /** A copy of this state that receives path probes and has the given relay entries. */
-  public DesiredState relaying(List<RelayEntry> relays) {
-    return with(new DesiredForwarding(true, forwarding.onDemand(), relays));
+  public DesiredState withRelays(List<RelayEntry> relays) {
+    return withForwarding(new DesiredForwarding(true, forwarding.onDemand(), relays));
   }
 
   /** A copy of this state that holds, or else drops, frames for peers without an outbound key. */
-  public DesiredState onDemand(boolean hold) {
-    return with(new DesiredForwarding(forwarding.pathProbes(), hold, forwarding.relays()));
+  public DesiredState withOnDemand(boolean hold) {
+    return withForwarding(
+        new DesiredForwarding(forwarding.pathProbes(), hold, forwarding.relays()));
   }
 
   /** A copy of this state with these peers' tunnels ready to receive on any path. */
-  public DesiredState expectingDetours(Set<InetAddress> peers) {
+  public DesiredState withExpectedDetours(Set<InetAddress> peers) {
     if (peers.isEmpty()) {
       return this;
     }
@@ -199,33 +124,40 @@ public record DesiredState(
         tunnels.stream()
             .map(tunnel -> peers.contains(tunnel.peer()) ? tunnel.expectingDetour() : tunnel)
             .toList();
-    return new DesiredState(
-        localVtep,
-        networks,
-        ready,
-        settled,
-        policy,
-        formerKeys,
-        forwarding,
-        services,
-        published,
-        expiry);
+    return copy(next -> next.tunnels = ready);
   }
 
-  private DesiredState with(DesiredForwarding next) {
-    return next.equals(forwarding)
-        ? this
-        : new DesiredState(
-            localVtep,
-            networks,
-            tunnels,
-            settled,
-            policy,
-            formerKeys,
-            next,
-            services,
-            published,
-            expiry);
+  private DesiredState withForwarding(DesiredForwarding value) {
+    return value.equals(forwarding) ? this : copy(next -> next.forwarding = value);
+  }
+
+  private DesiredState copy(Consumer<Builder> change) {
+    Builder next = new Builder();
+    change.accept(next);
+    return new DesiredState(
+        localVtep,
+        next.networks,
+        next.tunnels,
+        next.settled,
+        next.policy,
+        next.formerKeys,
+        next.forwarding,
+        next.services,
+        next.published,
+        next.expiry);
+  }
+
+  /** The components of a copy, which start as this state's. */
+  private final class Builder {
+    List<DesiredNetwork> networks = networks();
+    List<DesiredTunnel> tunnels = tunnels();
+    Settled settled = settled();
+    DesiredPolicy policy = policy();
+    boolean formerKeys = formerKeys();
+    DesiredForwarding forwarding = forwarding();
+    Optional<List<ServiceNetwork>> services = services();
+    PersistentMap<String, RoutedEndpoint> published = published();
+    AddressExpiry expiry = expiry();
   }
 
   /** Empty if the network has no services, or they are not known yet. */

@@ -47,12 +47,8 @@ public record FilterNetwork(
       List<String> groups,
       SortedMap<String, PortRange> namedPorts) {}
 
-  /**
-   * An endpoint of this host.
-   *
-   * @param netns its namespace's path; empty until the runtime has moved the interface there
-   */
-  public record Port(LocalPort port, String netns, Identity identity) {}
+  /** An endpoint of this host, and the identity that policies see. */
+  public record Port(LocalPort port, Identity identity) {}
 
   /** A network in which no policy selects a remote endpoint. */
   public FilterNetwork(

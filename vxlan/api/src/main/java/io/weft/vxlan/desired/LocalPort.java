@@ -3,21 +3,32 @@ package io.weft.vxlan.desired;
 import io.weft.linux.ip.MacAddress;
 
 /**
- * An endpoint of this host in a network.
+ * An endpoint of this host in a network, with the settings that managers apply to it.
  *
  * @param endpointId at least 11 lower-case hexadecimal digits
  * @param mac of the endpoint's side; {@link MacAddress#ZERO} where it was never on another host
+ * @param netns its namespace's path; empty until the runtime has moved the interface there
+ * @param bandwidth its effective limits, from its labels and its network's default
  */
-public record LocalPort(String endpointId, MacAddress mac) {
+public record LocalPort(String endpointId, MacAddress mac, String netns, Bandwidth bandwidth) {
 
   /** Checks the id. */
   public LocalPort {
     DeviceNames.port(endpointId);
   }
 
-  /** One whose MAC was never on another host. */
+  /** An unlimited port whose namespace is not known yet. */
+  public LocalPort(String endpointId, MacAddress mac) {
+    this(endpointId, mac, "", Bandwidth.UNLIMITED);
+  }
+
+  /** A port whose MAC was never on another host. */
   public LocalPort(String endpointId) {
     this(endpointId, MacAddress.ZERO);
+  }
+
+  public LocalPort withNetns(String path) {
+    return new LocalPort(endpointId, mac, path, bandwidth);
   }
 
   /** Name of the host side of the endpoint's veth pair. */

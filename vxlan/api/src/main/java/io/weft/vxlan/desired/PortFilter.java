@@ -8,7 +8,6 @@ import java.util.Optional;
 /**
  * The traffic filter of one local endpoint.
  *
- * @param netns path of the network namespace that it was put into
  * @param revision of the policies that this follows from; later ones have a higher one, and under
  *     one revision only the sources of {@code allowed} change
  * @param allowed the allowed ingress besides replies; absent if ingress is unrestricted
@@ -19,7 +18,6 @@ import java.util.Optional;
  */
 public record PortFilter(
     LocalPort port,
-    String netns,
     long revision,
     Optional<List<Allowance>> allowed,
     Optional<List<Allowance>> egress,
@@ -33,14 +31,13 @@ public record PortFilter(
   }
 
   /** Creates a filter that leaves egress open. */
-  public PortFilter(
-      LocalPort port, String netns, long revision, Optional<List<Allowance>> allowed) {
-    this(port, netns, revision, allowed, Optional.empty(), List.of(), Optional.empty());
+  public PortFilter(LocalPort port, long revision, Optional<List<Allowance>> allowed) {
+    this(port, revision, allowed, Optional.empty(), List.of(), Optional.empty());
   }
 
   /** A copy of this filter without the exception for its host. */
   public PortFilter withoutHost() {
-    return new PortFilter(port, netns, revision, allowed, egress, List.of(), rejectExcept);
+    return new PortFilter(port, revision, allowed, egress, List.of(), rejectExcept);
   }
 
   /** Whether it filters neither direction. */
@@ -49,14 +46,8 @@ public record PortFilter(
   }
 
   /** A filter that passes only replies, and gives way to any policy. */
-  public static PortFilter closed(LocalPort port, String netns) {
+  public static PortFilter closed(LocalPort port) {
     return new PortFilter(
-        port,
-        netns,
-        0,
-        Optional.of(List.of()),
-        Optional.of(List.of()),
-        List.of(),
-        Optional.empty());
+        port, 0, Optional.of(List.of()), Optional.of(List.of()), List.of(), Optional.empty());
   }
 }
