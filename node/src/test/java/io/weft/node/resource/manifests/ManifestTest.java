@@ -234,7 +234,8 @@ final class ManifestTest {
     createByHand(EVERYTHING);
     String exported = export();
     assertThat(apply(exported)).isEmpty();
-    assertThat(warnings("default", exported)).contains("never remove network automatic and 13 more");
+    assertThat(warnings("default", exported))
+        .contains("never remove network automatic and 13 more");
     adopt = true;
     assertThat(warnings("default", exported)).doesNotContain("--adopt");
     apply(exported.replace("metric: 0", "metric: 1"));
