@@ -98,7 +98,7 @@ final class Connections {
     Map<IpPort, Set<IpPort>> now = new HashMap<>();
     for (Frontend frontend :
         frontends(networks).filter(f -> f.protocol() == PortRange.Protocol.UDP).toList()) {
-      Set<IpPort> backends = Set.copyOf(frontend.slots());
+      Set<IpPort> backends = frontend.flowTargets().collect(Collectors.toSet());
       now.put(frontend.address(), backends);
       for (HostPort port : frontend.published()) {
         Stream.concat(
@@ -124,8 +124,8 @@ final class Connections {
 
   private void clearUnanswered(List<ServiceNetwork> networks) {
     Set<InetAddress> gone = new HashSet<>();
-    frontends(applied).forEach(f -> f.slots().forEach(slot -> gone.add(slot.ip())));
-    frontends(networks).forEach(f -> f.slots().forEach(slot -> gone.remove(slot.ip())));
+    frontends(applied).forEach(f -> f.flowTargets().forEach(slot -> gone.add(slot.ip())));
+    frontends(networks).forEach(f -> f.flowTargets().forEach(slot -> gone.remove(slot.ip())));
     if (!gone.isEmpty()) {
       // The next SYN is then balanced again.
       int dnat = ConntrackEntry.DNAT;

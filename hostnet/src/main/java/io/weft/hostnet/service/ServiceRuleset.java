@@ -31,7 +31,6 @@ import io.weft.vxlan.desired.ServiceNetwork;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +48,8 @@ import java.util.stream.Stream;
  * chain virtual    { daddr . protocol . dport vmap &#64;frontends; dnat to the sender }
  * chain svc-F      { dnat to numgen inc mod N offset B map &#64;slots }
  * </pre>
+ *
+ * <p>A traffic split adds one lookup: svc-F picks a group's chain, which then picks the slot.
  */
 final class ServiceRuleset {
   static final Table INET = Table.inet("weft-services");
@@ -73,8 +74,15 @@ final class ServiceRuleset {
 
   private static final NamedSet SAME_PORT = NamedSet.of("same-port", IIFNAME, OIFNAME);
 
+  private static final NamedSet GROUPS =
+      NamedSet.of("groups", Field.sequence(0, 1)).mappedToChains();
+
   /** The chains and elements of a frontend. Its ID gives it a range of the slot map. */
-  record Part(int id, Ruleset rules, List<SetElement> elements) {}
+  record Part(int id, Ruleset rules, List<SetElement> elements) {
+    int firstSlot() {
+      return id * 2 * Frontend.MAX_SLOTS;
+    }
+  }
 
   private ServiceRuleset() {}
 
@@ -90,6 +98,8 @@ final class ServiceRuleset {
   /** The base chains, to which the frontends' parts are added. */
   static Ruleset inet(List<ServiceNetwork> networks, Map<Integer, Integer> zones, boolean observe) {
     Ruleset rules = new Ruleset(INET);
+    // The map outlives the last split, because a chain can go only after its elements have.
+    rules.declare(GROUPS);
     repeatZones(rules, networks, zones);
     destinationNat(rules, "prerouting", TableChange.PREROUTING, IIFNAME);
     destinationNat(rules, "output", TableChange.OUTPUT, OIFNAME);
@@ -227,8 +237,11 @@ final class ServiceRuleset {
     part.elements.add(
         SetElement.of(frontends(ipv6).name(), address, protocol, port(port)).jumpingTo(chain));
     part.rules.rule(chain).count(part.rules.counter(COUNTER + frontend.service())).end();
-    if (!frontend.slots().isEmpty()) {
-      balance(part, chain, frontend);
+    if (!frontend.split().groups().isEmpty()) {
+      split(part, chain, frontend);
+    } else if (!frontend.slots().isEmpty()) {
+      balance(
+          part, chain, frontend, "slots", new Frontend.Group(frontend.slots(), frontend.catchUp()));
     }
     if (!frontend.published().isEmpty()) {
       publish(part, chain, frontend);
@@ -316,21 +329,50 @@ final class ServiceRuleset {
     }
   }
 
-  private static void balance(Part part, String chain, Frontend frontend) {
+  /**
+   * Each group has its own chain and slot map. A change within a group therefore does not restart
+   * the counter that divides connections between the groups.
+   */
+  private static void split(Part part, String chain, Frontend frontend) {
+    List<Frontend.Group> groups = frontend.split().groups();
+    for (int i = 0; i < groups.size(); i++) {
+      balance(part, chain + "-" + i, frontend, "slots-" + i, groups.get(i));
+    }
+    int first = part.firstSlot();
+    int slot = first;
+    for (int group : frontend.split().turns()) {
+      part.elements.add(
+          SetElement.of(GROUPS.name(), RuleWriter.hostOrder(slot++))
+              .jumpingTo(chain + "-" + group));
+    }
+    NatWriter choice =
+        part.rules
+            .rule(chain)
+            .family(frontend.isIpv6())
+            .comment("groups " + first + " to " + (slot - 1))
+            .nat();
+    if (frontend.algorithm() == Frontend.Algorithm.SOURCE_HASH) {
+      choice.toHashedChain(frontend.isIpv6(), GROUPS, first, slot - first);
+    } else {
+      choice.toNextChain(GROUPS, first, slot - first);
+    }
+  }
+
+  private static void balance(
+      Part part, String chain, Frontend frontend, String map, Frontend.Group group) {
     boolean ipv6 = frontend.isIpv6();
     NamedSet slots =
-        NamedSet.of(name("slots", ipv6), Field.sequence(0, 1))
+        NamedSet.of(name(map, ipv6), Field.sequence(0, 1))
             .mappedTo(Field.destination(ipv6), DESTINATION_PORT);
-    int first = part.id * 2 * Frontend.MAX_SLOTS;
-    int count = frontend.slots().size();
-    Frontend.CatchUp catchUp = frontend.catchUp();
+    int first = part.firstSlot();
+    int count = group.slots().size();
+    Frontend.CatchUp catchUp = group.catchUp();
     int slot = first;
     for (IpPort backend :
-        Stream.concat(frontend.slots().stream(), catchUp.slots().stream()).toList()) {
-      byte[] key =
-          ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.nativeOrder()).putInt(slot++).array();
+        Stream.concat(group.slots().stream(), catchUp.slots().stream()).toList()) {
+
       part.elements.add(
-          SetElement.of(slots.name(), key)
+          SetElement.of(slots.name(), RuleWriter.hostOrder(slot++))
               .mappedTo(backend.ip().getAddress(), port(backend.port())));
     }
     Supplier<RuleWriter> rule =
@@ -344,7 +386,7 @@ final class ServiceRuleset {
           .nat()
           .toNextSlot(ipv6, slots, first + count, catchUp.slots().size());
     }
-    NatWriter choice = rule.get().comment("slots " + first + " to " + (first + count - 1)).nat();
+    NatWriter choice = rule.get().comment(map + " " + first + " to " + (first + count - 1)).nat();
     if (frontend.algorithm() == Frontend.Algorithm.SOURCE_HASH) {
       choice.toHashedSlot(ipv6, slots, first, count);
     } else {

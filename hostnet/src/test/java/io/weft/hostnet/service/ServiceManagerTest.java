@@ -156,7 +156,8 @@ class ServiceManagerTest {
             Frontend.Algorithm.ROUND_ROBIN,
             List.of(backend),
             Frontend.CatchUp.NONE,
-            false);
+            false,
+            Frontend.Split.NONE);
     var network =
         new ServiceNetwork(
             7,

@@ -106,7 +106,8 @@ class ServiceRulesetTest {
             Frontend.Algorithm.LEAST_CONNECTIONS,
             slots,
             new Frontend.CatchUp(catchUp, 1, 1),
-            false);
+            false,
+            Frontend.Split.NONE);
     return ServiceRuleset.frontend(id, 7, frontend).elements();
   }
 

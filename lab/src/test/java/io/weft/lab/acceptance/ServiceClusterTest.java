@@ -9,6 +9,7 @@ import static io.weft.lab.acceptance.ServiceRig.untilRound;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.weft.node.api.internal.ServiceUpdate;
 import io.weft.node.api.view.BackendRequest;
 import io.weft.node.api.view.BackendView;
 import io.weft.node.api.view.PolicyRuleView;
@@ -26,6 +27,7 @@ import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -289,6 +291,100 @@ final class ServiceClusterTest {
           }
           return backends("lb-pending").anyMatch(b -> b.state().equals("draining"));
         });
+  }
+
+  @Test
+  void aSplitIsExactAndConnectionsOutliveItsChanges() throws Exception {
+    ServiceView web =
+        rig.create(
+            "lb-split",
+            "--split version=stable:90,canary:10 --publish 9083 --preserve-client --health http:/healthz --health-timeout 10s --eject-time 1s");
+    var hosts = lab.lab().status().hosts();
+    Path outside = Path.of(hosts.get(0).netns());
+    String two = hosts.get(1).address();
+    String[] round = ("b1 b2 ".repeat(9) + "b3 b3").split(" ", -1);
+    rig.untilRound(web, round);
+    untilRound(client, Objects.requireNonNull(web.ip6()), 80, round);
+    untilRound(outside, two, 9083, round);
+    assertThat(rig.weft("service backends lb-split"))
+        .containsPattern("version=stable +90 +90.0% +b1,b2");
+    assertThat(rig.weft("export")).contains("version=canary:10,stable:90");
+
+    rig.servers.get(2).status = 503;
+    try {
+      rig.untilRound(web, "b1 b2 ".repeat(5).strip().split(" ", -1));
+    } finally {
+      rig.servers.get(2).status = 200;
+    }
+
+    update("lb-split", "split", "version=stable:0,canary:100");
+    rig.untilRound(web, "b3");
+    untilRound(outside, two, 9083, "b3");
+    try (Socket held = connect(client, web.ip(), 80);
+        Socket published = connect(outside, two, 9083);
+        DatagramSocket flow = flow(client, web.ip(), 80)) {
+      flow.setSoTimeout(15_000);
+      assertThat(ask(flow)).startsWith("b3");
+      rig.weft("service update lb-split --split version=stable:100,canary:0");
+      rig.untilRound(web, "b1", "b2");
+      untilRound(outside, two, 9083, "b1", "b2");
+      Programs.require("dig");
+      assertThat(Dig.query(client, "+short tasks.lb-split A")).hasLineCount(3);
+      assertThat(List.of(ask(held), ask(flow))).allMatch(reply -> reply.startsWith("b3"));
+      assertThat(ask(published)).isEqualTo("b3 " + hosts.get(0).address());
+
+      rig.weft("service update lb-split --reset split");
+      rig.untilRound(web, "b1", "b2", "b3");
+      assertThat(ask(held)).startsWith("b3");
+    }
+  }
+
+  @Test
+  void theAlgorithmAppliesWithinEachGroupOfASplit() throws Exception {
+    ServiceView web =
+        rig.create(
+            "lb-groups",
+            "--split version=stable:3,canary:1 --algorithm least-connections --publish 9084 --health-timeout 10s");
+    until("the canary has had its turn", () -> ask(client, web.ip(), 80).startsWith("b3"));
+    try (Socket held = connect(client, web.ip(), 80)) {
+      String idle = ask(held).startsWith("b1") ? "b2" : "b1";
+      rig.untilRound(web, idle, idle, idle, "b3");
+    }
+
+    Path host = Path.of(lab.lab().status().hosts().getFirst().netns());
+    until("the port is published", () -> ask(host, "127.0.0.1", 9084).startsWith("b"));
+    update("lb-groups", "algorithm", "source-hash");
+    until(
+        "clients are hashed",
+        () -> lab.sh(1, "nft list ruleset inet").contains("jhash ip saddr mod 4 "));
+    List<String> before = backendsOfClients(host, 9084);
+    assertThat(before).contains("b1", "b2").filteredOn("b3"::equals).hasSizeBetween(15, 35);
+    update("lb-groups", "split", "version=stable:2,canary:3");
+    until(
+        "the shares change",
+        () -> lab.sh(1, "nft list ruleset inet").contains("jhash ip saddr mod 5 "));
+    List<String> after = backendsOfClients(host, 9084);
+    assertThat(after).filteredOn("b3"::equals).hasSizeBetween(50, 70);
+    assertThat(after).zipSatisfy(before, (now, old) -> assertThat(now).isIn(old, "b3"));
+  }
+
+  /** The backends that a hundred loopback addresses reach through a published port. */
+  private static List<String> backendsOfClients(Path host, int port) throws IOException {
+    List<String> reached = new ArrayList<>();
+    for (int i = 1; i <= 100; i++) {
+      try (Socket socket = ServiceRig.inside(host, () -> SocketChannel.open().socket())) {
+        socket.setSoTimeout(15_000);
+        socket.bind(new InetSocketAddress("127.0.1." + i, 0));
+        socket.connect(new InetSocketAddress("127.0.0.1", port), 15_000);
+        reached.add(backend(ask(socket)));
+      }
+    }
+    return reached;
+  }
+
+  private void update(String service, String key, String value) {
+    var change = new ServiceUpdate(null, new TreeMap<>(Map.of(key, value)));
+    lab.client(1).call("PATCH", "/v1/services/" + service, change, ServiceView.class);
   }
 
   private Stream<BackendView> backends(String service) {

@@ -66,7 +66,12 @@ public final class ServiceRig implements AutoCloseable {
                         null)),
             netns);
     for (int host = 1; host <= lab.hosts(); host++) {
-      endpoints.add(lab.attach(host, NETWORK, "b" + host, Map.of("app", "web")));
+      endpoints.add(
+          lab.attach(
+              host,
+              NETWORK,
+              "b" + host,
+              Map.of("app", "web", "version", host == 3 ? "canary" : "stable")));
       servers.add(new TestBackend(endpoints.getLast()));
     }
     lab.untilAllPing(endpoints);

@@ -102,11 +102,32 @@ public final class NatWriter {
 
   /** DNAT to the slot that the source address hashes to. */
   public void toHashedSlot(boolean ipv6, NamedSet slots, int first, int count) {
-    Field source = Field.source(ipv6);
-    expressions.load(List.of(source));
-    expressions.numbers("hash", REG, REG, source.bytes(), count, HASH_SEED, first);
+    hashSource(ipv6, HASH_SEED, first, count);
     lookup(slots, REG);
     translate(DNAT, ipv6, true);
+  }
+
+  /** Jumps to the chain in each of {@code count} slots of a verdict map in turn. */
+  public void toNextChain(NamedSet chains, int first, int count) {
+    expressions.load(List.of(Field.sequence(first, count)));
+    lookup(chains, REG_VERDICT);
+    writer.end();
+  }
+
+  /**
+   * Jumps to the chain that the source address hashes to. With the seed of {@link #toHashedSlot}, a
+   * chain's clients would reach only some of its slots.
+   */
+  public void toHashedChain(boolean ipv6, NamedSet chains, int first, int count) {
+    hashSource(ipv6, HASH_SEED + 1, first, count);
+    lookup(chains, REG_VERDICT);
+    writer.end();
+  }
+
+  private void hashSource(boolean ipv6, int seed, int first, int count) {
+    Field source = Field.source(ipv6);
+    expressions.load(List.of(source));
+    expressions.numbers("hash", REG, REG, source.bytes(), count, seed, first);
   }
 
   /** DNAT to one address and port. */

@@ -163,7 +163,7 @@ public final class AgentMetrics {
       sample.gauge(
           "weft.service.active.backends",
           "Backends that get this host's new connections",
-          Rotation.active(backends).size(),
+          Rotation.active(service.balancing(), backends).size(),
           "service",
           service.name());
       backends.stream()

@@ -112,13 +112,18 @@ function backendBadges(backends) {
 /** @param {State['services']} services */
 export function renderServices({ total, rows }) {
   render('service-count', rows.length < total ? `${count(total)} in total; showing ${rows.length}` : 'as seen from this host');
-  const cells = rows.map(({ name, network, ip, ip6, balancer, backends }) => [
+  const cells = rows.map(({ name, network, ip, ip6, balancer, backends, groups = [] }) => [
     el('b', name),
     network,
     (ip6 ? [ip, ip6] : [ip]).map(address => el('div', el('code', address))),
     [...balancer.ports.map(port => el('div', port)), ...balancer.publish.map(port => el('div.muted', `published ${port}`))],
     Object.entries(balancer.selector).map(([key, value]) => el('span.chip', `${key}=${value}`)),
-    [el('div', balancer.algorithm), el('div.muted', `check ${balancer.health}`)],
+    [
+      el('div', balancer.algorithm),
+      ...groups.map(({ value, share, percent }) =>
+        el('div', `${balancer.split?.split('=')[0]}=${value} `, badge(share && !percent ? 'warn' : '', `${percent}%`))),
+      el('div.muted', `check ${balancer.health}`),
+    ],
     backendBadges(backends),
   ]);
   render('services', table(['Name', 'Network', 'Addresses', 'Ports', 'Selects', 'Balancing', 'Backends'], cells, 'No load-balanced services.'));

@@ -73,7 +73,8 @@ export interface Service {
   network: string;
   ip: string;
   ip6?: string;
-  balancer: { selector: Record<string, string>; ports: string[]; publish: string[]; algorithm: string; health: string };
+  balancer: { selector: Record<string, string>; ports: string[]; publish: string[]; algorithm: string; health: string; split?: string };
+  groups?: { value: string; share: number; percent: number }[];
   backends: { name: string; state: string; weight: number; active: boolean }[];
 }
 

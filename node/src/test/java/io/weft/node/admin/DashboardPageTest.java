@@ -26,6 +26,8 @@ class DashboardPageTest {
 
         assertThat(browser.count(".tile")).isEqualTo(199);
         assertThat(browser.count("[data-zone=unreachable] .tile")).isEqualTo(LargeCluster.CUT_OFF);
+        browser.await("#services", "version=canary 0%");
+        browser.await("#services", "version=stable 100%");
         browser.screenshot("200-light");
         assertThat(browser.evaluate("document.querySelector('#map').offsetHeight < innerHeight"))
             .isEqualTo("true");

@@ -4,10 +4,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.node.api.WeftVersion;
 import io.weft.node.api.internal.DnsRecordView;
 import io.weft.node.api.internal.FlowView;
+import io.weft.node.api.internal.SplitGroupView;
+import io.weft.node.api.internal.Wire.BalancerView;
+import io.weft.node.api.internal.Wire.ServiceView;
 import io.weft.node.api.view.BackendView;
-import io.weft.node.api.view.BalancerView;
 import io.weft.node.api.view.QuorumView;
-import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TunnelCountsView;
 import io.weft.node.api.view.TunnelView;
@@ -171,7 +172,9 @@ record LargeCluster(int hosts, String userText) implements AdminContent {
             null,
             null,
             null,
-            null);
+            null,
+            null,
+            "version=canary:10,stable:90");
     List<String> states = List.of("unhealthy", "draining", "healthy");
     List<BackendView> backends =
         IntStream.range(0, 30)
@@ -190,9 +193,18 @@ record LargeCluster(int hosts, String userText) implements AdminContent {
     return new DashboardState.Services(
         2,
         List.of(
-            new ServiceView("api", "blue", "10.32.15.253", null, null, balancer, List.of()),
+            new ServiceView("api", "blue", "10.32.15.253", null, null, balancer, List.of(), null),
             new ServiceView(
-                "web", "blue", "10.32.15.254", null, "fd00::ff7f", balancer, backends)));
+                "web",
+                "blue",
+                "10.32.15.254",
+                null,
+                "fd00::ff7f",
+                balancer,
+                backends,
+                List.of(
+                    new SplitGroupView("canary", 10, 0, List.of()),
+                    new SplitGroupView("stable", 90, 100, List.of())))));
   }
 
   private static <T> T view(Map<String, Object> fields, Class<T> type) {

@@ -8,6 +8,7 @@ import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServiceSpec;
+import io.weft.overlay.registry.TrafficSplit;
 import io.weft.overlay.registry.services.ServiceCommands;
 import io.weft.overlay.registry.services.ServiceCommands.CreateService;
 import io.weft.overlay.registry.state.Refusals;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,13 +108,16 @@ public final class LabelServices {
       return;
     }
     Map<CreateService, List<Labelled>> definitions = new LinkedHashMap<>();
-    for (Labelled source : onOneNetwork(sources, current)) {
+    List<Labelled> containers = onOneNetwork(sources, current);
+    TrafficSplit split =
+        containers.stream().flatMap(source -> splitOf(name, source)).findFirst().orElse(null);
+    for (Labelled source : containers) {
       boolean joins = current != null && current.network().equals(source.network().name());
       if (joins && !source.isOnWorker()) {
         abandoned.remove(name);
       }
       try {
-        CreateService wanted = read(name, source);
+        CreateService wanted = read(name, source, split);
         if (wanted.spec() != null && !source.isOnWorker()) {
           definitions.computeIfAbsent(wanted, _ -> new ArrayList<>()).add(source);
         } else if (wanted.spec() != null && !matches(current, wanted)) {
@@ -200,8 +205,22 @@ public final class LabelServices {
         && Objects.equals(current.spec(), wanted.spec());
   }
 
+  /**
+   * A canary can bring its split, so the running replicas need not be replaced to agree with it.
+   */
+  private static Stream<TrafficSplit> splitOf(String name, Labelled source) {
+    try {
+      return source.live() && !source.isOnWorker()
+          ? Optional.ofNullable(read(name, source, null).spec()).map(ServiceSpec::split).stream()
+          : Stream.empty();
+    } catch (IllegalArgumentException _) {
+      return Stream.empty(); // resolve reports it
+    }
+  }
+
   /** The spec is null for an endpoint that only names its service. */
-  private static CreateService read(String name, Labelled source) {
+  private static CreateService read(
+      String name, Labelled source, @Nullable TrafficSplit defaultSplit) {
     Map<String, String> options = source.read(LabelGroup.SERVICE);
     options.remove("name");
     Refused badName = Refusals.label("service", name);
@@ -217,6 +236,9 @@ public final class LabelServices {
     }
     if (!options.isEmpty() && !options.containsKey("ports")) {
       throw new IllegalArgumentException("weft.service.ports is missing; add one such as 80:8080");
+    }
+    if (!options.isEmpty() && defaultSplit != null) {
+      options.putIfAbsent("split", defaultSplit.toString());
     }
     return new CreateService(
         name, source.network().name(), null, options.isEmpty() ? null : parse(name, options));

@@ -8,6 +8,7 @@ import io.weft.overlay.registry.Probe;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServicePort;
 import io.weft.overlay.registry.ServiceSpec;
+import io.weft.overlay.registry.TrafficSplit;
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.Frontend.CatchUp;
 import io.weft.vxlan.desired.HostPort;
@@ -18,12 +19,16 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
-import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Turns a service's backends into the slots from which the kernel picks. */
 public final class Rotation {
@@ -36,30 +41,68 @@ public final class Rotation {
 
   private static final int STEADY_PER_SECOND = 100;
 
-  private static final List<Predicate<Backend>> PREFERENCE =
-      List.of(
-          b -> b.state() == BackendState.HEALTHY && b.nearby(),
-          b -> b.state() == BackendState.HEALTHY,
-          b -> b.state() == BackendState.EJECTED,
-          // A host whose agent is down still forwards (INV-NET-4).
-          b -> b.state() == BackendState.UNREACHABLE);
+  /** A host whose agent is down still forwards (INV-NET-4), so its backends are the last resort. */
+  private static final List<BackendState> PREFERENCE =
+      List.of(BackendState.HEALTHY, BackendState.EJECTED, BackendState.UNREACHABLE);
+
+  /** Backends that together get a share of new connections. The value is empty outside a split. */
+  public record Group(String value, int share, List<Backend> backends) {}
 
   private Rotation() {}
 
   /** The backends that get new connections. */
-  public static List<Backend> active(List<Backend> backends) {
-    for (Predicate<Backend> tier : PREFERENCE) {
-      List<Backend> found =
+  public static List<Backend> active(ServiceSpec spec, List<Backend> backends) {
+    return groups(spec, backends).stream().flatMap(group -> group.backends().stream()).toList();
+  }
+
+  /**
+   * The groups that get new connections. Backends that a split does not list are used only if no
+   * group is as healthy, so a mistyped label does not stop the service.
+   */
+  public static List<Group> groups(ServiceSpec spec, List<Backend> backends) {
+    TrafficSplit split = spec.split();
+    Map<String, Integer> shares = split == null ? Map.of() : split.shares();
+    for (BackendState state : PREFERENCE) {
+      Map<String, List<Backend>> byValue =
           backends.stream()
-              .filter(tier)
-              .filter(b -> b.weight() > 0)
-              .limit(Frontend.MAX_SLOTS - MAX_WEIGHTED_SLOTS)
-              .toList();
-      if (!found.isEmpty()) {
-        return found;
+              .filter(b -> b.state() == state && b.weight() > 0)
+              .collect(
+                  Collectors.groupingBy(b -> b.group(spec), TreeMap::new, Collectors.toList()));
+      List<Group> groups = new ArrayList<>();
+      shares.forEach(
+          (value, share) -> {
+            if (share > 0 && byValue.containsKey(value)) {
+              groups.add(new Group(value, share, nearest(byValue.get(value))));
+            }
+          });
+      if (!groups.isEmpty()) {
+        return groups;
+      }
+      if (byValue.containsKey("")) {
+        return List.of(new Group("", 1, nearest(byValue.get(""))));
       }
     }
     return List.of();
+  }
+
+  private static List<Backend> nearest(List<Backend> backends) {
+    boolean local =
+        backends.stream().anyMatch(b -> b.nearby() && b.state() == BackendState.HEALTHY);
+    return backends.stream()
+        .filter(b -> !local || b.nearby())
+        .limit(Frontend.MAX_SLOTS - MAX_WEIGHTED_SLOTS)
+        .toList();
+  }
+
+  /** The healthy backends to which the split gives no share. */
+  public static List<Backend> withoutShare(ServiceSpec spec, List<Backend> backends) {
+    TrafficSplit split = spec.split();
+    return split == null
+        ? List.of()
+        : backends.stream()
+            .filter(b -> b.state() == BackendState.HEALTHY && b.weight() > 0)
+            .filter(b -> split.shares().getOrDefault(b.group(spec), 0) == 0)
+            .toList();
   }
 
   /**
@@ -77,17 +120,32 @@ public final class Rotation {
     ServiceSpec spec = service.balancing();
     List<Frontend> frontends = new ArrayList<>();
     for (IpAddress virtual : service.addresses()) {
-      List<Backend> active =
-          active(backends.stream().filter(b -> addressOf(b, virtual).isPresent()).toList());
-      List<Backend> slots =
-          spec.algorithm() == Frontend.Algorithm.SOURCE_HASH
-              ? hashed(active)
-              : interleaved(active, Backend::weight);
+      List<Backend> addressed =
+          backends.stream().filter(b -> addressOf(b, virtual).isPresent()).toList();
+      List<Group> groups = groups(spec, addressed);
+      List<Backend> retained = withoutShare(spec, addressed);
+      // The policies of retained backends count too, so that new shares cut no admitted client.
+      List<Backend> serving =
+          Stream.concat(groups.stream().flatMap(g -> g.backends().stream()), retained.stream())
+              .toList();
+      boolean hash = spec.algorithm() == Frontend.Algorithm.SOURCE_HASH;
+      List<List<Backend>> slots =
+          groups.stream()
+              .map(g -> hash ? hashed(g.backends()) : interleaved(g.backends(), Backend::weight))
+              .toList();
       for (ServicePort port : spec.ports()) {
         Function<Backend, IpPort> target =
             b -> new IpPort(addressOf(b, virtual).orElseThrow(), port.target());
         List<HostPort> served =
             port.published().stream().filter(host -> publish.test(host.port())).toList();
+        List<Frontend.Group> targets =
+            IntStream.range(0, groups.size())
+                .mapToObj(
+                    i ->
+                        new Frontend.Group(
+                            slots.get(i).stream().map(target).toList(),
+                            catchUp(groups.get(i).backends(), steady, target)))
+                .toList();
         frontends.add(
             new Frontend(
                 service.name(),
@@ -96,15 +154,29 @@ public final class Rotation {
                 served.stream().filter(host -> host.hasFamily(virtual.isIpv6())).toList(),
                 virtual.isIpv6() ? List.of() : proxied(service, served),
                 spec.preserveClient(),
-                sources(policies, active, port),
+                sources(policies, serving, port),
                 spec.algorithm(),
-                slots.stream().map(target).toList(),
-                catchUp(active, steady, target),
+                targets.stream().flatMap(group -> group.slots().stream()).toList(),
+                targets.size() == 1 ? targets.getFirst().catchUp() : CatchUp.NONE,
                 spec.health().probe() instanceof Probe.None
-                    && port.protocol() == PortRange.Protocol.TCP));
+                    && port.protocol() == PortRange.Protocol.TCP,
+                spec.split() == null
+                    ? Frontend.Split.NONE
+                    : new Frontend.Split(
+                        targets, turns(groups, hash), retained.stream().map(target).toList())));
       }
     }
     return frontends;
+  }
+
+  /**
+   * The kernel scales a hash to the number of turns. If each group's turns are adjacent, new shares
+   * move only the clients between the old and the new boundary.
+   */
+  private static List<Integer> turns(List<Group> groups, boolean hash) {
+    List<Integer> turns =
+        interleaved(IntStream.range(0, groups.size()).boxed().toList(), i -> groups.get(i).share());
+    return hash ? turns.stream().sorted().toList() : turns;
   }
 
   /**
@@ -158,24 +230,21 @@ public final class Rotation {
         : new CatchUp(slots, total, 1);
   }
 
-  /** Each backend in proportion to its weight, with its turns spread evenly over the round. */
-  private static List<Backend> interleaved(List<Backend> backends, ToIntFunction<Backend> weight) {
-    record Turn(double time, Backend backend) {}
-    int divisor = backends.stream().mapToInt(weight).reduce(0, Rotation::gcd);
+  /** Each item in proportion to its weight, with its turns spread evenly over the round. */
+  private static <T> List<T> interleaved(List<T> items, ToIntFunction<T> weight) {
+    record Turn<I>(double time, I item) {}
+    int divisor = items.stream().mapToInt(weight).reduce(0, Rotation::gcd);
     double unit =
         Math.max(
-            divisor, backends.stream().mapToDouble(weight::applyAsInt).sum() / MAX_WEIGHTED_SLOTS);
-    List<Turn> turns = new ArrayList<>();
-    for (Backend backend : backends) {
-      long count = Math.max(1, Math.round(weight.applyAsInt(backend) / unit));
+            divisor, items.stream().mapToDouble(weight::applyAsInt).sum() / MAX_WEIGHTED_SLOTS);
+    List<Turn<T>> turns = new ArrayList<>();
+    for (T item : items) {
+      long count = Math.max(1, Math.round(weight.applyAsInt(item) / unit));
       for (long i = 0; i < count; i++) {
-        turns.add(new Turn((i + 0.5) / (double) count, backend));
+        turns.add(new Turn<>((i + 0.5) / (double) count, item));
       }
     }
-    return turns.stream()
-        .sorted(Comparator.comparingDouble(Turn::time))
-        .map(Turn::backend)
-        .toList();
+    return turns.stream().sorted(Comparator.comparingDouble(Turn::time)).map(Turn::item).toList();
   }
 
   private static int gcd(int a, int b) {

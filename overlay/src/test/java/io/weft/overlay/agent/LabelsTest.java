@@ -22,6 +22,7 @@ import io.weft.overlay.registry.ServiceSpec;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.services.ServiceCommands;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -81,6 +82,22 @@ final class LabelsTest {
     assertThat(services()).hasSize(1);
     world.run(40_000);
     assertThat(services()).isEmpty();
+  }
+
+  @Test
+  void aCanaryOnAnAdminBringsItsSplitAndTakesItAlong() {
+    start(1, LabelGroup.SERVICE, WEB);
+    EndpointRecord canary = start(2, LabelGroup.SERVICE, WEB + " split=version=a:9,b:1");
+    start(3, LabelGroup.SERVICE, WEB + " split=version=a:0,b:1");
+    assertThat(services().getFirst().balancing().split()).hasToString("version=a:9,b:1");
+    assertThat(problems(1)).doesNotContain("differently");
+    assertThat(problems(3)).contains("needs the admin role");
+    List<Problem> problems = new ArrayList<>();
+    world.get(1).core().controller(ServiceController.class).problems(problems::add);
+    assertThat(problems.toString()).contains("backends that its split does not list");
+
+    stop(2, canary);
+    assertThat(services().getFirst().balancing().split()).isNull();
   }
 
   @Test

@@ -32,6 +32,8 @@ final class FeatureParser {
                   "ejectTime"),
               "removeService",
               List.of("name", "network"),
+              "splitService",
+              List.of("name", "network", "split"),
               "failBackends",
               List.of("network", "hosts"),
               "applyPolicy",
@@ -82,6 +84,15 @@ final class FeatureParser {
         switch (kind) {
           case "createService" -> service(at, network, body);
           case "removeService" -> new FeatureWork.RemoveService(at, name(body), network);
+          case "splitService" ->
+              new FeatureWork.SplitService(
+                  at,
+                  name(body),
+                  network,
+                  body.required(
+                      "split",
+                      Shape.text(".+", "a split such as \"version=stable:90,canary:10\""),
+                      "?"));
           case "failBackends" ->
               new FeatureWork.FailBackends(
                   at,

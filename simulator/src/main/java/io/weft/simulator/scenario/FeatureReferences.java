@@ -1,6 +1,7 @@
 package io.weft.simulator.scenario;
 
 import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.registry.TrafficSplit;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -28,6 +29,7 @@ public final class FeatureReferences {
                   w -> w instanceof Work.CreateService s && s.name().equals(remove.name())),
               "createService",
               remove.name());
+      case FeatureWork.SplitService split -> splitDefect(split, siblings);
       case FeatureWork.RemovePolicy remove ->
           require(
               siblings.anyMatch(
@@ -61,6 +63,26 @@ public final class FeatureReferences {
       case Work.CreateService _, FeatureWork.ApplyPolicy _, FeatureWork.FailBackends _ ->
           Optional.empty();
     };
+  }
+
+  private static Optional<String> splitDefect(
+      FeatureWork.SplitService step, Stream<Work> siblings) {
+    try {
+      String label = TrafficSplit.parse(step.split()).label();
+      List<Work.CreateService> services =
+          siblings
+              .flatMap(
+                  w ->
+                      w instanceof Work.CreateService s && s.name().equals(step.name())
+                          ? Stream.of(s)
+                          : Stream.empty())
+              .toList();
+      return label.equals("sim") || services.stream().anyMatch(s -> s.select().containsKey(label))
+          ? Optional.of("the service selects by '%s'; split by another label".formatted(label))
+          : require(!services.isEmpty(), "createService", step.name());
+    } catch (IllegalArgumentException e) {
+      return Optional.ofNullable(e.getMessage());
+    }
   }
 
   private static Optional<String> require(boolean found, String kind, String name) {

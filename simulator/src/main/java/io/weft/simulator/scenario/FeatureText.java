@@ -28,6 +28,8 @@ final class FeatureText {
     return switch (work) {
       case Work.CreateService w -> name(w.name()) + select(w.select()) + balancing(w.balancing());
       case FeatureWork.RemoveService w -> name(w.name());
+      case FeatureWork.SplitService w ->
+          name(w.name()) + ", split: " + ScenarioWriter.quoted(w.split());
       case FeatureWork.FailBackends w -> "hosts: " + w.hosts();
       case FeatureWork.ApplyPolicy w ->
           name(w.name())

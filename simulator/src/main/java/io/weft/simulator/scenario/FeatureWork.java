@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface FeatureWork extends Work
     permits Work.CreateService,
         FeatureWork.RemoveService,
+        FeatureWork.SplitService,
         FeatureWork.FailBackends,
         FeatureWork.ApplyPolicy,
         FeatureWork.RemovePolicy,
@@ -25,6 +26,10 @@ public sealed interface FeatureWork extends Work
 
   /** Removes a service. */
   record RemoveService(long atMillis, String name, String network) implements FeatureWork {}
+
+  /** Sets a service's split, given as for {@code weft service update --split}. */
+  record SplitService(long atMillis, String name, String network, String split)
+      implements FeatureWork {}
 
   /** The endpoints on these hosts fail health checks and refuse their services' clients. */
   record FailBackends(long atMillis, long untilMillis, String network, List<Integer> hosts)

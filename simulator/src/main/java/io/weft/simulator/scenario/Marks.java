@@ -58,6 +58,7 @@ public final class Marks {
           "route-outlived-advertiser",
           "service-without-backend",
           "snapshot-restored",
+          "split-exact",
           "standby-appointed",
           "standby-replaced",
           "started-offline",

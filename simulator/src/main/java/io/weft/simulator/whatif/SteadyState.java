@@ -6,6 +6,7 @@ import io.weft.overlay.config.WeftConfig;
 import io.weft.simulator.fleet.Violation;
 import io.weft.simulator.fleet.run.Rehearsal;
 import io.weft.simulator.scenario.FaultSpec;
+import io.weft.simulator.scenario.FeatureWork;
 import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.ScenarioHost;
 import io.weft.simulator.scenario.Work;
@@ -53,6 +54,7 @@ final class SteadyState {
     return work instanceof Work.CreateNetwork
         || work instanceof Work.Attach
         || work instanceof Work.CreateService
+        || work instanceof FeatureWork.SplitService
         || work instanceof Work.SetVoters;
   }
 

@@ -4,10 +4,11 @@ import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.internal.TopologyView;
+import io.weft.node.api.internal.Wire.ServiceView;
+import io.weft.node.api.internal.Wire.ServicesView;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.RttView;
-import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TunnelView;
 import io.weft.node.api.view.VotersView;
@@ -57,7 +58,7 @@ record LiveCluster(
         agent.tunnels().tunnels(),
         agent.networks().networks(),
         agent.endpoints().endpoints(),
-        agent.services().services(),
+        agent.get("/v1/services?local=true", ServicesView.class).services(),
         (a, b) ->
             found(() -> agent.rtt(a, b)).stream().mapToDouble(RttView::rttMillis).findFirst());
   }

@@ -282,7 +282,8 @@ class ModuleOrderCases {
           Frontend.Algorithm.ROUND_ROBIN,
           List.of(new IpPort(db.ip(ip.contains(":")), TestBackend.PORT)),
           Frontend.CatchUp.NONE,
-          false);
+          false,
+          Frontend.Split.NONE);
     }
 
     void assertBalanced() {

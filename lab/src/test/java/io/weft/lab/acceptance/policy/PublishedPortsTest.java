@@ -370,7 +370,8 @@ class PublishedPortsTest {
                         Frontend.Algorithm.SOURCE_HASH,
                         List.of(new IpPort(backend.ip(false), TestBackend.PORT)),
                         Frontend.CatchUp.NONE,
-                        false))
+                        false,
+                        Frontend.Split.NONE))
             .toList();
     hosts.forEach(host -> host.node.namespace.run(() -> host.apply(frontends, false)));
   }
@@ -407,7 +408,8 @@ class PublishedPortsTest {
                 Frontend.Algorithm.ROUND_ROBIN,
                 List.of(new IpPort(backend.ip(ipv6), TestBackend.PORT)),
                 Frontend.CatchUp.NONE,
-                false));
+                false,
+                Frontend.Split.NONE));
       }
     }
     for (Host host : hosts) {

@@ -54,7 +54,8 @@ class ZoneMoveTest {
                         Frontend.Algorithm.ROUND_ROBIN,
                         List.of(new IpPort(db.ip(false), 80)),
                         Frontend.CatchUp.NONE,
-                        false))
+                        false,
+                        Frontend.Split.NONE))
             .toList();
     host.services =
         List.of(

@@ -7,6 +7,7 @@ import io.weft.node.resource.policies.Destinations;
 import io.weft.overlay.policy.Party;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServicePort;
+import io.weft.overlay.registry.ServiceSpec;
 import io.weft.overlay.service.Backend;
 import io.weft.overlay.service.BackendState;
 import io.weft.overlay.service.Rotation;
@@ -117,7 +118,7 @@ record ServiceWalk(
                   .formatted(service.network(), service.balancing().selector()),
               "start one with these labels, or change --select with 'weft service update'"));
     }
-    List<Backend> active = Rotation.active(backends);
+    List<Backend> active = Rotation.active(service.balancing(), backends);
     if (active.isEmpty()) {
       return walk.add(
           step.failed(
@@ -147,8 +148,10 @@ record ServiceWalk(
     Set<String> ids =
         active.stream().map(b -> b.endpoint().id()).collect(Collectors.toCollection(HashSet::new));
     if (!client.host().id().equals(topology.self())) {
+      Set<Backend> idle = Set.copyOf(Rotation.withoutShare(service.balancing(), backends));
       backends.stream()
           .filter(b -> b.state() == BackendState.HEALTHY && b.weight() > 0)
+          .filter(b -> !idle.contains(b))
           .forEach(b -> ids.add(b.endpoint().id()));
     }
     ids.remove(client.endpointId());
@@ -158,9 +161,16 @@ record ServiceWalk(
   private String states() {
     Map<String, Integer> counts = new TreeMap<>();
     backends.forEach(backend -> counts.merge(backend.state().label(), 1, Integer::sum));
+    ServiceSpec spec = service.balancing();
+    String split =
+        spec.split() == null
+            ? ""
+            : "; split %s leaves %d without a share"
+                .formatted(spec.split(), Rotation.withoutShare(spec, backends).size());
     return counts.entrySet().stream()
-        .map(count -> count.getValue() + " " + count.getKey())
-        .collect(Collectors.joining(", "));
+            .map(count -> count.getValue() + " " + count.getKey())
+            .collect(Collectors.joining(", "))
+        + split;
   }
 
   private static PortRange frontend(ServicePort port) {

@@ -6,9 +6,10 @@ import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.internal.ServiceUpdate;
+import io.weft.node.api.internal.SplitGroupView;
+import io.weft.node.api.internal.Wire.BalancerView;
+import io.weft.node.api.internal.Wire.ServiceView;
 import io.weft.node.api.view.BackendView;
-import io.weft.node.api.view.BalancerView;
-import io.weft.node.api.view.ServiceView;
 import io.weft.overlay.agent.query.ServiceQueries;
 import io.weft.overlay.format.ServiceOptions;
 import io.weft.overlay.input.InputText;
@@ -21,6 +22,7 @@ import io.weft.overlay.service.Backend;
 import io.weft.overlay.service.Rotation;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.Frontend;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -42,16 +44,20 @@ public final class ServiceViews {
     return view(
         service,
         core.registry().holder(service).map(NodeId::hex).orElse(null),
-        service.isBalanced() ? backends(core, service) : null);
+        service.isBalanced() ? backends(core, service) : null,
+        service.isBalanced() ? groups(core, service) : null);
   }
 
   /** Only what the registry knows. */
   public static ServiceView definition(Service service) {
-    return view(service, null, null);
+    return view(service, null, null, null);
   }
 
   private static ServiceView view(
-      Service service, @Nullable String host, @Nullable List<BackendView> backends) {
+      Service service,
+      @Nullable String host,
+      @Nullable List<BackendView> backends,
+      @Nullable List<SplitGroupView> groups) {
     return new ServiceView(
         service.name(),
         service.network(),
@@ -59,12 +65,36 @@ public final class ServiceViews {
         host,
         Objects.toString(service.address6(), null),
         service.isBalanced() ? balancer(service.balancing()) : null,
-        backends);
+        backends,
+        groups);
+  }
+
+  private static @Nullable List<SplitGroupView> groups(ServiceQueries core, Service service) {
+    ServiceSpec spec = service.balancing();
+    if (spec.split() == null) {
+      return null;
+    }
+    List<Backend> all = core.backends(service.name());
+    List<Rotation.Group> active = Rotation.groups(spec, all);
+    int total = active.stream().mapToInt(Rotation.Group::share).sum();
+    List<SplitGroupView> views = new ArrayList<>();
+    for (var share : spec.split().shares().entrySet()) {
+      String value = share.getKey();
+      boolean used = active.stream().anyMatch(group -> group.value().equals(value));
+      double percent = used ? Math.rint(1_000.0 * share.getValue() / total) / 10 : 0;
+      List<String> ids =
+          all.stream()
+              .filter(b -> b.group(spec).equals(value))
+              .map(b -> b.endpoint().id())
+              .toList();
+      views.add(new SplitGroupView(value, share.getValue(), percent, ids));
+    }
+    return views;
   }
 
   static List<BackendView> backends(ServiceQueries core, Service service) {
     List<Backend> all = core.backends(service.name());
-    Set<Backend> active = Set.copyOf(Rotation.active(all));
+    Set<Backend> active = Set.copyOf(Rotation.active(service.balancing(), all));
     boolean counted = service.balancing().algorithm() == Frontend.Algorithm.LEAST_CONNECTIONS;
     return all.stream()
         .map(
@@ -94,7 +124,8 @@ public final class ServiceViews {
         health.timeoutMillis(),
         health.maxFails(),
         health.ejectMillis(),
-        spec.preserveClient() ? true : null);
+        spec.preserveClient() ? true : null,
+        Objects.toString(spec.split(), null));
   }
 
   static ServiceSpec spec(BalancerView view) {

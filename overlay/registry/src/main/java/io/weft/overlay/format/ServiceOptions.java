@@ -7,11 +7,13 @@ import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Probe;
 import io.weft.overlay.registry.ServicePort;
 import io.weft.overlay.registry.ServiceSpec;
+import io.weft.overlay.registry.TrafficSplit;
 import io.weft.vxlan.desired.PortRange;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -27,6 +29,7 @@ public final class ServiceOptions {
           "publish",
           "preserve-client",
           "algorithm",
+          "split",
           "health",
           "health-interval",
           "health-timeout",
@@ -61,7 +64,11 @@ public final class ServiceOptions {
                     "a whole number")
                 .orElse(DEFAULTS.maxFails()),
             millis(options, "eject-time", DEFAULTS.ejectMillis())),
-        value(options, "preserve-client", Literals::bool, "true or false").orElse(false));
+        value(options, "preserve-client", Literals::bool, "true or false").orElse(false),
+        Optional.ofNullable(options.get("split"))
+            .filter(text -> !text.isEmpty())
+            .map(TrafficSplit::parse)
+            .orElse(null));
   }
 
   /** The settings that differ from their defaults. */
@@ -78,6 +85,7 @@ public final class ServiceOptions {
         "");
     put(options, "preserve-client", spec.preserveClient(), false);
     put(options, "algorithm", spec.algorithm().label(), DEFAULT_ALGORITHM);
+    put(options, "split", Objects.toString(spec.split(), ""), "");
     put(options, "health", probeText(spec), defaultProbe(spec.ports()));
     put(
         options,

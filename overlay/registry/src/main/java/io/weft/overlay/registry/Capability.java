@@ -53,6 +53,7 @@ public enum Capability {
   DNS_RECORDS(5, "a custom DNS record or forwarded zone"),
   DOCKER_INTERFACES(5, "setting docker-interfaces"),
   DOMAIN_GLOBS(5, "a wildcard inside a domain"),
+  SERVICE_SPLITS(5, "a traffic split"),
   REJECTION(5, "'reject' in a policy"),
   TOKEN_EVICTION(5, "replacing a used-up join token"),
   KIND_UPDATES(5, "changing whether a network is internal");

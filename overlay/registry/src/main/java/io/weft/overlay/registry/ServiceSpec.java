@@ -5,6 +5,7 @@ import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.PortRange;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The definition of a load-balanced service: its backend selector, ports and balancing. An invalid
@@ -15,7 +16,8 @@ public record ServiceSpec(
     List<ServicePort> ports,
     Algorithm algorithm,
     HealthCheck health,
-    boolean preserveClient) {
+    boolean preserveClient,
+    @Nullable TrafficSplit split) {
   /** The endpoint label that gives a backend its weight. */
   public static final String WEIGHT_LABEL = "weft.weight";
 
@@ -35,6 +37,11 @@ public record ServiceSpec(
       throw new IllegalArgumentException(
           "--preserve-client applies to published ports; add --publish");
     }
+    if (split != null && selector.labels().containsKey(split.label())) {
+      throw new IllegalArgumentException(
+          "the selector allows only one value of '%s'; remove it from the selector, or split by another label"
+              .formatted(split.label()));
+    }
     checkRange("the number of ports", ports.size(), 1, MAX_PORTS);
     checkRange("the selector's length", selector.toString().length(), 1, MAX_SELECTOR_LENGTH);
     for (int i = 0; i < ports.size(); i++) {
@@ -51,7 +58,11 @@ public record ServiceSpec(
 
   public ServiceSpec(
       LabelSelector selector, List<ServicePort> ports, Algorithm algorithm, HealthCheck health) {
-    this(selector, ports, algorithm, health, false);
+    this(selector, ports, algorithm, health, false, null);
+  }
+
+  public ServiceSpec withSplit(@Nullable TrafficSplit wanted) {
+    return new ServiceSpec(selector, ports, algorithm, health, preserveClient, wanted);
   }
 
   /** Reads an algorithm's label. */

@@ -3,6 +3,8 @@ package io.weft.overlay.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.weft.overlay.format.Manifest;
+import io.weft.overlay.format.ManifestWriter;
 import io.weft.overlay.registry.cluster.ClusterCommands.RaiseFeatureLevel;
 import io.weft.overlay.registry.codec.ServiceCodec;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
@@ -97,9 +99,57 @@ final class ServiceSpecTest {
         .contains("omit --preserve-client");
   }
 
+  @Test
+  void aSplitIsStoredAndNeedsLevelFive() throws MalformedRegistryException {
+    ServiceSpec spec =
+        spec("80", "80", "none").withSplit(TrafficSplit.parse("image = web:2: 0, web:1:100"));
+    assertThat(spec.split()).hasToString("image=web:1:100,web:2:0");
+    assertThat(ServiceCodec.decode(ServiceCodec.encode(spec))).isEqualTo(spec);
+    assertThat(
+            FeatureLevel.requiredBy(new ServiceCommands.CreateService("web", "blue", null, spec)))
+        .isEqualTo(5);
+    assertThat(FeatureLevel.requiredBy(new ServiceCommands.UpdateService("web", spec)))
+        .isEqualTo(5);
+  }
+
+  @Test
+  void aManifestKeepsItsSplit() {
+    Manifest first = new Manifest();
+    first.read(
+        "a", "services: [{name: w, network: n, select: {a: b}, ports: [80], split: 'v=x:9,y:1'}]");
+    String exported = ManifestWriter.file(first.resources());
+    Manifest second = new Manifest();
+    second.read("b", exported);
+    assertThat(exported).contains("v=x:9,y:1");
+    assertThat(second.resources()).isEqualTo(first.resources());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "a:1,b:1 | is not a split",
+        "v=a:1, | is not a split",
+        "v=a:-1,b:2 | is not a split",
+        "v=a:99.5,b:0.5 | whole numbers",
+        "v=a:99999999999,b:1 | is not a split",
+        "=a:1,b:1 | 1 to 128",
+        "v=a:1,v=b:1 | without ','",
+        "v=a:1,a:2 | twice",
+        "v=a:0,b:0 | from 1 to 1000",
+        "v=a:1000,b:1 | from 1 to 1000",
+        "v=canary:10 | would get all connections",
+        "app=web:1,db:1 | remove it from the selector"
+      })
+  void namesWhatIsWrongWithASplit(String split, String message) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> spec("80", "80", "none").withSplit(TrafficSplit.parse(split)))
+        .withMessageContaining(message);
+  }
+
   private static ServiceSpec preserving(ServiceSpec plain) {
     return new ServiceSpec(
-        plain.selector(), plain.ports(), plain.algorithm(), plain.health(), true);
+        plain.selector(), plain.ports(), plain.algorithm(), plain.health(), true, null);
   }
 
   private static ServiceSpec spec(String ports, String publish, String check) {

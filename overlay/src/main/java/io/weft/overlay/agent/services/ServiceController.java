@@ -22,6 +22,7 @@ import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.registry.Service;
+import io.weft.overlay.registry.ServiceSpec;
 import io.weft.overlay.service.Backend;
 import io.weft.overlay.service.BackendState;
 import io.weft.overlay.service.HealthRecord;
@@ -45,6 +46,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -202,7 +204,8 @@ public final class ServiceController implements Controller {
   /** Whether replacing the kernel's rules now would make a service refuse connections. */
   private boolean lacksBackends() {
     return servicesStale
-        || selections.all().stream().anyMatch(s -> Rotation.active(backendsOf(s)).isEmpty());
+        || selections.all().stream()
+            .anyMatch(s -> Rotation.active(s.service().balancing(), backendsOf(s)).isEmpty());
   }
 
   private boolean knowsAllHosts() {
@@ -343,8 +346,28 @@ public final class ServiceController implements Controller {
         : record.stateOf(checkId, serving.getOrDefault(service.name(), Set.of()).contains(id));
   }
 
+  private Stream<Problem> splitProblem(Service service) {
+    ServiceSpec spec = service.balancing();
+    List<Backend> all = spec.split() == null ? List.of() : backends(service.name());
+    List<Backend> idle = Rotation.withoutShare(spec, all);
+    boolean unlisted = idle.stream().anyMatch(b -> b.group(spec).isEmpty());
+    if (!unlisted && (idle.isEmpty() || !Rotation.groups(spec, all).isEmpty())) {
+      return Stream.empty();
+    }
+    String cause =
+        unlisted
+            ? "has backends that its split does not list"
+            : "refuses connections: its healthy backends have share 0";
+    return Stream.of(
+        Problem.warn(
+            "service-split",
+            "service '%s' %s".formatted(service.name(), cause),
+            "see 'weft service backends %s', and correct the split".formatted(service.name())));
+  }
+
   @Override
   public void problems(Consumer<Problem> report) {
+    services.stream().flatMap(this::splitProblem).findFirst().ifPresent(report);
     List<String> down =
         planned().stream()
             .flatMap(network -> network.frontends().stream())

@@ -10,6 +10,7 @@ import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServicePort;
 import io.weft.overlay.registry.ServiceSpec;
+import io.weft.overlay.registry.TrafficSplit;
 import io.weft.simulator.checker.Exemption;
 import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.FleetHost;
@@ -17,11 +18,11 @@ import io.weft.simulator.scenario.FeatureWork;
 import io.weft.simulator.scenario.Work;
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.PortRange;
-import java.util.LinkedHashSet;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -102,12 +103,13 @@ public final class Services {
             s ->
                 s.name().equals(work.name())
                     && s.network().equals(work.network())
-                    && spec(work).equals(s.spec()))
+                    && s.isBalanced()
+                    && spec(work).equals(s.balancing().withSplit(null)))
         .findFirst()
         .orElse(null);
   }
 
-  private static List<IpPort> slots(Container client, Service service) {
+  private static List<List<IpPort>> slots(Container client, Service service) {
     return client
         .host
         .kernel()
@@ -140,9 +142,12 @@ public final class Services {
       Work.CreateService work,
       Consumer<Lapse> lapses) {
     long detectionMillis = work.balancing().intervalMillis() * work.balancing().maxFails();
+    TrafficSplit split = service.balancing().split();
+    SplitOracle oracle = split == null ? null : new SplitOracle(split);
     List<Container> backends =
         view.containers().stream()
             .filter(c -> c.vni == client.vni && c.has(work.select()))
+            .filter(c -> oracle == null || !oracle.excludes(c))
             .toList();
     List<Container> healthy =
         backends.stream().filter(c -> !failedWithin(c, detectionMillis)).toList();
@@ -160,20 +165,24 @@ public final class Services {
                     List.of(work, subject),
                     "service %s %s, although %s is healthy and reachable"
                         .formatted(work.name(), detail, healthy.getFirst())));
-    Set<IpPort> slots = new LinkedHashSet<>(slots(client, service));
+    List<List<IpPort>> turns = slots(client, service);
+    Map<IpPort, Double> slots = new LinkedHashMap<>();
+    for (List<IpPort> turn : turns) {
+      turn.forEach(slot -> slots.merge(slot, 1.0 / turns.size() / turn.size(), Double::sum));
+    }
     if (slots.isEmpty()) {
       report.accept(List.of(client, healthy.getFirst()), "refuses connections");
       return;
     }
-    Set<Container> used = new LinkedHashSet<>();
-    for (IpPort slot : slots) {
+    Map<Container, Double> used = new LinkedHashMap<>();
+    for (IpPort slot : slots.keySet()) {
       Container backend = backendAt(client, slot, work).orElse(null);
       if (backend == null) {
         report.accept(
             List.of(slot, containers.ownerCount(client.vni, IpAddress.of(slot.ip()))),
             "sends connections to " + slot + ", where no backend responds");
       } else if (serves(backend)) {
-        used.add(backend);
+        used.put(backend, slots.get(slot));
       } else {
         outagesOf(backend)
             .filter(
@@ -190,11 +199,34 @@ public final class Services {
     if (used.size() == slots.size() && !backends.stream().allMatch(this::serves)) {
       fleet.findings().mark("backend-avoided");
     }
+    List<Container> settled =
+        backends.stream()
+            .filter(c -> !failedWithin(c, detectionMillis + work.balancing().ejectMillis()))
+            .toList();
+    if (oracle != null && used.size() == slots.size()) {
+      oracle
+          .violation(used, settled)
+          .ifPresentOrElse(
+              detail -> report.accept(List.of(oracle, detail), detail),
+              () -> fleet.findings().mark("split-exact"));
+    }
     // Hashing may leave a backend without a slot.
-    if (service.balancing().algorithm() != Frontend.Algorithm.SOURCE_HASH
-        && backends.stream()
-            .noneMatch(c -> failedWithin(c, detectionMillis + work.balancing().ejectMillis()))) {
-      checkRotation(view.host(), work, backends, used, lapses);
+    if (service.balancing().algorithm() == Frontend.Algorithm.SOURCE_HASH
+        || settled.size() < backends.size()) {
+      return;
+    }
+    if (oracle == null) {
+      checkRotation(view.host(), work, backends, used.keySet(), lapses);
+      return;
+    }
+    for (String value : oracle.split().shares().keySet()) {
+      Predicate<Container> member = c -> oracle.value(c).equals(value);
+      checkRotation(
+          view.host(),
+          work,
+          backends.stream().filter(member).toList(),
+          used.keySet().stream().filter(member).toList(),
+          lapses);
     }
   }
 
@@ -203,7 +235,7 @@ public final class Services {
       FleetHost host,
       Work.CreateService work,
       List<Container> backends,
-      Set<Container> used,
+      Collection<Container> used,
       Consumer<Lapse> lapses) {
     String region = host.spec.allLabels().get(Routing.REGION_LABEL);
     Predicate<Container> nearby =

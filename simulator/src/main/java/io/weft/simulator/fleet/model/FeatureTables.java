@@ -46,7 +46,7 @@ public final class FeatureTables {
   }
 
   /** Where a local client's connections to a virtual address are translated to. */
-  public List<IpPort> slots(int vni, InetAddress client, IpPort virtual) {
+  public List<List<IpPort>> slots(int vni, InetAddress client, IpPort virtual) {
     return ServiceLookup.slots(kernel, vni, client, virtual);
   }
 }

@@ -1,6 +1,7 @@
 package io.weft.simulator.fleet.run;
 
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.registry.TrafficSplit;
 import io.weft.overlay.registry.policies.PolicyCommands;
 import io.weft.overlay.registry.services.ServiceCommands;
 import io.weft.overlay.registry.state.RegistryCommand;
@@ -47,6 +48,7 @@ final class FeatureClients {
                   new ServiceCommands.CreateService(w.name(), w.network(), null, Services.spec(w)));
       case FeatureWork.RemoveService w ->
           submit(w, "service " + w.name(), () -> new ServiceCommands.RemoveService(w.name()));
+      case FeatureWork.SplitService w -> submit(w, "split " + w.name(), () -> split(w));
       case FeatureWork.ApplyPolicy w ->
           submit(
               w,
@@ -60,6 +62,16 @@ final class FeatureClients {
       case FeatureWork.FlushRuleset w -> monitor.features().flushRuleset(w.network());
       case FeatureWork.FailBackends _, FeatureWork.Resolve _ -> {} // the checkers read their times
     }
+  }
+
+  private RegistryCommand split(FeatureWork.SplitService work) {
+    Work.CreateService service =
+        fleet.scenario().steps(Work.CreateService.class).stream()
+            .filter(s -> s.name().equals(work.name()) && s.network().equals(work.network()))
+            .reduce((earlier, next) -> next.atMillis() <= work.atMillis() ? next : earlier)
+            .orElseThrow();
+    return new ServiceCommands.UpdateService(
+        work.name(), Services.spec(service).withSplit(TrafficSplit.parse(work.split())));
   }
 
   private String policyId(FeatureWork.RemovePolicy work) {

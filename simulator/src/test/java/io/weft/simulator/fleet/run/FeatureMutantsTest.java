@@ -105,6 +105,15 @@ final class FeatureMutantsTest {
   }
 
   @Test
+  void aServiceThatIgnoresItsSplitIsCaught() throws Exception {
+    Mutant mutant =
+        Mutant.of(
+            "every group has one turn",
+            new Mutant.DoesNothing(OVERLAY + "service.Rotation", "lambda$turns$0("));
+    theInvariantAloneCatchesIt(mutant, "INV-SVC-1", "canary-split");
+  }
+
+  @Test
   void aResyncThatRewritesAnIntactTableIsCaught() throws Exception {
     Mutant mutant =
         Mutant.of(

@@ -5,6 +5,7 @@ import io.weft.linux.ip.IpPort;
 import java.net.Inet6Address;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * One port of a virtual address, and where its new connections go.
@@ -15,6 +16,7 @@ import java.util.Locale;
  * @param sources a client of the published port must be in each of these lists
  * @param slots the backends, each as often as its weight asks; if empty, connections are refused
  * @param reportRefusals whether to report the connections that backends refuse
+ * @param split if it has groups, they divide the slots and replace {@code catchUp}
  */
 public record Frontend(
     String service,
@@ -27,8 +29,9 @@ public record Frontend(
     Algorithm algorithm,
     List<IpPort> slots,
     CatchUp catchUp,
-    boolean reportRefusals) {
-  /** The longest list of slots. */
+    boolean reportRefusals,
+    Split split) {
+  /** The longest list of slots in one group. */
   public static final int MAX_SLOTS = 8_192;
 
   /** How a connection's backend is chosen. */
@@ -46,6 +49,24 @@ public record Frontend(
   /** Backends with too few connections, which get all new ones within a rate limit. */
   public record CatchUp(List<IpPort> slots, int burst, int perSecond) {
     public static final CatchUp NONE = new CatchUp(List.of(), 0, 0);
+  }
+
+  /** The backends that share one label value, and are balanced among themselves. */
+  public record Group(List<IpPort> slots, CatchUp catchUp) {}
+
+  /**
+   * The choice of a group, which precedes the choice of a backend.
+   *
+   * @param turns indexes of groups, each in proportion to its share
+   * @param retained healthy backends without a share, which keep the flows that they have
+   */
+  public record Split(List<Group> groups, List<Integer> turns, List<IpPort> retained) {
+    public static final Split NONE = new Split(List.of(), List.of(), List.of());
+  }
+
+  /** The backends whose existing flows stay with them. */
+  public Stream<IpPort> flowTargets() {
+    return Stream.concat(slots.stream(), split.retained().stream());
   }
 
   /** Whether policy lets this client use the host ports. */

@@ -1,6 +1,6 @@
 package io.weft.node.api.internal;
 
-import io.weft.node.api.view.BalancerView;
+import io.weft.node.api.internal.Wire.BalancerView;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,6 +22,7 @@ public record ServiceUpdate(
     put(options, "publish", view.publish() == null ? null : String.join(",", view.publish()), "");
     put(options, "preserve-client", view.preserveClient(), "");
     put(options, "algorithm", view.algorithm(), "");
+    put(options, "split", view.split(), "");
     put(options, "health", view.health(), "");
     put(options, "health-interval", view.healthIntervalMillis(), "ms");
     put(options, "health-timeout", view.healthTimeoutMillis(), "ms");

@@ -1,6 +1,7 @@
 package io.weft.node.api.internal;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.weft.node.api.view.BackendView;
 import io.weft.node.api.view.EgressRuleView;
 import io.weft.node.api.view.HostView;
 import io.weft.node.api.view.LeaseView;
@@ -8,7 +9,6 @@ import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.PolicyRuleView;
 import io.weft.node.api.view.PolicySpecView;
 import io.weft.node.api.view.RegistryRead;
-import io.weft.node.api.view.ServiceView;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -81,6 +81,40 @@ public final class Wire {
       this(kind, id, network, lease, host, null, null, null);
     }
   }
+
+  /** Adds {@code split}, such as {@code version=stable:90,canary:10}. */
+  public record BalancerView(
+      SortedMap<String, String> selector,
+      List<String> ports,
+      @Nullable List<String> publish,
+      @Nullable String algorithm,
+      @Nullable String health,
+      @Nullable Long healthIntervalMillis,
+      @Nullable Long healthTimeoutMillis,
+      @Nullable Integer maxFails,
+      @Nullable Long ejectMillis,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean preserveClient,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String split) {}
+
+  public record ServiceRequest(
+      String name,
+      String network,
+      @Nullable String ip,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable BalancerView balancer) {}
+
+  /** Adds {@code groups}, for a service with a split. */
+  public record ServiceView(
+      String name,
+      String network,
+      String ip,
+      @Nullable String host,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String ip6,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable BalancerView balancer,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<BackendView> backends,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<SplitGroupView> groups) {}
+
+  public record ServicesView(List<ServiceView> services, boolean stale, long ageSeconds)
+      implements RegistryRead {}
 
   public record RegistryEntryView(
       long index, String time, boolean reset, List<RegistryChangeView> changes) {}

@@ -2,9 +2,10 @@ package io.weft.node.cli.services;
 
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.api.internal.SplitGroupView;
+import io.weft.node.api.internal.Wire.ServiceView;
 import io.weft.node.api.view.BackendRequest;
 import io.weft.node.api.view.BackendView;
-import io.weft.node.api.view.ServiceView;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.cli.common.DurationConverter;
 import io.weft.node.cli.common.ExitCodes;
@@ -29,6 +30,34 @@ final class BackendCommands {
     return Objects.requireNonNullElse(service.backends(), List.of());
   }
 
+  private static ServiceView read(ApiClient client, String name) {
+    return client.get("/v1/services/" + ApiClient.encoded(name), ServiceView.class);
+  }
+
+  /** A table of the groups of those services that have a split, after an empty line. */
+  static String splits(List<ServiceView> services) {
+    Table table = new Table("SERVICE", "GROUP", "SHARE", "ACTUAL", "BACKENDS");
+    for (ServiceView service : services) {
+      if (service.groups() != null && service.balancer() != null) {
+        String label = String.valueOf(service.balancer().split()).split("=", 2)[0];
+        for (SplitGroupView group : service.groups()) {
+          List<String> names =
+              of(service).stream()
+                  .filter(b -> group.backends().contains(b.id()))
+                  .map(BackendView::name)
+                  .toList();
+          table.row(
+              service.name(),
+              label + "=" + group.value(),
+              group.share(),
+              group.percent() + "%",
+              names.isEmpty() ? null : String.join(",", names));
+        }
+      }
+    }
+    return services.stream().anyMatch(s -> s.groups() != null) ? "\n" + table.format() : "";
+  }
+
   /** Reads the service again while any backend is pending, up to the timeout. */
   static ServiceView await(
       ApiClient client, ServiceView first, Predicate<BackendView> pending, Duration timeout) {
@@ -37,7 +66,7 @@ final class BackendCommands {
     while (of(service).stream().anyMatch(pending)
         && Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) < 0) {
       LockSupport.parkNanos(POLL.toNanos());
-      service = client.service(service.name());
+      service = read(client, service.name());
     }
     return service;
   }
@@ -67,12 +96,12 @@ final class BackendCommands {
 
     @Override
     protected ServiceView ask(ApiClient client) {
-      return client.service(service);
+      return read(client, service);
     }
 
     @Override
     protected String text(ServiceView answer) {
-      return table(of(answer), this::host);
+      return table(of(answer), this::host) + splits(List.of(answer));
     }
   }
 
@@ -113,7 +142,7 @@ final class BackendCommands {
       BackendView first = client.setBackend(service, new BackendRequest(endpoint, true, null));
       Predicate<BackendView> same = backend -> backend.id().equals(first.id());
       Predicate<BackendView> draining = same.and(backend -> backend.state().equals("draining"));
-      List<BackendView> last = of(await(client, client.service(service), draining, timeout));
+      List<BackendView> last = of(await(client, read(client, service), draining, timeout));
       timedOut = !timeout.isZero() && last.stream().anyMatch(draining);
       if (timedOut) {
         note("the backend is still draining; run the command again to wait longer");

@@ -3,7 +3,7 @@ package io.weft.node.cli.services;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.internal.ServiceUpdate;
-import io.weft.node.api.view.BalancerView;
+import io.weft.node.api.internal.Wire.BalancerView;
 import io.weft.node.cli.common.DurationConverter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +47,13 @@ final class BalancerOptions {
       paramLabel = "NAME",
       description = "round-robin (default), source-hash or least-connections.")
   private @Nullable String algorithm;
+
+  @Option(
+      names = "--split",
+      paramLabel = "SPLIT",
+      description =
+          "Divide new connections by a label's values, as in version=stable:90,canary:10.")
+  private @Nullable String split;
 
   @Option(
       names = "--health",
@@ -115,7 +122,8 @@ final class BalancerOptions {
         millis(timeout),
         maxFails,
         millis(ejectTime),
-        preserveClient);
+        preserveClient,
+        split);
   }
 
   private static @Nullable Long millis(@Nullable Duration duration) {

@@ -1,11 +1,11 @@
 package io.weft.node.cli.services;
 
 import io.weft.node.api.ApiClient;
+import io.weft.node.api.internal.Wire.BalancerView;
+import io.weft.node.api.internal.Wire.ServiceRequest;
+import io.weft.node.api.internal.Wire.ServiceView;
+import io.weft.node.api.internal.Wire.ServicesView;
 import io.weft.node.api.view.BackendView;
-import io.weft.node.api.view.BalancerView;
-import io.weft.node.api.view.ServiceRequest;
-import io.weft.node.api.view.ServiceView;
-import io.weft.node.api.view.ServicesView;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.cli.common.CommandGroup;
 import io.weft.node.cli.common.ListOptions;
@@ -71,7 +71,7 @@ public final class ServiceCommand extends CommandGroup {
         table.row(s.name(), s.network(), s.ip(), host);
       }
     }
-    return table.format();
+    return table.format() + BackendCommands.splits(services);
   }
 
   @Command(
@@ -111,7 +111,11 @@ public final class ServiceCommand extends CommandGroup {
     @Override
     protected ServiceView ask(ApiClient client) {
       ServiceView created =
-          client.createService(new ServiceRequest(name, network, ip, balancer.view()));
+          client.call(
+              "POST",
+              "/v1/services",
+              new ServiceRequest(name, network, ip, balancer.view()),
+              ServiceView.class);
       return BackendCommands.await(
           client, created, b -> b.state().equals("starting"), FIRST_CHECKS);
     }
@@ -141,7 +145,7 @@ public final class ServiceCommand extends CommandGroup {
         names = "--reset",
         paramLabel = "FLAG",
         split = ",",
-        description = "Restore the default of these flags, such as publish or health.")
+        description = "Restore the default of these flags, such as publish, split or health.")
     private List<String> reset = new ArrayList<>();
 
     @Mixin private final BalancerOptions balancer = new BalancerOptions();
@@ -174,7 +178,8 @@ public final class ServiceCommand extends CommandGroup {
 
     @Override
     protected ServiceView ask(ApiClient client) {
-      return client.removeService(name);
+      return client.call(
+          "DELETE", "/v1/services/" + ApiClient.encoded(name), null, ServiceView.class);
     }
 
     @Override
@@ -192,7 +197,7 @@ public final class ServiceCommand extends CommandGroup {
 
     @Override
     protected ServicesView read(ApiClient client) {
-      return client.services();
+      return client.get("/v1/services" + (isLocal() ? "?local=true" : ""), ServicesView.class);
     }
 
     @Override

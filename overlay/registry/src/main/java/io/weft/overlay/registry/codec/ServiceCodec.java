@@ -7,10 +7,12 @@ import io.weft.overlay.registry.Probe;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServicePort;
 import io.weft.overlay.registry.ServiceSpec;
+import io.weft.overlay.registry.TrafficSplit;
 import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.PortRange.Protocol;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Services in the log and in snapshots. */
@@ -42,7 +44,8 @@ public final class ServiceCodec {
             .setTimeoutMillis(health.timeoutMillis())
             .setMaxFails(health.maxFails())
             .setEjectMillis(health.ejectMillis())
-            .setPreserveClient(spec.preserveClient());
+            .setPreserveClient(spec.preserveClient())
+            .setSplit(Objects.toString(spec.split(), ""));
     for (ServicePort port : spec.ports()) {
       var entry =
           proto
@@ -102,7 +105,8 @@ public final class ServiceCodec {
               proto.getTimeoutMillis(),
               proto.getMaxFails(),
               proto.getEjectMillis()),
-          proto.getPreserveClient());
+          proto.getPreserveClient(),
+          proto.getSplit().isEmpty() ? null : TrafficSplit.parse(proto.getSplit()));
     } catch (IllegalArgumentException e) {
       throw new MalformedRegistryException("invalid service: " + e.getMessage());
     }

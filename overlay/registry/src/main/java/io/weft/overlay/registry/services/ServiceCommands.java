@@ -42,6 +42,9 @@ public final class ServiceCommands {
       if (spec == null) {
         return Capability.BASIC;
       }
+      if (spec.split() != null) {
+        return Capability.SERVICE_SPLITS;
+      }
       if (spec.preserveClient()) {
         return Capability.PRESERVE_CLIENT;
       }
@@ -87,7 +90,7 @@ public final class ServiceCommands {
   public record UpdateService(String name, ServiceSpec spec) implements RegistryCommand {
     @Override
     public Capability requirement() {
-      return Capability.SERVICE_UPDATES;
+      return spec.split() == null ? Capability.SERVICE_UPDATES : Capability.SERVICE_SPLITS;
     }
 
     @Override

@@ -1,0 +1,11 @@
+package io.weft.node.api.internal;
+
+import java.util.List;
+
+/**
+ * One label value of a service's split.
+ *
+ * @param percent of the responding host's new connections, given the health of all groups
+ * @param backends the IDs of the backends with this value
+ */
+public record SplitGroupView(String value, int share, double percent, List<String> backends) {}

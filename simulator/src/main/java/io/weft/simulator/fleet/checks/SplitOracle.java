@@ -1,0 +1,48 @@
+package io.weft.simulator.fleet.checks;
+
+import io.weft.overlay.registry.TrafficSplit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Computes what a split should do from the scenario's labels, without the agent's rotation code.
+ */
+record SplitOracle(TrafficSplit split) {
+  private static final double ROUNDING = 1e-9;
+
+  String value(Container backend) {
+    return backend.order.labels().getOrDefault(split.label(), "");
+  }
+
+  int share(String value) {
+    return split.shares().getOrDefault(value, 0);
+  }
+
+  boolean excludes(Container backend) {
+    return split.shares().getOrDefault(value(backend), 1) == 0;
+  }
+
+  /**
+   * Describes a label value that gets the wrong fraction of connections.
+   *
+   * @param fractions of the connections, by the backend that the kernel's tables lead to
+   * @param healthy the backends whose groups must get their shares
+   */
+  Optional<String> violation(Map<Container, Double> fractions, List<Container> healthy) {
+    Map<String, Double> actual = new TreeMap<>();
+    healthy.forEach(backend -> actual.put(value(backend), 0.0));
+    fractions.forEach((backend, part) -> actual.merge(value(backend), part, Double::sum));
+    double total = Math.max(1, actual.keySet().stream().mapToInt(this::share).sum());
+    boolean fallback = actual.keySet().stream().allMatch(value -> share(value) == 0);
+    return actual.entrySet().stream()
+        .filter(e -> !fallback || split.shares().containsKey(e.getKey()))
+        .filter(e -> Math.abs(e.getValue() - share(e.getKey()) / total) > ROUNDING)
+        .findFirst()
+        .map(
+            e ->
+                "with split %s sends %s%% to '%s'"
+                    .formatted(split, Math.rint(e.getValue() * 1_000) / 10, e.getKey()));
+  }
+}
