@@ -33,8 +33,8 @@ func runNetavark(c *call) (int, *failure) {
 	return forward(c)
 }
 
-// podmanSpec returns the container's specification if it may have --dns or --add-host, which
-// netavark does not pass on. "podman inspect" would wait for this call.
+// podmanSpec returns the container's specification if it may have --dns, --add-host or a weft.*
+// label, which netavark does not pass on. "podman inspect" would wait for this call.
 func podmanSpec(container string) string {
 	_, parent, _ := strings.Cut(readOrEmpty(fmt.Sprintf("/proc/%d/status", os.Getppid())), "\nPPid:\t")
 	pid, _, _ := strings.Cut(parent, "\n")
@@ -57,7 +57,7 @@ func podmanSpec(container string) string {
 }
 
 func needsSpec(commandLine string) bool {
-	for _, flag := range []string{" --dns", " --add-host", " --pod", " --requires"} {
+	for _, flag := range []string{" --dns", " --add-host", " --pod", " --requires", " weft.", "=weft."} {
 		if strings.Contains(commandLine, flag) {
 			return true
 		}

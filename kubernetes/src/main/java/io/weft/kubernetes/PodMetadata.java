@@ -4,10 +4,14 @@ import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.weft.overlay.endpoint.Metadata;
+import io.weft.overlay.endpoint.MetadataBudget;
 import io.weft.overlay.records.LabelGroup;
 import io.weft.overlay.records.RecordLimits;
+import io.weft.overlay.records.WeftLabels;
+import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.overlay.registry.PolicyLabels;
+import io.weft.overlay.registry.Service;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -17,7 +21,7 @@ import java.util.stream.Stream;
 
 /** Describes a pod as an endpoint. */
 final class PodMetadata {
-  private static final String OWN = "weft.kubernetes.";
+  private static final String OWN = WeftLabels.KUBERNETES;
   static final String NAMESPACE = OWN + "namespace";
   static final String POD = OWN + "pod";
   static final String UID = OWN + "uid";
@@ -34,14 +38,21 @@ final class PodMetadata {
 
   private PodMetadata() {}
 
-  /** If the labels do not all fit, keeps those that the policies depend on. */
-  static Metadata of(Pod pod, Namespace namespace, NetworkPolicies policies) {
+  /** If the labels do not all fit, keeps the {@link MetadataBudget#required} ones. */
+  static Metadata of(
+      Pod pod, Namespace namespace, NetworkPolicies policies, List<Service> services) {
     ObjectMeta meta = pod.getMetadata();
     Map<String, String> identity =
         Map.of(NAMESPACE, meta.getNamespace(), POD, meta.getName(), UID, uid(pod));
     SortedMap<String, String> all = new TreeMap<>(meta.getLabels());
     all.keySet().removeIf(key -> RESERVED.stream().anyMatch(key::startsWith));
     all.putAll(identity);
+    for (String option : List.of(BandwidthOptions.INGRESS, BandwidthOptions.EGRESS)) {
+      String rate = meta.getAnnotations().get("kubernetes.io/" + option);
+      if (rate != null) {
+        all.put(WeftLabels.PREFIX + option, MetadataBudget.bounded(rate));
+      }
+    }
     namespace
         .getMetadata()
         .getLabels()
@@ -57,11 +68,15 @@ final class PodMetadata {
                 all.putIfAbsent(
                     PolicyLabels.PORT + port.getName(),
                     port.getProtocol().toLowerCase(Locale.ROOT) + "/" + port.getContainerPort()));
-    SortedMap<String, String> labels = fit(all) ? all : policies.requiredLabels(all);
+    SortedMap<String, String> labels =
+        fit(all) ? all : MetadataBudget.required(all, policies, services);
     labels.putAll(identity);
     Stream.of(LabelGroup.values())
         .filter(group -> !group.withContext(labels).equals(group.withContext(all)))
         .forEach(group -> labels.put(group.overflowKey(), "true"));
+    if (labels.size() < RecordLimits.MAX_LABELS) {
+      MetadataBudget.keepOneInvalid(labels, all);
+    }
     return new Metadata(
         Names.fit(meta.getName() + "." + meta.getNamespace(), RecordLimits.MAX_TEXT),
         labels,
@@ -73,7 +88,10 @@ final class PodMetadata {
   static Metadata overflow(Metadata pod) {
     SortedMap<String, String> labels = new TreeMap<>(pod.labels());
     labels.put(OVERFLOW, labels.getOrDefault(NAMESPACE, ""));
-    labels.keySet().retainAll(List.of(OVERFLOW, POD, UID));
+    labels
+        .keySet()
+        .retainAll(
+            List.of(OVERFLOW, POD, UID, WeftLabels.INGRESS_BANDWIDTH, WeftLabels.EGRESS_BANDWIDTH));
     return new Metadata(pod.name(), labels, List.of(), List.of());
   }
 

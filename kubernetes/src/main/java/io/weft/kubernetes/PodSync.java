@@ -10,11 +10,13 @@ import io.weft.node.control.CoreClient;
 import io.weft.node.runtime.PodHook;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.query.EndpointQueries;
+import io.weft.overlay.agent.query.ServiceQueries;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.Stage;
 import io.weft.overlay.registry.NetworkPolicies;
+import io.weft.overlay.registry.Service;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +46,7 @@ record PodSync(KubernetesClient client, CoreClient calls, PolicySource policies)
 
   void reconcile(Watches watches) {
     NetworkPolicies stored = storedPolicies();
+    List<Service> services = calls.services(ServiceQueries::balancedServices);
     List<CompletableFuture<LocalEndpoint>> updates = new ArrayList<>();
     for (LocalEndpoint endpoint : calls.endpoints(EndpointQueries::localEndpoints)) {
       Map<String, String> labels = endpoint.record().labels();
@@ -56,7 +59,8 @@ record PodSync(KubernetesClient client, CoreClient calls, PolicySource policies)
               watches.pods.getStore().getByKey(namespace + "/" + name),
               watches.namespaces.getStore().getByKey(namespace),
               uid,
-              stored);
+              stored,
+              services);
       if (cached.isPresent() && !cached.get().labels().equals(labels)) {
         fetch(namespace, name, uid)
             .ifPresent(metadata -> updates.add(relabelOrIsolate(endpoint, metadata)));
@@ -99,14 +103,19 @@ record PodSync(KubernetesClient client, CoreClient calls, PolicySource policies)
         client.pods().inNamespace(namespace).withName(name).get(),
         client.namespaces().withName(namespace).get(),
         uid,
-        storedPolicies());
+        storedPolicies(),
+        calls.services(ServiceQueries::balancedServices));
   }
 
   /** A StatefulSet reuses names, hence the UID. Some runtimes do not pass one. */
   private static Optional<Metadata> metadata(
-      @Nullable Pod pod, @Nullable Namespace namespace, String uid, NetworkPolicies stored) {
+      @Nullable Pod pod,
+      @Nullable Namespace namespace,
+      String uid,
+      NetworkPolicies stored,
+      List<Service> services) {
     return pod != null && namespace != null && (uid.isEmpty() || uid.equals(PodMetadata.uid(pod)))
-        ? Optional.of(PodMetadata.of(pod, namespace, stored))
+        ? Optional.of(PodMetadata.of(pod, namespace, stored, services))
         : Optional.empty();
   }
 

@@ -6,8 +6,12 @@ import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.weft.overlay.records.RecordLimits;
+import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.NetworkPolicies;
+import io.weft.vxlan.desired.Bandwidth;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class PodMetadataTest {
@@ -56,6 +60,25 @@ class PodMetadataTest {
   }
 
   @Test
+  void bandwidthAnnotationsOverrideLabelsAndSurviveTrimming() {
+    Pod pod =
+        pod(
+"""
+spec: {}
+metadata:
+  namespace: shop
+  name: a
+  uid: u
+  labels: {%s: v, weft.egress-bandwidth: 1G, weft.wieght: "2"}
+  annotations: {kubernetes.io/egress-bandwidth: 10M, kubernetes.io/ingress-bandwidth: 1Mi}
+"""
+                .formatted("k".repeat(RecordLimits.MAX_TEXT + 1)));
+    assertThat(WeftLabels.bandwidth(labels(pod), Optional.empty()))
+        .isEqualTo(new Bandwidth(1_048_576, 10_000_000));
+    assertThat(labels(pod)).containsKey("weft.wieght");
+  }
+
+  @Test
   void longNamesAreShortenedAndStayDistinct() {
     String longest = "x".repeat(63);
     assertThat(Names.fit(longest, 63)).isEqualTo(longest);
@@ -68,7 +91,10 @@ class PodMetadataTest {
 
   private static Map<String, String> labels(Pod pod) {
     return PodMetadata.of(
-            pod, Serialization.unmarshal("metadata: {}", Namespace.class), NetworkPolicies.NONE)
+            pod,
+            Serialization.unmarshal("metadata: {}", Namespace.class),
+            NetworkPolicies.NONE,
+            List.of())
         .labels();
   }
 }

@@ -128,7 +128,8 @@ class PolicyTranslationTest {
     return PodMetadata.of(
             Serialization.unmarshal(pod, Pod.class),
             Serialization.unmarshal("metadata: {labels: {team: ''}}", Namespace.class),
-            TestPolicies.index(policy).in("shop"))
+            TestPolicies.index(policy).in("shop"),
+            List.of())
         .labels();
   }
 

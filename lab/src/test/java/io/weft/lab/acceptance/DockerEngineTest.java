@@ -70,6 +70,21 @@ class DockerEngineTest {
   }
 
   @Test
+  void anImageCannotRaiseTheNetworksBandwidthDefault() {
+    host.sh("docker network create -d weft --ipam-driver weft -o egress-bandwidth=5M slow");
+    serve(host, "own", "--network slow -l weft.egress-bandwidth=1G -l weft.wieght=2");
+    host.sh("docker commit own greedy; docker run -d --name heir --network slow greedy");
+    host.sh("weft network update slow --ingress-bandwidth 7M");
+    awaitOutput(host, "weft endpoint inspect heir | grep -c weft.image.egress", "1");
+    assertThat(host.sh("weft endpoint inspect heir")).contains("egressBandwidth: 5mbit");
+    assertThat(host.sh("weft endpoint inspect own"))
+        .contains("ingressBandwidth: 7mbit", "egressBandwidth: 1gbit");
+    assertThat(warnings()).contains("unknown label weft.wieght; did you mean 'weft.weight'?");
+    host.sh("docker rm -f own heir; weft network rm slow");
+    awaitOutput(host, NETWORKS, "blue\nspare");
+  }
+
+  @Test
   void theGatewayBridgeFollowsTheEnginesDefaults() {
     serve(host, "old", "--network blue --restart always -p 8080:80");
     host.sh("weft network update spare --docker-interfaces one");

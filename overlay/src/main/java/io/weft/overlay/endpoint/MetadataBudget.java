@@ -3,6 +3,7 @@ package io.weft.overlay.endpoint;
 import io.weft.overlay.records.LabelGroup;
 import io.weft.overlay.records.LabelLimits;
 import io.weft.overlay.records.RecordLimits;
+import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServiceSpec;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fits a container's metadata into the host's gossip quota. Images and Compose add labels of any
@@ -61,20 +63,14 @@ public final class MetadataBudget {
   }
 
   /**
-   * Keeps the labels that policies and services use, then the shortest others that fit the share. A
-   * label is never truncated: it could come to match a selector.
+   * Keeps the {@link #required} labels, then the shortest others that fit the share. A label is
+   * never truncated: it could come to match a selector.
    *
    * @param id names the endpoint if its own name is unusable
    */
   public static Metadata fit(
       String id, Metadata full, NetworkPolicies policies, List<Service> services, Share share) {
-    SortedMap<String, String> labels = required(full.labels(), policies);
-    for (Service service : services) {
-      if (service.isBalanced() && service.balancing().selector().matches(full.labels())) {
-        labels.putAll(service.balancing().selector().labels());
-        labels.compute(ServiceSpec.WEIGHT_LABEL, (key, _) -> full.labels().get(key));
-      }
-    }
+    SortedMap<String, String> labels = required(full.labels(), policies, services);
     addGroups(labels, full.labels(), share);
     List<Map.Entry<String, String>> optional =
         full.labels().entrySet().stream()
@@ -93,6 +89,9 @@ public final class MetadataBudget {
         labels.put(label.getKey(), label.getValue());
       }
     }
+    if (share.optionalBytes > 0 && labels.size() < share.limits.count()) {
+      keepOneInvalid(labels, full.labels());
+    }
     return new Metadata(
         AttachValidator.isName(full.name()) ? full.name() : Metadata.anonymous(id).name(),
         labels,
@@ -110,8 +109,45 @@ public final class MetadataBudget {
     return fit(id, full, policies, List.of(), new Share(optionalBytes, LabelLimits.BASIC));
   }
 
+  /**
+   * The labels that must survive in every runtime: those that policies and services select, and the
+   * endpoint's limits.
+   */
+  public static SortedMap<String, String> required(
+      SortedMap<String, String> all, NetworkPolicies policies, List<Service> services) {
+    SortedMap<String, String> labels = forPolicies(all, policies);
+    for (Service service : services) {
+      if (service.isBalanced() && service.balancing().selector().matches(all)) {
+        labels.putAll(service.balancing().selector().labels());
+        labels.compute(ServiceSpec.WEIGHT_LABEL, (key, _) -> all.get(key));
+      }
+    }
+    WeftLabels.LIMITS.forEach(key -> keep(labels, key, all.get(key)));
+    return labels;
+  }
+
+  /** Keeps the first unknown or invalid {@code weft.*} label, so that the host can report it. */
+  public static void keepOneInvalid(Map<String, String> kept, SortedMap<String, String> all) {
+    all.entrySet().stream()
+        .filter(l -> l.getKey().length() <= RecordLimits.MAX_TEXT)
+        .filter(l -> WeftLabels.error(l.getKey(), l.getValue()).isPresent())
+        .findFirst()
+        .ifPresent(l -> keep(kept, l.getKey(), l.getValue()));
+  }
+
+  private static void keep(Map<String, String> kept, String key, @Nullable String value) {
+    if (value != null) {
+      kept.putIfAbsent(key, bounded(value));
+    }
+  }
+
+  /** The value, or a placeholder if some hosts would refuse its length. */
+  public static String bounded(String value) {
+    return value.length() > RecordLimits.MAX_TEXT ? OMITTED : value;
+  }
+
   /** A value that a policy compares stays whole, even if the endpoint is then refused. */
-  private static SortedMap<String, String> required(
+  private static SortedMap<String, String> forPolicies(
       SortedMap<String, String> all, NetworkPolicies policies) {
     SortedMap<String, String> labels = policies.requiredLabels(all);
     for (Map.Entry<String, String> label : labels.entrySet()) {

@@ -2,6 +2,7 @@ package io.weft.overlay.manifest;
 
 import io.weft.overlay.format.ManifestException;
 import io.weft.overlay.format.Resource;
+import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.batch.Batch;
@@ -143,6 +144,7 @@ public record Difference(
           next.composeKey().isEmpty() ? old.composeKey() : next.composeKey());
       return new Resource.OfNetwork(
           old.ofKind(next.kind())
+              .withBandwidth(BandwidthOptions.of(next.bandwidth().orElse(old.limits())))
               .withDockerInterfaces(
                   next.dockerInterfaces() == null
                       ? old.dockerInterfaces()

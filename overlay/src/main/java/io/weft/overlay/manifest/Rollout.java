@@ -4,6 +4,7 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.format.ManifestException;
 import io.weft.overlay.format.Resource;
 import io.weft.overlay.format.ServiceOptions;
+import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.overlay.registry.DnsRecordSet;
@@ -26,6 +27,7 @@ import io.weft.overlay.registry.routes.RouteCommands;
 import io.weft.overlay.registry.services.ServiceCommands;
 import io.weft.overlay.registry.services.ServiceCommands.CreateService;
 import io.weft.overlay.registry.state.RegistryCommand;
+import io.weft.vxlan.desired.Bandwidth;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -149,6 +151,7 @@ public final class Rollout {
           create(id, network.settings());
         }
         if (exists || network.optsIn()) {
+          Bandwidth limits = difference.changed(CreateNetwork::limits);
           add(
               Phase.NETWORK,
               id,
@@ -156,7 +159,11 @@ public final class Rollout {
                   id.name(),
                   network.optsIn(),
                   difference.changed(CreateNetwork::dockerInterfaces),
-                  difference.changed(CreateNetwork::kind)));
+                  difference.changed(CreateNetwork::kind),
+                  limits == null
+                      ? BandwidthOptions.NONE
+                      : new BandwidthOptions(
+                          limits.ingressBitsPerSecond(), limits.egressBitsPerSecond())));
         }
       }
       case Resource.OfService(CreateService create) ->

@@ -7,9 +7,9 @@ import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.planner.HostPlan.HostRoute;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.Network;
 import io.weft.security.identity.NodeId;
-import io.weft.vxlan.desired.Bandwidth;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredRouting;
 import io.weft.vxlan.desired.DeviceNames;
@@ -87,7 +87,12 @@ final class NetworkPlan {
   void planPort(String id) {
     EndpointRecord endpoint = members.of(hosts.input().self()).get(id);
     if (endpoint != null && endpoint.gateway() == null) {
-      LocalPort port = new LocalPort(id, endpoint.mac(), namespaces.apply(id), Bandwidth.UNLIMITED);
+      LocalPort port =
+          new LocalPort(
+              id,
+              endpoint.mac(),
+              namespaces.apply(id),
+              WeftLabels.bandwidth(endpoint.labels(), network.known()));
       ports = ports.with(port.deviceName(), port);
     }
   }

@@ -6,6 +6,7 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.records.EndpointMac;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.GatewayRole;
+import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.Approval;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.Lease;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 
 /** A worker's addresses in one network: its leased blocks, and the approved subnets. */
 public record NetworkScope(Network network, List<IpPrefix> blocks, List<IpPrefix> approved) {
-  public static final String NODE_ADDRESSES_LABEL = "weft.node-addresses";
+  public static final String NODE_ADDRESSES_LABEL = WeftLabels.NODE_ADDRESSES;
 
   private static final IpPrefix LINK_LOCAL = IpPrefix.parse("fe80::/10");
 

@@ -9,6 +9,7 @@ import io.weft.overlay.agent.endpoints.NetworkUseController.RequireUnused;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.GatewayRole;
+import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.networks.NetworkCommands;
@@ -69,7 +70,10 @@ final class GatewayTest {
     world.get(1).put(new RequireUnused("blue", Purpose.KIND_CHANGE, unused));
     assertThat(world.await(unused).refusal().message()).contains("withdraw the routes");
 
-    world.submit(1, new NetworkCommands.UpdateNetwork("blue", null, null, NetworkKind.INTERNAL));
+    world.submit(
+        1,
+        new NetworkCommands.UpdateNetwork(
+            "blue", null, null, NetworkKind.INTERNAL, BandwidthOptions.NONE));
     world.run(5_000);
     assertThat(world.get(2).core().allocations()).isEmpty();
   }

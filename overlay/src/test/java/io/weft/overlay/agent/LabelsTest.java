@@ -14,6 +14,7 @@ import io.weft.overlay.labels.DiscoveryQuery;
 import io.weft.overlay.labels.TraefikConfig;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.LabelGroup;
+import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.NetworkPolicies;
@@ -21,6 +22,8 @@ import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServiceSpec;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.services.ServiceCommands;
+import io.weft.vxlan.desired.Bandwidth;
+import io.weft.vxlan.desired.DeviceNames;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -184,6 +187,54 @@ final class LabelsTest {
     assertThat(traefik().rejections()).singleElement().asString().contains("too large");
   }
 
+  @Test
+  void aLabelReplacesTheDefaultButAnImageOnlyLowersIt() {
+    EndpointRecord own = start(2, "weft.", "ingress-bandwidth=unlimited egress-bandwidth=9k");
+    EndpointRecord image = start(2, "weft.image.", "ingress-bandwidth=2k egress-bandwidth=9k");
+    assertThat(limits(image)).isEqualTo(new Bandwidth(2_000, 9_000));
+    assertThat(problems(2)).isEmpty();
+    EndpointRecord wrong =
+        start(
+            2,
+            "weft.",
+            "ingress-bandwith=1k egress-bandwidth=fast image.ingress-bandwidth=0 weight=x");
+    world.submit(
+        1,
+        new NetworkCommands.UpdateNetwork(
+            "blue", null, null, null, BandwidthOptions.parse("5k", "6k")));
+    world.run(5_000);
+    var expected =
+        List.of(new Bandwidth(0, 9_000), new Bandwidth(2_000, 6_000), new Bandwidth(5_000, 6_000));
+    assertThat(Stream.of(own, image, wrong).map(this::limits)).isEqualTo(expected);
+
+    world.get(1).crash();
+    world.get(3).crash();
+    world.get(2).plan = null;
+    world.get(2).restart();
+    assertThat(Stream.of(own, image, wrong).map(this::limits))
+        .as("the first plan")
+        .isEqualTo(expected);
+    assertThat(problems(2))
+        .contains(
+            wrong.name(),
+            "did you mean 'weft.ingress-bandwidth'?",
+            "not 'fast'",
+            "weft.weight must be");
+    stop(2, wrong);
+    assertThat(problems(2)).isEmpty();
+  }
+
+  private Bandwidth limits(EndpointRecord endpoint) {
+    return world
+        .get(2)
+        .plan
+        .networks()
+        .getFirst()
+        .portsByDevice()
+        .get(DeviceNames.port(endpoint.id()))
+        .bandwidth();
+  }
+
   private void assertReported(String labels, String problem) {
     EndpointRecord endpoint = start(1, LabelGroup.SERVICE, labels);
     assertThat(problems(1)).contains(problem);
@@ -192,10 +243,14 @@ final class LabelsTest {
   }
 
   private EndpointRecord start(int host, LabelGroup group, String settings) {
+    return start(host, group.prefix(), settings);
+  }
+
+  private EndpointRecord start(int host, String prefix, String settings) {
     SortedMap<String, String> all = new TreeMap<>();
     Stream.of(settings.split(" ", -1))
         .map(pair -> pair.split("=", 2))
-        .forEach(pair -> all.put(group.prefix() + pair[0], pair[1]));
+        .forEach(pair -> all.put(prefix + pair[0], pair[1]));
     String id = world.order("blue").id();
     Metadata fitted =
         MetadataBudget.fit(

@@ -84,6 +84,18 @@ class MetadataBudgetTest {
   }
 
   @Test
+  void limitsAndOneMistakeSurviveAnyBudget() {
+    var labels = new TreeMap<>(noisy("db").labels());
+    labels.put("weft.egress-bandwidth", "1mbit");
+    IntStream.range(0, 999).forEach(n -> labels.put("weft.x" + n, "v".repeat(20_000)));
+    Metadata full = new Metadata("db", labels, List.of(), List.of());
+    assertThat(MetadataBudget.fit(ID, full, NetworkPolicies.NONE, 0).labels())
+        .containsOnlyKeys("weft.egress-bandwidth");
+    assertThat(MetadataBudget.fit(ID, full, NetworkPolicies.NONE, 1).labels())
+        .isEqualTo(Map.of("weft.egress-bandwidth", "1mbit", "weft.x0", "(omitted)"));
+  }
+
+  @Test
   void labelsThatPoliciesUseNeedNoBudget() {
     Policy policy =
         new Policy(

@@ -8,8 +8,10 @@ import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.overlay.endpoint.Metadata;
+import io.weft.overlay.endpoint.MetadataBudget;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.input.InputText;
+import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.vxlan.desired.DeviceNames;
@@ -34,8 +36,7 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
           switch (call.command()) {
             case "create" -> plugin.create();
             case "setup" -> {
-              JsonNode status =
-                  plugin.setup(call.netns(), !flagValues(call.args(), "--dns").isEmpty());
+              JsonNode status = plugin.setup(call.netns(), call.args());
               hosts.add(call.netns(), flagValues(call.args(), "--add-host"));
               yield status;
             }
@@ -126,7 +127,8 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
     };
   }
 
-  private JsonNode setup(String netns, boolean ownDns) {
+  private JsonNode setup(String netns, String podmanSpec) {
+    boolean ownDns = !flagValues(podmanSpec, "--dns").isEmpty();
     boolean resolver = usesResolver(input.path("network"));
     JsonNode options = input.path("network_options");
 
@@ -140,6 +142,15 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
               option ->
                   labels.put(
                       option.getKey().substring(LABEL.length()), option.getValue().asText()));
+    }
+    // The specification's own labels include the image's, which must not lift a limit.
+    for (String flag : List.of("--label", "-l")) {
+      for (String label : flagValues(podmanSpec, flag)) {
+        String[] parts = (label + "=").split("=", -1);
+        if (WeftLabels.BANDWIDTH.contains(parts[0]) || WeftLabels.isUnknown(parts[0])) {
+          labels.put(MetadataBudget.bounded(parts[0]), MetadataBudget.bounded(parts[1]));
+        }
+      }
     }
     Metadata metadata =
         new Metadata(

@@ -5,6 +5,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.vxlan.desired.PortRange;
 import java.io.IOException;
@@ -63,8 +64,9 @@ final class Containers {
         if (endpoint.path("EndpointID").asText().equals(owner.id())) {
           String name = endpoint.path("Name").asText();
           Optional<JsonNode> found = engine.container(name, timeout);
-          found.ifPresent(
-              summary -> remember(owner, partial(name, summary, storedAliases(summary, network))));
+          if (found.isPresent()) {
+            remember(owner, partial(name, found.get(), storedAliases(found.get(), network)));
+          }
           return found.map(summary -> summary.path("Id").asText());
         }
       }
@@ -214,11 +216,29 @@ final class Containers {
         .orElse(Engine.JSON.missingNode());
   }
 
-  private static Description partial(String name, JsonNode summary, List<String> aliases) {
+  private Description partial(String name, JsonNode summary, List<String> aliases)
+      throws IOException {
+    SortedMap<String, String> labels = labels(summary);
+    for (String key : WeftLabels.BANDWIDTH) {
+      if (labels.containsKey(key) && isInherited(summary, key)) {
+        labels.put(WeftLabels.fromImage(key), labels.remove(key));
+      }
+    }
     return new Description(
-        summary.path("Id").asText(),
-        new Metadata(name, labels(summary), aliases, List.of()),
-        false);
+        summary.path("Id").asText(), new Metadata(name, labels, aliases, List.of()), false);
+  }
+
+  /**
+   * Docker merges an image's labels into the container's, so only a different value is known to be
+   * the user's.
+   */
+  private boolean isInherited(JsonNode summary, String key) throws IOException {
+    try {
+      JsonNode image = engine.image(summary.path("ImageID").asText(), JOIN_MILLIS);
+      return image.at("/Config/Labels").path(key).equals(summary.path("Labels").path(key));
+    } catch (ApiException _) {
+      return true; // the image was removed
+    }
   }
 
   static SortedMap<String, String> labels(JsonNode summary) {

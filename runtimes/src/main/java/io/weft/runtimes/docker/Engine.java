@@ -144,6 +144,10 @@ final class Engine {
     return get("/networks", TIMEOUT_MILLIS).valueStream().map(EngineNetwork::new).toList();
   }
 
+  JsonNode image(String id, int timeoutMillis) throws IOException {
+    return get("/images/" + id + "/json", timeoutMillis);
+  }
+
   JsonNode network(String name) throws IOException {
     return network(name, TIMEOUT_MILLIS);
   }

@@ -3,6 +3,8 @@ package io.weft.runtimes.docker;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.overlay.input.BitRate;
+import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.RegistryLimits;
@@ -134,6 +136,12 @@ record NetworkComparison(EngineNetwork docker, Network network) {
               wanted,
               network.dockerInterfaces().text(),
               "--docker-interfaces " + wanted));
+    }
+    var limits = BandwidthOptions.of(network.bandwidth()).texts();
+    for (var rate : given.bandwidth().texts().entrySet()) {
+      String actual = limits.getOrDefault(rate.getKey(), BitRate.UNLIMITED);
+      String flag = "--" + rate.getKey() + " " + rate.getValue();
+      all.add(new Difference(rate.getKey(), rate.getValue(), actual, flag));
     }
     return all.stream().filter(d -> !d.wanted().equals(d.actual())).toList();
   }

@@ -5,6 +5,7 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.input.Literals;
+import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.RegistryLimits;
 import java.util.List;
@@ -24,7 +25,8 @@ record NetworkOptions(
     int hostBlock,
     @Nullable IpPrefix reserve,
     @Nullable Boolean labelServices,
-    @Nullable DockerInterfaces dockerInterfaces) {
+    @Nullable DockerInterfaces dockerInterfaces,
+    BandwidthOptions bandwidth) {
   private static final List<String> KEYS =
       List.of(
           EngineNetwork.NETWORK_OPTION,
@@ -33,7 +35,9 @@ record NetworkOptions(
           "host-block",
           "reserve",
           "label-services",
-          "docker-interfaces");
+          "docker-interfaces",
+          BandwidthOptions.INGRESS,
+          BandwidthOptions.EGRESS);
   private static final Map<String, String> SYNONYMS =
       Map.of(DockerOptions.MTU, "mtu", DockerOptions.VNI, "vni");
 
@@ -60,7 +64,17 @@ record NetworkOptions(
         number(all, "host-block", 8, RegistryLimits.MAX_HOST_BLOCK_LENGTH),
         reserve == null ? null : IpPrefix.parseSubnet(reserve),
         labelServices == null ? null : bool(labelServices),
-        interfaces == null ? null : interfaces(interfaces));
+        interfaces == null ? null : interfaces(interfaces),
+        bandwidth(all));
+  }
+
+  private static BandwidthOptions bandwidth(Map<String, String> all) {
+    try {
+      return BandwidthOptions.parse(
+          all.get(BandwidthOptions.INGRESS), all.get(BandwidthOptions.EGRESS));
+    } catch (IllegalArgumentException e) {
+      throw new ApiException(ErrorKind.USAGE, "option " + e.getMessage(), e);
+    }
   }
 
   private static boolean bool(String text) {

@@ -104,6 +104,7 @@ record UserNetworks(ControlPlane control, AutomaticSubnets subnets) {
             .withComposeKey(keepsKey ? docker.composeKey() : "")
             .withComposeOrigin(keepsOrigin ? origin : ComposeOrigin.NONE)
             .withDockerInterfaces(options.dockerInterfaces())
+            .withBandwidth(options.bandwidth())
             .ofKind(docker.kind());
     CommandResult.Answer created =
         ControlPlane.await(

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
+import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.NetworkKind;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -62,9 +63,9 @@ class EngineNetworkTest {
         Options: {vni: 6, com.docker.network.driver.mtu: 1300, com.docker.network.other: x}
         """;
     assertThat(network(options + "Driver: weft").options())
-        .isEqualTo(new NetworkOptions("blue", 6, 1300, 0, null, null, null));
+        .isEqualTo(new NetworkOptions("blue", 6, 1300, 0, null, null, null, BandwidthOptions.NONE));
     assertThat(network(options + "Driver: macvlan").options())
-        .isEqualTo(new NetworkOptions("blue", 5, 0, 0, null, null, null));
+        .isEqualTo(new NetworkOptions("blue", 5, 0, 0, null, null, null, BandwidthOptions.NONE));
   }
 
   @ParameterizedTest
@@ -75,6 +76,7 @@ class EngineNetworkTest {
     "mtu, big",
     "host-block, 7",
     "docker-interfaces, three",
+    "egress-bandwidth, 10mbps",
     "colour, red"
   })
   void aBadOptionIsNamed(String key, String value) throws IOException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.ComposeOrigin;
 import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.NetworkKind;
@@ -205,6 +206,7 @@ class NetworkControllerTest {
       delimiter = '|',
       value = {
         "Options: {vni: 7} | not 7",
+        "Options: {egress-bandwidth: 10M} | weft network update blue --egress-bandwidth 10mbit",
         "Options: {host-block: 26} | host-block is 24, not 26",
         "Options: {reserve: 10.40.8.0/24} | reserve is 10.40.9.0/24, not 10.40.8.0/24",
         "Labels: {com.docker.compose.network: back} | reserve is 10.40.9.0/24, not unset",
@@ -230,7 +232,8 @@ class NetworkControllerTest {
   }
 
   private void makeInternal() throws IOException {
-    rig.control.commit(new UpdateNetwork("blue", null, null, NetworkKind.INTERNAL));
+    rig.control.commit(
+        new UpdateNetwork("blue", null, null, NetworkKind.INTERNAL, BandwidthOptions.NONE));
     rig.networks.reconcile();
   }
 

@@ -25,7 +25,8 @@ class WireTest {
   @Test
   void publishedPortsAreNoComponentOfTheReleasedEndpoint() {
     assertThat(keys(EndpointView.class)).endsWith("ports");
-    assertThat(keys(Wire.EndpointView.class)).endsWith("ports", "published");
+    assertThat(keys(Wire.EndpointView.class))
+        .endsWith("ports", "published", "ingressBandwidth", "egressBandwidth");
   }
 
   @Test

@@ -217,7 +217,7 @@ public final class EndpointResource {
             reply ->
                 new HostInput.EndpointStep(
                     new EndpointRequest.Release(endpoint.owner(), false, reply)))
-        .thenApply(_ -> view(endpoint));
+        .thenCompose(_ -> view(endpoint));
   }
 
   private Optional<LocalEndpoint> exposed(String network) {
@@ -242,7 +242,7 @@ public final class EndpointResource {
   private CompletableFuture<EndpointView> submit(AttachOrder order) {
     return calls
         .<LocalEndpoint>ask(answer -> new HostInput.Attach(order, answer))
-        .thenApply(this::view);
+        .thenCompose(this::view);
   }
 
   /** The interface names of Weft's endpoints in a namespace. */
@@ -253,8 +253,11 @@ public final class EndpointResource {
         .collect(Collectors.toSet());
   }
 
-  private EndpointView view(LocalEndpoint endpoint) {
-    return EndpointViews.view(endpoint, options.identity().id());
+  /** Replies complete on the control thread, which must not wait for its own query. */
+  private CompletableFuture<EndpointView> view(LocalEndpoint endpoint) {
+    return CompletableFuture.supplyAsync(
+        () -> calls.registry(view -> EndpointViews.view(endpoint, view, options.identity().id())),
+        Thread::startVirtualThread);
   }
 
   @Route(
@@ -268,6 +271,6 @@ public final class EndpointResource {
         .<Boolean>ask(reply -> new ServiceInput.Retire(endpoint, reply))
         .thenCompose(
             _ -> calls.<LocalEndpoint>ask(answer -> new HostInput.Detach(endpoint, answer)))
-        .thenApply(this::view);
+        .thenCompose(this::view);
   }
 }

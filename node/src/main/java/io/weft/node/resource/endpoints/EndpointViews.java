@@ -5,7 +5,11 @@ import io.weft.node.api.internal.Wire.EndpointView;
 import io.weft.overlay.agent.query.EndpointQueries;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.WeftLabels;
+import io.weft.overlay.registry.BandwidthOptions;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -14,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Converts endpoints to their API form. */
@@ -32,20 +37,23 @@ public final class EndpointViews {
                     .forEach(
                         r ->
                             views.add(
-                                view(
-                                    r,
-                                    core.registry()
-                                        .networkById(r.networkId())
-                                        .map(Network::name)
-                                        .orElse(r.networkId()),
-                                    host,
-                                    local.get(r)))));
+                                view(r, core.registry(), r.networkId(), host, local.get(r)))));
     views.sort(Comparator.comparing(EndpointView::network).thenComparing(EndpointView::ip));
     return views;
   }
 
   private static EndpointView view(
-      EndpointRecord r, String network, NodeId host, @Nullable LocalEndpoint local) {
+      EndpointRecord r,
+      RegistryView registry,
+      String unknownNetwork,
+      NodeId host,
+      @Nullable LocalEndpoint local) {
+    Optional<Network> network = registry.networkById(r.networkId());
+    // Below this level, another host may run a build that ignores the labels.
+    Map<String, String> limits =
+        local != null || registry.supports(Capability.BANDWIDTH)
+            ? BandwidthOptions.of(WeftLabels.bandwidth(r.labels(), network)).texts()
+            : Map.of();
     String ip = "";
     String ip6 = null;
     for (InetAddress address : r.ips()) {
@@ -58,7 +66,7 @@ public final class EndpointViews {
     return new EndpointView(
         r.id(),
         r.name(),
-        network,
+        network.map(Network::name).orElse(unknownNetwork),
         ip,
         ip6,
         r.mac().toString(),
@@ -70,11 +78,13 @@ public final class EndpointViews {
         r.ports().stream().map(Object::toString).toList(),
         local == null
             ? List.of()
-            : local.options().portMappings().stream().map(Object::toString).toList());
+            : local.options().portMappings().stream().map(Object::toString).toList(),
+        limits.get(BandwidthOptions.INGRESS),
+        limits.get(BandwidthOptions.EGRESS));
   }
 
-  static EndpointView view(LocalEndpoint e, NodeId host) {
-    return view(e.record(), e.networkName(), host, e);
+  static EndpointView view(LocalEndpoint e, RegistryView registry, NodeId host) {
+    return view(e.record(), registry, e.networkName(), host, e);
   }
 
   private static String runtime(LocalEndpoint endpoint) {

@@ -17,6 +17,7 @@ import io.weft.node.runtime.RuntimeAdapter;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.endpoints.NetworkUseController;
 import io.weft.overlay.agent.query.PeerQueries;
+import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.DockerInterfaces;
@@ -70,6 +71,7 @@ public final class NetworkResource {
                 orZero(request.hostBlock()))
             .reserving(block("reserved", request.reserved()))
             .withDockerInterfaces(dockerInterfaces(request.dockerInterfaces()))
+            .withBandwidth(bandwidth(request.ingressBandwidth(), request.egressBandwidth()))
             .ofKind(kind(request.kind()));
     return calls
         .submit(prepare(command, null))
@@ -131,30 +133,37 @@ public final class NetworkResource {
       description =
           "Omitted settings stay. dockerInterfaces (two, auto or one) applies to each container when it next starts."
               + " kind (overlay or internal) changes only while the network has no endpoints."
-              + " Both need feature level 5; labelServices needs level 3.")
+              + " ingressBandwidth and egressBandwidth (such as 10mbit, or unlimited) apply at once."
+              + " These need feature level 5; labelServices needs level 3.")
   public NetworkDetails updateNetwork(
       @Param(name = "network", description = "The network name.") String name,
       NetworkUpdate request) {
     if (request.setsNothing()) {
       throw new ApiException(
-          ErrorKind.USAGE, "nothing to change: set labelServices, dockerInterfaces or kind");
+          ErrorKind.USAGE,
+          "nothing to change: set labelServices, dockerInterfaces, ingressBandwidth, egressBandwidth or kind");
     }
     DockerInterfaces interfaces = dockerInterfaces(request.dockerInterfaces());
     NetworkKind kind = request.kind() == null ? null : kind(request.kind());
+    BandwidthOptions limits = bandwidth(request.ingressBandwidth(), request.egressBandwidth());
     if (interfaces != null || kind != null) {
       // Repeating the current value needs neither the feature level nor an unused network.
       var _ = calls.<Long>await(HostInput.Confirm::new);
       Network current = calls.network(name);
       interfaces = interfaces == current.dockerInterfaces() ? null : interfaces;
       kind = kind == current.kind() ? null : kind;
-      if (interfaces == null && kind == null && request.labelServices() == null) {
+      if (interfaces == null
+          && kind == null
+          && request.labelServices() == null
+          && limits.isEmpty()) {
         return details(current);
       }
     }
     if (kind != null) {
       beforeKindChange(name);
     }
-    var update = new NetworkCommands.UpdateNetwork(name, request.labelServices(), interfaces, kind);
+    var update =
+        new NetworkCommands.UpdateNetwork(name, request.labelServices(), interfaces, kind, limits);
     CommandResult.Answer answer = calls.await(reply -> new HostInput.Submit(update, reply));
     if (kind != null) {
       afterKindChange(name);
@@ -194,6 +203,14 @@ public final class NetworkResource {
                         ErrorKind.USAGE, "docker-interfaces must be two, auto or one"));
   }
 
+  private static BandwidthOptions bandwidth(@Nullable String ingress, @Nullable String egress) {
+    try {
+      return BandwidthOptions.parse(ingress, egress);
+    } catch (IllegalArgumentException e) {
+      throw new ApiException(ErrorKind.USAGE, String.valueOf(e.getMessage()), e);
+    }
+  }
+
   private static NetworkKind kind(@Nullable String text) {
     return text == null
         ? NetworkKind.OVERLAY
@@ -229,9 +246,12 @@ public final class NetworkResource {
   }
 
   private static NetworkDetails details(PeerQueries core, Network network) {
+    var limits = BandwidthOptions.of(network.bandwidth()).texts();
     return NetworkDetails.of(
         view(core, network),
-        network.kind() == NetworkKind.POOL ? null : network.dockerInterfaces().text());
+        network.kind() == NetworkKind.POOL ? null : network.dockerInterfaces().text(),
+        limits.get(BandwidthOptions.INGRESS),
+        limits.get(BandwidthOptions.EGRESS));
   }
 
   private static NetworkView view(PeerQueries core, Network network) {

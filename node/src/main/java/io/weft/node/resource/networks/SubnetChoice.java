@@ -51,6 +51,7 @@ final class SubnetChoice {
         .reserving(request.reserved())
         .withComposeKey(request.composeKey())
         .withDockerInterfaces(request.dockerInterfaces())
+        .withBandwidth(request.bandwidth())
         .ofKind(request.kind());
   }
 }

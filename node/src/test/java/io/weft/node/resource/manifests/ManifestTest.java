@@ -48,7 +48,7 @@ final class ManifestTest {
   private static final String EVERYTHING =
       """
       networks:
-        - {name: automatic}
+        - {name: automatic, ingress-bandwidth: 1.5Mi, egress-bandwidth: unlimited}
         - {name: blue, subnet: 10.32.0.0/16, subnet6: "fd00:1::/64", vni: 7, mtu: 1300, host-block: /26,
            reserve: 10.32.255.0/24, compose-key: default, label-services: yes, docker-interfaces: two}
         - {name: closed, kind: internal}
@@ -121,6 +121,19 @@ final class ManifestTest {
     assertThatThrownBy(() -> apply(BLUE)).hasMessageContaining("add 'kind: internal'");
     apply("networks: [{name: blue, kind: overlay}]");
     assertThat(export()).doesNotContain("internal");
+  }
+
+  @Test
+  void eachBandwidthDefaultChangesOnItsOwn() throws Exception {
+    apply("networks: [{name: blue, ingress-bandwidth: 10M}]");
+    apply("networks: [{name: blue, egress-bandwidth: 1Gbit}]");
+    assertThat(export()).contains("ingress-bandwidth: 10mbit", "egress-bandwidth: 1gbit");
+    apply("networks: [{name: blue, ingress-bandwidth: 0}]");
+    assertThat(export()).contains("egress-bandwidth").doesNotContain("ingress-bandwidth");
+    assertThatThrownBy(() -> apply("networks: [{name: p, kind: pool, egress-bandwidth: 1M}]"))
+        .hasMessageContaining("no interfaces to limit");
+    assertThatThrownBy(() -> apply("networks: [{name: blue, egress-bandwidth: 10}]"))
+        .hasMessageContaining("from 1kbit");
   }
 
   @Test

@@ -2,10 +2,12 @@ package io.weft.overlay.format;
 
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.input.BitRate;
 import io.weft.overlay.input.Fields;
 import io.weft.overlay.input.InputException;
 import io.weft.overlay.input.Literals;
 import io.weft.overlay.input.YamlNode;
+import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.ComposeOrigin;
 import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.overlay.registry.DnsRecordSet;
@@ -31,6 +33,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The resources that some files declare, and where. The format is that of {@code weft.schema.json}.
@@ -147,7 +150,9 @@ public final class Manifest {
             "kind",
             "compose-key",
             "label-services",
-            "docker-interfaces");
+            "docker-interfaces",
+            BandwidthOptions.INGRESS,
+            BandwidthOptions.EGRESS);
     return new Resource.OfNetwork(
         new CreateNetwork(
             Fields.text(fields.require("name")),
@@ -178,9 +183,15 @@ public final class Manifest {
                     text -> DockerInterfaces.of(text.toLowerCase(Locale.ROOT)),
                     "two, auto or one")
                 .orElse(null),
-            ComposeOrigin.NONE),
+            ComposeOrigin.NONE,
+            new BandwidthOptions(
+                rate(fields, BandwidthOptions.INGRESS), rate(fields, BandwidthOptions.EGRESS))),
         flag(fields, "label-services").orElse(null),
         value(fields, "kind", text -> text).isPresent());
+  }
+
+  private static @Nullable Long rate(Fields fields, String key) {
+    return value(fields, key, text -> BitRate.parse(key, text)).orElse(null);
   }
 
   private static Resource service(YamlNode node) {

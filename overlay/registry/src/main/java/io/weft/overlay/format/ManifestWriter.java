@@ -68,6 +68,7 @@ public final class ManifestWriter {
     put("kind", network.kind().text(), NetworkKind.OVERLAY.text());
     put("compose-key", network.composeKey(), "");
     put("label-services", labelServices, false);
+    network.bandwidth().texts().forEach(this::put);
     if (network.dockerInterfaces() != null && network.kind() != NetworkKind.POOL) {
       put("docker-interfaces", network.dockerInterfaces().text());
     }

@@ -1,5 +1,6 @@
 package io.weft.overlay.format;
 
+import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.ComposeOrigin;
 import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.overlay.registry.DnsRecordSet;
@@ -50,7 +51,8 @@ public sealed interface Resource {
               n.kind(),
               n.composeKey(),
               n.dockerInterfaces(),
-              ComposeOrigin.NONE),
+              ComposeOrigin.NONE,
+              BandwidthOptions.of(n.bandwidth())),
           n.labelServices());
     }
 

@@ -52,6 +52,7 @@ public enum Capability {
   COMPOSE_ORIGINS(5, "a Compose project"),
   DNS_RECORDS(5, "a custom DNS record or forwarded zone"),
   DOCKER_INTERFACES(5, "setting docker-interfaces"),
+  BANDWIDTH(5, "a network's bandwidth limit"),
   DOMAIN_GLOBS(5, "a wildcard inside a domain"),
   SERVICE_SPLITS(5, "a traffic split"),
   REJECTION(5, "'reject' in a policy"),

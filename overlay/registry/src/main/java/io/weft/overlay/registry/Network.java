@@ -2,6 +2,7 @@ package io.weft.overlay.registry;
 
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
+import io.weft.vxlan.desired.Bandwidth;
 import java.net.InetAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param reserved a range of {@code subnet} whose addresses are leased singly on request, or null
  * @param composeKey its key in the Compose file that created it, or empty
  * @param labelServices whether its endpoints' labels may define services
+ * @param bandwidth the limits of each endpoint that has no bandwidth label
  */
 public record Network(
     String name,
@@ -33,7 +35,8 @@ public record Network(
     String composeKey,
     boolean labelServices,
     DockerInterfaces dockerInterfaces,
-    ComposeOrigin composeOrigin) {
+    ComposeOrigin composeOrigin,
+    Bandwidth bandwidth) {
 
   /** A network that Compose did not create. */
   public Network(
@@ -61,7 +64,8 @@ public record Network(
         "",
         false,
         DockerInterfaces.TWO,
-        ComposeOrigin.NONE);
+        ComposeOrigin.NONE,
+        Bandwidth.UNLIMITED);
   }
 
   /** An overlay network. */
@@ -85,15 +89,15 @@ public record Network(
         hostBlockLength,
         hostBlockLength6,
         reserved,
-        NetworkKind.OVERLAY,
-        "",
-        false,
-        DockerInterfaces.TWO,
-        ComposeOrigin.NONE);
+        NetworkKind.OVERLAY);
   }
 
   /** This network with new values for the settings that can change. */
-  public Network with(NetworkKind newKind, boolean newLabelServices, DockerInterfaces interfaces) {
+  public Network with(
+      NetworkKind newKind,
+      boolean newLabelServices,
+      DockerInterfaces interfaces,
+      Bandwidth limits) {
     return new Network(
         name,
         id,
@@ -108,9 +112,10 @@ public record Network(
         composeKey,
         newLabelServices,
         interfaces,
-        newKind == kind && interfaces == dockerInterfaces
+        newKind == kind && interfaces == dockerInterfaces && limits.equals(bandwidth)
             ? composeOrigin
-            : composeOrigin.withoutHash());
+            : composeOrigin.withoutHash(),
+        limits);
   }
 
   /** Whether all of the block lies in the reserved part. */

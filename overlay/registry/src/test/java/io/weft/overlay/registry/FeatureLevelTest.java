@@ -85,7 +85,9 @@ class FeatureLevelTest {
         List.of(
             toOne,
             old.withDockerInterfaces(DockerInterfaces.AUTO).forLevel(4),
-            new UpdateNetwork("old", true, null, NetworkKind.INTERNAL))) {
+            new UpdateNetwork("old", true, null, NetworkKind.INTERNAL, BandwidthOptions.NONE),
+            old.withBandwidth(BandwidthOptions.parse("1M", null)),
+            new UpdateNetwork("old", true, null, null, BandwidthOptions.parse(null, "1M")))) {
       assertThat(commands.refused(gated).message()).contains("requires feature level 5");
     }
     commands.done(old.withDockerInterfaces(DockerInterfaces.TWO).forLevel(4));
@@ -102,7 +104,11 @@ class FeatureLevelTest {
     commands.done(POOL);
     assertThat(commands.refused(new UpdateNetwork("a", DockerInterfaces.ONE)).message())
         .contains("a pool provides no interfaces");
-    assertThat(commands.refused(new UpdateNetwork("a", null, null, NetworkKind.OVERLAY)).message())
+    assertThat(
+            commands
+                .refused(
+                    new UpdateNetwork("a", null, null, NetworkKind.OVERLAY, BandwidthOptions.NONE))
+                .message())
         .contains("cannot change from pool");
   }
 
@@ -191,7 +197,7 @@ class FeatureLevelTest {
     int values = schema.getEnumTypes().stream().mapToInt(type -> type.getValues().size()).sum();
     assertThat(fields(schema.getMessageTypes()) + values)
         .as("registry.proto changed: override RegistryCommand.requirement, then update this count")
-        .isEqualTo(351);
+        .isEqualTo(357);
   }
 
   private static int fields(List<Descriptor> types) {

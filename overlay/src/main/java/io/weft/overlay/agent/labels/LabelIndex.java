@@ -33,6 +33,7 @@ public final class LabelIndex implements Controller {
   private final HostContext context;
   private final EndpointController local;
   private final Map<String, PlacedEndpoint> labelled = new TreeMap<>();
+  private final InvalidLabels invalid = new InvalidLabels();
   private ClusterEndpoints remote = ClusterEndpoints.NONE;
   private PersistentMap<String, EndpointRecord> own = PersistentMap.empty();
   private long startedNanos = Long.MAX_VALUE;
@@ -73,6 +74,7 @@ public final class LabelIndex implements Controller {
   public void runDue() {
     ClusterEndpoints before = remote.with(context.self, own);
     remote = cluster.directory().endpoints().known();
+    local.records().diff(own, (id, _, endpoint) -> invalid.update(id, endpoint));
     own = local.records();
     remote.with(context.self, own).diff(before, this::removed, this::added);
   }
@@ -93,6 +95,10 @@ public final class LabelIndex implements Controller {
   /** Increases whenever the registry or the result of {@link #with} may have changed. */
   long revision() {
     return revision;
+  }
+
+  InvalidLabels invalid() {
+    return invalid;
   }
 
   boolean isEmpty() {

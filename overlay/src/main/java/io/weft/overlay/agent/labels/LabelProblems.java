@@ -36,7 +36,7 @@ public final class LabelProblems implements Controller {
   public record Served(DiscoveryQuery query, List<Labelled.Rejection> rejections)
       implements HostInput {}
 
-  private record Omission(String subject, String cause) {
+  record Omission(String subject, String cause) {
     Omission(Labelled.Rejection rejection) {
       this(rejection.source().toString(), rejection.cause());
     }
@@ -118,6 +118,7 @@ public final class LabelProblems implements Controller {
 
   @Override
   public void problems(Consumer<Problem> report) {
+    index.invalid().problem().ifPresent(report);
     summary(own)
         .ifPresent(
             text ->
@@ -141,7 +142,7 @@ public final class LabelProblems implements Controller {
   }
 
   /** Replicas share a cause, so it names one endpoint for each. */
-  private static Optional<String> summary(List<Omission> omissions) {
+  static Optional<String> summary(List<Omission> omissions) {
     Map<String, String> byCause = new LinkedHashMap<>();
     omissions.forEach(
         r -> byCause.putIfAbsent(r.cause(), InputText.escape(r.subject() + ": " + r.cause())));

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
  * omitted, because older agents reject unknown keys.
  *
  * @param dockerInterfaces "two", "auto" or "one"
+ * @param ingressBandwidth with {@code egressBandwidth}, each endpoint's default limit, such as
+ *     "10mbit"
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NetworkCreation(
@@ -20,8 +22,14 @@ public record NetworkCreation(
     @Nullable Integer hostBlock,
     @Nullable String reserved,
     @Nullable String kind,
-    @Nullable String dockerInterfaces) {
-  public static NetworkCreation of(CreateNetworkRequest r, @Nullable String dockerInterfaces) {
+    @Nullable String dockerInterfaces,
+    @Nullable String ingressBandwidth,
+    @Nullable String egressBandwidth) {
+  public static NetworkCreation of(
+      CreateNetworkRequest r,
+      @Nullable String dockerInterfaces,
+      @Nullable String ingressBandwidth,
+      @Nullable String egressBandwidth) {
     return new NetworkCreation(
         r.name(),
         r.subnet(),
@@ -31,6 +39,8 @@ public record NetworkCreation(
         r.hostBlock(),
         r.reserved(),
         r.kind(),
-        dockerInterfaces);
+        dockerInterfaces,
+        ingressBandwidth,
+        egressBandwidth);
   }
 }

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
  * would break callers' record patterns.
  *
  * @param dockerInterfaces "two", "auto" or "one"; null for a pool, and from agents before 0.5.0
+ * @param ingressBandwidth with {@code egressBandwidth}, each endpoint's default limit, such as
+ *     "10mbit"; null if unlimited
  */
 public record NetworkDetails(
     String name,
@@ -21,13 +23,19 @@ public record NetworkDetails(
     @Nullable String reserved,
     String kind,
     boolean labelServices,
-    @Nullable String dockerInterfaces) {
+    @Nullable String dockerInterfaces,
+    @Nullable String ingressBandwidth,
+    @Nullable String egressBandwidth) {
   /** Older agents send no kind. */
   public NetworkDetails {
     kind = Objects.requireNonNullElse(kind, "overlay");
   }
 
-  public static NetworkDetails of(NetworkView n, @Nullable String dockerInterfaces) {
+  public static NetworkDetails of(
+      NetworkView n,
+      @Nullable String dockerInterfaces,
+      @Nullable String ingressBandwidth,
+      @Nullable String egressBandwidth) {
     return new NetworkDetails(
         n.name(),
         n.id(),
@@ -39,7 +47,9 @@ public record NetworkDetails(
         n.reserved(),
         n.kind(),
         n.labelServices(),
-        dockerInterfaces);
+        dockerInterfaces,
+        ingressBandwidth,
+        egressBandwidth);
   }
 
   public NetworkView view() {

@@ -9,11 +9,21 @@ import org.jspecify.annotations.Nullable;
  * @param labelServices whether its endpoints' labels may define services
  * @param dockerInterfaces "two", "auto" or "one"
  * @param kind "overlay" or "internal"
+ * @param ingressBandwidth with {@code egressBandwidth}, each endpoint's default limit, such as
+ *     "10mbit" or "unlimited"
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NetworkUpdate(
-    @Nullable Boolean labelServices, @Nullable String dockerInterfaces, @Nullable String kind) {
+    @Nullable Boolean labelServices,
+    @Nullable String dockerInterfaces,
+    @Nullable String kind,
+    @Nullable String ingressBandwidth,
+    @Nullable String egressBandwidth) {
   public boolean setsNothing() {
-    return labelServices == null && dockerInterfaces == null && kind == null;
+    return labelServices == null
+        && dockerInterfaces == null
+        && kind == null
+        && ingressBandwidth == null
+        && egressBandwidth == null;
   }
 }

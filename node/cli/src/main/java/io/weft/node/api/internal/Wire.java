@@ -125,7 +125,8 @@ public final class Wire {
 
   /**
    * Adds {@code published}: the host ports that Weft forwards to a local endpoint, in the format of
-   * {@code docker ps}.
+   * {@code docker ps}. Also adds its effective bandwidth limits, such as "10mbit"; null if
+   * unlimited.
    */
   public record EndpointView(
       String id,
@@ -140,7 +141,9 @@ public final class Wire {
       @Nullable String runtime,
       List<String> allowedAddresses,
       List<String> ports,
-      List<String> published) {
+      List<String> published,
+      @Nullable String ingressBandwidth,
+      @Nullable String egressBandwidth) {
     /** Older agents omit these lists. */
     public EndpointView {
       aliases = Objects.requireNonNullElse(aliases, List.of());

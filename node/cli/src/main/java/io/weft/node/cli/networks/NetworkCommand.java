@@ -11,11 +11,13 @@ import io.weft.node.api.view.NetworkView;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.cli.common.CommandGroup;
 import io.weft.node.cli.common.NumberConverters;
+import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.Capability;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -31,6 +33,20 @@ import picocli.CommandLine.Parameters;
 public final class NetworkCommand extends CommandGroup {
   private static final String DOCKER_INTERFACES_HELP =
       "Interfaces per Docker container: two, one, or auto (two only if it publishes ports).";
+
+  static final class Limits {
+    @Option(
+        names = "--ingress-bandwidth",
+        paramLabel = "RATE",
+        description = "Default limit on what each endpoint receives, such as 10mbit, or unlimited.")
+    @Nullable String ingress;
+
+    @Option(
+        names = "--egress-bandwidth",
+        paramLabel = "RATE",
+        description = "Default limit on what each endpoint sends.")
+    @Nullable String egress;
+  }
 
   @Command(
       name = "create",
@@ -82,6 +98,8 @@ public final class NetworkCommand extends CommandGroup {
         description = DOCKER_INTERFACES_HELP + " Default: auto.")
     private @Nullable String dockerInterfaces;
 
+    @Mixin private final Limits limits = new Limits();
+
     @Option(names = "--internal", description = "Give endpoints no route out of the network.")
     private boolean internal;
 
@@ -115,9 +133,13 @@ public final class NetworkCommand extends CommandGroup {
       NetworkCreation creation =
           NetworkCreation.of(
               flannel == null ? request : FlannelFile.read(flannel, request, this::note),
-              dockerInterfaces);
+              dockerInterfaces,
+              limits.ingress,
+              limits.egress);
       NetworkDetails created = client.call("POST", "/v1/networks", creation, NetworkDetails.class);
-      return labelServices ? update(client, name, new NetworkUpdate(true, null, null)) : created;
+      return labelServices
+          ? update(client, name, new NetworkUpdate(true, null, null, null, null))
+          : created;
     }
 
     @Override
@@ -151,6 +173,8 @@ public final class NetworkCommand extends CommandGroup {
         description = DOCKER_INTERFACES_HELP + " Applies to each container when it next starts.")
     private @Nullable String dockerInterfaces;
 
+    @Mixin private final Limits limits = new Limits();
+
     @Option(
         names = "--internal",
         description =
@@ -160,11 +184,12 @@ public final class NetworkCommand extends CommandGroup {
     @Override
     protected NetworkDetails ask(ApiClient client) {
       String kind = internal == null ? null : internal ? "internal" : "overlay";
-      NetworkUpdate update = new NetworkUpdate(labelServices, dockerInterfaces, kind);
+      NetworkUpdate update =
+          new NetworkUpdate(labelServices, dockerInterfaces, kind, limits.ingress, limits.egress);
       if (update.setsNothing()) {
         throw new ApiException(
             ErrorKind.USAGE,
-            "nothing to change: pass --docker-interfaces, --internal or --[no-]label-services");
+            "nothing to change: pass --docker-interfaces, --ingress-bandwidth, --egress-bandwidth, --internal or --[no-]label-services");
       }
       return update(client, name, update);
     }
@@ -186,6 +211,10 @@ public final class NetworkCommand extends CommandGroup {
         text.append(
             "network %s is %s\n".formatted(network.name(), internal ? "internal" : "not internal"));
       }
+      BandwidthOptions.parse(limits.ingress, limits.egress)
+          .texts()
+          .forEach(
+              (key, rate) -> text.append("%s is %s in network %s\n".formatted(key, rate, name)));
       return text.toString();
     }
   }

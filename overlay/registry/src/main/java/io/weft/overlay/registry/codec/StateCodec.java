@@ -17,6 +17,7 @@ import io.weft.overlay.registry.proto.HostState;
 import io.weft.overlay.registry.proto.InstallGossipKey;
 import io.weft.overlay.registry.proto.StoreWrappedCaKey;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.desired.Bandwidth;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -39,6 +40,8 @@ public final class StateCodec {
             .setComposeProject(n.composeOrigin().project())
             .setComposeHash(n.composeOrigin().hash())
             .setLabelServices(n.labelServices())
+            .setIngressBandwidth(n.bandwidth().ingressBitsPerSecond())
+            .setEgressBandwidth(n.bandwidth().egressBitsPerSecond())
             .setDockerInterfaces(dockerInterfaces(n.dockerInterfaces()))
             .setHostBlockLength(n.hostBlockLength())
             .setHostBlockLength6(n.hostBlockLength6());
@@ -67,7 +70,8 @@ public final class StateCodec {
         n.getComposeKey(),
         n.getLabelServices(),
         dockerInterfaces(n.getDockerInterfaces()),
-        new ComposeOrigin(n.getComposeProject(), n.getComposeHash()));
+        new ComposeOrigin(n.getComposeProject(), n.getComposeHash()),
+        new Bandwidth(n.getIngressBandwidth(), n.getEgressBandwidth()));
   }
 
   public static io.weft.overlay.registry.proto.DockerInterfaces dockerInterfaces(

@@ -1,6 +1,7 @@
 package io.weft.overlay.registry.networks;
 
 import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.ComposeOrigin;
@@ -16,8 +17,11 @@ import io.weft.overlay.registry.state.CommandOutcome;
 import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.registry.state.RegistryData;
 import io.weft.overlay.registry.state.Requester;
+import io.weft.vxlan.desired.Bandwidth;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The commands for networks. */
@@ -48,7 +52,8 @@ public final class NetworkCommands {
       NetworkKind kind,
       String composeKey,
       @Nullable DockerInterfaces dockerInterfaces,
-      ComposeOrigin composeOrigin)
+      ComposeOrigin composeOrigin,
+      BandwidthOptions bandwidth)
       implements RegistryCommand {
 
     public CreateNetwork {
@@ -77,7 +82,8 @@ public final class NetworkCommands {
           NetworkKind.OVERLAY,
           "",
           null,
-          ComposeOrigin.NONE);
+          ComposeOrigin.NONE,
+          BandwidthOptions.NONE);
     }
 
     /** With nothing to avoid, and nothing reserved. */
@@ -92,87 +98,37 @@ public final class NetworkCommands {
     }
 
     public CreateNetwork avoiding(List<IpPrefix> blocks) {
-      return new CreateNetwork(
-          name,
-          subnet,
-          subnet6,
-          vni,
-          mtu,
-          hostBlockLength,
-          blocks,
-          reserved,
-          kind,
-          composeKey,
-          dockerInterfaces,
-          composeOrigin);
+      return copy(next -> next.avoid = blocks);
     }
 
     public CreateNetwork reserving(@Nullable IpPrefix part) {
-      return new CreateNetwork(
-          name,
-          subnet,
-          subnet6,
-          vni,
-          mtu,
-          hostBlockLength,
-          avoid,
-          part,
-          kind,
-          composeKey,
-          dockerInterfaces,
-          composeOrigin);
+      return copy(next -> next.reserved = part);
     }
 
     public CreateNetwork ofKind(NetworkKind other) {
-      return new CreateNetwork(
-          name,
-          subnet,
-          subnet6,
-          vni,
-          mtu,
-          hostBlockLength,
-          avoid,
-          reserved,
-          other,
-          composeKey,
-          dockerInterfaces,
-          composeOrigin);
+      return copy(next -> next.kind = other);
     }
 
     /** A copy of this command with a {@link Network#composeKey}. */
     public CreateNetwork withComposeKey(String key) {
-      return new CreateNetwork(
-          name,
-          subnet,
-          subnet6,
-          vni,
-          mtu,
-          hostBlockLength,
-          avoid,
-          reserved,
-          kind,
-          key,
-          dockerInterfaces,
-          composeOrigin);
+      return copy(next -> next.composeKey = key);
     }
 
     public CreateNetwork withDockerInterfaces(@Nullable DockerInterfaces interfaces) {
-      return new CreateNetwork(
-          name,
-          subnet,
-          subnet6,
-          vni,
-          mtu,
-          hostBlockLength,
-          avoid,
-          reserved,
-          kind,
-          composeKey,
-          interfaces,
-          composeOrigin);
+      return copy(next -> next.dockerInterfaces = interfaces);
     }
 
     public CreateNetwork withComposeOrigin(ComposeOrigin origin) {
+      return copy(next -> next.composeOrigin = origin);
+    }
+
+    public CreateNetwork withBandwidth(BandwidthOptions options) {
+      return copy(next -> next.bandwidth = options);
+    }
+
+    private CreateNetwork copy(Consumer<Builder> change) {
+      Builder next = new Builder();
+      change.accept(next);
       return new CreateNetwork(
           name,
           subnet,
@@ -180,12 +136,29 @@ public final class NetworkCommands {
           vni,
           mtu,
           hostBlockLength,
-          avoid,
-          reserved,
-          kind,
-          composeKey,
-          dockerInterfaces,
-          origin);
+          next.avoid,
+          next.reserved,
+          next.kind,
+          next.composeKey,
+          next.dockerInterfaces,
+          next.composeOrigin,
+          next.bandwidth);
+    }
+
+    /** The components of a copy, which start as this command's. */
+    private final class Builder {
+      List<IpPrefix> avoid = avoid();
+      @Nullable IpPrefix reserved = reserved();
+      NetworkKind kind = kind();
+      String composeKey = composeKey();
+      @Nullable DockerInterfaces dockerInterfaces = dockerInterfaces();
+      ComposeOrigin composeOrigin = composeOrigin();
+      BandwidthOptions bandwidth = bandwidth();
+    }
+
+    /** The new network's {@link Network#bandwidth}. */
+    public Bandwidth limits() {
+      return bandwidth.orElse(Bandwidth.UNLIMITED);
     }
 
     /** Omits an explicit {@code TWO} where it is the only behaviour and replicas lack the field. */
@@ -208,6 +181,9 @@ public final class NetworkCommands {
 
     @Override
     public Capability requirement() {
+      if (limits().isLimited()) {
+        return Capability.BANDWIDTH;
+      }
       if (dockerInterfaces != null) {
         return Capability.DOCKER_INTERFACES;
       }
@@ -255,18 +231,22 @@ public final class NetworkCommands {
       String name,
       @Nullable Boolean labelServices,
       @Nullable DockerInterfaces dockerInterfaces,
-      @Nullable NetworkKind kind)
+      @Nullable NetworkKind kind,
+      BandwidthOptions bandwidth)
       implements RegistryCommand {
     public UpdateNetwork(String name, boolean labelServices) {
-      this(name, labelServices, null, null);
+      this(name, labelServices, null, null, BandwidthOptions.NONE);
     }
 
     public UpdateNetwork(String name, DockerInterfaces dockerInterfaces) {
-      this(name, null, dockerInterfaces, null);
+      this(name, null, dockerInterfaces, null, BandwidthOptions.NONE);
     }
 
     @Override
     public Capability requirement() {
+      if (!bandwidth.isEmpty()) {
+        return Capability.BANDWIDTH;
+      }
       if (kind != null) {
         return Capability.KIND_UPDATES;
       }
@@ -300,6 +280,8 @@ public final class NetworkCommands {
       if (kind != null) {
         update.setKind(StateCodec.kind(kind));
       }
+      Optional.ofNullable(bandwidth.ingress()).ifPresent(update::setIngressBandwidth);
+      Optional.ofNullable(bandwidth.egress()).ifPresent(update::setEgressBandwidth);
     }
 
     @Override
@@ -314,6 +296,7 @@ public final class NetworkCommands {
       if (kind != null) {
         changes.add("kind is " + kind.text());
       }
+      bandwidth.texts().forEach((option, rate) -> changes.add(option + " is " + rate));
       outcome.event("network-updated", name, changes.toString());
     }
   }
@@ -363,6 +346,8 @@ public final class NetworkCommands {
             .setName(c.name())
             .setVni(c.vni())
             .setMtu(c.mtu())
+            .setIngressBandwidth(c.limits().ingressBitsPerSecond())
+            .setEgressBandwidth(c.limits().egressBitsPerSecond())
             .setKind(StateCodec.kind(c.kind()))
             .setComposeKey(c.composeKey())
             .setComposeProject(c.composeOrigin().project())
@@ -398,7 +383,8 @@ public final class NetworkCommands {
         StateCodec.kind(c.getKind()),
         c.getComposeKey(),
         c.hasDockerInterfaces() ? StateCodec.dockerInterfaces(c.getDockerInterfaces()) : null,
-        new ComposeOrigin(c.getComposeProject(), c.getComposeHash()));
+        new ComposeOrigin(c.getComposeProject(), c.getComposeHash()),
+        BandwidthOptions.of(new Bandwidth(c.getIngressBandwidth(), c.getEgressBandwidth())));
   }
 
   private static UpdateNetwork updateNetwork(io.weft.overlay.registry.proto.UpdateNetwork c)
@@ -407,6 +393,9 @@ public final class NetworkCommands {
         c.getName(),
         c.getKeepLabelServices() ? null : c.getLabelServices(),
         c.hasDockerInterfaces() ? StateCodec.dockerInterfaces(c.getDockerInterfaces()) : null,
-        c.hasKind() ? StateCodec.kind(c.getKind()) : null);
+        c.hasKind() ? StateCodec.kind(c.getKind()) : null,
+        new BandwidthOptions(
+            c.hasIngressBandwidth() ? c.getIngressBandwidth() : null,
+            c.hasEgressBandwidth() ? c.getEgressBandwidth() : null));
   }
 }

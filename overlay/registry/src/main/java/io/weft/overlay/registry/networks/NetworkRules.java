@@ -1,6 +1,7 @@
 package io.weft.overlay.registry.networks;
 
 import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.input.BitRate;
 import io.weft.overlay.ipam.BlockPool;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
@@ -26,6 +27,7 @@ import io.weft.overlay.registry.services.ServiceRules;
 import io.weft.overlay.registry.state.NetworkTable.Retired;
 import io.weft.overlay.registry.state.Refusals;
 import io.weft.overlay.registry.state.RegistryData;
+import io.weft.vxlan.desired.Bandwidth;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -76,6 +78,7 @@ final class NetworkRules {
     bad = bad != null || c.subnet6() == null ? bad : checkSubnet(data, c, c.subnet6(), true);
     bad = bad != null ? bad : checkVni(data, c.vni());
     bad = bad != null ? bad : checkMtu(c);
+    bad = bad != null ? bad : checkBandwidth(c.kind(), c.limits());
     bad = bad != null ? bad : checkInterfaces(c.kind(), dockerInterfaces(data, c));
     if (bad != null) {
       return bad;
@@ -113,7 +116,8 @@ final class NetworkRules {
             c.composeKey(),
             false,
             dockerInterfaces(data, c),
-            c.composeOrigin());
+            c.composeOrigin(),
+            c.limits());
     data.networks.add(network);
     return new Done(new NetworkAnswer(network));
   }
@@ -126,6 +130,16 @@ final class NetworkRules {
             && Capability.DOCKER_INTERFACES.availableAt(data.featureLevel)
         ? DockerInterfaces.AUTO
         : DockerInterfaces.TWO;
+  }
+
+  private static @Nullable Refused checkBandwidth(NetworkKind kind, Bandwidth limits) {
+    if (kind == NetworkKind.POOL && limits.isLimited()) {
+      return Refusals.invalid("a pool has no interfaces to limit; omit the bandwidth");
+    }
+    return BitRate.isValid((double) limits.ingressBitsPerSecond())
+            && BitRate.isValid((double) limits.egressBitsPerSecond())
+        ? null
+        : Refusals.invalid("a bandwidth limit must be from 1kbit to 1pbit");
   }
 
   private static @Nullable Refused checkInterfaces(NetworkKind kind, DockerInterfaces interfaces) {
@@ -242,7 +256,8 @@ final class NetworkRules {
         old.with(
             Objects.requireNonNullElse(c.kind(), old.kind()),
             Objects.requireNonNullElse(c.labelServices(), old.labelServices()),
-            Objects.requireNonNullElse(c.dockerInterfaces(), old.dockerInterfaces()));
+            Objects.requireNonNullElse(c.dockerInterfaces(), old.dockerInterfaces()),
+            c.bandwidth().orElse(old.bandwidth()));
     if ((old.kind() == NetworkKind.POOL) != (network.kind() == NetworkKind.POOL)) {
       return Refusals.invalid(
           "kind cannot change from %s to %s; remove the network and create it again"
@@ -258,6 +273,7 @@ final class NetworkRules {
       return Refusals.invalid("a pool cannot have services; use an overlay network");
     }
     Refused bad = checkInterfaces(network.kind(), network.dockerInterfaces());
+    bad = bad != null ? bad : checkBandwidth(network.kind(), network.bandwidth());
     if (bad != null) {
       return bad;
     }
