@@ -2,11 +2,15 @@ package io.weft.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.overlay.format.ServiceOptions;
+import io.weft.overlay.records.LabelGroup;
+import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.tunnelhealth.PathState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -53,6 +57,38 @@ class ReferenceDocsTest {
         .map(name -> name.replaceFirst("(_seconds)?(_total)?$", ""))
         .isNotEmpty()
         .hasSameElementsAs(meters);
+  }
+
+  @Test
+  void theLabelsPageListsTheLabelsAndOptionsInTheSource() throws IOException {
+    List<String> listed =
+        firstColumn("labels.md").stream()
+            .map(key -> key.replaceFirst("(NAME|KEY|\\*)$", ""))
+            .toList();
+    Set<String> labels = new TreeSet<>(WeftLabels.ALL);
+    labels.remove(LabelGroup.SERVICE.prefix());
+    ServiceOptions.KEYS.forEach(key -> labels.add(LabelGroup.SERVICE.prefix() + key));
+    assertThat(listed).filteredOn(key -> key.matches("weft\\.[^/]*")).hasSameElementsAs(labels);
+    assertThat(Stream.of(LabelGroup.values()))
+        .allMatch(group -> listed.stream().anyMatch(key -> key.startsWith(group.prefix())));
+
+    Map<String, String> declarations =
+        Map.of(
+            "record NetworkOptions(", " KEYS =([^;]*);",
+            "record AttachmentOptions(", " ALLOW =([^;]*);",
+            "record BandwidthOptions(", "GRESS =([^;]*);",
+            "record NetavarkPlugin(", "List.of\\(([^)]*)\\).contains\\(key\\)",
+            "class NetworkPolicyReader", " AUDIT =([^;]*);",
+            "record WorkerScope(", "_LABEL =([^;]*);");
+    String sources = String.join("\0", agentSources(""));
+    declarations.forEach(
+        (type, regex) -> {
+          String source = find(Pattern.quote(type) + "([^\0]*)", sources).getFirst();
+          assertThat(find("\"([^\"]+)\"", find(regex, source).toString()))
+              .as(type)
+              .isNotEmpty()
+              .isSubsetOf(listed);
+        });
   }
 
   private static void assertCurrent(String name, String generated) throws IOException {

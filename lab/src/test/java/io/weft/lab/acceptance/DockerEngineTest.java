@@ -80,6 +80,7 @@ class DockerEngineTest {
     assertThat(host.sh("weft endpoint inspect own"))
         .contains("ingressBandwidth: 7mbit", "egressBandwidth: 1gbit");
     assertThat(warnings()).contains("unknown label weft.wieght; did you mean 'weft.weight'?");
+    assertThat(host.run("weft explain own heir").out()).contains("egress-bandwidth 5mbit");
     host.sh("docker rm -f own heir; weft network rm slow");
     awaitOutput(host, NETWORKS, "blue\nspare");
   }

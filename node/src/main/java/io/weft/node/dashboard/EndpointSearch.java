@@ -8,6 +8,7 @@ import io.weft.overlay.agent.query.EndpointQueries;
 import io.weft.overlay.labels.PublicLabels;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.Network;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
@@ -15,13 +16,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Searches on the agent, so that a response stays small in a cluster of any size. */
 record EndpointSearch(
-    ClusterEndpoints endpoints, Map<NodeId, String> hostNames, Map<String, String> networkNames) {
+    ClusterEndpoints endpoints, Map<NodeId, String> hostNames, Map<String, Network> networks) {
   private static final int MAX_ROWS = 200;
   private static final Comparator<EndpointRow> ORDER =
       Comparator.comparing(EndpointRow::network)
@@ -33,7 +35,8 @@ record EndpointSearch(
     return new EndpointSearch(
         core.liveEndpointSnapshot(),
         core.members().stream().collect(Collectors.toMap(Member::id, Member::name)),
-        core.registry().networks().stream().collect(Collectors.toMap(Network::id, Network::name)));
+        core.registry().networks().stream()
+            .collect(Collectors.toMap(Network::id, network -> network)));
   }
 
   int countOn(NodeId host) {
@@ -75,7 +78,8 @@ record EndpointSearch(
   }
 
   private EndpointRow row(NodeId host, EndpointRecord endpoint) {
-    List<String> labels = new ArrayList<>();
+    Optional<Network> network = Optional.ofNullable(networks.get(endpoint.networkId()));
+    List<String> labels = new ArrayList<>(WeftLabels.describeLimits(endpoint, network));
     endpoint
         .labels()
         .forEach(
@@ -84,7 +88,7 @@ record EndpointSearch(
                     PublicLabels.includes(key) ? key + "=" + Redaction.label(key, value) : key));
     return new EndpointRow(
         endpoint.name().isEmpty() ? endpoint.id() : endpoint.name(),
-        networkNames.getOrDefault(endpoint.networkId(), endpoint.networkId()),
+        network.map(Network::name).orElse(endpoint.networkId()),
         endpoint.ips().stream().map(IpText::of).toList(),
         hostNames.getOrDefault(host, host.shortForm()),
         labels);

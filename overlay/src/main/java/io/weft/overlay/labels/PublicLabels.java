@@ -1,7 +1,6 @@
 package io.weft.overlay.labels;
 
 import io.weft.overlay.records.LabelGroup;
-import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.PolicyLabels;
 import io.weft.overlay.registry.ServiceSpec;
 import java.util.Set;
@@ -29,6 +28,6 @@ public final class PublicLabels {
   private PublicLabels() {}
 
   public static boolean includes(String key) {
-    return KEYS.contains(key) || WeftLabels.LIMITS.contains(key);
+    return KEYS.contains(key);
   }
 }

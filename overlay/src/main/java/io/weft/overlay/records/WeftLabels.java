@@ -61,6 +61,15 @@ public final class WeftLabels {
         limit(labels, EGRESS_BANDWIDTH, defaults.egressBitsPerSecond()));
   }
 
+  /** The effective limits for display, such as "egress-bandwidth 10mbit". */
+  public static List<String> describeLimits(EndpointRecord endpoint, Optional<Network> network) {
+    Bandwidth limits =
+        endpoint.gateway() == null ? bandwidth(endpoint.labels(), network) : Bandwidth.UNLIMITED;
+    return BandwidthOptions.of(limits).texts().entrySet().stream()
+        .map(rate -> rate.getKey() + " " + rate.getValue())
+        .toList();
+  }
+
   private static long limit(Map<String, String> labels, String key, long byDefault) {
     Optional<Long> lowered =
         Optional.ofNullable(labels.get(fromImage(key)))

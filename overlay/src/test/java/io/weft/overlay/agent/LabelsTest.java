@@ -211,6 +211,9 @@ final class LabelsTest {
     world.get(3).crash();
     world.get(2).plan = null;
     world.get(2).restart();
+    for (int i = 0; i < 1_000 && world.get(2).plan == null; i++) {
+      world.run(1);
+    }
     assertThat(Stream.of(own, image, wrong).map(this::limits))
         .as("the first plan")
         .isEqualTo(expected);

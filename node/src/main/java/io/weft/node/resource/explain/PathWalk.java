@@ -12,6 +12,7 @@ import io.weft.overlay.input.Nearest;
 import io.weft.overlay.policy.Party;
 import io.weft.overlay.policy.PolicyEvaluator;
 import io.weft.overlay.policy.Verdict;
+import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.NetworkKind;
@@ -103,10 +104,19 @@ final class PathWalk {
                   "unknown name or address '" + name + "'",
                   "see 'weft endpoints', 'weft service ls' and 'weft members'; a container must be running on a Weft network"
                       + Nearest.hint(name, topology.names()));
-          case 1 -> step.met(listed);
+          case 1 -> step.met(listed + limits(found.getFirst()));
           default ->
               step.failed(found.size() + " matches, including " + listed, "use an address or ID");
         });
+  }
+
+  private String limits(Target target) {
+    var network = topology.networks().stream().filter(n -> n.id().equals(target.networkId()));
+    return target.endpoint() == null
+        ? ""
+        : WeftLabels.describeLimits(target.endpoint(), network.findFirst()).stream()
+            .map(limit -> ", " + limit)
+            .collect(Collectors.joining());
   }
 
   boolean alive(Member host) {

@@ -127,7 +127,7 @@ final class ManifestTest {
   void eachBandwidthDefaultChangesOnItsOwn() throws Exception {
     apply("networks: [{name: blue, ingress-bandwidth: 10M}]");
     apply("networks: [{name: blue, egress-bandwidth: 1Gbit}]");
-    assertThat(export()).contains("ingress-bandwidth: 10mbit", "egress-bandwidth: 1gbit");
+    assertThat(export()).contains("ingress-bandwidth: \"10mbit", "egress-bandwidth: \"1gbit");
     apply("networks: [{name: blue, ingress-bandwidth: 0}]");
     assertThat(export()).contains("egress-bandwidth").doesNotContain("ingress-bandwidth");
     assertThatThrownBy(() -> apply("networks: [{name: p, kind: pool, egress-bandwidth: 1M}]"))
