@@ -94,6 +94,7 @@ class DomainEgressTest {
               hosts,
               "host-record=feed.example.com,198.51.100.1",
               "host-record=other.example.net,198.51.100.2",
+              "host-record=cdn.example.net,198.51.100.4",
               "host-record=inner.example.com,10.200.0.1")
           .connect(host);
       hosts.startCluster();
@@ -126,11 +127,40 @@ class DomainEgressTest {
       for (String mode : modes) {
         assertEnforcingKeepsTheSite(host, mode);
       }
+      assertCustomRecordsObeyTheRules(host);
       // No policy of its second network selects the container, but those of its first still apply.
       host.sh("docker network connect one two");
       assertThat(host.run("weft policy explain --network one two 198.51.100.1 443").out())
           .contains("no rule lists this port");
     }
+  }
+
+  private static void assertCustomRecordsObeyTheRules(Host host) throws Exception {
+    host.sh(
+        """
+        echo 'dns:
+        - {network: one, name: "*.apps.example", type: CNAME, values: [one]}
+        - {network: one, name: other, type: CNAME, values: [other.example.net]}
+        - {network: one, name: fixed.example.net, type: A, values: [198.51.100.3]}
+        - {network: one, name: fixed.example.com, type: A, values: [198.51.100.3]}
+        - {network: one, name: cdn.example.com, type: CNAME, values: [cdn.example.net]}' >/run/dns.yaml
+        weft apply -f /run/dns.yaml
+        """);
+    AcceptanceLab.until(
+        "the records resolve", () -> host.succeeds("docker exec one ping -c1 a.apps.example"));
+    String get = "docker exec one wget -qO- http://";
+    assertThat(host.sh(get + "other 2>&1 || true")).contains("bad address");
+    assertThat(host.succeeds("docker exec one nc -w 1 fixed.example.net 80")).isFalse();
+    assertThat(host.sh(get + "fixed.example.com")).startsWith("hello");
+    assertThat(host.sh(get + "cdn.example.com")).startsWith("hello");
+    assertThat(host.sh("docker run --rm --network one busybox wget -qO- http://other"))
+        .startsWith("hello");
+
+    host.sh("weft expose one --dns");
+    String dig = "dig -r @$(ip -4 -o address | grep -oP 'wfh\\S+ +inet \\K[0-9.]+') ";
+    assertThat(host.sh(dig + "+short a.apps.example")).startsWith("one.one.weft.\n10.70.");
+    assertThat(host.sh(dig + "+short other.one.weft")).endsWith("198.51.100.2");
+    assertThat(host.sh(dig + "other.example.net")).contains("NXDOMAIN");
   }
 
   private static void assertEnforcingKeepsTheSite(Host host, String name) throws Exception {

@@ -58,9 +58,14 @@ final class PodmanTest {
     three.sh(podman5 + " network reload --all");
     assertThat(three.sh(podman5 + " exec five" + addresses)).hasLineCount(2).isEqualTo(before);
 
+    one.sh("weft dns add blue '*.apps.example' CNAME moby");
     awaitNames(one, "docker exec moby", "four five");
-    awaitNames(two, "podman exec four", "five new moby plain 192.0.2.254");
-    awaitNames(three, podman5 + " exec five", "four old moby plain 192.0.2.254 192.0.2.3:8076");
+    awaitNames(two, "podman exec four", "five new a.apps.example moby plain 192.0.2.254");
+    awaitNames(
+        three,
+        podman5 + " exec five",
+        "four old a.apps.example moby plain 192.0.2.254 192.0.2.3:8076");
+    one.sh("weft dns rm blue '*.apps.example'");
     for (String published : List.of("192.0.2.2:8076", "192.0.2.3:8076")) {
       assertThat(seenBy(published, hosts.router(), "")).isEqualTo("192.0.2.254");
     }

@@ -3,6 +3,7 @@ package io.weft.node.dns;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.weft.linux.ip.IpAddress;
+import io.weft.vxlan.desired.DomainPeer;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,6 +45,12 @@ public record Answer(
   private static final int HTTPS = 65;
   private static final int IPV4_HINT = 4;
   private static final int IPV6_HINT = 6;
+
+  /** Only the addresses that a rule must list under {@code private} to open them. */
+  Answer onlyPrivate() {
+    List<InetAddress> kept = addresses.stream().filter(ip -> !DomainPeer.isPublic(ip)).toList();
+    return new Answer(List.of(), kept, ttlSeconds, Map.of());
+  }
 
   /** Null if the response is malformed, or has another question. */
   static @Nullable Answer parse(Query query, ByteBuf response) {

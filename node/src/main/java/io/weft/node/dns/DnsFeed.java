@@ -2,19 +2,23 @@ package io.weft.node.dns;
 
 import io.weft.collect.PersistentMap;
 import io.weft.gossip.Member;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.node.control.ControlLoop;
 import io.weft.overlay.agent.query.ClusterQueries;
 import io.weft.overlay.agent.query.HostQueries;
 import io.weft.overlay.agent.query.PolicyQueries;
 import io.weft.overlay.agent.query.ServiceQueries;
 import io.weft.overlay.agent.routing.Routing;
+import io.weft.overlay.dns.CustomNames;
 import io.weft.overlay.dns.Preferences;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.PolicyIndex;
+import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.service.Backend;
 import io.weft.security.identity.NodeId;
@@ -41,6 +45,8 @@ public final class DnsFeed {
   private List<Service> services = List.of();
   private Map<String, Service> servicesByName = Map.of();
   private PersistentMap<String, DnsState.Exposed> exposed = PersistentMap.empty();
+  private PersistentMap<ResourceId, DnsRecordSet> records = PersistentMap.empty();
+  private final Map<String, CustomNames> indexes = new TreeMap<>();
   private PolicyIndex policies = PolicyIndex.EMPTY;
 
   /** The clients that need a resolver or {@link EgressGaps}. */
@@ -67,6 +73,7 @@ public final class DnsFeed {
     return service;
   }
 
+  @SuppressWarnings("ReferenceEquality") // this runs after every step
   private void push(HostQueries core) {
     List<Service> current = core.balancedServices();
     if (!current.equals(services)) {
@@ -74,6 +81,11 @@ public final class DnsFeed {
     }
     services = current;
     long latest = core.topologyRevision() + core.serviceRevision() + core.nameRevision();
+    if (records != core.registry().dnsRecords()) {
+      records = core.registry().dnsRecords();
+      indexes.clear();
+      revision = -1;
+    }
     if (revision != latest || egressChanged(core)) {
       revision = latest;
       service.update(capture(core));
@@ -103,11 +115,18 @@ public final class DnsFeed {
             .toList();
     ClusterEndpoints endpoints = core.resolvableEndpoints();
     var tasks = tasks(core, networks, endpoints);
+    Map<String, Set<IpPrefix>> routes = new TreeMap<>();
+    for (Network network : networks) {
+      if (!records.isEmpty()) {
+        indexes.computeIfAbsent(network.name(), name -> CustomNames.of(core.registry(), name));
+        routes.put(network.name(), core.routedSubnets(network.vni()));
+      }
+    }
     return new DnsState(
         clients,
         networks,
         endpoints,
-        new Preferences(servicesByName, tasks, ownRegion(core)),
+        new Preferences(servicesByName, tasks, ownRegion(core), Map.copyOf(indexes), routes),
         List.copyOf(exposed.values()));
   }
 

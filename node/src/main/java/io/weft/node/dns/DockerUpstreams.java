@@ -92,7 +92,7 @@ record DockerUpstreams(EngineSandbox sandbox, Zone zone, List<InetAddress> hostS
     return network.containers().stream().anyMatch(c -> c.addresses().containsAll(addresses));
   }
 
-  private boolean isInternal() {
+  boolean isInternal() {
     return sandbox.attachments().isEmpty()
         ? zone.isInternal()
         : sandbox.attachments().stream().allMatch(Attachment::internal);

@@ -3,6 +3,7 @@ package io.weft.node.dns;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.dns.DnsState.Client;
 import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.dns.EgressRules;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.vxlan.desired.DeviceNames;
@@ -155,6 +156,19 @@ final class EgressGaps implements AutoCloseable {
               "apply an egress policy there too"));
     }
     DockerUpstreams docker = scopes.upstreamsOf(endpoint.netns(), members);
+    EgressRules rules = Scopes.rulesOf(members);
+    docker
+        .zone()
+        .zoneServers(rules)
+        .filter(server -> docker.zone().routes(server.ip()) && !docker.zone().contains(server.ip()))
+        .filter(server -> !rules.reaches(server.ip(), server.port()))
+        .map(
+            server ->
+                name + " may not query " + server.ip().getHostAddress() + " for a forwarded zone")
+        .forEach(
+            gap ->
+                gaps.add(
+                    Problem.warn(UNSERVED, gap, "allow that server's DNS port with a cidr rule")));
     if (docker.sandbox().netAdmin()) {
       gaps.add(
           Problem.warn(

@@ -50,6 +50,16 @@ final class Forwarder {
 
   /** Tries the servers in order and replies exactly once, with SERVFAIL if none responds. */
   void forward(Query query, boolean tcp, List<Upstream> servers, Consumer<ByteBuf> reply) {
+    forward(query, tcp, servers, _ -> {}, reply);
+  }
+
+  /** Also passes each attempt's socket to {@code opened}. Closing it abandons the attempt. */
+  void forward(
+      Query query,
+      boolean tcp,
+      List<Upstream> servers,
+      Consumer<Channel> opened,
+      Consumer<ByteBuf> reply) {
     Channel channel = servers.isEmpty() ? null : open(tcp, servers.getFirst().inside());
     if (channel == null) {
       reply.accept(
@@ -67,6 +77,7 @@ final class Forwarder {
     channel.pipeline().addLast(attempt);
     loop.eventLoop().register(channel);
     channels.add(channel);
+    opened.accept(channel);
     int seconds = rest.isEmpty() ? LAST_SERVER_SECONDS : FAILOVER_SECONDS;
     Future<?> timeout =
         loop.eventLoop()
@@ -85,7 +96,7 @@ final class Forwarder {
               if (attempt.response != null) {
                 reply.accept(attempt.response);
               } else {
-                forward(query, tcp, rest, reply);
+                forward(query, tcp, rest, opened, reply);
               }
             });
 

@@ -89,7 +89,8 @@ final class Query {
     if (dnsClass == DnsRecord.CLASS_IN || dnsClass == DnsRecord.CLASS_ANY) {
       type =
           switch (requested.name()) {
-            case "A", "AAAA", "MX", "PTR", "SRV", "ANY" -> QueryType.valueOf(requested.name());
+            case "A", "AAAA", "CNAME", "MX", "PTR", "SRV", "TXT", "ANY" ->
+                QueryType.valueOf(requested.name());
             default -> QueryType.OTHER;
           };
     }
@@ -190,6 +191,17 @@ final class Query {
           udpPayloadSize < UNFRAGMENTED_UDP_BYTES ? CLASSIC_UDP_BYTES : UNFRAGMENTED_UDP_BYTES);
       out.writeInt(ednsFlags & ResponseWriter.DNSSEC_OK).writeShort(0);
     }
+    return new Query(ByteBufUtil.getBytes(out));
+  }
+
+  /** The {@link #minimal} query for another name. */
+  Query renamed(String target, int id) {
+    ByteBuf minimal = minimal(id).message();
+    ByteBuf out = Unpooled.buffer().writeBytes(minimal, HEADER_BYTES);
+    for (String label : (target + ".").split("\\.", -1)) {
+      ByteBufUtil.writeAscii(out.writeByte(label.length()), label);
+    }
+    out.writeBytes(minimal.readerIndex(questionEnd - Integer.BYTES));
     return new Query(ByteBufUtil.getBytes(out));
   }
 

@@ -1,7 +1,6 @@
 package io.weft.node.dns;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.EventLoop;
 import io.netty.handler.codec.dns.DnsResponseCode;
 import io.weft.overlay.dns.EgressRules;
 import io.weft.overlay.dns.Lookup;
@@ -21,8 +20,9 @@ final class Responder {
   private static final int ENGINE_WAIT_MILLIS = 1_000;
   private static final int POLL_MILLIS = 2;
   private static final int MAX_HELD = 64;
+  private static final int MAX_ALIASES = 8;
 
-  private final EventLoop loop;
+  private final DnsLoop loop;
   private final Forwarder forwarder;
   private final DnsStats stats;
   private final OutsideNames outside;
@@ -46,6 +46,8 @@ final class Responder {
    * @param upstreams null if names outside the zone do not exist for this namespace
    * @param allowlist null without domain rules
    * @param verifiers where to repeat the lookups that Docker's resolver answers
+   * @param internal whether the namespace has only internal networks
+   * @param guarded whether {@link EngineGuard} keeps it from forging responses
    */
   record Scope(
       Zone zone,
@@ -53,11 +55,20 @@ final class Responder {
       EngineNames engineNames,
       List<String> endpointIds,
       @Nullable EgressRules allowlist,
-      AnswerVerifier.Servers verifiers) {}
+      AnswerVerifier.Servers verifiers,
+      boolean internal,
+      boolean guarded) {
+    /**
+     * Whether this is an exposed network's resolver, which forwards no name of a client's choice.
+     */
+    boolean isAuthoritative() {
+      return endpointIds.isEmpty();
+    }
+  }
 
   Responder(
       DnsLoop loop, Forwarder forwarder, DnsStats stats, Supplier<Scope> scope, Permits permits) {
-    this.loop = loop.eventLoop();
+    this.loop = loop;
     outside = new OutsideNames(loop, forwarder, stats, permits);
     this.forwarder = forwarder;
     this.stats = stats;
@@ -73,7 +84,7 @@ final class Responder {
     if (query == null) {
       return;
     }
-    Request request = new Request(query, tcp, reply);
+    Request request = new Request(query, tcp, List.of(), reply);
     if (query.status().equals(DnsResponseCode.NOERROR)) {
       resolve(request);
     } else {
@@ -89,7 +100,34 @@ final class Responder {
     }
     Query query = request.query();
     Lookup result = current.zone().lookup(query.name(), query.type());
-    List<Upstream> upstreams = current.upstreams();
+    switch (result) {
+      case Lookup.Found _, Lookup.Miss _ -> resolveBuiltIn(request, current, result);
+      case Lookup.Custom custom -> outside.answer(request, current, custom);
+      case Lookup.Alias alias -> chase(request, alias);
+      case Lookup.Forwarded zone -> outside.resolveInZone(request, current, zone.servers());
+    }
+  }
+
+  /** Stub resolvers do not follow a CNAME record, so the response must have the whole chain. */
+  private void chase(Request request, Lookup.Alias alias) {
+    if (request.aliases().size() == MAX_ALIASES || !request.query().isOrdinary()) {
+      stats.record(DnsStats.Result.SERVFAIL);
+      request.finish(DnsResponseCode.SERVFAIL);
+      return;
+    }
+    Query target = request.query().renamed(alias.target(), loop.nextQueryId());
+    Consumer<ByteBuf> reply =
+        response -> {
+          request.reply().accept(request.response().finishAlias(target, response, request.tcp()));
+          response.release();
+        };
+    resolve(new Request(target, request.tcp(), request.chainTo(alias.name()), reply));
+  }
+
+  private void resolveBuiltIn(Request request, Scope current, Lookup result) {
+    Query query = request.query();
+    List<Upstream> upstreams =
+        current.isAuthoritative() && request.aliases().isEmpty() ? null : current.upstreams();
     if (upstreams != null && Zone.yieldsToUpstream(query.name(), query.type(), result)) {
       outside.resolve(request, current, upstreams, result instanceof Lookup.Found);
     } else if (result instanceof Lookup.Found(List<ZoneRecord> records)) {
@@ -124,7 +162,7 @@ final class Responder {
           held--;
           resolve(request);
         };
-    var _ = loop.schedule(retry, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = loop.eventLoop().schedule(retry, POLL_MILLIS, TimeUnit.MILLISECONDS);
     return true;
   }
 
@@ -132,7 +170,8 @@ final class Responder {
       Request request, List<Upstream> engine, Zone zone, List<ZoneRecord> records) {
     // Docker passes a name that it lacks to its upstream, which may be unreachable.
     Future<?> timeout =
-        loop.schedule(() -> answer(request, records), ENGINE_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        loop.eventLoop()
+            .schedule(() -> answer(request, records), ENGINE_WAIT_MILLIS, TimeUnit.MILLISECONDS);
     forwarder.forward(
         request.query(),
         request.tcp(),
@@ -160,7 +199,6 @@ final class Responder {
 
   private void answer(Request request, List<ZoneRecord> records) {
     stats.record(DnsStats.Result.LOCAL);
-    ResponseWriter response = request.response().answer(records, request.tcp());
-    request.reply().accept(response.finish(DnsResponseCode.NOERROR));
+    request.answer(records);
   }
 }

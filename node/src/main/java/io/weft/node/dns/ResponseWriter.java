@@ -10,6 +10,7 @@ import io.netty.handler.codec.dns.DnsResponseCode;
 import io.weft.overlay.dns.ZoneRecord;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -24,7 +25,7 @@ import java.util.concurrent.ThreadLocalRandom;
 final class ResponseWriter extends DefaultDnsRecordEncoder {
   static final int MAX_TCP_BYTES = 65_535;
 
-  private static final int TTL_SECONDS = 5;
+  static final int TTL_SECONDS = 5;
   private static final int FLAGS_OFFSET = 2;
   private static final int AUTHORITATIVE = 0x0400;
   static final int TRUNCATED = 0x0200;
@@ -33,6 +34,8 @@ final class ResponseWriter extends DefaultDnsRecordEncoder {
   static final int CHECKING_DISABLED = 0x0010;
   static final int DNSSEC_OK = 0x8000;
   private static final int OPT_BYTES = 11;
+  private static final int TYPE_TO_DATA = 10;
+  private static final int MAX_STRING_BYTES = 255;
   private static final int POINTER = 0xc000;
   private static final int MAX_POINTER_OFFSET = 0x3fff;
 
@@ -56,8 +59,7 @@ final class ResponseWriter extends DefaultDnsRecordEncoder {
 
   /** Adds as many of the records as fit. */
   ResponseWriter answer(List<ZoneRecord> records, boolean tcp) {
-    int size = tcp ? MAX_TCP_BYTES : Math.min(query.udpPayloadSize(), Query.MAX_BYTES);
-    int limit = size - (query.edns() ? OPT_BYTES : 0);
+    int limit = limit(tcp);
     Map<InetAddress, Integer> glue = new LinkedHashMap<>();
     for (ZoneRecord record : arrange(records)) {
       int target = out.writerIndex() + SRV_TARGET_OFFSET;
@@ -77,6 +79,60 @@ final class ResponseWriter extends DefaultDnsRecordEncoder {
           }
         });
     return this;
+  }
+
+  private int limit(boolean tcp) {
+    int size = tcp ? MAX_TCP_BYTES : Math.min(query.udpPayloadSize(), Query.MAX_BYTES);
+    return size - (query.edns() ? OPT_BYTES : 0);
+  }
+
+  /** Completes the message with a CNAME record, followed by the answers for its target. */
+  ByteBuf finishAlias(Query target, ByteBuf response, boolean tcp) {
+    answer(List.of(new ZoneRecord.Cname(target.hostName())), tcp);
+    ByteBuf in = response.slice();
+    flags |= WireRecord.isTruncated(in) ? TRUNCATED : 0;
+    if (answers == 0 || Answer.parse(target, in) == null) {
+      return finish((flags & TRUNCATED) != 0 ? DnsResponseCode.NOERROR : DnsResponseCode.SERVFAIL);
+    }
+    int shift = out.writerIndex() - target.questionEnd();
+    for (WireRecord record : WireRecord.readAll(in, target.questionEnd())) {
+      int start = out.writerIndex();
+      if (record.section() != WireRecord.Section.ANSWER) {
+        break;
+      }
+      if (record.end() + shift > Math.min(limit(tcp), MAX_POINTER_OFFSET)) {
+        flags |= tcp ? 0 : TRUNCATED;
+        break;
+      }
+      out.writeBytes(in, start - shift, record.end() + shift - start);
+      relocate(start, target, shift);
+      int data = record.start() + shift;
+      switch (DnsRecordType.valueOf(out.getUnsignedShort(data - TYPE_TO_DATA)).name()) {
+        case "CNAME", "DNAME", "NS", "PTR" -> relocate(data, target, shift);
+        case "MX" -> relocate(data + Short.BYTES, target, shift);
+        case "SRV" -> relocate(data + 3 * Short.BYTES, target, shift);
+        case "SOA" -> relocate(relocate(data, target, shift), target, shift);
+        default -> {} // newer types have no compressed names (RFC 3597, section 4)
+      }
+      answers++;
+    }
+    return finish(WireRecord.code(in));
+  }
+
+  /** Corrects the compression pointer of a name that has moved, and returns the name's end. */
+  private int relocate(int name, Query target, int shift) {
+    int at = name;
+    while (at < out.writerIndex() && out.getByte(at) > 0) {
+      at += out.getByte(at) + 1;
+    }
+    if (at + 1 >= out.writerIndex() || out.getByte(at) == 0) {
+      return at + 1;
+    }
+    int offset = out.getShort(at) & MAX_POINTER_OFFSET;
+    // The CNAME's data replaces the target's question, but has no type and class after it.
+    int moved = offset + shift + (offset < target.questionEnd() ? Integer.BYTES : 0);
+    out.setShort(at, POINTER | moved);
+    return at + Short.BYTES;
   }
 
   /**
@@ -141,8 +197,20 @@ final class ResponseWriter extends DefaultDnsRecordEncoder {
         writeName(target);
         yield DnsRecordType.PTR;
       }
+      case ZoneRecord.Cname(String target) -> {
+        writeName(target);
+        yield DnsRecordType.CNAME;
+      }
+      case ZoneRecord.Txt(String text) -> {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        for (int i = 0; i == 0 || i < bytes.length; i += MAX_STRING_BYTES) {
+          int length = Math.min(MAX_STRING_BYTES, bytes.length - i);
+          out.writeByte(length).writeBytes(bytes, i, length);
+        }
+        yield DnsRecordType.TXT;
+      }
       case ZoneRecord.Srv srv -> {
-        out.writeShort(0).writeShort(1).writeShort(srv.port()); // priority, weight, port
+        out.writeShort(srv.priority()).writeShort(srv.weight()).writeShort(srv.port());
         writeName(srv.target());
         yield DnsRecordType.SRV;
       }

@@ -87,25 +87,35 @@ final class Scopes {
    * the result.
    */
   Supplier<Scope> of(List<Client> clients) {
+    return cached(() -> derive(clients));
+  }
+
+  private Supplier<Scope> cached(Supplier<Scope> source) {
     return new Supplier<>() {
       @Override
       public Scope get() {
         refreshServers();
-        return cache.computeIfAbsent(this, _ -> derive(clients));
+        return cache.computeIfAbsent(this, _ -> source.get());
       }
     };
   }
 
-  /** One network's names. Forwarding could loop, and would open an internal network. */
+  /** One network's names. The upstream servers are only for the targets of its CNAME records. */
   Supplier<Scope> authoritative(String networkId) {
-    return () ->
-        new Scope(
-            zone.restrictTo(Set.of(networkId)).forHost(),
-            null,
-            EngineNames.KNOWN,
-            List.of(),
-            null,
-            AnswerVerifier.Servers.NONE);
+    return cached(
+        () -> withoutEngine(zone.restrictTo(Set.of(networkId)).forHost(), List.of(), null));
+  }
+
+  private Scope withoutEngine(Zone visible, List<String> ids, @Nullable EgressRules allowlist) {
+    return new Scope(
+        visible,
+        visible.isInternal() ? null : hostServers.stream().map(Upstream::fromHost).toList(),
+        EngineNames.KNOWN,
+        ids,
+        allowlist,
+        AnswerVerifier.Servers.NONE,
+        visible.isInternal(),
+        false);
   }
 
   private Scope derive(List<Client> clients) {
@@ -116,14 +126,7 @@ final class Scopes {
     EgressRules rules = rulesOf(clients);
     EgressRules allowlist = rules.hasDomains() ? rules : null;
     if (docker.isEmpty()) {
-      List<Upstream> servers = hostServers.stream().map(Upstream::fromHost).toList();
-      return new Scope(
-          visible,
-          visible.isInternal() ? null : servers,
-          EngineNames.KNOWN,
-          ids,
-          allowlist,
-          AnswerVerifier.Servers.NONE);
+      return withoutEngine(visible, ids, allowlist);
     }
     DockerUpstreams choice = upstreamsOf(docker.getFirst().netns(), clients);
     List<Attachment> attachments = choice.sandbox().attachments();
@@ -145,7 +148,9 @@ final class Scopes {
         engine.equals(servers)
             ? visible.searchedAs(attachments)
             : visible.replacingEngine(attachments);
-    return new Scope(searched, servers, names, ids, allowlist, choice.verifiers());
+    boolean guarded = allowlist != null && !attachments.isEmpty() && !choice.sandbox().netAdmin();
+    return new Scope(
+        searched, servers, names, ids, allowlist, choice.verifiers(), choice.isInternal(), guarded);
   }
 
   static EgressRules rulesOf(List<Client> clients) {

@@ -1,12 +1,16 @@
 package io.weft.node.dns;
 
 import io.weft.collect.PersistentMap;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
 import io.weft.node.api.ApiClient;
+import io.weft.node.api.internal.RouteView;
+import io.weft.node.api.internal.RoutesView;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.MemberView;
 import io.weft.node.api.view.ServiceView;
 import io.weft.overlay.agent.routing.Routing;
+import io.weft.overlay.dns.CustomNames;
 import io.weft.overlay.dns.Preferences;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.LocalState;
@@ -25,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Rebuilds a running agent's DNS state from its files and API, which older releases also have. */
@@ -49,13 +54,33 @@ public final class StandbyState {
       endpoints = endpoints.with(host, endpoints.of(host).with(view.id(), record.orElse(null)));
     }
     List<Service> services = registry.services().stream().filter(Service::isBalanced).toList();
+    Map<String, CustomNames> custom = new TreeMap<>();
+    for (Network network : registry.networks()) {
+      custom.computeIfAbsent(network.name(), name -> CustomNames.of(registry, name));
+    }
     return new DnsState(
         clients,
         registry.networks(),
         endpoints,
         new Preferences(
-            PersistentMap.index(services, Service::name), tasks(agent, endpoints), region(agent)),
+            PersistentMap.index(services, Service::name),
+            tasks(agent, endpoints),
+            region(agent),
+            custom,
+            custom.isEmpty() ? Map.of() : routes(agent)),
         List.of());
+  }
+
+  private static Map<String, Set<IpPrefix>> routes(ApiClient agent) {
+    Map<String, Set<IpPrefix>> routes = new TreeMap<>();
+    for (RouteView route : agent.get("/v1/routes", RoutesView.class).routes()) {
+      if (route.type().equals("advertised") && !route.state().equals("pending")) {
+        routes
+            .computeIfAbsent(route.network(), _ -> new TreeSet<>())
+            .add(IpPrefix.parse(route.subnet()));
+      }
+    }
+    return routes;
   }
 
   private static EndpointRecord recordOf(EndpointView view, Network network) {
@@ -69,7 +94,7 @@ public final class StandbyState {
             .map(InetAddress::ofLiteral)
             .toList(),
         MacAddress.parse(view.mac()),
-        new TreeMap<>(),
+        view.labels(),
         0,
         view.aliases(),
         view.ports().stream().map(PortRange::parse).toList());

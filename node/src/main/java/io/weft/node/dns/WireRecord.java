@@ -2,6 +2,7 @@ package io.weft.node.dns;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.dns.DnsRecord;
+import io.netty.handler.codec.dns.DnsResponseCode;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -57,6 +58,10 @@ record WireRecord(Section section, String owner, int type, int ttlSeconds, int s
     int start = in.readerIndex();
     return new WireRecord(
         section, owner, usable ? type : 0, ttl, start, in.skipBytes(length).readerIndex());
+  }
+
+  static DnsResponseCode code(ByteBuf message) {
+    return DnsResponseCode.valueOf(message.getByte(message.readerIndex() + 3) & 0xf);
   }
 
   static boolean isTruncated(ByteBuf message) {

@@ -8,6 +8,7 @@ import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.dns.DnsState.Client;
 import io.weft.node.testing.Dig;
 import io.weft.node.testing.Netns;
+import io.weft.overlay.dns.Preferences;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
@@ -50,6 +51,7 @@ final class DnsRig implements Permits {
 
   final BlockingQueue<Permit> permits = new LinkedBlockingQueue<>();
   final BlockingQueue<String> observed = new LinkedBlockingQueue<>();
+  Preferences preferences = Preferences.NONE;
   volatile boolean filterRefuses;
 
   private final List<AutoCloseable> open = new ArrayList<>();
@@ -123,7 +125,9 @@ final class DnsRig implements Permits {
     return new DnsState(
         PersistentMap.index(clients, Client::toString),
         NETWORKS,
-        ClusterEndpoints.NONE.with(NodeId.ofBytes(new byte[NodeId.BYTES]), records));
+        ClusterEndpoints.NONE.with(NodeId.ofBytes(new byte[NodeId.BYTES]), records),
+        preferences,
+        List.of());
   }
 
   /** The Nth record has the addresses 10.1.0.0 + N and fd01::N. */

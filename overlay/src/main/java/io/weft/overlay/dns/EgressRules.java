@@ -41,6 +41,10 @@ public record EgressRules(List<Policy.Rule> rules, List<DomainPeer> domains) {
     return false;
   }
 
+  boolean overlaps(String zone) {
+    return allows(zone) || domains.stream().anyMatch(d -> d.pattern().endsWith("." + zone));
+  }
+
   /** The addresses whose port 53 the rules open for this protocol. */
   public List<IpBlock> serverBlocks(PortRange.Protocol protocol) {
     return openingDns(protocol)
@@ -56,7 +60,10 @@ public record EgressRules(List<Policy.Rule> rules, List<DomainPeer> domains) {
   }
 
   private Stream<Policy.Rule> openingDns(PortRange.Protocol protocol) {
-    PortRange dns = new PortRange(protocol, DNS_PORT, DNS_PORT);
+    return opening(new PortRange(protocol, DNS_PORT, DNS_PORT));
+  }
+
+  private Stream<Policy.Rule> opening(PortRange dns) {
     return rules.stream()
         .filter(
             rule -> rule.portCount() == 0 || rule.ports().stream().anyMatch(p -> p.contains(dns)));
@@ -64,7 +71,11 @@ public record EgressRules(List<Policy.Rule> rules, List<DomainPeer> domains) {
 
   /** Whether the endpoint itself may query an outside server. */
   public boolean reaches(InetAddress server) {
-    return openingDns(PortRange.Protocol.UDP)
+    return reaches(server, DNS_PORT);
+  }
+
+  public boolean reaches(InetAddress server, int port) {
+    return opening(new PortRange(PortRange.Protocol.UDP, port, port))
         .anyMatch(
             rule ->
                 rule.peers().isEmpty()

@@ -3,6 +3,7 @@ package io.weft.overlay.dns;
 import io.weft.collect.PersistentMap;
 import io.weft.linux.ip.AddressOrder;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.PolicyLabels;
 import io.weft.security.identity.NodeId;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +63,10 @@ record EndpointIndex(
     return nearby.isEmpty() ? named(name) : nearby;
   }
 
+  Stream<EndpointRecord> all() {
+    return byAddress.values().stream().flatMap(holders -> holders.values().stream());
+  }
+
   boolean hasNamesBelow(String name) {
     return parents.containsKey(name);
   }
@@ -93,7 +99,7 @@ record EndpointIndex(
   private static List<String> namesOf(EndpointRecord endpoint) {
     List<String> names = new ArrayList<>(endpoint.aliases());
     names.add(endpoint.name());
-    if (!endpoint.ports().isEmpty()) {
+    if (!endpoint.ports().isEmpty() || !PolicyLabels.namedPorts(endpoint.labels()).isEmpty()) {
       names.add(shortId(endpoint));
     }
     names.replaceAll(DomainNames::normalize);

@@ -5,20 +5,24 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.PolicyLabels;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServicePort;
 import io.weft.vxlan.desired.PortRange;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The records of one network. Names are relative to {@code NETWORK.weft}. */
@@ -30,6 +34,10 @@ record NetworkZone(Network network, EndpointIndex index, Preferences preferences
 
   private static final Pattern SERVICE =
       Pattern.compile("_(https?|[1-9][0-9]{0,4})\\._(tcp|udp)\\.(.+)");
+
+  private static final Pattern PROTOCOL = Pattern.compile("_(tcp|udp|sctp)(\\..+)?");
+  private static final Pattern NAMED_PORT =
+      Pattern.compile("_([a-z0-9-]+)\\._(tcp|udp|sctp)(?:\\.(.+))?");
 
   /** The records of a name, or null if no endpoint has that name. */
   @Nullable Lookup lookup(String name, QueryType type) {
@@ -98,7 +106,42 @@ record NetworkZone(Network network, EndpointIndex index, Preferences preferences
         .toList();
   }
 
+  /** Covers all regions, since the members of a cluster find each other this way. */
+  private List<ZoneRecord> namedPorts(String portName, String protocol, @Nullable String owner) {
+    Service service = owner == null ? null : balanced(owner);
+    Stream<EndpointRecord> endpoints;
+    if (owner == null) {
+      endpoints = index.all();
+    } else if (service != null) {
+      endpoints = preferences.tasks().getOrDefault(owner, List.of()).stream();
+    } else if (owner.startsWith(TASKS)) {
+      List<EndpointRecord> found = endpointsOf(owner);
+      endpoints = found == null ? Stream.empty() : found.stream();
+    } else {
+      endpoints = index.named(owner).stream();
+    }
+    String label = PolicyLabels.PORT + portName;
+    Set<ZoneRecord> records = new LinkedHashSet<>();
+    for (EndpointRecord endpoint : endpoints.filter(e -> e.labels().containsKey(label)).toList()) {
+      PortRange port = PolicyLabels.namedPorts(endpoint.labels()).get(portName);
+      if (port != null && port.protocol().name().equalsIgnoreCase(protocol)) {
+        records.addAll(
+            service == null
+                ? List.of(srv(endpoint, port.first()))
+                : srvOf(
+                    service, p -> p.protocol() == port.protocol() && p.target() == port.first()));
+      }
+    }
+    return List.copyOf(records);
+  }
+
   private @Nullable Lookup lookupService(String name, QueryType type) {
+    Matcher named = NAMED_PORT.matcher(name);
+    List<ZoneRecord> ports =
+        named.matches() ? namedPorts(named.group(1), named.group(2), named.group(3)) : List.of();
+    if (!ports.isEmpty()) {
+      return new Lookup.Found(type == QueryType.SRV || type == QueryType.ANY ? ports : List.of());
+    }
     Matcher service = SERVICE.matcher(name);
     if (!service.matches()) {
       return null;
@@ -173,10 +216,20 @@ record NetworkZone(Network network, EndpointIndex index, Preferences preferences
 
   /** Whether names may exist below this one, which NXDOMAIN would deny (RFC 8020). */
   boolean isNonTerminal(String name) {
-    boolean protocol = name.startsWith("_tcp.") || name.startsWith("_udp.");
+    boolean protocol = PROTOCOL.matcher(name).matches();
     String parent = name.substring(name.indexOf('.') + 1);
     return index.hasNamesBelow(name)
-        || (protocol && (endpointsOf(parent) != null || balanced(parent) != null));
+        || (protocol
+            && (parent.equals(name) || endpointsOf(parent) != null || balanced(parent) != null));
+  }
+
+  @Nullable CustomNames custom() {
+    return preferences.custom().get(network.name());
+  }
+
+  boolean routes(InetAddress address) {
+    return preferences.routes().getOrDefault(network.name(), Set.of()).stream()
+        .anyMatch(subnet -> subnet.contains(IpAddress.of(address)));
   }
 
   boolean contains(InetAddress address) {

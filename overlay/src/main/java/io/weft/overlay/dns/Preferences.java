@@ -1,5 +1,6 @@
 package io.weft.overlay.dns;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Service;
 import io.weft.security.identity.NodeId;
@@ -8,13 +9,20 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The inputs for choosing between the endpoints that could answer for a name.
+ * What decides a lookup besides the endpoints themselves.
  *
  * @param services the load-balanced services by name; each hides the endpoints of its name
  * @param tasks the backends that pass their checks, by service
  * @param region the hosts whose endpoints are preferred
+ * @param custom by network name, for the networks that have any
+ * @param routes the subnets that are advertised into each network, by its name
  */
 public record Preferences(
-    Map<String, Service> services, Map<String, List<EndpointRecord>> tasks, Set<NodeId> region) {
-  public static final Preferences NONE = new Preferences(Map.of(), Map.of(), Set.of());
+    Map<String, Service> services,
+    Map<String, List<EndpointRecord>> tasks,
+    Set<NodeId> region,
+    Map<String, CustomNames> custom,
+    Map<String, Set<IpPrefix>> routes) {
+  public static final Preferences NONE =
+      new Preferences(Map.of(), Map.of(), Set.of(), Map.of(), Map.of());
 }

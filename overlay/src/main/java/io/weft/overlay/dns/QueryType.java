@@ -4,9 +4,11 @@ package io.weft.overlay.dns;
 public enum QueryType {
   A,
   AAAA,
+  CNAME,
   MX,
   PTR,
   SRV,
+  TXT,
   ANY,
   OTHER
 }

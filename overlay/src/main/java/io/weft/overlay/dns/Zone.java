@@ -1,5 +1,6 @@
 package io.weft.overlay.dns;
 
+import io.weft.linux.ip.IpPort;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
@@ -11,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,7 @@ public final class Zone {
 
   private final ClusterEndpoints endpoints;
   private final SearchOrder order;
+  private final @Nullable CustomSearch custom;
   private final boolean forHost;
 
   private Zone(List<NetworkZone> networks, ClusterEndpoints endpoints) {
@@ -38,6 +41,7 @@ public final class Zone {
       List<NetworkZone> networks, ClusterEndpoints endpoints, SearchOrder order, boolean forHost) {
     this.forHost = forHost;
     this.order = order;
+    custom = CustomSearch.of(order);
     this.endpoints = endpoints;
     this.networks = networks;
   }
@@ -163,6 +167,16 @@ public final class Zone {
     return networks.stream().anyMatch(zone -> zone.contains(address));
   }
 
+  /** Whether the address is in one of the networks, or in a subnet that is advertised into one. */
+  public boolean routes(InetAddress address) {
+    return networks.stream().anyMatch(zone -> zone.contains(address) || zone.routes(address));
+  }
+
+  /** The servers of the forwarded zones in which the rules allow a name. */
+  public Stream<IpPort> zoneServers(EgressRules rules) {
+    return custom == null ? Stream.empty() : custom.servers(rules);
+  }
+
   /** The names that several Compose projects define on one network. */
   public List<SharedName> sharedNames() {
     return networks.stream().flatMap(zone -> SharedName.within(zone).stream()).toList();
@@ -181,6 +195,11 @@ public final class Zone {
   /** Looks up a name in any letter case, with or without a trailing dot. */
   public Lookup lookup(String queryName, QueryType type) {
     String name = DomainNames.normalize(queryName);
+    Lookup builtIn = lookupBuiltIn(name, type);
+    return custom == null ? builtIn : custom.lookup(name, type, builtIn);
+  }
+
+  private Lookup lookupBuiltIn(String name, QueryType type) {
     InetAddress address = DomainNames.reverseAddress(name);
     if (address != null) {
       return networks.stream()

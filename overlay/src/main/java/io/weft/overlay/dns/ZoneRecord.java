@@ -1,5 +1,6 @@
 package io.weft.overlay.dns;
 
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.List;
 
@@ -12,5 +13,26 @@ public sealed interface ZoneRecord {
   record Ptr(String target) implements ZoneRecord {}
 
   /** An SRV record, with the target's addresses for the additional section. */
-  record Srv(int port, String target, List<InetAddress> addresses) implements ZoneRecord {}
+  record Srv(int priority, int weight, int port, String target, List<InetAddress> addresses)
+      implements ZoneRecord {
+    Srv(int port, String target, List<InetAddress> addresses) {
+      this(0, 1, port, target, addresses);
+    }
+  }
+
+  /** A CNAME record. */
+  record Cname(String target) implements ZoneRecord {}
+
+  /** A TXT record of any length. */
+  record Txt(String text) implements ZoneRecord {}
+
+  default QueryType type() {
+    return switch (this) {
+      case Address(InetAddress ip) -> ip instanceof Inet4Address ? QueryType.A : QueryType.AAAA;
+      case Ptr _ -> QueryType.PTR;
+      case Srv _ -> QueryType.SRV;
+      case Cname _ -> QueryType.CNAME;
+      case Txt _ -> QueryType.TXT;
+    };
+  }
 }

@@ -1,6 +1,7 @@
 package io.weft.overlay.agent.plan;
 
 import io.weft.gossip.Member;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
@@ -33,6 +34,7 @@ import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.tunnelhealth.PathStatus;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.AddressExpiry;
+import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.ServiceNetwork;
 import java.util.ArrayList;
@@ -290,6 +292,16 @@ public final class PlanController implements Controller {
   /** The networks on this host, as last planned. */
   public List<NetworkEndpoints> networks() {
     return networks;
+  }
+
+  /** The advertised subnets that a network's local endpoints have routes to, as last planned. */
+  public Set<IpPrefix> routedSubnets(int vni) {
+    for (DesiredNetwork network : last == null ? List.<DesiredNetwork>of() : last.networks()) {
+      if (network.vni() == vni) {
+        return network.routing().nextHops().keySet();
+      }
+    }
+    return Set.of();
   }
 
   public long topologyRevision() {

@@ -1,8 +1,10 @@
 package io.weft.overlay.agent.query;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.endpoints.DeclaredRouteController;
 import io.weft.overlay.agent.endpoints.LocalEndpoints;
 import io.weft.overlay.agent.endpoints.TemporaryNetworkController;
+import io.weft.overlay.agent.plan.PlanController;
 import io.weft.overlay.agent.scopes.ScopeController;
 import io.weft.overlay.endpoint.LifecycleView;
 import io.weft.overlay.endpoint.LocalEndpoint;
@@ -13,6 +15,7 @@ import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.security.identity.NodeId;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -60,6 +63,10 @@ public interface EndpointQueries extends ClusterQueries {
     all.put(source().context.self, List.of());
     endpoints.byHost().forEach((host, own) -> all.put(host, List.copyOf(own.values())));
     return all;
+  }
+
+  default Set<IpPrefix> routedSubnets(int vni) {
+    return source().get(PlanController.class).routedSubnets(vni);
   }
 
   default LifecycleView lifecycle() {

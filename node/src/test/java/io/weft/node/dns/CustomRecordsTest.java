@@ -1,0 +1,277 @@
+package io.weft.node.dns;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.netns.NetworkNamespace;
+import io.weft.node.dns.DnsRig.Sandbox;
+import io.weft.overlay.dns.CustomNames;
+import io.weft.overlay.dns.EgressRules;
+import io.weft.overlay.dns.Preferences;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.registry.DnsRecordSet;
+import io.weft.overlay.registry.Policy;
+import io.weft.testing.Programs;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Custom records and forwarded zones, as dig sees them. */
+@Tag("netns")
+@Tag("ci")
+final class CustomRecordsTest {
+  /** Stands for an advertised subnet: its servers listen in the client's namespace. */
+  private static final IpPrefix ROUTED = IpPrefix.parse("127.9.0.0/16");
+
+  private DnsRig rig;
+  private Sandbox client;
+  private UpstreamServer upstream;
+
+  @BeforeEach
+  void start(@TempDir Path directory) throws IOException {
+    rig = new DnsRig(directory);
+    rig.addRecord("blue", "web");
+    upstream = rig.keep(new UpstreamServer(rig.host, "127.0.0.2", 53));
+    Files.writeString(rig.resolvConf, "nameserver 127.0.0.2");
+    client = rig.sandbox();
+    rig.attach(client, "blue", true);
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    if (rig != null) {
+      rig.close();
+    }
+  }
+
+  @Test
+  void answersMatchDnsmasq() throws Exception {
+    List<String> remote =
+        List.of(
+            "host-record=mail.far.test,192.0.2.9",
+            "mx-host=mail.far.test,mx.mail.far.test,5",
+            "cname=post.far.test,mail.far.test");
+    dnsmasq(rig.host, "127.0.0.3", remote);
+    List<String> all = new ArrayList<>(remote);
+    all.addAll(
+        List.of(
+            "host-record=db.test,192.0.2.1,2001:db8::1",
+            "host-record=one.apps.test,192.0.2.3",
+            "address=/*.apps.test/192.0.2.2",
+            "local=/*.apps.test/",
+            "cname=sql.test,db.test",
+            "cname=pg.test,sql.test",
+            "cname=smtp.test,post.far.test",
+            "srv-host=_pg._tcp.test,db.test,5432,10,20",
+            "txt-record=note.test," + "x".repeat(300)));
+    dnsmasq(client.namespace(), "127.0.0.11", all);
+    define(
+        "far.test FORWARD 127.0.0.3:5353",
+        "db.test A 192.0.2.1",
+        "db.test AAAA 2001:db8::1",
+        "one.apps.test A 192.0.2.3",
+        "*.apps.test A 192.0.2.2",
+        "sql.test CNAME db.test",
+        "pg.test CNAME sql.test",
+        "smtp.test CNAME post.far.test",
+        "_pg._tcp.test SRV 10 20 5432 db.test",
+        "note.test TXT " + "x".repeat(300));
+    StringBuilder questions = new StringBuilder(" sql.test CNAME");
+    for (String name : "db sql pg smtp one.apps a.b.apps _pg._tcp note no.far".split(" ", -1)) {
+      for (String type : List.of("A", "AAAA", "SRV", "TXT", "MX")) {
+        questions.append(" ").append(name).append(".test ").append(type);
+      }
+    }
+    for (String transport : List.of("+notcp", "+tcp")) {
+      assertThat(summary(transport + questions))
+          .contains("NXDOMAIN", "db.test. IN A 192.0.2.1")
+          .containsExactlyElementsOf(summary("-p 5353 " + transport + questions));
+    }
+    assertThat(upstream.datagrams).hasValue(0);
+  }
+
+  @Test
+  void anEndpointCannotShadowARecord() {
+    List.of("db", "db.blue", "x.apps.test", "x.far", "far").forEach(n -> rig.addRecord("blue", n));
+    define("db A 192.0.2.1", "*.apps.test CNAME web", "web TXT hi", "far FORWARD 127.0.0.2");
+    for (String name : List.of("DB", "db.blue", "db.blue.weft")) {
+      assertThat(client.dig("+short " + name + " A " + name + " AAAA")).isEqualTo("192.0.2.1");
+    }
+    assertThat(client.dig("+short x.apps.test")).isEqualTo("web.blue.weft.\n10.1.0.1");
+    assertThat(client.dig("+short x.far")).isEqualTo(UpstreamServer.ADDRESS);
+    assertThat(client.dig("+short far")).isEqualTo("10.1.0.6");
+  }
+
+  @Test
+  void chainsEndWithTheStatusOfTheirTarget() {
+    define("out CNAME www.test", "x.gone CNAME nobody", "*.loop CNAME again.loop");
+    assertThat(client.dig("+short out")).isEqualTo("www.test.\n" + UpstreamServer.ADDRESS);
+    assertThat(summary("x.gone")).containsExactly("NXDOMAIN", "x.gone. IN CNAME nobody.blue.weft.");
+    assertThat(summary("gone.blue.weft")).containsExactly("NOERROR");
+    assertThat(summary("x.loop")).startsWith("SERVFAIL");
+    assertThat(upstream.datagrams).hasValue(1);
+  }
+
+  @Test
+  void largeAnswersAreTruncatedAndCompleteOverTcp() {
+    IntStream.range(0, 30).forEach(_ -> rig.addRecord("blue", "many"));
+    define("alias CNAME many", "big TXT " + "x".repeat(2000));
+    assertThat(client.dig("+noedns +ignore alias")).contains(" tc ", "10.1.0.");
+    assertThat(client.dig("+noedns +short alias")).hasLineCount(31);
+    assertThat(client.dig("+ignore big TXT")).contains(" tc ");
+    assertThat(client.dig("+short big TXT").replaceAll("[\" ]", "")).isEqualTo("x".repeat(2000));
+  }
+
+  @Test
+  void theLongestZoneFailsOverAndNeverLeaks() throws Exception {
+    rig.keep(rig.host.call(() -> new DatagramSocket(53, InetAddress.ofLiteral("127.0.0.4"))));
+    rig.keep(new UpstreamServer(client.namespace(), "127.9.0.1", 53));
+    define(
+        "corp.test FORWARD 127.0.0.5",
+        "eu.corp.test FORWARD 127.0.0.4,127.0.0.5,127.9.0.1",
+        "west.weft FORWARD 127.9.0.1");
+    for (String query : List.of("a.eu.corp.test", "+tcp eu.corp.test", "db.west.weft")) {
+      assertThat(client.dig("+short " + query)).isEqualTo(UpstreamServer.ADDRESS);
+    }
+    assertThat(summary("a.corp.test")).containsExactly("SERVFAIL");
+    assertThat(upstream.datagrams).hasValue(0);
+    assertThat(rig.observed).as("the client could have forged these").isEmpty();
+  }
+
+  @Test
+  void aServerThatForwardsBackDoesNotMultiplyTheQuery() throws Exception {
+    var server =
+        rig.keep(rig.host.call(() -> new DatagramSocket(53, InetAddress.ofLiteral("127.0.0.4"))));
+    DatagramSocket back = rig.udp(client);
+    AtomicInteger queries = new AtomicInteger();
+    Thread.startVirtualThread(
+        () -> {
+          try {
+            while (true) {
+              DatagramPacket packet = new DatagramPacket(new byte[512], 512);
+              server.receive(packet);
+              queries.incrementAndGet();
+              back.send(new DatagramPacket(packet.getData(), packet.getLength()));
+            }
+          } catch (IOException _) {
+            // Closed by the test.
+          }
+        });
+    define("corp.test FORWARD 127.0.0.4");
+    assertThat(summary("a.corp.test")).containsExactly("SERVFAIL");
+    assertThat(queries).hasValueBetween(1, 4);
+  }
+
+  @Test
+  void anInternalNetworkSendsNothingOutside() throws Exception {
+    client = rig.sandbox();
+    rig.attach(client, "vault", true);
+    define("corp.test FORWARD 127.0.0.2", "out CNAME www.test", "db A 192.0.2.1");
+    assertThat(summary("a.corp.test")).startsWith("NXDOMAIN");
+    assertThat(summary("out")).startsWith("NXDOMAIN");
+    assertThat(client.dig("+short db")).isEqualTo("192.0.2.1");
+    assertThat(upstream.datagrams).hasValue(0);
+  }
+
+  @Test
+  void onlyAllowedNamesLeaveOrOpenAddresses() throws Exception {
+    DnsState.Client open = rig.clients.removeFirst();
+    var egress =
+        new DnsState.Egress(
+            new LocalEndpoint(rig.records.getFirst(), "blue", open.netns(), "eth1", true),
+            new EgressRules(
+                List.of(Policy.Rule.ofDomains(List.of("*.ok.test"), List.of(), List.of()))));
+    rig.clients.add(
+        new DnsState.Client("job", open.netns(), "blue", open.mac(), true, false, egress));
+    rig.keep(new UpstreamServer(client.namespace(), "127.9.0.1", 53));
+    define(
+        "corp.test FORWARD 127.0.0.2",
+        "zone.ok.test FORWARD 127.0.0.2",
+        "routed.ok.test FORWARD 127.9.0.1",
+        "denied CNAME www.test",
+        "fixed A 192.0.2.7",
+        "fixed.ok.test A 192.0.2.7",
+        "short CNAME www.ok.test",
+        "cdn.ok.test CNAME cdn.test");
+    assertThat(summary("a.corp.test")).startsWith("NXDOMAIN");
+    assertThat(summary("denied")).startsWith("NXDOMAIN");
+    assertThat(client.dig("+short fixed a.routed.ok.test")).isEqualTo("192.0.2.7\n192.0.2.7");
+    assertThat(upstream.datagrams).hasValue(0);
+    assertThat(rig.permits).isEmpty();
+
+    assertOpens("fixed.ok.test.blue.weft", "fixed.ok.test");
+    assertOpens("short", "www.ok.test");
+    assertOpens("cdn.ok.test", "cdn.ok.test");
+    assertOpens("a.zone.ok.test", "a.zone.ok.test");
+  }
+
+  private void assertOpens(String query, String allowedName) throws Exception {
+    var answer =
+        CompletableFuture.supplyAsync(
+            () -> client.dig("+short " + query), Thread::startVirtualThread);
+    DnsRig.Permit permit = rig.permits.poll(DnsRig.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    assertThat(permit.name()).isEqualTo(allowedName);
+    assertThat(permit.addresses()).containsExactly(InetAddress.ofLiteral(UpstreamServer.ADDRESS));
+    permit.done().complete(null);
+    assertThat(answer.get()).endsWith(UpstreamServer.ADDRESS);
+  }
+
+  /** Gives the client's network these records, each as {@code NAME TYPE VALUE,...}. */
+  private void define(String... lines) {
+    String network = rig.clients.getLast().networkId();
+    List<DnsRecordSet> sets =
+        Stream.of(lines)
+            .map(line -> line.split(" ", 3))
+            .map(
+                f ->
+                    new DnsRecordSet(
+                        network, f[0], DnsRecordSet.Type.parse(f[1]), List.of(f[2].split(",", -1))))
+            .toList();
+    rig.preferences =
+        new Preferences(
+            Map.of(),
+            Map.of(),
+            Set.of(),
+            Map.of(network, new CustomNames(network, sets)),
+            Map.of("blue", Set.of(ROUTED)));
+    rig.publish(client);
+  }
+
+  /** The status and the answers of each response. */
+  private List<String> summary(String arguments) {
+    return client
+        .dig("+noall +comments +answer +nottlid " + arguments)
+        .lines()
+        .map(line -> line.replaceAll(".*status: (\\w+).*", "$1").replaceAll("\\s+", " "))
+        .filter(line -> !line.isEmpty() && !line.startsWith(";"))
+        .toList();
+  }
+
+  private void dnsmasq(NetworkNamespace namespace, String address, List<String> options)
+      throws IOException {
+    List<String> command =
+        new ArrayList<>(
+            List.of("dnsmasq", "-dhRz", "-C/dev/null", "-p5353", "-a" + address, "--local=/test/"));
+    options.forEach(option -> command.add("--" + option));
+    Process process = namespace.call(Programs.command(command).redirectErrorStream(true)::start);
+    rig.<AutoCloseable>keep(process::destroyForcibly);
+    assertThat(process.inputReader().readLine()).contains("started");
+  }
+}

@@ -1,0 +1,87 @@
+package io.weft.overlay.dns;
+
+import io.weft.linux.ip.IpPort;
+import io.weft.overlay.registry.DnsRecordSet;
+import io.weft.overlay.registry.RegistryView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** An immutable index of the records and forwarded zones that admins gave one network. */
+public final class CustomNames {
+  /**
+   * The records of a name or wildcard.
+   *
+   * @param suffix what this form of the name adds to the one that the admin wrote
+   */
+  record Node(List<ZoneRecord> records, String suffix) {}
+
+  private final String domain;
+  private final Map<String, Node> nodes = new TreeMap<>();
+  private final Map<String, List<IpPort>> zones = new TreeMap<>();
+  private final Set<String> parents = new TreeSet<>();
+
+  public CustomNames(String network, List<DnsRecordSet> sets) {
+    domain = network + "." + Zone.DOMAIN;
+    sets.forEach(this::add);
+    new TreeMap<>(nodes)
+        .forEach(
+            (name, node) -> {
+              for (String suffix : List.of("." + network, "." + domain)) {
+                nodes.putIfAbsent(name + suffix, new Node(node.records(), suffix));
+              }
+            });
+    for (String name : nodes.keySet()) {
+      for (int dot = name.indexOf('.'); dot >= 0; dot = name.indexOf('.', dot + 1)) {
+        parents.add(name.substring(dot + 1));
+      }
+    }
+  }
+
+  /** Null if the network has none. */
+  public static @Nullable CustomNames of(RegistryView registry, String network) {
+    List<DnsRecordSet> sets = registry.dnsRecords(network);
+    return sets.isEmpty() ? null : new CustomNames(network, sets);
+  }
+
+  private void add(DnsRecordSet set) {
+    switch (set.type()) {
+      case FORWARD -> zones.put(set.name(), set.servers());
+      case A, AAAA -> set.addresses().forEach(ip -> add(set, new ZoneRecord.Address(ip)));
+      case CNAME -> add(set, new ZoneRecord.Cname(qualify(set.target())));
+      case TXT -> set.values().forEach(text -> add(set, new ZoneRecord.Txt(text)));
+      case SRV -> {
+        for (DnsRecordSet.Srv srv : set.services()) {
+          String target = qualify(srv.target());
+          add(set, new ZoneRecord.Srv(srv.priority(), srv.weight(), srv.port(), target, List.of()));
+        }
+      }
+    }
+  }
+
+  private void add(DnsRecordSet set, ZoneRecord record) {
+    nodes.computeIfAbsent(set.name(), _ -> new Node(new ArrayList<>(), "")).records().add(record);
+  }
+
+  /** A target without a dot is on this network, whatever other networks the client has. */
+  private String qualify(String target) {
+    String full = target + "." + domain;
+    return target.contains(".") || !DomainNames.isValid(full) ? target : full;
+  }
+
+  @Nullable Node node(String name) {
+    return nodes.get(name);
+  }
+
+  Map<String, List<IpPort>> zones() {
+    return zones;
+  }
+
+  boolean hasNamesBelow(String name) {
+    return parents.contains(name);
+  }
+}
