@@ -12,11 +12,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The plugins and their configuration on the node. The kubelet reports Ready once they exist. */
 final class CniFiles {
   /** How long another installer may take to rewrite the list in place. */
   private static final Duration WRITE_GRACE = Duration.ofSeconds(10);
+
+  private static final Pattern SHAPING =
+      Pattern.compile("\"bandwidth\"\\s*:\\s*true|\"egressRate\"");
 
   private final CniPlugins plugins;
   private final CniList list;
@@ -70,6 +75,22 @@ final class CniFiles {
             "the chained CNI plugin '%s' is not in cni.binDir; pods start only if the runtime finds it elsewhere"
                 .formatted(InputText.excerpt(type)));
       }
+    }
+  }
+
+  /**
+   * Whether the configuration that the runtime uses, such as Multus's or the operator's own, has
+   * the bandwidth plugin shape pods. That plugin fails on a port that the agent already shapes.
+   */
+  boolean pluginShapesPods() {
+    try (Stream<Path> files = Files.list(configuration.resolveSibling("."))) {
+      Optional<Path> first =
+          files
+              .filter(file -> file.toString().matches(".*\\.(conf|conflist|json)"))
+              .min(Path::compareTo);
+      return first.isPresent() && SHAPING.matcher(Files.readString(first.get())).find();
+    } catch (IOException _) {
+      return false;
     }
   }
 

@@ -43,17 +43,23 @@ record CniList(String network, Path socket, Predicate<String> installed) {
     // When CRI-O restarts, a failed CHECK of any plugin in the list gets a running pod replaced.
     list.putIfAbsent("disableCheck", list.booleanNode(true));
     entry(list, "weft").put("socket", socket.toString()).put("resolver", false);
-    chain(list, "bandwidth", "bandwidth");
-    chain(list, "portmap", "portMappings");
+    if (types(list).contains("bandwidth")) {
+      // The agent enforces the annotations. An earlier release's entry only cleans up after its
+      // pods.
+      chain(list, "bandwidth").ifPresent(entry -> entry.remove("capabilities"));
+    }
+    chain(list, "portmap")
+        .ifPresent(entry -> entry.putObject("capabilities").put("portMappings", true));
     return list;
   }
 
-  private void chain(ObjectNode list, String type, String capability) {
+  /** Returns the plugin's entry, or removes it if the plugin is not installed. */
+  private Optional<ObjectNode> chain(ObjectNode list, String type) {
     if (installed.test(type)) {
-      entry(list, type).putObject("capabilities").put(capability, true);
-    } else {
-      list.withArrayProperty("plugins").removeIf(entry -> entry.path("type").asText().equals(type));
+      return Optional.of(entry(list, type));
     }
+    list.withArrayProperty("plugins").removeIf(entry -> entry.path("type").asText().equals(type));
+    return Optional.empty();
   }
 
   /** A new entry goes right after Weft's, because a mesh expects to run last. */

@@ -84,11 +84,32 @@ final class CniFilesTest {
     new CniFiles(image, node, "pods", Path.of("/run/other.sock"), () -> NOW).install();
     assertThat(read().at("/plugins/0/socket").asText()).isEqualTo("/run/other.sock");
     assertThat(CniList.types(read()))
-        .containsExactly("weft", "bandwidth", "portmap", "istio-cni", "linkerd-cni");
+        .containsExactly("weft", "portmap", "istio-cni", "linkerd-cni");
 
     Files.delete(bin.resolve("bandwidth"));
     agent().install();
     assertThat(read()).isEqualTo(before);
+  }
+
+  @Test
+  void theBandwidthPluginShapesPodsOnlyInAnOperatorsOwnList() throws IOException {
+    executable(bin.resolve("bandwidth"), "");
+    agent().install();
+    ObjectNode released = read();
+    released
+        .withArrayProperty("plugins")
+        .addObject()
+        .put("type", "bandwidth")
+        .putObject("capabilities")
+        .put("bandwidth", true);
+    Files.writeString(list, released.toString());
+    Files.writeString(list.resolveSibling("10-unused.conflist"), released.toString());
+    agent().install();
+    assertThat(CniList.types(read())).contains("bandwidth");
+    assertThat(agent().pluginShapesPods()).isFalse();
+
+    Files.writeString(list.resolveSibling("00-own.conflist"), released.toPrettyString());
+    assertThat(agent().pluginShapesPods()).isTrue();
   }
 
   @Test

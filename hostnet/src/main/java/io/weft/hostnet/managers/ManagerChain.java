@@ -42,11 +42,17 @@ public final class ManagerChain {
 
   /** Completes the chain with the managers that need more than a {@link Kernel}. */
   public Managers with(
-      Consumer<String> onVanished, Manager policy, Manager driver, List<Manager> services) {
+      Consumer<String> onVanished,
+      List<Manager> shaping,
+      Manager policy,
+      Manager driver,
+      List<Manager> services) {
     List<Manager> all = new ArrayList<>();
     all.add(new PortMonitor(kernel, onVanished));
     all.add(new AddressFence(kernel.nftables()));
     all.add(new HostIsolation(kernel.nftables(), floodLimit));
+    // A limit is in force before its port joins the bridge, whatever policy admits.
+    all.addAll(shaping);
     // A reused address loses its permissions before any entry leads to it.
     all.add(policy);
     all.add(driver);

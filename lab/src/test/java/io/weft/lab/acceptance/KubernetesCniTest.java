@@ -93,8 +93,8 @@ class KubernetesCniTest {
             .formatted(LIST));
     cluster.sh(
         "kubectl delete pod -n kube-system -l app.kubernetes.io/name=weft --field-selector spec.nodeName=h1");
-    node.sh("cp /usr/lib/cni/bandwidth /opt/cni/bin");
-    KubernetesCluster.await(node, "grep bandwidth " + LIST);
+    node.sh("sed -i 's/portMappings/stale/' " + LIST);
+    KubernetesCluster.await(node, "grep portMappings " + LIST);
     cluster.apply(pod("default", "meshed", 1, 0, "true"));
     cluster.awaitPods("default");
     assertThat(cluster.sh("kubectl exec meshed -- cat /proc/sys/net/core/somaxconn"))

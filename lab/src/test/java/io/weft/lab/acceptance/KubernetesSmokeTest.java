@@ -8,6 +8,7 @@ import static io.weft.lab.acceptance.KubernetesCluster.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.node.api.view.MemberView;
+import io.weft.testing.Iperf;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -96,6 +97,24 @@ class KubernetesSmokeTest {
     assertThat(cluster.sh("kubectl -n kube-system logs --tail -1 -l app.kubernetes.io/name=weft"))
         .contains("k8s_pending")
         .doesNotContain("k8s_default_unused");
+  }
+
+  @Test
+  void annotationsLimitAPodsBandwidth() throws Exception {
+    String annotations =
+        "annotations: {kubernetes.io/ingress-bandwidth: 8M, kubernetes.io/egress-bandwidth: 4M}, ";
+    cluster.apply(
+        pod("default", "shaped", 2, 0, "true").replace("labels:", annotations + "labels:"));
+    cluster.awaitPods("default");
+    Iperf.Shell node = cluster.host(2)::sh;
+    String netns =
+        node.run(
+            "for n in /run/netns/*; do nsenter --net=$n ip address | grep -qF ' %s/' && echo $n; done; true"
+                .formatted(cluster.ip("shaped")));
+    String inside = "nsenter --net=" + netns;
+    Iperf.assertLimited(4_000_000, node, inside, Iperf.serve(cluster::sh, "", "192.0.2.254"));
+    Iperf.assertLimited(
+        8_000_000, node, inside, Iperf.serve(cluster::sh, "", "192.0.2.254") + " -R");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.weft.node.dataplane;
 
+import io.weft.hostnet.bandwidth.BandwidthManager;
 import io.weft.hostnet.filter.PortFilters;
 import io.weft.hostnet.gateway.LinuxForwardingState;
 import io.weft.hostnet.managers.ManagerChain;
@@ -53,6 +54,7 @@ public final class HostManagers implements AutoCloseable {
     managers =
         chain.with(
             id -> inputs.accept(new HostInput.Vanished(id)),
+            List.of(new BandwidthManager(kernel)),
             policy,
             new DriverManager(plane, enforcer::rulesInherited),
             List.of(new ServiceManager(kernel, BrNetfilterModule.onDemand()), proxy, sampler));

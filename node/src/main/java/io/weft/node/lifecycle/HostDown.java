@@ -1,6 +1,7 @@
 package io.weft.node.lifecycle;
 
 import io.weft.gossip.transport.netty.PortTakenException;
+import io.weft.hostnet.bandwidth.BandwidthManager;
 import io.weft.hostnet.gateway.HostAccess;
 import io.weft.hostnet.gateway.HostIsolation;
 import io.weft.hostnet.gateway.LinuxForwardingState;
@@ -124,6 +125,7 @@ public final class HostDown {
       endpoints.forEach(id -> kernel.change(new KernelChange.SetUp(DeviceNames.port(id), false)));
       removeTunnels(config);
       DesiredState nothing = DesiredState.empty(InetAddress.getLoopbackAddress());
+      new BandwidthManager(kernel).apply(nothing, ReconcileDepth.DRIFT);
       new ServiceManager(kernel, () -> false).apply(nothing, ReconcileDepth.DRIFT);
       WeftConfig settings = config.settings();
       try (var state = new LinuxForwardingState(Path.of(settings.socket() + ".forwarding"))) {

@@ -145,6 +145,7 @@ public final class HostKernel {
         new ManagerChain(kernel, VXLAN_PORT, 0, uplinks)
             .with(
                 _ -> {},
+                List.of(),
                 new Filter(),
                 new Driver(),
                 List.of(new ServiceManager(kernel, () -> true)));

@@ -41,6 +41,8 @@ public final class DeviceNames {
   /** Prefix of bridge ports. */
   public static final String PORT = "wfe";
 
+  private static final String QUEUE = "wfq";
+  private static final Pattern QUEUE_NAME = Pattern.compile(QUEUE + "[0-9a-f]{11}[ie]");
   private static final Pattern CANONICAL_VNI = Pattern.compile("[1-9][0-9]{0,7}");
 
   private static final Pattern TAP = Pattern.compile(VXLAN + "[0-9]+t(0|[1-9][0-9]*)");
@@ -112,6 +114,15 @@ public final class DeviceNames {
   /** The bridge port of the endpoint that owns this gateway link. */
   public static String portOfGateway(String name) {
     return PORT + name.substring(GATEWAY.length());
+  }
+
+  /** {@code wfq<ID>i} or {@code wfq<ID>e}, the IFB device for a port's ingress or egress limit. */
+  public static String queue(String port, boolean ingress) {
+    return QUEUE + port.substring(PORT.length()) + (ingress ? 'i' : 'e');
+  }
+
+  public static boolean isQueue(String name) {
+    return QUEUE_NAME.matcher(name).matches();
   }
 
   /** {@code wfh<vni>}. */

@@ -1,0 +1,186 @@
+package io.weft.hostnet.bandwidth;
+
+import io.weft.collect.PersistentMap;
+import io.weft.linux.ffi.Errno;
+import io.weft.linux.netlink.NetlinkException;
+import io.weft.linux.tc.TrafficControl;
+import io.weft.vxlan.desired.Bandwidth;
+import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.driver.Managers;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.KernelException;
+import io.weft.vxlan.kernel.LinkState;
+import io.weft.vxlan.manager.ApplyFailure;
+import io.weft.vxlan.manager.ApplyReport;
+import io.weft.vxlan.manager.Manager;
+import io.weft.vxlan.manager.ReconcileDepth;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Limits containers' bandwidth at the host's ends of their veth pairs, which they cannot configure.
+ *
+ * <p>A qdisc shapes only what one device sends, but a limit covers all of a container's interfaces.
+ * A filter on each interface therefore redirects its packets to a shared IFB device with a token
+ * bucket, one per direction. The IFB device returns each packet to the point where it was taken, so
+ * the bridge, source checks and policy see it on its original port.
+ *
+ * <p>The calling thread must be in the host's network namespace.
+ */
+public final class BandwidthManager implements Manager {
+  private final Kernel host;
+
+  /** The budgets in force, each with its IFB device as this manager left it. */
+  private final Map<Budget, LinkState> enforced = new HashMap<>();
+
+  private final List<ApplyFailure> failures = new ArrayList<>();
+  private Map<Integer, PersistentMap<String, LocalPort>> portsByVni = Map.of();
+  private PersistentMap<String, Bandwidth> limitsByPort = PersistentMap.empty();
+  private PersistentMap<String, LinkState> links = PersistentMap.empty();
+  private List<Budget> budgets = List.of();
+
+  private Set<String> undecided = Set.of();
+
+  /** Bounded, because each attempt without a module makes the kernel run modprobe. */
+  private int attemptsLeft = Managers.PROMPT_RETRIES;
+
+  public BandwidthManager(Kernel host) {
+    this.host = host;
+  }
+
+  @Override
+  public String name() {
+    return "bandwidth";
+  }
+
+  @Override
+  public boolean critical() {
+    return false;
+  }
+
+  @Override
+  public Degradation describe(ApplyFailure failure, String cause) {
+    // The full text holds no user input, and may end with a remedy that the excerpt would cut off.
+    return Degradation.warn("bandwidth-unenforced", failure.text(), Degradation.RETRYING);
+  }
+
+  @Override
+  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
+    boolean resync = scope == ReconcileDepth.RESYNC;
+    Set<String> wasUndecided = undecided;
+    undecided = undecidedQueues(desired);
+    if (replan(desired) || !undecided.equals(wasUndecided)) {
+      attemptsLeft = Managers.PROMPT_RETRIES;
+    }
+    List<String> repairs = attemptsLeft > 0 || resync ? reconcile(resync) : List.of();
+    return ApplyReport.repaired(repairs).and(failures);
+  }
+
+  /** While the registry replica lacks a network, the plan lacks its default, so its queues stay. */
+  private static Set<String> undecidedQueues(DesiredState desired) {
+    Set<String> names = new HashSet<>();
+    for (FilterNetwork network : desired.policy().networks()) {
+      if (!network.known()) {
+        for (String id : network.ports().keySet()) {
+          names.add(DeviceNames.queue(DeviceNames.port(id), true));
+          names.add(DeviceNames.queue(DeviceNames.port(id), false));
+        }
+      }
+    }
+    return names;
+  }
+
+  /** Returns whether a budget or its IFB device has changed. */
+  private boolean replan(DesiredState desired) {
+    var oldLimits = limitsByPort;
+    var oldLinks = links;
+    trackLimits(desired);
+    links = limitsByPort.isEmpty() ? PersistentMap.empty() : host.snapshot().links();
+    if (limitsByPort.equals(oldLimits) && links.equals(oldLinks)) {
+      return false;
+    }
+    List<Budget> oldBudgets = budgets;
+    budgets = Budget.plan(limitsByPort, links.values());
+    enforced.keySet().retainAll(Set.copyOf(budgets));
+    return !budgets.equals(oldBudgets) || !enforced.keySet().stream().allMatch(this::isIntact);
+  }
+
+  private void trackLimits(DesiredState desired) {
+    var before = portsByVni;
+    portsByVni = new TreeMap<>();
+    desired.networks().forEach(network -> portsByVni.put(network.vni(), network.portsByDevice()));
+    before.forEach(
+        (vni, ports) -> {
+          if (!portsByVni.containsKey(vni)) {
+            ports.keySet().forEach(name -> limitsByPort = limitsByPort.without(name));
+          }
+        });
+    portsByVni.forEach(
+        (vni, ports) ->
+            ports.diff(
+                before.getOrDefault(vni, PersistentMap.empty()),
+                (name, _, port) -> {
+                  Bandwidth limits = port == null ? Bandwidth.UNLIMITED : port.bandwidth();
+                  limitsByPort = limitsByPort.with(name, limits.isLimited() ? limits : null);
+                }));
+  }
+
+  private boolean isIntact(Budget budget) {
+    LinkState queue = enforced.get(budget);
+    return queue != null && queue.equals(links.get(queue.name()));
+  }
+
+  private List<String> reconcile(boolean resync) {
+    List<String> repairs = new ArrayList<>();
+    failures.clear();
+    attemptsLeft = Math.max(attemptsLeft, 1); // an exception must lead to a retry
+    boolean complete = true;
+    try (TrafficControl tc = new TrafficControl()) {
+      ShapingPass pass = new ShapingPass(host, tc);
+      Set<String> queues = new HashSet<>(undecided);
+      for (Budget budget : budgets) {
+        queues.add(budget.queue());
+        if (resync || !isIntact(budget)) {
+          String endpoint = budget.port().substring(DeviceNames.PORT.length());
+          complete &=
+              attempt(
+                  "limit the bandwidth of endpoint " + endpoint,
+                  () -> enforce(pass, budget, repairs));
+        }
+      }
+      complete &= attempt("remove a bandwidth limit", () -> pass.retain(queues));
+    }
+    attemptsLeft = complete ? 0 : attemptsLeft - 1;
+    return repairs;
+  }
+
+  private void enforce(ShapingPass pass, Budget budget, List<String> repairs) {
+    boolean wasEnforced = enforced.remove(budget) != null;
+    if (pass.enforce(budget) && wasEnforced) {
+      repairs.add("bandwidth limit " + budget.queue() + " was changed or removed");
+    }
+    enforced.put(budget, host.link(budget.queue()).orElseThrow());
+  }
+
+  private boolean attempt(String action, Runnable change) {
+    try {
+      change.run();
+      return true;
+    } catch (NetlinkException e) {
+      if (e.errno() != Errno.ENODEV) { // a stopping container takes its devices with it
+        failures.add(new ApplyFailure(null, "cannot " + action + ": " + e.getMessage()));
+      }
+    } catch (KernelException e) {
+      failures.add(new ApplyFailure(null, "cannot " + action + ": " + e.getMessage()));
+    }
+    return false;
+  }
+}

@@ -1,0 +1,89 @@
+package io.weft.hostnet.bandwidth;
+
+import io.weft.linux.tc.TokenBucket;
+import io.weft.linux.tc.TrafficControl.Slot;
+import io.weft.vxlan.desired.Bandwidth;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.kernel.LinkState;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+
+/**
+ * One container's limit in one direction.
+ *
+ * @param port the bridge port of the endpoint that sets the limit
+ * @param slots a filter for each of the container's interfaces
+ */
+record Budget(String port, Direction direction, TokenBucket bucket, List<Slot> slots) {
+  /** The length of both the burst and the queue. The burst makes up for late timers. */
+  private static final int WINDOW_MILLIS = 50;
+
+  private static final int MIN_BURST_FRAMES = 2;
+
+  /** At low rates, a shorter queue would drop part of TCP's initial window. */
+  private static final int MIN_QUEUE_FRAMES = 24;
+
+  private static final int MAX_WINDOW_BYTES = 32 << 20;
+  private static final int ETHERNET_HEADER_BYTES = 14;
+
+  /** The name of the IFB device. */
+  String queue() {
+    return DeviceNames.queue(port, direction == Direction.INGRESS);
+  }
+
+  /** Gives each network namespace the lowest limits of its endpoints. */
+  static List<Budget> plan(Map<String, Bandwidth> limitsByPort, Collection<LinkState> links) {
+    Map<Integer, List<LinkState>> byNamespace = new TreeMap<>();
+    for (LinkState link : links) {
+      if (leadsToContainer(link)) {
+        // A peer in the host's namespace, such as one that Docker has yet to move, stands alone.
+        LinkState.Peer peer = link.peer();
+        int namespace = peer == null ? -link.index() : peer.namespace();
+        byNamespace.computeIfAbsent(namespace, _ -> new ArrayList<>()).add(link);
+      }
+    }
+    List<Budget> budgets = new ArrayList<>();
+    // Egress comes first, because it may take over a qdisc that would obstruct ingress.
+    for (Direction direction : List.of(Direction.EGRESS, Direction.INGRESS)) {
+      ToLongFunction<LinkState> rate =
+          link ->
+              direction.bitsPerSecond(limitsByPort.getOrDefault(link.name(), Bandwidth.UNLIMITED));
+      for (List<LinkState> devices : byNamespace.values()) {
+        devices.stream()
+            .filter(link -> rate.applyAsLong(link) > 0)
+            .min(Comparator.comparingLong(rate).thenComparingInt(LinkState::index))
+            .ifPresent(port -> budgets.add(of(port, direction, rate.applyAsLong(port), devices)));
+      }
+    }
+    return budgets;
+  }
+
+  /** Ports of other bridges count, since Docker and podman route outside traffic through them. */
+  private static boolean leadsToContainer(LinkState link) {
+    return link.kind().equals(LinkState.VETH)
+        && (link.port() != null
+            || DeviceNames.isPort(link.name())
+            || DeviceNames.isGateway(link.name()));
+  }
+
+  private static Budget of(
+      LinkState port, Direction direction, long bitsPerSecond, List<LinkState> devices) {
+    long rate = bitsPerSecond / Byte.SIZE;
+    int window = (int) Math.min(rate * WINDOW_MILLIS / 1000, MAX_WINDOW_BYTES);
+    int frame =
+        devices.stream().mapToInt(LinkState::mtu).max().orElseThrow() + ETHERNET_HEADER_BYTES;
+    return new Budget(
+        port.name(),
+        direction,
+        new TokenBucket(
+            rate,
+            Math.max(window, MIN_BURST_FRAMES * frame),
+            Math.max(window, MIN_QUEUE_FRAMES * frame)),
+        devices.stream().map(link -> direction.slot(link.index())).toList());
+  }
+}

@@ -1,0 +1,130 @@
+package io.weft.lab.acceptance;
+
+import static io.weft.lab.acceptance.DockerChecks.awaitOutput;
+import static io.weft.lab.acceptance.SharedHosts.in;
+import static io.weft.testing.Iperf.assertLimited;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.lab.acceptance.DockerHosts.Host;
+import io.weft.testing.Iperf;
+import io.weft.testing.Programs;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Limited containers exchange traffic with a namespace on host 2, and with the router outside. */
+@Tag("ci")
+@ExtendWith(SharedHosts.class)
+final class BandwidthTest {
+  private static final String LABELS =
+      " --label weft.ingress-bandwidth=8M --label weft.egress-bandwidth=4M ";
+  private static final String PEER = "10.185.200.2";
+  private static final String OUTSIDE = "192.0.2.254";
+  private static final String QDISCS = "tc qdisc | grep -cE 'wfq|clsact' || true";
+  private static DockerHosts hosts;
+
+  @BeforeAll
+  static void attachPeer(DockerHosts shared) {
+    Programs.require("iperf3");
+    hosts = shared;
+    SharedHosts.createNetwork(hosts.host(2), "shaped", "10.185.0.0/16", null);
+    hosts.host(2).sh("ip netns add unshaped; weft attach shaped --netns unshaped --ip " + PEER);
+    assertThat(hosts.host(2).sh(QDISCS)).isEqualTo("0");
+  }
+
+  private static String peer() throws Exception {
+    return Iperf.serve(hosts.host(2)::sh, in("unshaped"), PEER);
+  }
+
+  private static String outside() throws Exception {
+    return Iperf.serve(hosts.router()::sh, "", OUTSIDE);
+  }
+
+  private static void assertBothLimits(Host host, String prefix) throws Exception {
+    awaitOutput(host, prefix + "ping -qc1 -W1 " + PEER + " >/dev/null", "");
+    assertLimited(4_000_000, host::sh, prefix, peer(), outside());
+    assertLimited(8_000_000, host::sh, prefix, peer() + " -R", outside() + " -R");
+  }
+
+  @Test
+  void aNamespaceStaysLimitedThroughAnAgentsRestart() throws Exception {
+    Host host = hosts.host(3);
+    host.sh(
+        "ip netns add shaped; weft attach shaped --netns shaped --name slow --default-route"
+            + LABELS);
+    assertBothLimits(host, in("shaped"));
+    String queues = "tc qdisc | grep wfq"; // a new qdisc would have another handle
+    String before = host.sh(queues);
+    host.killAgent();
+    try {
+      assertLimited(4_000_000, host::sh, in("shaped"), peer());
+    } finally {
+      host.startAgent();
+    }
+    // An attach returns only once the new agent has applied a plan.
+    host.sh("ip netns add later; weft attach shaped --netns later");
+    assertThat(host.sh(queues)).isEqualTo(before);
+    host.sh("weft detach slow; ip netns del shaped; ip netns del later");
+    awaitOutput(host, QDISCS, "0");
+  }
+
+  @Test
+  void aDockerContainerWithNetAdminIsLimitedOnBothInterfaces() throws Exception {
+    Host host = hosts.host(1);
+    awaitOutput(host, "docker network inspect -f '{{.Name}}' shaped", "shaped");
+    DockerChecks.serve(
+        host,
+        "shaped",
+        "--network shaped -p 80 --cap-add NET_ADMIN" + LABELS + DockerChecks.HOST_PROGRAMS);
+    try {
+      awaitOutput(host, QDISCS, "4");
+      String exec = "docker exec shaped ";
+      host.sh(
+          exec
+              + "sh -ec 'for d in eth0 eth1; do /usr/sbin/tc qdisc replace dev $d root pfifo; done'");
+      assertBothLimits(
+          host, "nsenter -n -t " + host.sh("docker inspect -f '{{.State.Pid}}' shaped") + " ");
+    } finally {
+      host.sh("docker rm -f shaped");
+    }
+    awaitOutput(host, QDISCS, "0");
+  }
+
+  @Test
+  @Tag("slow")
+  void aNetworksDefaultEndsWithWeftDownAndReturnsWithTheAgent() throws Exception {
+    Host host = hosts.host(3);
+    host.sh("weft network create capped --subnet 10.186.0.0/16 --egress-bandwidth 4M");
+    host.sh("ip netns add capped; weft attach capped --netns capped --default-route");
+    assertLimited(4_000_000, host::sh, in("capped"), outside());
+    try {
+      host.sh("weft down");
+      assertThat(host.sh(QDISCS)).isEqualTo("0");
+    } finally {
+      host.startAgent();
+    }
+    awaitOutput(host, QDISCS, "3");
+    host.sh("ip netns del capped");
+    awaitOutput(host, QDISCS, "0");
+  }
+
+  @Test
+  @Tag("slow")
+  void aPodmanContainerIsLimited() throws Exception {
+    Host host = hosts.host(3);
+    String root = PodmanTest.podman5Root();
+    String podman = root + "/usr/bin/podman";
+    PodmanTest.configure(host, podman, "netavark", root);
+    host.sh(
+        podman + " network create -d weft" + LABELS.replace("--label ", "-o label.") + "shaped");
+    host.sh(podman + PodmanTest.RUN + "--name pod --network shaped" + PodmanTest.SERVER);
+    try {
+      assertBothLimits(
+          host, "nsenter -n -t " + host.sh(podman + " inspect -f '{{.State.Pid}}' pod") + " ");
+    } finally {
+      host.sh(podman + " rm -f pod");
+    }
+    awaitOutput(host, QDISCS, "0");
+  }
+}

@@ -1,0 +1,9 @@
+package io.weft.linux.tc;
+
+/**
+ * The settings of tc-tbf(8).
+ *
+ * @param burstBytes the bucket's size. A larger GSO packet is segmented; any other is dropped
+ * @param queueBytes how much may wait for tokens
+ */
+public record TokenBucket(long bytesPerSecond, int burstBytes, int queueBytes) {}
