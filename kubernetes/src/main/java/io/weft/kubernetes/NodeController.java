@@ -93,7 +93,7 @@ final class NodeController implements AutoCloseable {
     network = new PodNetwork(client, calls, api, files, options);
     condition = new NodeCondition(client, options);
     addresses = new NodeAddressSync(calls, options);
-    pods = new PodSync(client, calls, policies);
+    pods = new PodSync(client, calls, policies, files);
     tokens = new TokenPublisher(client, calls, api, Role.ADMIN);
     workerTokens = new TokenPublisher(client, calls, api, Role.WORKER);
     roles = new NodeRoles(client, api, options);

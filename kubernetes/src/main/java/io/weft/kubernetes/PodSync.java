@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Labels this node's pod endpoints before their first packet, and keeps the labels current. */
-record PodSync(KubernetesClient client, CoreClient calls, PolicySource policies)
+record PodSync(KubernetesClient client, CoreClient calls, PolicySource policies, CniFiles files)
     implements PodHook {
   /** Reads from the API server: the kubelet's watch may be ahead of this node's caches. */
   @Override
@@ -108,15 +108,25 @@ record PodSync(KubernetesClient client, CoreClient calls, PolicySource policies)
   }
 
   /** A StatefulSet reuses names, hence the UID. Some runtimes do not pass one. */
-  private static Optional<Metadata> metadata(
+  private Optional<Metadata> metadata(
       @Nullable Pod pod,
       @Nullable Namespace namespace,
       String uid,
       NetworkPolicies stored,
       List<Service> services) {
     return pod != null && namespace != null && (uid.isEmpty() || uid.equals(PodMetadata.uid(pod)))
-        ? Optional.of(PodMetadata.of(pod, namespace, stored, services))
+        ? Optional.of(PodMetadata.of(withoutConflictingLimits(pod), namespace, stored, services))
         : Optional.empty();
+  }
+
+  /** The bandwidth plugin cannot limit a pod's egress if the agent has set any limit on it. */
+  private Pod withoutConflictingLimits(Pod pod) {
+    String egress = "kubernetes.io/egress-bandwidth";
+    if (!pod.getMetadata().getAnnotations().containsKey(egress) || !files.pluginShapesPods()) {
+      return pod;
+    }
+    Map<String, String> unlimited = Map.of(egress, "0", "kubernetes.io/ingress-bandwidth", "0");
+    return pod.edit().editMetadata().addToAnnotations(unlimited).endMetadata().build();
   }
 
   private NetworkPolicies storedPolicies() {

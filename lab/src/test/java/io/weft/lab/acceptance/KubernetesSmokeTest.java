@@ -118,6 +118,28 @@ class KubernetesSmokeTest {
   }
 
   @Test
+  @Tag("slow")
+  void anOperatorsOwnListStillShapesWithTheBandwidthPlugin() {
+    var node = cluster.host(1);
+    node.sh(
+        """
+        cp -n /usr/lib/cni/bandwidth /opt/cni/bin; cd /etc/cni/net.d
+        sed 's/]/,{"type": "bandwidth", "capabilities": {"bandwidth": true}}]/' 05-weft.conflist >own
+        mv own 00-own.conflist
+        """);
+    try {
+      String annotations = "annotations: {kubernetes.io/egress-bandwidth: 40M}, ";
+      cluster.apply(
+          pod("default", "chained", 1, 0, "true").replace("labels:", annotations + "labels:"));
+      cluster.awaitPods("default");
+      assertThat(node.sh("tc qdisc")).containsPattern("dev bwp.*40Mbit").doesNotContain("wfq");
+    } finally {
+      node.sh("rm /etc/cni/net.d/00-own.conflist");
+    }
+    KubernetesCluster.await(node, "tc qdisc | grep 'dev wfq.*40Mbit'");
+  }
+
+  @Test
   void everyServicePathWorks() {
     cluster.assertEveryPathReachesWeb();
   }
