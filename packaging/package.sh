@@ -6,7 +6,7 @@
 . "$home/node/src/main/packaging/install.sh"
 
 # Not derived with jdeps, which would add java.desktop for optional code in libraries.
-runtime_modules=java.base,java.logging,java.management,java.naming,java.sql,java.xml
+runtime_modules=java.base,java.logging,java.management,java.naming,java.net.http,java.sql,java.xml
 runtime_modules=$runtime_modules,jdk.httpserver,jdk.management,jdk.naming.dns,jdk.net,jdk.unsupported
 
 package_usage() {
@@ -56,8 +56,8 @@ minimum_glibc() {
   find "$work/runtime/jre" -name '*.so' -exec grep -aoh 'GLIBC_2[.0-9]*' {} + | cut -c 7- | sort -V | tail -n 1
 }
 
-link_runtime() { # DIR [MODULE]
-  "$jdk/bin/jlink" -J-XX:TieredStopAtLevel=1 --add-modules "$runtime_modules${2:+,$2}" \
+link_runtime() { # DIR
+  "$jdk/bin/jlink" -J-XX:TieredStopAtLevel=1 --add-modules "$runtime_modules" \
     ${jmods:+--module-path "$jmods"} --strip-java-debug-attributes --no-header-files --no-man-pages \
     --exclude-files '**.debuginfo' --output "$1/linked"
   cp -RL "$1/linked" "$1/jre" # the plugins do not keep symbolic links

@@ -135,13 +135,12 @@ build_image() {
   write_image "$1" weft
 }
 
-# Adds the Kubernetes client, the JDK's HTTP client that it uses, and the standard CNI plugins.
+# Adds the Kubernetes client and the standard CNI plugins.
 build_kubernetes() {
   mkdir "$1/root"
   cp -R "$work/tree/weft" "$1/root/usr"
   cp -R "$dist/kubernetes" "$1/root/usr/lib/weft"
-  rm -r "$1/root/usr/lib/weft/jre" "$1/root/usr/share/doc/weft/sbom.cdx.json" "$1/root/usr/share/doc/weft/NOTICE"
-  link_runtime "$1/root/usr/lib/weft" java.net.http
+  rm "$1/root/usr/share/doc/weft/sbom.cdx.json" "$1/root/usr/share/doc/weft/NOTICE"
   add_cni_plugins "$1/root/usr"
   write_image "$1" weft-kubernetes "$(cni_packages)"
 }

@@ -1,7 +1,6 @@
 package io.weft.node.agent;
 
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.netty.NettyTransport;
 import io.weft.hostnet.gateway.HostIsolation;
@@ -41,6 +40,7 @@ import io.weft.node.health.HostProblems;
 import io.weft.node.http.ApiServer;
 import io.weft.node.http.Router;
 import io.weft.node.metrics.AgentMetrics;
+import io.weft.node.metrics.MetricRegistries;
 import io.weft.node.metrics.RaftMetrics;
 import io.weft.node.metrics.TunnelMetrics;
 import io.weft.node.metrics.WorkMetrics;
@@ -135,7 +135,8 @@ final class AgentAssembly {
     // The last required port, taken before anything is written: a refused start changes no file.
     NettyTransport transport = opened(new NettyTransport(address, identity, knownHosts));
     process.closeNow(binding);
-    PrometheusMeterRegistry metrics = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    MetricRegistries registries = new MetricRegistries(settings.otlp(), System.getenv());
+    MeterRegistry metrics = registries.all();
     AdminServer admin = opened(new AdminServer(settings.admin()));
     RaftMetrics raft = new RaftMetrics(metrics);
 
@@ -207,7 +208,7 @@ final class AgentAssembly {
     health.add(admin::problems);
     health.add(audit::problems);
     runtimes.forEach(runtime -> health.add(runtime::problems));
-    AgentMetrics meters = new AgentMetrics(metrics, loop, health, dns.stats());
+    AgentMetrics meters = new AgentMetrics(registries, loop, health, dns.stats());
     FlowMonitor flows = opened(new FlowMonitor(calls, enforcer, dns::observeResponse));
     loop.afterEachStep(flows::observe);
     dns.onLookup(flows);
@@ -263,12 +264,14 @@ final class AgentAssembly {
               }
             }));
     loop.afterEachStep(tunnelHealth::observe);
+    AgentAdmin content = AgentAdmin.of(api, meters);
+    opened(registries.export(identity, content::metrics, health));
     worker.start();
     loop.start();
     Consumer<HostEvent> emit = event -> loop.run(() -> effects.emit(event));
     tunnelHealth.start(emit, loop::put);
     opened(health).start();
-    admin.serve(AgentAdmin.of(api, meters));
+    admin.serve(content);
     flows.start(emit);
     api.flows().listen();
     health.add(opened(AutomaticBackups.start(calls, files.backups()))::problems);

@@ -60,6 +60,10 @@ public final class Systemd implements Supervisor {
     }
     beforeStart = new UnitState(readDropIn(), property("UnitFileState").equals("enabled"));
     writeDropIn(config);
+    // These may hold credentials, and every user can read a unit's Environment= lines.
+    if (System.getenv().keySet().stream().anyMatch(name -> name.startsWith("OTEL_EXPORTER_"))) {
+      notes.accept("the service reads OTEL_* variables only from /etc/weft/otlp.env");
+    }
     Exec.checked("systemctl", "enable", UNIT); // also reloads
     Exec _ = Exec.run("systemctl", "reset-failed", UNIT);
     String since = "--since=@" + Instant.now().getEpochSecond();

@@ -2,9 +2,9 @@ package io.weft.node.metrics;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.link.PeerLink;
@@ -32,7 +32,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The control plane's metrics, sampled once for each scrape. */
+/** The control plane's metrics, sampled once for each scrape or export. */
 public final class AgentMetrics {
   private record Family(String name, String help) {}
 
@@ -48,7 +48,8 @@ public final class AgentMetrics {
     }
   }
 
-  private final PrometheusMeterRegistry registry;
+  private final MeterRegistry registry;
+  private final MetricRegistries registries;
   private final CoreClient calls;
   private final HealthMonitor monitor;
   private final PolicyMetrics policy;
@@ -56,8 +57,9 @@ public final class AgentMetrics {
   private final Map<Family, MultiGauge> gauges = new HashMap<>();
 
   public AgentMetrics(
-      PrometheusMeterRegistry registry, ControlLoop loop, HealthMonitor monitor, DnsStats dns) {
-    this.registry = registry;
+      MetricRegistries registries, ControlLoop loop, HealthMonitor monitor, DnsStats dns) {
+    this.registries = registries;
+    this.registry = registries.all();
     this.calls = new CoreClient(loop);
     this.monitor = monitor;
     policy = new PolicyMetrics(registry);
@@ -106,7 +108,7 @@ public final class AgentMetrics {
     }
     gauges.forEach(
         (family, gauge) -> gauge.register(sample.rows.getOrDefault(family, List.of()), true));
-    return registry.scrape();
+    return registries.scrape();
   }
 
   public PolicyMetrics policy() {

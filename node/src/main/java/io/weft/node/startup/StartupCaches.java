@@ -71,7 +71,7 @@ public final class StartupCaches {
       command.add("isolated");
     }
     var builder = new ProcessBuilder(command).directory(directory.toFile()).inheritIO();
-    builder.environment().keySet().removeIf(variable -> variable.startsWith("WEFT_"));
+    builder.environment().keySet().removeIf(variable -> variable.matches("(WEFT|OTEL)_.*"));
     return builder.start();
   }
 

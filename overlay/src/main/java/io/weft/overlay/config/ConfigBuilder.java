@@ -20,10 +20,6 @@ final class ConfigBuilder {
   }
 
   WeftConfig build() {
-    SortedMap<String, String> labels = new TreeMap<>();
-    if (value("labels") instanceof SortedMap<?, ?> pairs) {
-      pairs.forEach((k, v) -> labels.put((String) k, (String) v));
-    }
     List<String> seeds =
         value("seeds") instanceof List<?> list
             ? list.stream().map(String.class::cast).toList()
@@ -38,7 +34,7 @@ final class ConfigBuilder {
         text("driver"),
         integer("underlayMtu"),
         seeds,
-        labels,
+        pairs("labels"),
         new TopologyConfig(integer("mesh.fullMeshLimit"), millis("mesh.tunnelIdle")),
         new WeftConfig.Gossip(integer("gossip.port"), gossip()),
         new WeftConfig.Admin(
@@ -61,7 +57,22 @@ final class ConfigBuilder {
             text("docker.enabled"),
             Path.of(text("docker.socket")),
             Path.of(text("docker.pluginSocket"))),
+        new WeftConfig.Export(
+            text("otlp.endpoint"),
+            millis("otlp.interval"),
+            millis("otlp.timeout"),
+            text("otlp.headersFile"),
+            text("otlp.certificate"),
+            text("otlp.compression"),
+            text("otlp.temporality"),
+            pairs("otlp.attributes")),
         new WeftConfig.Log(text("log.level")));
+  }
+
+  private SortedMap<String, String> pairs(String path) {
+    SortedMap<String, String> pairs = new TreeMap<>();
+    ((SortedMap<?, ?>) value(path)).forEach((k, v) -> pairs.put((String) k, (String) v));
+    return pairs;
   }
 
   private GossipConfig gossip() {

@@ -35,6 +35,8 @@ final class Schema {
 
   private static final Text ABSOLUTE_PATH =
       new Text(Pattern.compile("/[^\\x00-\\x1f]*"), "an absolute path, such as /var/lib/weft");
+  private static final Text OPTIONAL_PATH =
+      new Text(Pattern.compile("|" + ABSOLUTE_PATH.pattern()), "an absolute path, or empty");
   private static final Text SEED =
       new Text(
           Pattern.compile("(\\[[0-9a-fA-F:.]+]|[A-Za-z0-9][A-Za-z0-9.-]*)(:[0-9]{1,5})?"),
@@ -327,6 +329,24 @@ final class Schema {
               ABSOLUTE_PATH,
               "/run/docker/plugins/weft.sock",
               "Unix socket on which the engine finds the driver; it must be named weft.sock."),
+          key(
+              "otlp.endpoint",
+              new Text(
+                  Pattern.compile("|https?://[^\\s@?#]+"),
+                  "an http or https URL without credentials or a query, or empty: no export"),
+              "",
+              "Base URL of an OpenTelemetry collector. Metrics are sent to /v1/metrics below it."),
+          duration("otlp.interval", "1m", SECOND, DAY, "Time between exports."),
+          duration("otlp.timeout", "10s", 1, DAY, "Time limit for one export."),
+          key("otlp.headersFile", OPTIONAL_PATH, "", "File of `Name: value` request headers."),
+          key("otlp.certificate", OPTIONAL_PATH, "", "PEM file of the CAs to trust for https."),
+          key("otlp.compression", new Choice(List.of("none", "gzip")), "none", "Request encoding."),
+          key(
+              "otlp.temporality",
+              new Choice(List.of("cumulative", "delta")),
+              "cumulative",
+              "Whether counters report totals, or the change in each interval."),
+          new ConfigKey("otlp.attributes", new Pairs(64, 1024), List.of(), "Resource attributes."),
           key(
               "log.level",
               new Choice(List.of("error", "warn", "info", "debug", "trace")),

@@ -37,6 +37,7 @@ public record WeftConfig(
     Raft raft,
     Registry registry,
     Docker docker,
+    Export otlp,
     Log log) {
 
   public WeftConfig {
@@ -79,6 +80,17 @@ public record WeftConfig(
 
   /** The Docker driver; {@code enabled} is auto, true or false. */
   public record Docker(String enabled, Path socket, Path pluginSocket) {}
+
+  /** Metrics export. The agent lets the {@code OTEL_*} variables override these values. */
+  public record Export(
+      String endpoint,
+      long intervalMillis,
+      long timeoutMillis,
+      String headersFile,
+      String certificate,
+      String compression,
+      String temporality,
+      SortedMap<String, String> attributes) {}
 
   /** Logging; {@code level} is error, warn, info, debug or trace. */
   public record Log(String level) {}

@@ -15,6 +15,7 @@ class ChartSchemaDocsTest {
   private static final Path FILE = Path.of("../packaging/helm/weft/values.schema.json");
   private static final String MARKER = "generates the rest of this file.\",\n";
   private static final String SCALAR = "'type': ['string', 'number', 'boolean']";
+  private static final String SCALAR_OR_MAP = "'type': ['string', 'number', 'boolean', 'object']";
 
   @Test
   void theChartKnowsEveryKey() throws IOException {
@@ -38,7 +39,7 @@ class ChartSchemaDocsTest {
             .sorted()
             .map(name -> "'%s': {\n".formatted(name) + object(keys(name + ".")).indent(2) + "}");
     return "'patternProperties': {'^(%s)[.]': {%s}},\n"
-            .formatted(Schema.sections().stream().sorted().collect(joining("|")), SCALAR)
+            .formatted(Schema.sections().stream().sorted().collect(joining("|")), SCALAR_OR_MAP)
         + object(Stream.concat(keys(""), sections));
   }
 

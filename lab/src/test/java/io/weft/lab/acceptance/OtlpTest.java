@@ -1,0 +1,191 @@
+package io.weft.lab.acceptance;
+
+import static io.weft.lab.acceptance.AcceptanceLab.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.lab.Families;
+import io.weft.linux.netns.NetworkNamespace;
+import io.weft.node.lifecycle.AgentProgram;
+import io.weft.testing.Programs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An agent exports to a real VictoriaMetrics, which demands TLS and a password. */
+@Tag("ci")
+class OtlpTest {
+  private static final String URL = "https://127.0.0.1:8428";
+  private static final String CREDENTIALS = "d2VmdDpodW50ZXIy"; // weft:hunter2
+
+  @TempDir Path directory;
+  private AcceptanceLab lab;
+
+  @Test
+  void anAgentExportsOnlyOnceAnEndpointIsSet() throws Exception {
+    Prometheus.TOOLS.program("victoria-metrics");
+    Programs.require("openssl");
+    Programs.require("curl");
+    Path classes = directory.resolve("classes");
+    try (AcceptanceLab started =
+        AcceptanceLab.up(
+            1,
+            Families.DUAL,
+            agent("JAVA_TOOL_OPTIONS=-Xlog:class+load:file=" + classes + "-%p:none:filecount=0"))) {
+      lab = started;
+      assertThat(scrape()).contains("weft_quorum");
+      assertThat(
+              lab.sh(
+                      1,
+                      "cut -d' ' -f1 "
+                          + classes
+                          + "-* | grep -iE 'otlp|opentelemetry|net[.]http|MetricRegistries$'")
+                  .strip())
+          .isEqualTo("io.weft.node.metrics.MetricRegistries");
+
+      restartWithExport();
+      awaitFailure("connect");
+      assertThat(warnings()).contains("otlp-config", "HISTOGRAM_AGGREGATION");
+      Process receiver = startReceiver();
+      try {
+        awaitFailure("SSLHandshakeException");
+        Files.write(
+            directory.resolve("ca.pem"), Files.readAllBytes(directory.resolve("server.pem")));
+        everyMetricArrivesWithoutAScrape();
+
+        lab.sh(1, "kill -STOP " + receiver.pid());
+        awaitFailure("no response");
+        assertThat(
+                lab.sh(
+                    1,
+                    "curl -sS --noproxy '*' --unix-socket "
+                        + lab.lab().socket(1)
+                        + " http://localhost/v1/diagnostics"))
+            .contains("otlp-failed", "otlp.certificate")
+            .doesNotContain(CREDENTIALS);
+        lab.sh(1, "kill -CONT " + receiver.pid());
+        until("the warning ends", () -> !warnings().contains("otlp-failed"));
+        assertThat(lab.lab().lastLines(1, 1_000).toString()).doesNotContain(CREDENTIALS);
+      } finally {
+        receiver.destroyForcibly().waitFor();
+      }
+    }
+  }
+
+  private void restartWithExport() throws IOException {
+    for (String name : List.of("ca", "server")) {
+      lab.sh(
+          1,
+          ("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=test"
+                  + " -addext subjectAltName=IP:127.0.0.1 -keyout %1$s.key -out %1$s.pem 2>&1")
+              .formatted(directory.resolve(name)));
+    }
+    lab.lab().terminate(1);
+    lab.lab()
+        .running(
+            agent(
+                "OTEL_EXPORTER_OTLP_ENDPOINT=" + URL + "/opentelemetry",
+                "OTEL_EXPORTER_OTLP_HEADERS=unused=%zz",
+                "OTEL_EXPORTER_OTLP_METRICS_HEADERS=Authorization=Basic%20" + CREDENTIALS,
+                "OTEL_EXPORTER_OTLP_COMPRESSION=gzip",
+                "OTEL_EXPORTER_OTLP_METRICS_DEFAULT_HISTOGRAM_AGGREGATION=nonsense",
+                "OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE=nonsense",
+                "OTEL_METRIC_EXPORT_INTERVAL=1500",
+                "OTEL_RESOURCE_ATTRIBUTES=region=eu%20west",
+                "WEFT_OTLP_CERTIFICATE=" + directory.resolve("ca.pem")))
+        .start(1);
+  }
+
+  private void everyMetricArrivesWithoutAScrape() throws Exception {
+    until("the quorum is exported", () -> received("weft_quorum").contains("} 1 "));
+    assertThat(received("weft_quorum"))
+        .contains(
+            "host_name=\"host1\"",
+            "service_name=\"weft\"",
+            "service_instance_id=\"host1-",
+            "region=\"eu west\"");
+    lab.createNetwork(1, "shop", "10.32.0.0/21");
+    lab.attach(1, "shop", "db");
+    until("the endpoint is exported", () -> received("weft_addresses_used").contains("} 1 "));
+    assertThat(received("weft_raft_commit_duration_seconds_bucket")).contains("le=\"0.025\"");
+
+    Set<String> missing = names(scrape().replace("_seconds_max", "_max_seconds"));
+    assertThat(missing).hasSizeGreaterThan(40);
+    try {
+      until(
+          "every metric is exported",
+          () -> {
+            missing.removeAll(names(received("{host_name=\"host1\"}")));
+            return missing.isEmpty();
+          });
+    } catch (AssertionError e) {
+      throw new AssertionError("not exported: " + missing, e);
+    }
+  }
+
+  private Process startReceiver() {
+    try (NetworkNamespace host = lab.hostNamespace(1)) {
+      return host.call(
+          Programs.command(
+                      Prometheus.TOOLS.program("victoria-metrics"),
+                      "-httpListenAddr=127.0.0.1:8428",
+                      "-storageDataPath=data",
+                      "-opentelemetry.usePrometheusNaming",
+                      "-tls",
+                      "-tlsCertFile=server.pem",
+                      "-tlsKeyFile=server.key",
+                      "-httpAuth.username=weft",
+                      "-httpAuth.password=hunter2")
+                  .directory(directory.toFile())
+                  .redirectErrorStream(true)
+                  .redirectOutput(directory.resolve("receiver.log").toFile())
+              ::start);
+    }
+  }
+
+  /** The samples that the receiver has stored, in the Prometheus text format. */
+  private String received(String selector) {
+    return lab.sh(
+        1,
+        "curl -sS --noproxy '*' --cacert %1$s/server.pem -u weft:hunter2 -d format=prometheus --data-urlencode 'match[]=%2$s' %3$s/internal/force_flush %3$s/api/v1/export"
+            .formatted(directory, selector, URL));
+  }
+
+  private String scrape() {
+    return lab.sh(1, "curl -sS --noproxy '*' http://127.0.0.1:7941/metrics");
+  }
+
+  private static Set<String> names(String samples) {
+    return new TreeSet<>(
+        samples
+            .lines()
+            .filter(line -> !line.startsWith("#"))
+            .map(line -> line.split("[{ ]", 2)[0])
+            .toList());
+  }
+
+  private String warnings() {
+    return lab.client(1).status().warnings().toString();
+  }
+
+  private void awaitFailure(String cause) throws Exception {
+    until(
+        cause,
+        () ->
+            lab.client(1).status().warnings().stream()
+                .anyMatch(w -> w.code().equals("otlp-failed") && w.message().contains(cause)));
+  }
+
+  private static AgentProgram agent(String... variables) {
+    List<String> command = new ArrayList<>(List.of("/usr/bin/env"));
+    command.addAll(List.of(variables));
+    command.addAll(WeftProcess.PROGRAM.agentPrefix());
+    return new AgentProgram(command, WeftProcess.PROGRAM.shortPrefix());
+  }
+}

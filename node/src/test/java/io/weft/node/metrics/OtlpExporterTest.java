@@ -1,0 +1,169 @@
+package io.weft.node.metrics;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.UnknownFieldSet;
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.weft.overlay.agent.control.Problem;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The requests on the wire, and collectors that misbehave. The lab's OtlpTest has a real one. */
+@Timeout(120)
+class OtlpExporterTest {
+  private record Request(Headers headers, byte[] body) {}
+
+  private final BlockingQueue<Request> requests = new LinkedBlockingQueue<>();
+  private volatile HttpHandler response = exchange -> exchange.sendResponseHeaders(200, -1);
+  private HttpServer server;
+
+  @BeforeEach
+  void start() throws IOException {
+    server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server.createContext(
+        "/v1/metrics",
+        exchange -> {
+          requests.add(
+              new Request(exchange.getRequestHeaders(), exchange.getRequestBody().readAllBytes()));
+          response.handle(exchange);
+        });
+    server.start();
+  }
+
+  @AfterEach
+  void stop() {
+    server.stop(0);
+  }
+
+  private OtlpSettings settings(String keys, String... variables) {
+    return OtlpSettingsTest.settings(
+        "otlp: {endpoint: 'http://127.0.0.1:%d', interval: 1d, timeout: 1h, %s}"
+            .formatted(server.getAddress().getPort(), keys),
+        variables);
+  }
+
+  private String failure(String keys, String... variables) {
+    return new OtlpClient(settings(keys, variables)).send(new byte[] {42}).orElse("");
+  }
+
+  private void respond(int status, String type, byte[] body) {
+    response =
+        exchange -> {
+          try (exchange) {
+            exchange.getResponseHeaders().add("Content-Type", type);
+            exchange.getResponseHeaders().add("Location", "/elsewhere");
+            exchange.sendResponseHeaders(status, body.length);
+            exchange.getResponseBody().write(body);
+          }
+        };
+  }
+
+  @Test
+  void requestsCarryTheHeadersAndAreCompressed(@TempDir Path directory) throws Exception {
+    Path file = Files.writeString(directory.resolve("headers"), "A: x:y\r\n\nB: file\n");
+    assertThat(failure("headersFile: " + file, "HEADERS=b=variable", "COMPRESSION=gzip")).isEmpty();
+    Request request = requests.take();
+    assertThat(request.headers().get("A")).containsExactly("x:y");
+    assertThat(request.headers().get("B")).containsExactly("variable");
+    assertThat(new GZIPInputStream(new ByteArrayInputStream(request.body())).readAllBytes())
+        .containsExactly(42);
+  }
+
+  @Test
+  void badCredentialsSendNothingAndAreNotQuoted(@TempDir Path directory) throws Exception {
+    Path file = Files.writeString(directory.resolve("headers"), "secret\n");
+    assertThat(failure("headersFile: " + file)).contains("a header").doesNotContain("secret");
+    assertThat(failure("", "HEADERS=a=secret%0Ab")).contains("a header").doesNotContain("secret");
+    assertThat(failure("headersFile: " + directory)).isEqualTo("cannot read " + directory);
+    assertThat(failure("certificate: " + file)).contains("cannot read PEM");
+    assertThat(requests).isEmpty();
+  }
+
+  @Test
+  void everyKindOfRefusalIsAFailure() {
+    respond(401, "text/plain", "bad key: secret".getBytes(UTF_8));
+    assertThat(failure("")).isEqualTo("HTTP status 401");
+    respond(307, "text/plain", new byte[1]);
+    assertThat(failure("")).isEqualTo("HTTP status 307");
+    respond(200, "text/html", new byte[1]);
+    assertThat(failure("")).contains("web page");
+    respond(200, "text/plain", new byte[100_000]);
+    assertThat(failure("")).contains("exceeds");
+    respond(200, "application/x-protobuf", new byte[] {10, 2, 8, 7});
+    assertThat(failure("")).isEqualTo("it rejected 7 data points");
+    respond(200, "application/x-protobuf", new byte[] {10, 0});
+    assertThat(failure("")).isEmpty();
+  }
+
+  @Test
+  void aResponseThatNeverEndsTimesOutAndLeavesNoThreads() throws Exception {
+    response =
+        exchange -> {
+          exchange.sendResponseHeaders(200, 0);
+          exchange.getResponseBody().flush();
+        };
+    Set<Thread> before = Thread.getAllStackTraces().keySet();
+    for (int i = 0; i < 5; i++) {
+      assertThat(failure("", "TIMEOUT=50")).isEqualTo("no response within 50 ms");
+    }
+    for (Thread thread : Thread.getAllStackTraces().keySet()) {
+      if (thread.getName().startsWith("HttpClient") && !before.contains(thread)) {
+        assertThat(thread.join(Duration.ofSeconds(50))).as(thread.getName()).isTrue();
+      }
+    }
+  }
+
+  @Test
+  void closingDoesNotWaitForAHangingCollector() throws Exception {
+    response = _ -> {};
+    var meters = new CompositeMeterRegistry();
+    var exporter = new OtlpExporter(settings(""), meters, () -> {});
+    meters.counter("events").increment();
+    exporter.close(); // the request's own timeout is an hour
+    List<Problem> problems = new ArrayList<>();
+    while (problems.isEmpty()) {
+      Thread.sleep(10);
+      exporter.problems(problems::add);
+    }
+    assertThat(problems.getFirst().message()).endsWith("interrupted");
+  }
+
+  @Test
+  void countersHaveTheChosenTemporality() throws Exception {
+    var meters = new CompositeMeterRegistry();
+    var exporter =
+        new OtlpExporter(
+            settings("temporality: delta", "OTEL_METRIC_EXPORT_INTERVAL=300"),
+            meters,
+            () -> meters.counter("events").increment());
+    try {
+      UnknownFieldSet message = UnknownFieldSet.parseFrom(requests.take().body());
+      for (int field : new int[] {1, 2, 2, 7}) { // resource_metrics, scope_metrics, metrics, sum
+        message =
+            UnknownFieldSet.parseFrom(message.getField(field).getLengthDelimitedList().getFirst());
+      }
+      assertThat(message.getField(2).getVarintList()).as("TEMPORALITY_DELTA").containsExactly(1L);
+    } finally {
+      exporter.close();
+    }
+  }
+}

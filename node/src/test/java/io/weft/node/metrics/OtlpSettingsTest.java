@@ -1,0 +1,137 @@
+package io.weft.node.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.weft.overlay.config.ConfigLoader;
+import io.weft.overlay.config.ConfigResult;
+import io.weft.overlay.config.WeftConfig;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class OtlpSettingsTest {
+  private static final String FILE = "otlp: {endpoint: 'http://localhost:1/file'}";
+
+  /** Variables are NAME=VALUE; a name without OTEL_ is an option of the exporter. */
+  static OtlpSettings settings(String yaml, String... variables) {
+    return new OtlpSettings(file(yaml), environment(variables), "prod", "one", "abc");
+  }
+
+  private static WeftConfig.Export file(String yaml) {
+    return ((ConfigResult.Valid) ConfigLoader.load("weft.yaml", yaml, Map.of(), Map.of()))
+        .config()
+        .config()
+        .otlp();
+  }
+
+  private static Map<String, String> environment(String... variables) {
+    Map<String, String> environment = new HashMap<>();
+    for (String variable : variables) {
+      String[] pair = variable.split("=", 2);
+      environment.put(pair[0].replaceFirst("^(?!OTEL_)", "OTEL_EXPORTER_OTLP_"), pair[1]);
+    }
+    return environment;
+  }
+
+  private static boolean exports(String yaml, String... variables) {
+    return new MetricRegistries(file(yaml), environment(variables)).all()
+        instanceof CompositeMeterRegistry;
+  }
+
+  @Test
+  void onlyAnEndpointTurnsTheExportOn() {
+    assertThat(exports("", "ENDPOINT= ", "TRACES_ENDPOINT=http://localhost")).isFalse();
+    assertThat(exports("", "ENDPOINT=http://localhost")).isTrue();
+    assertThat(exports("", "METRICS_ENDPOINT=http://localhost")).isTrue();
+    assertThat(exports(FILE, "OTEL_SDK_DISABLED=false")).isTrue();
+    assertThat(exports(FILE, "OTEL_SDK_DISABLED=TRUE")).isFalse();
+    assertThat(exports(FILE, "OTEL_METRICS_EXPORTER=none")).isFalse();
+  }
+
+  @Test
+  void thePathIsAppendedExceptToTheMetricsEndpoint() {
+    Map.of(
+            "ENDPOINT=", "http://localhost:1/file/v1/metrics",
+            "ENDPOINT=http://localhost", "http://localhost/v1/metrics",
+            "ENDPOINT=https://[::1]:4318/a/?b=c", "https://[::1]:4318/a/v1/metrics?b=c",
+            "METRICS_ENDPOINT=http://localhost/a", "http://localhost/a")
+        .forEach((variable, url) -> assertThat(settings(FILE, variable).url).hasToString(url));
+  }
+
+  @Test
+  void theMostSpecificSettingWins() {
+    OtlpSettings settings =
+        settings(
+            "otlp: {timeout: 3s, compression: gzip, interval: 5m, attributes: {a: file, b: file}}",
+            "ENDPOINT=nonsense",
+            "METRICS_ENDPOINT=http://localhost",
+            "PROTOCOL=grpc",
+            "METRICS_PROTOCOL=http/protobuf",
+            "TRACES_PROTOCOL=grpc",
+            "HEADERS=generic=1",
+            "METRICS_HEADERS=key = a+b%2C%20c== ,",
+            "TIMEOUT=7000",
+            "METRICS_TEMPORALITY_PREFERENCE=Delta",
+            "OTEL_RESOURCE_ATTRIBUTES=b=x%3Dy,service.name=loses",
+            "OTEL_SERVICE_NAME=wins");
+    assertThat(settings.problems).isEmpty();
+    assertThat(settings.headers).isEqualTo(Map.of("key", "a+b, c=="));
+    assertThat(settings.timeoutMillis).isEqualTo(7_000);
+    assertThat(settings.intervalMillis).isEqualTo(300_000);
+    assertThat(settings.gzip).isTrue();
+    assertThat(settings.temporality).isEqualTo("delta");
+    assertThat(settings.attributes)
+        .containsAllEntriesOf(
+            Map.of(
+                "a", "file", "b", "x=y", "service.name", "wins", "service.instance.id", "one-abc"));
+  }
+
+  @Test
+  void theTimeoutEndsBeforeTheNextExport() {
+    assertThat(settings(FILE, "TIMEOUT=0").timeoutMillis).isEqualTo(48_000);
+    assertThat(settings(FILE, "OTEL_METRIC_EXPORT_TIMEOUT=5").timeoutMillis).isEqualTo(5);
+  }
+
+  @Test
+  void aBadDestinationIsReportedAndStopsTheExport() {
+    assertReported(
+        false,
+        "ENDPOINT=localhost:4317",
+        "ENDPOINT=http://",
+        "ENDPOINT=http://localhost:99999",
+        "ENDPOINT=http://user:secret@localhost",
+        "PROTOCOL=grpc",
+        "HEADERS=Bearer secret",
+        "HEADERS=a=%secret",
+        "OTEL_METRICS_EXPORTER=console");
+  }
+
+  @Test
+  void otherBadVariablesAreOnlyReported() {
+    assertReported(
+        true,
+        "TIMEOUT=10s",
+        "TIMEOUT=-1",
+        "COMPRESSION=zstd",
+        "CLIENT_KEY=/secret",
+        "HEADER=a=secret",
+        "METRICS_TEMPORALITY_PREFERENCE=lowmemory",
+        "OTEL_METRIC_EXPORT_INTERVAL=0",
+        "OTEL_RESOURCE_ATTRIBUTES==a",
+        "OTEL_SDK_DISABLED=1",
+        "OTEL_CONFIG_FILE=/a");
+  }
+
+  private static void assertReported(boolean usable, String... variables) {
+    for (String variable : variables) {
+      OtlpSettings settings = settings(FILE, variable);
+      assertThat(settings.usable).as(variable).isEqualTo(usable);
+      assertThat(settings.problems)
+          .singleElement()
+          .asString()
+          .contains(variable.split("=", 2)[0])
+          .doesNotContain("secret");
+    }
+  }
+}
