@@ -33,11 +33,7 @@ class OtlpTest {
     Programs.require("openssl");
     Programs.require("curl");
     Path classes = directory.resolve("classes");
-    try (AcceptanceLab started =
-        AcceptanceLab.up(
-            1,
-            Families.DUAL,
-            agent("JAVA_TOOL_OPTIONS=-Xlog:class+load:file=" + classes + "-%p:none:filecount=0"))) {
+    try (AcceptanceLab started = AcceptanceLab.up(1, Families.DUAL, loggingClassesTo(classes))) {
       lab = started;
       assertThat(scrape()).contains("weft_quorum");
       assertThat(
@@ -45,7 +41,7 @@ class OtlpTest {
                       1,
                       "cut -d' ' -f1 "
                           + classes
-                          + "-* | grep -iE 'otlp|opentelemetry|net[.]http|MetricRegistries$'")
+                          + " | grep -iE 'otlp|opentelemetry|net[.]http|MetricRegistries$'")
                   .strip())
           .isEqualTo("io.weft.node.metrics.MetricRegistries");
 
@@ -180,6 +176,12 @@ class OtlpTest {
         () ->
             lab.client(1).status().warnings().stream()
                 .anyMatch(w -> w.code().equals("otlp-failed") && w.message().contains(cause)));
+  }
+
+  private static AgentProgram loggingClassesTo(Path file) {
+    List<String> command = new ArrayList<>(WeftProcess.PROGRAM.agentPrefix());
+    command.add(command.indexOf("-cp"), "-Xlog:class+load:file=" + file + ":none:filecount=0");
+    return new AgentProgram(command, WeftProcess.PROGRAM.shortPrefix());
   }
 
   private static AgentProgram agent(String... variables) {

@@ -3,14 +3,15 @@ package io.weft.node.metrics;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.weft.overlay.agent.control.Problem;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The requests on the wire, and collectors that misbehave. The lab's OtlpTest has a real one. */
 @Timeout(120)
 class OtlpExporterTest {
-  private record Request(Headers headers, byte[] body) {}
+  private record Request(Headers headers, ByteString body) {}
 
   private final BlockingQueue<Request> requests = new LinkedBlockingQueue<>();
   private volatile HttpHandler response = exchange -> exchange.sendResponseHeaders(200, -1);
@@ -38,12 +39,13 @@ class OtlpExporterTest {
 
   @BeforeEach
   void start() throws IOException {
-    server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
         "/v1/metrics",
         exchange -> {
           requests.add(
-              new Request(exchange.getRequestHeaders(), exchange.getRequestBody().readAllBytes()));
+              new Request(
+                  exchange.getRequestHeaders(), ByteString.readFrom(exchange.getRequestBody())));
           response.handle(exchange);
         });
     server.start();
@@ -84,8 +86,7 @@ class OtlpExporterTest {
     Request request = requests.take();
     assertThat(request.headers().get("A")).containsExactly("x:y");
     assertThat(request.headers().get("B")).containsExactly("variable");
-    assertThat(new GZIPInputStream(new ByteArrayInputStream(request.body())).readAllBytes())
-        .containsExactly(42);
+    assertThat(new GZIPInputStream(request.body().newInput()).readAllBytes()).containsExactly(42);
   }
 
   @Test
