@@ -13,7 +13,6 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.input.InputText;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.DnsRecordSet;
-import io.weft.overlay.registry.DnsRecordSet.Type;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.dns.ChangeDns;
 import io.weft.overlay.registry.dns.ChangeDns.Action;
@@ -60,7 +59,10 @@ public record DnsResource(CoreClient calls) {
     try {
       set =
           new DnsRecordSet(
-              network, request.name(), type == null ? Type.A : Type.parse(type), request.values());
+              network,
+              request.name(),
+              type == null ? DnsRecordSet.Type.A : DnsRecordSet.Type.parse(type),
+              request.values());
     } catch (IllegalArgumentException e) {
       throw new ApiException(ErrorKind.USAGE, InputText.excerpt(String.valueOf(e.getMessage())), e);
     }

@@ -5,7 +5,6 @@ import com.google.common.base.Utf8;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPort;
 import io.weft.overlay.registry.DnsRecordSet.Srv;
-import io.weft.overlay.registry.DnsRecordSet.Type;
 import java.net.InetAddress;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -46,11 +45,11 @@ final class DnsSyntax {
   }
 
   /** The canonical spelling of a value. */
-  static String value(Type type, String text) {
+  static String value(DnsRecordSet.Type type, String text) {
     return switch (type) {
       case A, AAAA -> {
         IpAddress address = address(text);
-        Type needed = address.isIpv6() ? Type.AAAA : Type.A;
+        DnsRecordSet.Type needed = address.isIpv6() ? DnsRecordSet.Type.AAAA : DnsRecordSet.Type.A;
         if (type != needed) {
           throw invalid(text, "does not fit an " + type + " record; use type " + needed);
         }

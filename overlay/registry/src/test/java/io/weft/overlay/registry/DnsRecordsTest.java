@@ -3,7 +3,6 @@ package io.weft.overlay.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.weft.overlay.registry.DnsRecordSet.Type;
 import io.weft.overlay.registry.batch.Batch;
 import io.weft.overlay.registry.cluster.ClusterCommands.RaiseFeatureLevel;
 import io.weft.overlay.registry.dns.ChangeDns;
@@ -26,15 +25,15 @@ class DnsRecordsTest {
     return commands;
   }
 
-  private static DnsRecordSet set(String name, Type type, String... values) {
+  private static DnsRecordSet set(String name, DnsRecordSet.Type type, String... values) {
     return new DnsRecordSet("blue", name, type, List.of(values));
   }
 
-  private static ChangeDns add(String name, Type type, String... values) {
+  private static ChangeDns add(String name, DnsRecordSet.Type type, String... values) {
     return new ChangeDns(Action.ADD, set(name, type, values));
   }
 
-  private static ChangeDns remove(String name, Type type, String... values) {
+  private static ChangeDns remove(String name, DnsRecordSet.Type type, String... values) {
     return new ChangeDns(Action.REMOVE, set(name, type, values));
   }
 
@@ -48,7 +47,7 @@ class DnsRecordsTest {
     "FORWARD, fd00::1:53, fd00::1:53",
     "FORWARD, [fd00:0::1]:5353, [fd00::1]:5353"
   })
-  void spellingsOfOneValueAreEqual(Type type, String typed, String canonical) {
+  void spellingsOfOneValueAreEqual(DnsRecordSet.Type type, String typed, String canonical) {
     assertThat(set("x", type, typed, canonical).values()).containsExactly(canonical);
   }
 
@@ -69,7 +68,8 @@ class DnsRecordsTest {
     "x, FORWARD, 0.0.0.0, not a unicast",
     "x, FORWARD, 127.0.0.11, own resolver"
   })
-  void malformedInputNamesItsCause(String name, Type type, String value, String cause) {
+  void malformedInputNamesItsCause(
+      String name, DnsRecordSet.Type type, String value, String cause) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> set(name, type, value))
         .withMessageContaining(cause);
@@ -87,12 +87,13 @@ class DnsRecordsTest {
     "*.corp, FORWARD, 192.0.2.1, subdomains",
     "skyblue.weft, FORWARD, 192.0.2.4, at most 3"
   })
-  void aRefusalChangesNothing(String name, Type type, String value, String cause) {
-    log.done(add("alias", Type.CNAME, "web"));
-    log.done(add("text", Type.TXT, "x"));
-    log.done(add("skyblue.weft", Type.FORWARD, "192.0.2.1", "192.0.2.2", "192.0.2.3"));
+  void aRefusalChangesNothing(String name, DnsRecordSet.Type type, String value, String cause) {
+    log.done(add("alias", DnsRecordSet.Type.CNAME, "web"));
+    log.done(add("text", DnsRecordSet.Type.TXT, "x"));
+    log.done(add("skyblue.weft", DnsRecordSet.Type.FORWARD, "192.0.2.1", "192.0.2.2", "192.0.2.3"));
     var before = log.state.dnsRecords();
-    Batch batch = new Batch("ci", List.of(add("first", Type.TXT, "x"), add(name, type, value)));
+    Batch batch =
+        new Batch("ci", List.of(add("first", DnsRecordSet.Type.TXT, "x"), add(name, type, value)));
     assertThat(log.refused(batch).message()).contains(cause);
     assertThat(log.state.dnsRecords()).isSameAs(before);
     assertThat(log.state.changes()).isEmpty();
@@ -100,23 +101,25 @@ class DnsRecordsTest {
 
   @Test
   void valuesAreAddedAndRemovedOneByOne() {
-    log.done(add("db", Type.A, "192.0.2.2"));
-    log.done(add("DB.", Type.A, "192.0.2.1"));
+    log.done(add("db", DnsRecordSet.Type.A, "192.0.2.2"));
+    log.done(add("DB.", DnsRecordSet.Type.A, "192.0.2.1"));
     assertThat(log.state.changes())
-        .containsExactly(new RegistryChange.DnsIs(set("db", Type.A, "192.0.2.1", "192.0.2.2")));
-    log.done(remove("db", Type.A, "192.0.2.1"));
-    assertThat(log.refused(remove("db", Type.A, "192.0.2.1")).code())
+        .containsExactly(
+            new RegistryChange.DnsIs(set("db", DnsRecordSet.Type.A, "192.0.2.1", "192.0.2.2")));
+    log.done(remove("db", DnsRecordSet.Type.A, "192.0.2.1"));
+    assertThat(log.refused(remove("db", DnsRecordSet.Type.A, "192.0.2.1")).code())
         .isEqualTo(RefusalCode.UNKNOWN);
-    log.done(remove("db", Type.A, "192.0.2.2"));
+    log.done(remove("db", DnsRecordSet.Type.A, "192.0.2.2"));
     assertThat(log.state.changes()).containsExactly(new RegistryChange.DnsGone("blue/db/A"));
   }
 
   @Test
   void recordsSurviveASnapshotAndAreRemovedWithTheirNetwork() throws Exception {
     log.done(CreateNetwork.named("blue2"));
-    DnsRecordSet other = new DnsRecordSet("blue2", "x", Type.TXT, List.of("x"));
+    DnsRecordSet other = new DnsRecordSet("blue2", "x", DnsRecordSet.Type.TXT, List.of("x"));
     log.done(new ChangeDns(Action.SET, other));
-    log.done(new Batch("ci", List.of(add("corp", Type.FORWARD, "192.0.2.2", "192.0.2.1"))));
+    log.done(
+        new Batch("ci", List.of(add("corp", DnsRecordSet.Type.FORWARD, "192.0.2.2", "192.0.2.1"))));
     log.state = RegistryState.restore(log.state.snapshot());
     assertThat(log.state.dnsRecords("blue"))
         .flatMap(DnsRecordSet::values)
@@ -130,33 +133,37 @@ class DnsRecordsTest {
   void sizesAreLimitedAlsoAfterASnapshot() throws Exception {
     String full = "é".repeat(RegistryLimits.MAX_TXT_BYTES / 2);
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> set("x", Type.TXT, full + "x"))
+        .isThrownBy(() -> set("x", DnsRecordSet.Type.TXT, full + "x"))
         .withMessageContaining("2048 bytes, not 2049");
-    assertThat(log.refused(add("x", Type.TXT, full, full.substring(1), "abc")).message())
+    assertThat(
+            log.refused(add("x", DnsRecordSet.Type.TXT, full, full.substring(1), "abc")).message())
         .contains("4096 bytes");
     for (int i = 0; i < RegistryLimits.MAX_DNS_BYTES / RegistryLimits.MAX_TXT_BYTES; i++) {
-      log.done(add("n" + i, Type.TXT, full));
+      log.done(add("n" + i, DnsRecordSet.Type.TXT, full));
     }
     log.state = RegistryState.restore(log.state.snapshot());
-    assertThat(log.refused(add("x", Type.TXT, "x")).code()).isEqualTo(RefusalCode.LIMIT);
-    log.done(remove("n0", Type.TXT));
-    log.done(add("x", Type.TXT, full));
+    assertThat(log.refused(add("x", DnsRecordSet.Type.TXT, "x")).code())
+        .isEqualTo(RefusalCode.LIMIT);
+    log.done(remove("n0", DnsRecordSet.Type.TXT));
+    log.done(add("x", DnsRecordSet.Type.TXT, full));
   }
 
   @Test
   void countsAreLimited() {
     for (int i = 0; i < RegistryLimits.MAX_DNS_SETS; i++) {
-      log.done(add("n" + i, Type.TXT, "v0"));
+      log.done(add("n" + i, DnsRecordSet.Type.TXT, "v0"));
     }
     for (int i = 1; i < RegistryLimits.MAX_DNS_VALUES; i++) {
-      log.done(add("n0", Type.TXT, "v" + i));
+      log.done(add("n0", DnsRecordSet.Type.TXT, "v" + i));
     }
-    assertThat(log.refused(add("n0", Type.TXT, "x")).message()).contains("32 values");
-    assertThat(log.refused(add("x", Type.TXT, "x")).message()).contains("4096 DNS record sets");
+    assertThat(log.refused(add("n0", DnsRecordSet.Type.TXT, "x")).message()).contains("32 values");
+    assertThat(log.refused(add("x", DnsRecordSet.Type.TXT, "x")).message())
+        .contains("4096 DNS record sets");
   }
 
   @Test
   void recordsNeedFeatureLevel5() {
-    assertThat(cluster(4).refused(add("x", Type.TXT, "x")).message()).contains("level 5");
+    assertThat(cluster(4).refused(add("x", DnsRecordSet.Type.TXT, "x")).message())
+        .contains("level 5");
   }
 }

@@ -3,7 +3,6 @@ package io.weft.overlay.registry.dns;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.DnsRecordSet;
-import io.weft.overlay.registry.DnsRecordSet.Type;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.RefusalCode;
@@ -37,7 +36,8 @@ public final class DnsRules {
         merge && old != null
             ? old.withValues(Stream.concat(old.values().stream(), given.values().stream()).toList())
             : given;
-    String defect = set.type() == Type.FORWARD ? zoneDefect(set) : recordDefect(data, set);
+    String defect =
+        set.type() == DnsRecordSet.Type.FORWARD ? zoneDefect(set) : recordDefect(data, set);
     if (defect != null) {
       return Refusals.invalid(defect);
     }
@@ -82,7 +82,7 @@ public final class DnsRules {
       return "names under 'weft' are reserved; a record NAME also resolves as NAME.%s.weft"
           .formatted(set.network());
     }
-    boolean alias = set.type() == Type.CNAME;
+    boolean alias = set.type() == DnsRecordSet.Type.CNAME;
     if (alias && set.values().size() > 1) {
       return "a CNAME has only one target; to change it, use 'weft dns add --replace'";
     }
@@ -90,8 +90,14 @@ public final class DnsRules {
       return "a CNAME cannot point to itself; give another target";
     }
     // RFC 1034, section 3.6.2.
-    for (Type other :
-        alias ? List.of(Type.A, Type.AAAA, Type.SRV, Type.TXT) : List.of(Type.CNAME)) {
+    for (DnsRecordSet.Type other :
+        alias
+            ? List.of(
+                DnsRecordSet.Type.A,
+                DnsRecordSet.Type.AAAA,
+                DnsRecordSet.Type.SRV,
+                DnsRecordSet.Type.TXT)
+            : List.of(DnsRecordSet.Type.CNAME)) {
       if (data.dns.containsKey(set.id(other))) {
         return "a CNAME cannot share its name with other records; first remove the %s record of '%s'"
             .formatted(other, set.name());
