@@ -264,10 +264,29 @@ class ScopesTest {
         1,
         new PolicyCommands.ApplyPolicy(new Policy("deny", "blue", LabelSelector.ALL, List.of())));
     world.run(5_000);
+    assertThat(isConfirmed()).isTrue();
+  }
+
+  @Test
+  void aRestartedPeerConfirmsAHiddenEndpointOnlyOnceItsInheritedRulesAreGone() { // INV-POL-1
+    attach("blue", "ci-1", "ci");
+    regrant(Grant.worker(new Scope(List.of("red"), Map.of(), List.of(), List.of())));
+    world.submit(
+        1,
+        new PolicyCommands.ApplyPolicy(new Policy("deny", "blue", LabelSelector.ALL, List.of())));
+    world.run(5_000);
+
+    admin.crash();
+    admin.start();
+    world.until("the worker notices the restart", () -> !isConfirmed());
+    world.until("the admin confirms", this::isConfirmed);
+    assertThat(admin.plan.settled().byDefault()).isTrue();
+  }
+
+  private boolean isConfirmed() {
     HostCore core = worker.core();
-    assertThat(
-            core.controller(OwnerConfirmations.class)
-                .plan(core.controller(PlanController.class).networks(), false))
+    return core.controller(OwnerConfirmations.class)
+        .plan(core.controller(PlanController.class).networks(), false)
         .isEmpty();
   }
 

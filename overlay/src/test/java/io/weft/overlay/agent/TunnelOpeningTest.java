@@ -92,6 +92,22 @@ class TunnelOpeningTest {
   }
 
   @Test
+  void aDetachedSendersFramesWaitWhileThePeerHasInheritedRules() {
+    receiver.crash();
+    receiver.start();
+    world.run(3_000);
+    assertThat(sends()).isFalse();
+    setStale(true);
+    demand();
+    world.await(world.detaching(1, endpointId)).granted();
+    setStale(false);
+    world.run(1_000);
+    assertThat(receiver.plan.settled().byDefault()).isFalse();
+    assertThat(sends()).isFalse();
+    world.until("the tunnel opens", this::sends);
+  }
+
+  @Test
   void aSilentPeerCountsOnlyIfItMayHaveKeys() {
     receiver.crash();
     world.run(30_000);

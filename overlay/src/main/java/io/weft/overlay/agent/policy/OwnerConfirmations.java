@@ -110,6 +110,7 @@ public final class OwnerConfirmations implements Controller {
   private final Set<String> restored = new TreeSet<>();
   private long restoredUntilNanos;
   private boolean planned;
+  private boolean planInherits;
   private boolean skipsClosed;
   private long sequence;
   private long confirmedByAll;
@@ -180,6 +181,7 @@ public final class OwnerConfirmations implements Controller {
   public PersistentMap<String, EndpointRecord> plan(
       List<NetworkEndpoints> next, boolean hostsChanged) {
     networks = next;
+    planInherits = takeover.keepsFormerOwners();
     PolicyIndex policies = cluster.replica().policies();
     boolean clusterChanged = hostsChanged || !policies.equals(plannedPolicies);
     if (clusterChanged) {
@@ -413,13 +415,12 @@ public final class OwnerConfirmations implements Controller {
 
   private void respond(RpcController.Request request) {
     NodeId peer = request.peer();
-    var records = cluster.directory().endpoints();
     boolean applied =
         !rulesStale
             && appliedVersion == context.planVersion()
             && new String(request.payload(), StandardCharsets.UTF_8)
                 .lines()
-                .allMatch(line -> OwnerClaims.holds(line, peer, records, networks));
+                .allMatch(line -> OwnerClaims.holds(line, peer, cluster, networks, planInherits));
     boolean holding = cluster.topology().isSparse() && !tunnels.isOpen(peer);
     context.bus.deliver(
         new RpcController.Respond(request, !applied ? new byte[0] : holding ? HOLDING : CONFIRMED));

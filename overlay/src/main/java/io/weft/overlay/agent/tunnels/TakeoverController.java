@@ -106,6 +106,11 @@ public final class TakeoverController implements Controller {
         && !(handle == null ? settled.equals(Settled.ALL) : settled.contains(handle));
   }
 
+  /** Whether the policy sets keep the previous agent's entries for addresses that a plan lacks. */
+  public boolean keepsFormerOwners() {
+    return context.options.ranBefore() && !settled.byDefault();
+  }
+
   /** Whether {@link #mayHaveFormerKeys} is false for every peer. */
   public boolean isSettled() {
     return !context.options.ranBefore() || settled.equals(Settled.ALL);
