@@ -47,6 +47,7 @@ record AccessRules(
     table.counter(DROPPED);
     table.chain(INPUT, TableChange.INPUT, KernelIds.CHAIN_ACCESS);
     table.chain(FORWARD, TableChange.FORWARD, KernelIds.CHAIN_ACCESS);
+    bridges.forEach(bridge -> bridge.admitQueries(table));
     isolateExposed(table);
     if (gateway || !bridges.isEmpty()) {
       checkSources(table);

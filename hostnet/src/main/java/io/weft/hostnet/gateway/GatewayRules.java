@@ -16,16 +16,23 @@ import io.weft.linux.nftables.RuleWriter;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.IpBlock;
+import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.manager.ApplyFailure;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
  * The filter and NAT rules for one bridge that the host routes for.
  *
  * @param bridge the bridge's interface index
+ * @param dnsClients by IP protocol, the outside addresses that policy admits to the exposed host's
+ *     resolver
  */
-record GatewayRules(int vni, int bridge, DesiredGateway gateway) {
+record GatewayRules(
+    int vni, int bridge, DesiredGateway gateway, Map<Integer, List<IpBlock>> dnsClients) {
+  static final List<PortRange> DNS = List.of(PortRange.parse("udp/53"), PortRange.parse("tcp/53"));
   static final IpPrefix LOOPBACK_RANGE = IpPrefix.parse("127.0.0.0/8");
 
   void fill(Ruleset table, List<Integer> uplinks, int vxlanPort) {
@@ -47,15 +54,36 @@ record GatewayRules(int vni, int bridge, DesiredGateway gateway) {
     gateway
         .subnets()
         .forEach(subnet -> table.rule(SOURCES).notInBy(bridge).from(subnet).jump(foreign));
+    String forged = chain(table, "forged");
+    for (PortRange dns : DNS) { // queries that another gateway has routed in
+      RuleWriter exposed = table.rule(forged).inByName(DeviceNames.exposed(vni) + '\0');
+      exposed.protocol(dns.protocol().number()).toPorts(dns.first(), dns.last()).leave();
+    }
+    drop(table.rule(forged).failsReversePath());
     for (IpPrefix subnet : gateway.subnets()) {
       lans(false, subnet)
-          .forEach(
-              lan ->
-                  drop(
-                      table.rule(SOURCES).notInBy(bridge).from(lan).to(subnet).failsReversePath()));
+          .forEach(lan -> table.rule(SOURCES).notInBy(bridge).from(lan).to(subnet).jump(forged));
     }
     // Publishing a port on localhost needs route_localnet.
     drop(table.rule(SOURCES).inBy(bridge).to(LOOPBACK_RANGE));
+  }
+
+  /**
+   * Routed queries reach the exposed resolver without crossing the bridge, so apply policy here.
+   */
+  void admitQueries(Ruleset table) {
+    String chain = chain(table, "queries");
+    table.rule(chain).inByName(DeviceNames.BRIDGE).leave();
+    dnsClients.forEach(
+        (protocol, blocks) -> {
+          for (IpBlock block : blocks.stream().filter(b -> !b.cidr().isIpv6()).toList()) {
+            RuleWriter query = table.rule(chain).family(false).protocol(protocol).afterDnat();
+            query.within(Field.source(false), block.cidr(), block.except()).accept();
+          }
+        });
+    for (IpPrefix subnet : gateway.subnets()) {
+      lans(false, subnet).forEach(lan -> table.rule(INPUT).from(lan).to(subnet).jump(chain));
+    }
   }
 
   private void toHost(Ruleset table, int vxlanPort) {

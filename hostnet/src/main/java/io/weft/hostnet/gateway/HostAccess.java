@@ -2,6 +2,7 @@ package io.weft.hostnet.gateway;
 
 import io.weft.collect.PersistentMap;
 import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
 import io.weft.linux.nftables.SetContents;
 import io.weft.linux.nftables.SetElement;
 import io.weft.linux.nftables.Table;
@@ -11,6 +12,9 @@ import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.FilterNetwork;
+import io.weft.vxlan.desired.IpBlock;
+import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.desired.RoutedEndpoint;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
@@ -25,6 +29,8 @@ import java.net.Inet6Address;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -232,12 +238,28 @@ public final class HostAccess implements Manager {
     for (DesiredNetwork network : desired.networks()) {
       DesiredGateway gateway = network.routing().gateway();
       if (gateway != null) {
+        var dns = dnsClients(desired, network.vni(), gateway);
         host.link(network.bridgeName())
             .filter(link -> link.kind().equals(LinkState.BRIDGE))
-            .ifPresent(link -> found.add(new GatewayRules(network.vni(), link.index(), gateway)));
+            .ifPresent(
+                link -> found.add(new GatewayRules(network.vni(), link.index(), gateway, dns)));
       }
     }
     return found;
+  }
+
+  private Map<Integer, List<IpBlock>> dnsClients(
+      DesiredState desired, int vni, DesiredGateway gateway) {
+    Map<Integer, List<IpBlock>> allowed = new TreeMap<>();
+    for (FilterNetwork network : desired.policy().networks()) {
+      if (network.vni() == vni && !gateway.routedLans().isEmpty()) {
+        MacAddress mac = host.link(DeviceNames.exposed(vni)).map(LinkState::mac).orElse(null);
+        for (PortRange port : GatewayRules.DNS) {
+          allowed.put(port.protocol().number(), network.outsideClients(mac, port));
+        }
+      }
+    }
+    return allowed;
   }
 
   private static List<Boolean> families(HostLinks links, List<GatewayRules> routed) {

@@ -9,6 +9,7 @@ import static io.weft.linux.nftables.Field.PROTOCOL;
 import static io.weft.linux.nftables.Field.SOURCE_MAC;
 
 import io.weft.linux.conntrack.ConntrackEntry;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
 import io.weft.linux.nftables.NamedSet;
 import io.weft.linux.nftables.RuleWriter;
@@ -30,9 +31,10 @@ import java.util.List;
  * it to the bridge family, which readdresses the frame.
  */
 final class ReturnRules {
-  /** The mark bits that hold the end of a remote gateway's IPv4 address. */
+  /** The mark bits that hold the end of a remote gateway's IPv4 address; 0 for the local one. */
   private static final int GATEWAY_BITS = 0xFF8F_0FFF;
 
+  private static final int KIND_BITS = KernelIds.CONNMARK_PUBLISHED | KernelIds.CONNMARK_PRESERVED;
   private static final String BASE = "returns";
 
   private ReturnRules() {}
@@ -51,12 +53,13 @@ final class ReturnRules {
   }
 
   static void inet(Ruleset rules, List<ServiceNetwork> networks, String sourceNat) {
-    List<Integer> vnis = withBackends(networks);
-    if (vnis.isEmpty()) {
+    List<ServiceNetwork> served = withBackends(networks);
+    if (served.isEmpty()) {
       return;
     }
     rules.chain(BASE, TableChange.PREROUTING, KernelIds.CHAIN_SERVICE_RETURN);
-    for (int vni : vnis) {
+    for (ServiceNetwork network : served) {
+      int vni = network.vni();
       String chain = BASE + "-" + vni;
       rules.rule(BASE).inByName(DeviceNames.bridge(vni) + '\0').jump(chain);
       rules
@@ -67,30 +70,36 @@ final class ReturnRules {
           .nat()
           .restoreMark();
       rules.rule(chain).reply().accept();
-      // Only a UDP flow follows its client to another host.
+      // An exposed host sends from its gateway's MAC, but receives on its own.
+      network.subnets().forEach(subnet -> rules.rule(chain).from(subnet).accept());
+      // A flow follows its client to another gateway, but a new SYN cannot take over an open one.
       rules
           .rule(chain)
-          .protocol(PortRange.Protocol.TCP.number())
+          .syn()
           .has(CONNECTION_STATUS, ConntrackEntry.ASSURED, ConntrackEntry.ASSURED)
           .accept();
       rules.rule(chain).in(targets(vni)).nat().markConnectionFrom(marks(vni));
+      rules.rule(chain).accept();
+      for (IpPrefix subnet : network.subnets()) { // the flow now enters through this host
+        RuleWriter routed =
+            rules.rule(BASE).has(CONNECTION_MARK, KIND_BITS, KernelIds.CONNMARK_PRESERVED);
+        routed.to(subnet).nat().markConnection(GATEWAY_BITS, 0).end();
+      }
     }
     for (boolean ipv6 : List.of(false, true)) {
       // The client may have an address that this host masquerades, such as its own.
       rules
           .rule(sourceNat)
           .family(ipv6)
-          .has(
-              CONNECTION_MARK,
-              KernelIds.CONNMARK_PUBLISHED | KernelIds.CONNMARK_PRESERVED,
-              KernelIds.CONNMARK_PRESERVED)
+          .has(CONNECTION_MARK, KIND_BITS, KernelIds.CONNMARK_PRESERVED)
           .nat()
           .keepSource(ipv6);
     }
   }
 
   static void bridge(Ruleset rules, List<ServiceNetwork> networks) {
-    for (int vni : withBackends(networks)) {
+    for (ServiceNetwork network : withBackends(networks)) {
+      int vni = network.vni();
       String chain = BASE + "-" + vni;
       rules.chain(BASE, TableChange.PREROUTING, KernelIds.CHAIN_SERVICE_RETURN);
       rules
@@ -127,11 +136,11 @@ final class ReturnRules {
                         ServiceRuleset.port(port.first())));
               }
             });
-    all.add(
-        gateway(
-            vni,
-            KernelIds.CONNMARK_PUBLISHED | KernelIds.CONNMARK_PRESERVED,
-            paths.localGateway()));
+    MacAddress own = paths.localGateway();
+    if (own != null) {
+      all.add(gateway(vni, KIND_BITS, own));
+      all.add(gateway(vni, KernelIds.CONNMARK_PRESERVED, own));
+    }
     paths
         .remoteGateways()
         .forEach(
@@ -151,11 +160,8 @@ final class ReturnRules {
     return SetElement.of(gateways(vni).name(), RuleWriter.hostOrder(mark)).mappedTo(mac.octets());
   }
 
-  private static List<Integer> withBackends(List<ServiceNetwork> networks) {
-    return networks.stream()
-        .filter(n -> n.returnPaths().isPresent())
-        .map(ServiceNetwork::vni)
-        .toList();
+  private static List<ServiceNetwork> withBackends(List<ServiceNetwork> networks) {
+    return networks.stream().filter(n -> n.returnPaths().isPresent()).toList();
   }
 
   private static NamedSet backends(int vni) {

@@ -2,6 +2,7 @@ package io.weft.hostnet.service;
 
 import io.weft.linux.ffi.KernelModules;
 import io.weft.vxlan.desired.ConntrackZones;
+import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.ServiceNetwork;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reconciles the tables, bridges and conntrack entries of the host's services. */
@@ -25,6 +27,7 @@ public final class ServiceManager implements Manager {
   private final ServiceTables tables;
   private final Connections connections;
   private @Nullable List<ServiceNetwork> rendered;
+  private List<DesiredGateway> routers = List.of();
   private Map<Integer, Integer> zones = Map.of();
   private Map<String, LinkState> links = Map.of();
 
@@ -68,10 +71,17 @@ public final class ServiceManager implements Manager {
     idle = false;
     Map<Integer, Integer> planned =
         ConntrackZones.of(desired.policy().networks().stream().map(FilterNetwork::vni).toList());
-    boolean changed = !networks.equals(rendered) || !planned.equals(zones);
+    List<DesiredGateway> routing =
+        desired.networks().stream()
+            .flatMap(network -> Stream.ofNullable(network.routing().gateway()))
+            .filter(gateway -> !networks.isEmpty() && !gateway.routedLans().isEmpty())
+            .toList();
+    boolean changed =
+        !routing.equals(routers) || !networks.equals(rendered) || !planned.equals(zones);
     if (changed) {
       zones = planned;
-      tables.render(networks, zones, TrafficReader.Needs.of(networks).any());
+      routers = routing;
+      tables.render(networks, routers, zones, TrafficReader.Needs.of(networks).any());
       rendered = networks;
     }
     Map<String, LinkState> now = host.snapshot().links();

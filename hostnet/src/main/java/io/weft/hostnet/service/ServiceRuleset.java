@@ -21,6 +21,7 @@ import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.SetElement;
 import io.weft.linux.nftables.Table;
 import io.weft.linux.nftables.TableChange;
+import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.HostPort;
@@ -140,6 +141,14 @@ final class ServiceRuleset {
       Integer zone = zones.get(network.vni());
       if (zone != null && !network.gateway()) {
         rules.rule("early").inByName(network.bridge() + '\0').setConntrackZone(zone).accept();
+      } else if (zone != null) {
+        // The bridge has already translated a reply to the exposed host. Tracked again in the
+        // host's zone, the reply would clash with its own connection.
+        for (boolean ipv6 : FAMILIES) {
+          RuleWriter reply =
+              rules.rule("early").inByName(DeviceNames.exposed(network.vni()) + '\0');
+          reply.family(ipv6).in(virtual(ipv6, Field.source(ipv6))).setConntrackZone(zone).accept();
+        }
       }
     }
   }
@@ -159,6 +168,26 @@ final class ServiceRuleset {
       rules.rule(chain).to(IpPrefix.parse("127.0.0.0/8")).accept();
     }
     rules.rule(chain).toHost().jump(LOCAL);
+  }
+
+  /** Balances the connections that a gateway routes in, and keeps their clients' addresses. */
+  static void routed(Ruleset rules, DesiredGateway gateway) {
+    for (IpPrefix own : gateway.addresses()) {
+      boolean ipv6 = own.isIpv6();
+      IpPrefix subnet = IpPrefix.around(own.ip(), own.length());
+      String chain = name("routed-" + gateway.endpointId(), ipv6);
+      NamedSet called = virtual(ipv6, Field.destination(ipv6));
+      int mark = KernelIds.CONNMARK_PRESERVED;
+      rules.rule(chain).inByName(DeviceNames.BRIDGE).leave(); // INV-NET-5
+      rules.rule(chain).nat().markConnection(mark, mark).end();
+      rules.rule(chain).family(ipv6).nat().dispatch(frontends(ipv6));
+      // Nothing listens on port 0, so the gateway refuses.
+      rules.rule(chain).family(ipv6).protocol(TCP).nat().to(own.address(), 0);
+      rules.rule(chain).family(ipv6).protocol(UDP).nat().to(own.address(), 0);
+      gateway.routedLans().stream()
+          .filter(lan -> lan.isIpv6() == ipv6)
+          .forEach(lan -> rules.rule("prerouting").from(lan).to(subnet).in(called).jump(chain));
+    }
   }
 
   /** Runs while a reply still has the backend's source address. */
@@ -230,6 +259,7 @@ final class ServiceRuleset {
     byte[] protocol = {(byte) frontend.protocol().number()};
     int port = frontend.address().port();
     String chain = name("svc-" + frontend.service() + "-" + frontend.protocol() + "-" + port, ipv6);
+    part.elements.add(SetElement.of(name(VIRTUAL, ipv6), address));
     for (String device : List.of(DeviceNames.bridge(vni), DeviceNames.exposed(vni))) {
       part.elements.add(
           SetElement.of(addresses(ipv6, IIFNAME).name(), SetElement.device(device), address));
@@ -397,6 +427,10 @@ final class ServiceRuleset {
   /** Keyed by device, so that no network can reach another's services. */
   private static NamedSet addresses(boolean ipv6, Field device) {
     return NamedSet.of(name("addresses", ipv6), device, Field.destination(ipv6));
+  }
+
+  private static NamedSet virtual(boolean ipv6, Field address) {
+    return NamedSet.of(name(VIRTUAL, ipv6), address);
   }
 
   private static NamedSet frontends(boolean ipv6) {

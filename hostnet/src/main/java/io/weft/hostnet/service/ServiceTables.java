@@ -6,6 +6,7 @@ import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.SetContents;
 import io.weft.linux.nftables.SetElement;
 import io.weft.linux.nftables.TableReconciler;
+import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.ServiceNetwork;
 import java.util.BitSet;
@@ -37,7 +38,11 @@ final class ServiceTables {
     return TableReconciler.applyAll(rulesets, contents);
   }
 
-  void render(List<ServiceNetwork> networks, Map<Integer, Integer> zones, boolean observe) {
+  void render(
+      List<ServiceNetwork> networks,
+      List<DesiredGateway> routers,
+      Map<Integer, Integer> zones,
+      boolean observe) {
     updateParts(networks);
     clients.forEach(contents::remove);
     clients = networks.stream().flatMap(n -> ServiceRuleset.clients(n).stream()).toList();
@@ -45,6 +50,7 @@ final class ServiceTables {
     boolean unused = networks.isEmpty();
     Ruleset rules =
         unused ? new Ruleset(ServiceRuleset.INET) : ServiceRuleset.inet(networks, zones, observe);
+    routers.forEach(gateway -> ServiceRuleset.routed(rules, gateway));
     parts.values().forEach(part -> rules.include(part.rules()));
     rulesets =
         List.of(

@@ -53,7 +53,7 @@ class ServiceRulesetTest {
   void aFrontendWithoutBackendsStillClaimsItsPorts() {
     assertThat(frontend(0, List.of(), List.of(), new HostPort(null, 81)))
         .map(SetElement::set)
-        .containsOnly("addresses.v4", "frontends.v4", "published.v4");
+        .containsOnly("virtual.v4", "addresses.v4", "frontends.v4", "published.v4");
   }
 
   @Test

@@ -55,7 +55,7 @@ final class ExamplesTest {
   }
 
   /** Stands in for the official image with this machine's build of the program. */
-  private static void importImage(Host host, String name, String tag) {
+  static void importImage(Host host, String name, String tag) {
     host.sh(
         """
         cd "$(mktemp -d -p /run)"; mkdir -p bin tmp run var/log/nginx var/lib/nginx

@@ -107,6 +107,63 @@ final class RoutesTest {
   }
 
   @Test
+  @Tag("ci")
+  void theLanReachesServicesAndNamesThroughEitherGatewayUnderPolicy() throws Exception {
+    SharedHosts.createNetwork(one, "depot", "10.79.0.0/16", "fd79::/64");
+    String lans = " depot 198.51.100.0/24 2001:db8:1::/64";
+    three.sh("ip netns add depot; weft attach depot --netns depot --label app=depot");
+    SharedHosts.serveClientAddress(three, in("depot"));
+    one.sh("weft service create depot --network depot --select app=depot --port 80");
+    one.sh("weft expose depot --dns");
+    String resolver = one.sh("ip -br address | grep ^wfh | grep -o '10[.]79[.][0-9.]*'");
+    String dig = "dig +short +time=1 +tries=1 @" + resolver + " depot.depot.weft ";
+    until("the service has a name", () -> one.run(dig).out().startsWith("10.79."));
+    String service = one.sh(dig);
+    String service6 = "[" + one.sh(dig + "AAAA") + "]";
+    String printer = in("printer");
+    for (int gateway : List.of(2, 1)) {
+      (gateway == 1 ? one : two).sh("weft route advertise --no-masquerade" + lans);
+      // The backend's own route stays with host 2, which advertised first.
+      routeDepotThrough(gateway);
+      until("IPv4 is balanced", () -> seenBy(service, router, printer).equals(PRINTER));
+      until("IPv6 is balanced", () -> seenBy(service6, router, printer).equals("2001:db8:1::9"));
+      assertThat(router.run(printer + "curl -v -m 20 " + service + ":81").err())
+          .contains("refused");
+    }
+    for (int gateway : List.of(2, 1)) {
+      routeDepotThrough(gateway);
+      for (String transport : List.of("+notcp", "+tcp")) {
+        until(
+            "names resolve through host " + gateway + " with " + transport,
+            () -> router.run(printer + dig + transport).out().strip().equals(service));
+      }
+      assertThat(router.succeeds(printer + "ping -c1 -W0.3 " + resolver))
+          .as("the host itself")
+          .isFalse();
+    }
+    until("the exposed host is a client too", () -> seenBy(service, one, "").equals(resolver));
+
+    SharedHosts.applyPolicy(one, "depot", "{ingress: [{from: [{podSelector: {}}]}]}");
+    until("the service is denied", () -> seenBy(service, router, printer).isEmpty());
+    until("names are denied", () -> !router.succeeds(printer + dig));
+    SharedHosts.applyPolicy(
+        one, "depot", "{ingress: [{from: [{ipBlock: {cidr: 198.51.100.9/32}}]}]}");
+    until("the service is allowed", () -> seenBy(service, router, printer).equals(PRINTER));
+    until("names are allowed", () -> router.succeeds(printer + dig));
+
+    one.sh("weft route advertise" + lans);
+    until("masquerade closes the service", () -> seenBy(service, router, printer).isEmpty());
+    until("masquerade closes the resolver", () -> !router.succeeds(printer + dig));
+    one.sh("weft service rm depot; weft unexpose depot; weft route withdraw" + lans);
+    two.sh("weft route withdraw" + lans);
+  }
+
+  private static void routeDepotThrough(int gateway) {
+    router.sh("ip -n printer route replace 10.79.0.0/16 via 198.51.100." + gateway);
+    router.sh("ip -n printer route replace fd79::/64 via 2001:db8:1::" + gateway);
+  }
+
+  @Test
   @Tag("slow")
   void aRouterReachesAContainerByTheBlocksThatBirdAnnounces() throws Exception {
     String bird = new Prerequisite("docker").program("bird");

@@ -6,11 +6,11 @@ import io.weft.linux.nftables.RuleWriter;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.Table;
 import io.weft.linux.nftables.TableChange;
+import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.KernelIds;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.function.Function;
 
 /**
  * Redirects queries to a resolver that leaves port 53 free for other programs. The kernel removes
@@ -54,8 +54,9 @@ final class QueryRedirect {
   }
 
   /**
-   * Redirects the queries for an exposed address, from the host and from that network. The port is
-   * fixed, so the zone can be too. It hides the entry that the network's bridge made for the flow.
+   * Redirects the queries for an exposed address; the table weft-access filters their sources. The
+   * port is fixed, so the zone can be too. It hides the entry that the network's bridge made for
+   * the flow.
    */
   static LinuxNftables installOnHost(String link, InetSocketAddress server) {
     InetSocketAddress queried =
@@ -68,24 +69,21 @@ final class QueryRedirect {
             String nat = NAT_CHAIN + "-" + hook;
             table.chain(zone, hook, BEFORE_CONNTRACK);
             table.natChain(nat, hook, KernelIds.CHAIN_DNS_DNAT);
-            Function<String, RuleWriter> rule =
-                chain ->
-                    hook == TableChange.OUTPUT
-                        ? table.rule(chain)
-                        : table.rule(chain).inByName(link + '\0');
             for (int protocol : List.of(UDP, TCP)) {
-              sentTo(rule.apply(zone), protocol, queried)
-                  .setConntrackZone(KernelIds.ZONE_DNS)
-                  .accept();
-              sentTo(rule.apply(nat), protocol, queried).dnatToPort(server.getPort());
               if (hook == TableChange.OUTPUT) {
-                sentFrom(rule.apply(zone), protocol, server)
+                sentFrom(table.rule(zone), protocol, server)
                     .setConntrackZone(KernelIds.ZONE_DNS)
                     .accept();
               } else {
                 // With br_netfilter, a container's -p 53 would take the query on the bridge.
-                sentTo(table.rule(nat), protocol, queried).dnatToPort(queried.getPort());
+                table.rule(zone).inByName(DeviceNames.BRIDGE).protocol(protocol).accept();
+                sentTo(table.rule(nat).inByName(DeviceNames.BRIDGE), protocol, queried)
+                    .dnatToPort(queried.getPort());
               }
+              sentTo(table.rule(zone), protocol, queried)
+                  .setConntrackZone(KernelIds.ZONE_DNS)
+                  .accept();
+              sentTo(table.rule(nat), protocol, queried).dnatToPort(server.getPort());
             }
           }
         });

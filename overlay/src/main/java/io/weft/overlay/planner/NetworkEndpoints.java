@@ -5,6 +5,7 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.vxlan.desired.LocalPort;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param local this host's endpoints, by ID
  * @param ports the local endpoints other than gateways, by device name
  * @param holders the endpoint, local or remote, whose claim to each address prevails
+ * @param routers the gateways that advertise a subnet without masquerade
  */
 public record NetworkEndpoints(
     String id,
@@ -21,4 +23,5 @@ public record NetworkEndpoints(
     Optional<Network> known,
     PersistentMap<String, EndpointRecord> local,
     PersistentMap<String, LocalPort> ports,
-    PersistentMap<InetAddress, PlacedEndpoint> holders) {}
+    PersistentMap<InetAddress, PlacedEndpoint> holders,
+    List<EndpointRecord> routers) {}

@@ -142,7 +142,8 @@ final class NetworkPlan {
         network.known(),
         members.of(hosts.input().self()),
         ports,
-        claims.holders());
+        claims.holders(),
+        routes.routers());
   }
 
   private void removeRemote(MacAddress mac) {

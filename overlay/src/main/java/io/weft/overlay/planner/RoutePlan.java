@@ -48,6 +48,13 @@ final class RoutePlan {
     }
   }
 
+  List<EndpointRecord> routers() {
+    return advertisers.entrySet().stream()
+        .filter(entry -> !entry.getValue().routes().stream().allMatch(Advertisement::masquerade))
+        .map(entry -> entry.getKey().endpoint())
+        .toList();
+  }
+
   DesiredRouting plan(Network network, HostPlan hosts, Map<InetAddress, PlacedEndpoint> holders) {
     Map<IpPrefix, Candidate> best = new TreeMap<>();
     advertisers.forEach(

@@ -10,8 +10,8 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.overlay.registry.PolicyIndex;
-import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Service;
+import io.weft.overlay.registry.ServiceSpec;
 import io.weft.overlay.service.Selections.Selection;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Frontend;
@@ -69,7 +69,6 @@ public final class ServicePlanner {
 
   /** Plans all services, but reads the backends only of those named in {@code dirty}. */
   public List<ServiceNetwork> plan(
-      RegistryView registry,
       PolicyIndex index,
       List<NetworkEndpoints> networks,
       Collection<Selection> all,
@@ -81,7 +80,7 @@ public final class ServicePlanner {
       List<Selection> own =
           all.stream().filter(s -> s.network().id().equals(network.id())).toList();
       if (!own.isEmpty()) {
-        result.add(planNetwork(network, own, registry, index, before, dirty));
+        result.add(planNetwork(network, own, index, before, dirty));
       }
     }
     return result;
@@ -90,7 +89,6 @@ public final class ServicePlanner {
   private ServiceNetwork planNetwork(
       NetworkEndpoints network,
       List<Selection> selections,
-      RegistryView registry,
       PolicyIndex index,
       Map<String, Planned> before,
       Set<String> dirty) {
@@ -154,12 +152,22 @@ public final class ServicePlanner {
         clients,
         neighbours,
         frontends,
-        returnPaths(network, PublishedAccess.targets(registry, known)));
+        returnPaths(network, selections.stream().map(s -> s.service().balancing()).toList()));
   }
 
+  /** Clients keep their addresses on some published ports, and on any port if they are routed. */
   private static Optional<ReturnPaths> returnPaths(
-      NetworkEndpoints network, List<PublishedAccess.Target> targets) {
-    if (targets.stream().noneMatch(PublishedAccess.Target::preserveClient)) {
+      NetworkEndpoints network, List<ServiceSpec> services) {
+    List<PublishedAccess.Target> targets = new ArrayList<>();
+    for (ServiceSpec spec : services) {
+      spec.ports().stream()
+          .filter(
+              port ->
+                  !network.routers().isEmpty()
+                      || (spec.preserveClient() && !port.published().isEmpty()))
+          .forEach(port -> targets.add(new PublishedAccess.Target(spec.selector(), port, true)));
+    }
+    if (targets.isEmpty()) {
       return Optional.empty();
     }
     Map<MacAddress, List<PortRange>> backends = new LinkedHashMap<>();
@@ -168,26 +176,27 @@ public final class ServicePlanner {
         .values()
         .forEach(e -> backends.put(e.mac(), PublishedAccess.preservedPorts(e, targets)));
     backends.values().removeIf(List::isEmpty);
-    return network.local().values().stream()
-        .filter(e -> e.gateway() != null && !backends.isEmpty())
-        .findFirst()
-        .map(own -> new ReturnPaths(backends, own.mac(), remoteGateways(network)));
-  }
-
-  private static Map<InetAddress, MacAddress> remoteGateways(NetworkEndpoints network) {
-    Map<InetAddress, MacAddress> gateways = new LinkedHashMap<>();
-    network
-        .holders()
+    if (backends.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<MacAddress> own =
+        network.local().values().stream()
+            .filter(e -> e.gateway() != null)
+            .map(EndpointRecord::mac)
+            .findFirst();
+    Stream<EndpointRecord> entries =
+        services.stream().anyMatch(ServiceSpec::preserveClient)
+            ? network.holders().values().stream().map(PlacedEndpoint::endpoint)
+            : network.routers().stream();
+    Map<InetAddress, MacAddress> remote = new LinkedHashMap<>();
+    entries
+        .filter(e -> e.gateway() != null && !network.local().containsKey(e.id()))
         .forEach(
-            (ip, holder) -> {
-              EndpointRecord endpoint = holder.endpoint();
-              if (endpoint.gateway() != null
-                  && !(ip instanceof Inet6Address)
-                  && !network.local().containsKey(endpoint.id())) {
-                gateways.put(ip, endpoint.mac());
-              }
-            });
-    return gateways;
+            e ->
+                e.ips().stream()
+                    .filter(ip -> !(ip instanceof Inet6Address))
+                    .forEach(ip -> remote.put(ip, e.mac())));
+    return Optional.of(new ReturnPaths(backends, own.orElse(null), remote));
   }
 
   /** A failed host's address may have passed to an endpoint that is no backend. */

@@ -140,7 +140,7 @@ final class PolicyRig implements AutoCloseable {
       }
       NetworkEndpoints endpoints =
           new NetworkEndpoints(
-              network.id(), network.vni(), Optional.of(network), local, ports, holders);
+              network.id(), network.vni(), Optional.of(network), local, ports, holders, List.of());
       planner.unconfirmed(unconfirmed ? local : PersistentMap.empty());
       return planner
           .addTo(

@@ -251,12 +251,7 @@ public final class ServiceController implements Controller {
     revision++;
     if (takeoverPollNanos == Long.MAX_VALUE) {
       List<ServiceNetwork> next =
-          planner.plan(
-              cluster.replica().view(),
-              cluster.replica().policies(),
-              plans.networks(),
-              selections.all(),
-              dirty);
+          planner.plan(cluster.replica().policies(), plans.networks(), selections.all(), dirty);
       if (!next.equals(planned)) {
         planned = next;
         plans.balance(Optional.of(next));

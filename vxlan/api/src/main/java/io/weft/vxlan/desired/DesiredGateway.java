@@ -40,6 +40,11 @@ public record DesiredGateway(
     return addresses.stream().map(own -> IpPrefix.around(own.ip(), own.length())).toList();
   }
 
+  /** The advertised subnets that may open connections into the network. */
+  public List<IpPrefix> routedLans() {
+    return lans.stream().filter(lan -> !lan.masquerade()).map(Lan::subnet).toList();
+  }
+
   public boolean exports() {
     return exportTable != 0;
   }

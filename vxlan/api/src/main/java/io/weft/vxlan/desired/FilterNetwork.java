@@ -7,6 +7,7 @@ import io.weft.linux.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,6 +87,23 @@ public record FilterNetwork(
         PersistentMap.empty(AddressOrder.BY_OCTETS),
         List.of(),
         PersistentMap.empty());
+  }
+
+  /** The outside addresses that may connect to a port of the local endpoint with this MAC. */
+  public List<IpBlock> outsideClients(@Nullable MacAddress mac, PortRange target) {
+    return ports.values().stream()
+        .filter(port -> known && port.port().mac().equals(mac))
+        .map(port -> selecting(port, PolicyDirection.INGRESS))
+        .flatMap(
+            isolating -> isolating.isEmpty() ? IpBlock.ANY.stream() : blocks(isolating, target))
+        .toList();
+  }
+
+  private static Stream<IpBlock> blocks(List<FilterPolicy> policies, PortRange target) {
+    return policies.stream()
+        .flatMap(policy -> policy.rules().stream())
+        .filter(rule -> rule.allPorts() || rule.ports().stream().anyMatch(p -> p.contains(target)))
+        .flatMap(rule -> rule.blocks().stream());
   }
 
   /** The policies that isolate a local endpoint in one direction. */

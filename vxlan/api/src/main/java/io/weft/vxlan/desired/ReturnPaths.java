@@ -4,6 +4,7 @@ import io.weft.linux.ip.MacAddress;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state that routes replies to a client with a preserved address back through the host that it
@@ -14,5 +15,5 @@ import java.util.Map;
  */
 public record ReturnPaths(
     Map<MacAddress, List<PortRange>> backends,
-    MacAddress localGateway,
+    @Nullable MacAddress localGateway,
     Map<InetAddress, MacAddress> remoteGateways) {}
