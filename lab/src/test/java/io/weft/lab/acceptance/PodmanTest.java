@@ -94,6 +94,26 @@ final class PodmanTest {
                 .noneMatch(e -> e.name().matches("four|five")));
   }
 
+  @Test
+  void aBandwidthLabelReachesTheKernel(DockerHosts hosts) throws Exception {
+    String podman = podman5Root() + "/usr/bin/podman";
+    Host host = hosts.host(3);
+    configure(host, podman, "netavark", podman5Root());
+    host.sh("weft network create metered --subnet 10.176.0.0/16 --ingress-bandwidth 7M");
+    host.sh(podman + " network create -d weft metered");
+    host.sh(podman + RUN + "--name metered --network metered -l weft.egress-bandwidth=3M" + SERVER);
+    try {
+      assertThat(
+              host.sh(
+                  "ip netns add metered; weft -o json attach metered --netns metered --name capped --label weft.ingress-bandwidth=9M"))
+          .contains("9mbit");
+      DockerChecks.eventually(
+          () -> assertThat(host.sh("tc qdisc")).contains("rate 3Mbit", "rate 7Mbit", "rate 9Mbit"));
+    } finally {
+      host.sh(podman + " rm -f metered; weft detach capped; ip netns del metered");
+    }
+  }
+
   /** Skips the test unless both versions are installed. */
   static String podman5Root() {
     DOCKER.program("podman");
