@@ -17,6 +17,7 @@ import io.weft.linux.nftables.Ruleset;
 import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.IpBlock;
+import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.manager.ApplyFailure;
 import java.util.List;
@@ -77,7 +78,12 @@ record GatewayRules(
     dnsClients.forEach(
         (protocol, blocks) -> {
           for (IpBlock block : blocks.stream().filter(b -> !b.cidr().isIpv6()).toList()) {
-            RuleWriter query = table.rule(chain).family(false).protocol(protocol).afterDnat();
+            RuleWriter query =
+                table
+                    .rule(chain)
+                    .family(false)
+                    .protocol(protocol)
+                    .inConntrackZone(KernelIds.ZONE_DNS);
             query.within(Field.source(false), block.cidr(), block.except()).accept();
           }
         });

@@ -72,14 +72,17 @@ final class ReturnRules {
       rules.rule(chain).reply().accept();
       // An exposed host sends from its gateway's MAC, but receives on its own.
       network.subnets().forEach(subnet -> rules.rule(chain).from(subnet).accept());
-      // A flow follows its client to another gateway, but a new SYN cannot take over an open one.
-      rules
-          .rule(chain)
-          .syn()
-          .has(CONNECTION_STATUS, ConntrackEntry.ASSURED, ConntrackEntry.ASSURED)
-          .accept();
+      // An open TCP connection follows its client only to another router, and never on a new SYN.
+      int open = ConntrackEntry.ASSURED;
+      rules.rule(chain).syn().has(CONNECTION_STATUS, open, open).accept();
+      RuleWriter tcp = rules.rule(chain).protocol(PortRange.Protocol.TCP.number());
+      tcp.has(CONNECTION_STATUS, open, open).notIn(routers(vni)).accept();
       rules.rule(chain).in(targets(vni)).nat().markConnectionFrom(marks(vni));
       rules.rule(chain).accept();
+      ReturnPaths paths = network.returnPaths().orElseThrow();
+      if (paths.routers().stream().noneMatch(mac -> mac.equals(paths.localGateway()))) {
+        continue;
+      }
       for (IpPrefix subnet : network.subnets()) { // the flow now enters through this host
         RuleWriter routed =
             rules.rule(BASE).has(CONNECTION_MARK, KIND_BITS, KernelIds.CONNMARK_PRESERVED);
@@ -136,6 +139,7 @@ final class ReturnRules {
                         ServiceRuleset.port(port.first())));
               }
             });
+    paths.routers().forEach(mac -> all.add(SetElement.of(routers(vni).name(), mac.octets())));
     MacAddress own = paths.localGateway();
     if (own != null) {
       all.add(gateway(vni, KIND_BITS, own));
@@ -166,6 +170,10 @@ final class ReturnRules {
 
   private static NamedSet backends(int vni) {
     return NamedSet.of("backends-" + vni, SOURCE_MAC);
+  }
+
+  private static NamedSet routers(int vni) {
+    return NamedSet.of("routers-" + vni, SOURCE_MAC);
   }
 
   private static NamedSet targets(int vni) {

@@ -355,6 +355,12 @@ public final class RuleWriter {
     return numbers("fib", REG, FIB_RESULT_OIFNAME, FIB_DADDR).compare(CMP_EQ, ascii(prefix));
   }
 
+  /** Its connection is in this conntrack zone. */
+  public RuleWriter inConntrackZone(int zone) {
+    ByteBuffer value = ByteBuffer.allocate(Short.BYTES).order(ByteOrder.nativeOrder());
+    return numbers("ct", REG, CT_ZONE).compare(CMP_EQ, value.putShort((short) zone).array());
+  }
+
   /** Its connection has had destination NAT. */
   public RuleWriter afterDnat() {
     numbers("ct", REG, CT_STATUS);

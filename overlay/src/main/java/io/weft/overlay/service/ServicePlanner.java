@@ -196,7 +196,12 @@ public final class ServicePlanner {
                 e.ips().stream()
                     .filter(ip -> !(ip instanceof Inet6Address))
                     .forEach(ip -> remote.put(ip, e.mac())));
-    return Optional.of(new ReturnPaths(backends, own.orElse(null), remote));
+    return Optional.of(
+        new ReturnPaths(
+            backends,
+            own.orElse(null),
+            remote,
+            network.routers().stream().map(EndpointRecord::mac).toList()));
   }
 
   /** A failed host's address may have passed to an endpoint that is no backend. */

@@ -500,7 +500,8 @@ class PublishedPortsTest {
           new ReturnPaths(
               Map.of(mac, TARGETS),
               gateway.mac(),
-              Map.of(remote.addresses().getFirst().address(), remote.mac()));
+              Map.of(remote.addresses().getFirst().address(), remote.mac()),
+              List.of());
       return new ServiceNetwork(
           vni,
           gateway.subnets(),

@@ -12,8 +12,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param backends the target ports of this host's backends, in rotation or not
  * @param remoteGateways by IPv4 address
+ * @param routers the gateways to which a routed client's open TCP connection may move
  */
 public record ReturnPaths(
     Map<MacAddress, List<PortRange>> backends,
     @Nullable MacAddress localGateway,
-    Map<InetAddress, MacAddress> remoteGateways) {}
+    Map<InetAddress, MacAddress> remoteGateways,
+    List<MacAddress> routers) {}
