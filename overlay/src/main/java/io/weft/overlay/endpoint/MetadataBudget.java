@@ -7,6 +7,7 @@ import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServiceSpec;
+import io.weft.overlay.registry.TrafficSplit;
 import io.weft.vxlan.desired.PortRange;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -120,6 +121,10 @@ public final class MetadataBudget {
       if (service.isBalanced() && service.balancing().selector().matches(all)) {
         labels.putAll(service.balancing().selector().labels());
         labels.compute(ServiceSpec.WEIGHT_LABEL, (key, _) -> all.get(key));
+        TrafficSplit split = service.balancing().split();
+        if (split != null) {
+          keep(labels, split.label(), all.get(split.label()));
+        }
       }
     }
     WeftLabels.LIMITS.forEach(key -> keep(labels, key, all.get(key)));

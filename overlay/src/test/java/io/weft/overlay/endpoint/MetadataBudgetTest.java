@@ -2,6 +2,8 @@ package io.weft.overlay.endpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.ip.IpAddress;
+import io.weft.overlay.format.ServiceOptions;
 import io.weft.overlay.records.EndpointMac;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.GossipUsage;
@@ -12,6 +14,7 @@ import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.PolicyPeer;
+import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.codec.EncodedPolicy;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.net.InetAddress;
@@ -69,6 +72,21 @@ class MetadataBudgetTest {
                     0)
                 .labels())
         .containsOnlyKeys("guest", "weft.port.http");
+  }
+
+  @Test
+  void theLabelOfASplitNeedsNoBudget() {
+    String label = "org.opencontainers.image.vendor";
+    var spec =
+        ServiceOptions.parse(
+            new LabelSelector(new TreeMap<>(Map.of("app", "db"))),
+            Map.of("ports", "80", "split", label + "=acme:9,other:1"));
+    var service = new Service("db", "blue", IpAddress.parse("10.0.0.9"), null, spec, List.of());
+    var share = new MetadataBudget.Share(0, LabelLimits.BASIC);
+    assertThat(
+            MetadataBudget.fit(ID, noisy("db"), NetworkPolicies.NONE, List.of(service), share)
+                .labels())
+        .isEqualTo(Map.of("app", "db", label, "acme"));
   }
 
   @Test

@@ -11,8 +11,9 @@ import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.MetadataBudget;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.endpoint.Stage;
-import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.Service;
+import io.weft.overlay.registry.ServiceSpec;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -54,7 +55,7 @@ final class ContainerController {
   private final Map<Owner, Source> published = new HashMap<>();
 
   private long policyRevision;
-  private Set<LabelSelector> selectors = Set.of();
+  private Set<ServiceSpec> specs = Set.of();
 
   private record Source(
       LocalEndpoint endpoint,
@@ -79,12 +80,10 @@ final class ContainerController {
    */
   void followSelectors() {
     long revision = control.registry(RegistryView::policyRevision);
-    Set<LabelSelector> current =
-        control.balancedServices().stream()
-            .map(s -> s.balancing().selector())
-            .collect(Collectors.toSet());
-    if (revision != policyRevision || !current.equals(selectors)) {
-      selectors = current;
+    Set<ServiceSpec> current =
+        control.balancedServices().stream().map(Service::balancing).collect(Collectors.toSet());
+    if (revision != policyRevision || !current.equals(specs)) {
+      specs = current;
       policyRevision = revision;
       control.ownedBy(Owner.Kind.DOCKER).forEach(e -> advance(e.owner(), e.record().name()));
     }
