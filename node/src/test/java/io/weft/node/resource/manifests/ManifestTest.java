@@ -57,7 +57,7 @@ final class ManifestTest {
         - {name: web, network: blue, ip: 10.32.255.0, select: {app: "no", v: 1.10, "a\\nb": "é: #"},
            ports: ["80:8080", 53/udp], publish: ["8000:80", "[2001:db8::7]:53:53/udp"], preserve-client: true,
            algorithm: source-hash, health: "http:81/a,b", health-interval: 1m30s, health-timeout: 2s,
-           max-fails: 3, eject-time: 0}
+           max-fails: 3, eject-time: 0, split: "version=stable:90,1.10:10"}
       policies:
         - {name: db, network: blue, audit: true, select: {},
            allow: [{}, {from: {}, ports: [icmp]}, {cidr: 0.0.0.0/0}, {cidr: "::/0"}]}
@@ -96,6 +96,7 @@ final class ManifestTest {
     assertThat(apply(EVERYTHING)).hasSize(1);
     assertThat(apply(EVERYTHING)).isEmpty();
     String exported = export();
+assertThat(exported).contains("version=1.10:10,stable:90");
     assertThat(apply(exported)).isEmpty();
     emptyCluster();
     apply(exported);

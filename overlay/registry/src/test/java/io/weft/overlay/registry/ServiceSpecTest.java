@@ -112,17 +112,7 @@ final class ServiceSpecTest {
         .isEqualTo(5);
   }
 
-  @Test
-  void aManifestKeepsItsSplit() {
-    Manifest first = new Manifest();
-    first.read(
-        "a", "services: [{name: w, network: n, select: {a: b}, ports: [80], split: 'v=x:9,y:1'}]");
-    String exported = ManifestWriter.file(first.resources());
-    Manifest second = new Manifest();
-    second.read("b", exported);
-    assertThat(exported).contains("v=x:9,y:1");
-    assertThat(second.resources()).isEqualTo(first.resources());
-  }
+  
 
   @ParameterizedTest
   @CsvSource(
