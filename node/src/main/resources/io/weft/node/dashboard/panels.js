@@ -121,7 +121,7 @@ export function renderServices({ total, rows }) {
     [
       el('div', balancer.algorithm),
       ...groups.map(({ value, share, percent }) =>
-        el('div', `${balancer.split?.split('=')[0]}=${value} `, badge(share && !percent ? 'warn' : '', `${percent}%`))),
+        el('div', [`${balancer.split?.split('=')[0]}=${value} `, badge(share && !percent ? 'warn' : '', `${percent}%`)])),
       el('div.muted', `check ${balancer.health}`),
     ],
     backendBadges(backends),

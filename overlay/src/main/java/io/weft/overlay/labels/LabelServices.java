@@ -2,6 +2,7 @@ package io.weft.overlay.labels;
 
 import io.weft.overlay.format.ServiceOptions;
 import io.weft.overlay.records.LabelGroup;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.RegistryView;
@@ -123,8 +124,12 @@ public final class LabelServices {
         } else if (wanted.spec() != null && !matches(current, wanted)) {
           reject(
               List.of(source),
-              "creating or changing service '%s' needs the admin role; run a replica with these labels on an admin"
-                  .formatted(name));
+              "creating or changing service '%s' needs the admin role; run a replica with these labels on an admin%s"
+                  .formatted(
+                      name,
+                      Objects.equals(wanted.spec().split(), split)
+                          ? ""
+                          : ". Until then, its split does not limit its traffic"));
         } else if (!joins) {
           reject(
               List.of(source),
@@ -208,7 +213,7 @@ public final class LabelServices {
   /**
    * A canary can bring its split, so the running replicas need not be replaced to agree with it.
    */
-  private static Stream<TrafficSplit> splitOf(String name, Labelled source) {
+  private Stream<TrafficSplit> splitOf(String name, Labelled source) {
     try {
       return source.live() && !source.isOnWorker()
           ? Optional.ofNullable(read(name, source, null).spec()).map(ServiceSpec::split).stream()
@@ -219,8 +224,7 @@ public final class LabelServices {
   }
 
   /** The spec is null for an endpoint that only names its service. */
-  private static CreateService read(
-      String name, Labelled source, @Nullable TrafficSplit defaultSplit) {
+  private CreateService read(String name, Labelled source, @Nullable TrafficSplit defaultSplit) {
     Map<String, String> options = source.read(LabelGroup.SERVICE);
     options.remove("name");
     Refused badName = Refusals.label("service", name);
@@ -236,6 +240,10 @@ public final class LabelServices {
     }
     if (!options.isEmpty() && !options.containsKey("ports")) {
       throw new IllegalArgumentException("weft.service.ports is missing; add one such as 80:8080");
+    }
+    if (options.containsKey("split") && !registry.supports(Capability.SERVICE_SPLITS)) {
+      throw new IllegalArgumentException(
+          "weft.service.split needs feature level 5, so this container gets a full replica's traffic; upgrade all hosts");
     }
     if (!options.isEmpty() && defaultSplit != null) {
       options.putIfAbsent("split", defaultSplit.toString());

@@ -22,11 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.ToIntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -56,30 +54,26 @@ public final class Rotation {
   }
 
   /**
-   * The groups that get new connections. Backends that a split does not list are used only if no
-   * group is as healthy, so a mistyped label does not stop the service.
+   * The groups that get new connections. Backends without a share are used only if no group is as
+   * healthy, so neither a dead group nor a mistyped label stops the service (INV-SVC-1).
    */
   public static List<Group> groups(ServiceSpec spec, List<Backend> backends) {
     TrafficSplit split = spec.split();
     Map<String, Integer> shares = split == null ? Map.of() : split.shares();
     for (BackendState state : PREFERENCE) {
-      Map<String, List<Backend>> byValue =
-          backends.stream()
-              .filter(b -> b.state() == state && b.weight() > 0)
-              .collect(
-                  Collectors.groupingBy(b -> b.group(spec), TreeMap::new, Collectors.toList()));
+      List<Backend> usable =
+          backends.stream().filter(b -> b.state() == state && b.weight() > 0).toList();
       List<Group> groups = new ArrayList<>();
       shares.forEach(
           (value, share) -> {
-            if (share > 0 && byValue.containsKey(value)) {
-              groups.add(new Group(value, share, nearest(byValue.get(value))));
+            List<Backend> members =
+                usable.stream().filter(b -> b.group(spec).equals(value)).toList();
+            if (share > 0 && !members.isEmpty()) {
+              groups.add(new Group(value, share, nearest(members)));
             }
           });
-      if (!groups.isEmpty()) {
-        return groups;
-      }
-      if (byValue.containsKey("")) {
-        return List.of(new Group("", 1, nearest(byValue.get(""))));
+      if (!usable.isEmpty()) {
+        return groups.isEmpty() ? List.of(new Group("", 1, nearest(usable))) : groups;
       }
     }
     return List.of();

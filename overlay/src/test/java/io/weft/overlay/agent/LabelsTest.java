@@ -94,7 +94,7 @@ final class LabelsTest {
     start(3, LabelGroup.SERVICE, WEB + " split=version=a:0,b:1");
     assertThat(services().getFirst().balancing().split()).hasToString("version=a:9,b:1");
     assertThat(problems(1)).doesNotContain("differently");
-    assertThat(problems(3)).contains("needs the admin role");
+    assertThat(problems(3)).contains("needs the admin role", "does not limit its traffic");
     List<Problem> problems = new ArrayList<>();
     world.get(1).core().controller(ServiceController.class).problems(problems::add);
     assertThat(problems.toString()).contains("backends that its split does not list");

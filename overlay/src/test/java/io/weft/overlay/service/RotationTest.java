@@ -70,18 +70,18 @@ final class RotationTest {
     "HEALTHY, UNHEALTHY, HEALTHY, a",
     "UNREACHABLE, HEALTHY, HEALTHY, b",
     "HEALTHY, EJECTED, HEALTHY, a",
-    "DRAINED, UNREACHABLE, HEALTHY, unlisted",
+    "DRAINED, UNREACHABLE, HEALTHY, unlisted off",
     "EJECTED, EJECTED, EJECTED, a b",
     "UNHEALTHY, STARTING, UNHEALTHY, ''"
   })
-  void theHealthiestGroupsServeButNeverOneWithShareZero(
+  void theHealthiestGroupsServeAndThoseWithoutAShareComeLast(
       BackendState a, BackendState b, BackendState unlisted, String expected) {
     List<Backend> all =
         List.of(
             backend("a", a, 1, false),
             backend("b", b, 1, false),
             backend("unlisted", unlisted, 1, false),
-            backend("off", BackendState.HEALTHY, 1, true));
+            backend("off", unlisted, 1, false));
     List<Backend> active = Rotation.active(spec("v=a:9,b:1,off:0"), all);
     assertThat(String.join(" ", active.stream().map(used -> used.endpoint().name()).toList()))
         .isEqualTo(expected);

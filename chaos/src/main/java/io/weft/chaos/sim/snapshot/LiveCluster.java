@@ -4,11 +4,10 @@ import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.internal.TopologyView;
-import io.weft.node.api.internal.Wire.ServiceView;
-import io.weft.node.api.internal.Wire.ServicesView;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.RttView;
+import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TunnelView;
 import io.weft.node.api.view.VotersView;
@@ -58,7 +57,7 @@ record LiveCluster(
         agent.tunnels().tunnels(),
         agent.networks().networks(),
         agent.endpoints().endpoints(),
-        agent.get("/v1/services?local=true", ServicesView.class).services(),
+        agent.services().services(),
         (a, b) ->
             found(() -> agent.rtt(a, b)).stream().mapToDouble(RttView::rttMillis).findFirst());
   }

@@ -2,11 +2,11 @@ package io.weft.chaos.sim.snapshot;
 
 import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.internal.TopologyHostView;
-import io.weft.node.api.internal.Wire.BalancerView;
-import io.weft.node.api.internal.Wire.ServiceView;
 import io.weft.node.api.view.BackendView;
+import io.weft.node.api.view.BalancerView;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.NetworkView;
+import io.weft.node.api.view.ServiceView;
 import io.weft.overlay.registry.networks.TemporaryNetwork;
 import io.weft.simulator.scenario.Work;
 import io.weft.simulator.whatif.Summaries;
@@ -92,17 +92,10 @@ final class SnapshotWorkload {
   /** A named address counts as a service with one backend. */
   private static Stream<String> backendHosts(ServiceView service) {
     List<BackendView> backends = service.backends();
-    List<String> unused =
-        Stream.ofNullable(service.groups())
-            .flatMap(List::stream)
-            .filter(group -> group.share() == 0)
-            .flatMap(group -> group.backends().stream())
-            .toList();
     return backends == null
         ? Stream.ofNullable(service.host())
         : backends.stream()
             .filter(backend -> backend.weight() > 0 && USABLE.contains(backend.state()))
-            .filter(backend -> !unused.contains(backend.id()))
             .map(BackendView::host);
   }
 }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weft.node.api.internal.TopologyHostView;
 import io.weft.node.api.internal.TopologyView;
-import io.weft.node.api.internal.Wire.ServiceView;
 import io.weft.node.api.view.BackendView;
 import io.weft.node.api.view.NetworkView;
+import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.TunnelView;
 import io.weft.node.api.view.VoterPolicyView;
 import io.weft.node.api.view.VoterView;
@@ -172,10 +172,9 @@ final class ClusterSnapshotTest {
                     new BackendView(
                         "e", "e", "fd00::1", host(state, null, null), state, 1, true, null))
             .toList();
-    services.add(
-        new ServiceView("web", "shop_default", "fd00::2", null, null, null, backends, null));
-    services.add(new ServiceView("vip", "shop_default", "fd00::3", "id3", null, null, null, null));
-    services.add(new ServiceView("idle", "shop_default", "fd00::4", null, null, null, null, null));
+    services.add(new ServiceView("web", "shop_default", "fd00::2", null, null, null, backends));
+    services.add(new ServiceView("vip", "shop_default", "fd00::3", "id3"));
+    services.add(new ServiceView("idle", "shop_default", "fd00::4", null));
     assertThat(snapshot().scenario().workload())
         .filteredOn(Work.Attach.class::isInstance)
         .extracting(step -> ((Work.Attach) step).hosts())

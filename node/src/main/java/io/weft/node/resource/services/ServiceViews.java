@@ -80,8 +80,8 @@ public final class ServiceViews {
     List<SplitGroupView> views = new ArrayList<>();
     for (var share : spec.split().shares().entrySet()) {
       String value = share.getKey();
-      boolean used = active.stream().anyMatch(group -> group.value().equals(value));
-      double percent = used ? Math.rint(1_000.0 * share.getValue() / total) / 10 : 0;
+      double parts = active.stream().mapToDouble(g -> g.share() * fraction(g, spec, value)).sum();
+      double percent = Math.rint(1_000 * parts / Math.max(1, total)) / 10;
       List<String> ids =
           all.stream()
               .filter(b -> b.group(spec).equals(value))
@@ -90,6 +90,13 @@ public final class ServiceViews {
       views.add(new SplitGroupView(value, share.getValue(), percent, ids));
     }
     return views;
+  }
+
+  /** The fallback group can mix several values, which then divide it by weight. */
+  private static double fraction(Rotation.Group group, ServiceSpec spec, String value) {
+    List<Backend> all = group.backends();
+    return all.stream().filter(b -> b.group(spec).equals(value)).mapToDouble(Backend::weight).sum()
+        / all.stream().mapToInt(Backend::weight).sum();
   }
 
   static List<BackendView> backends(ServiceQueries core, Service service) {

@@ -96,7 +96,7 @@ final class ManifestTest {
     assertThat(apply(EVERYTHING)).hasSize(1);
     assertThat(apply(EVERYTHING)).isEmpty();
     String exported = export();
-assertThat(exported).contains("version=1.10:10,stable:90");
+    assertThat(exported).contains("version=1.10:10,stable:90");
     assertThat(apply(exported)).isEmpty();
     emptyCluster();
     apply(exported);

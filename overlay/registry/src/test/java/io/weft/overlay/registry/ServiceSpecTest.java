@@ -3,8 +3,6 @@ package io.weft.overlay.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.weft.overlay.format.Manifest;
-import io.weft.overlay.format.ManifestWriter;
 import io.weft.overlay.registry.cluster.ClusterCommands.RaiseFeatureLevel;
 import io.weft.overlay.registry.codec.ServiceCodec;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
@@ -111,8 +109,6 @@ final class ServiceSpecTest {
     assertThat(FeatureLevel.requiredBy(new ServiceCommands.UpdateService("web", spec)))
         .isEqualTo(5);
   }
-
-  
 
   @ParameterizedTest
   @CsvSource(

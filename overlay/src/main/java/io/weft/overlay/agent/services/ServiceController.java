@@ -346,13 +346,13 @@ public final class ServiceController implements Controller {
     List<Backend> all = spec.split() == null ? List.of() : backends(service.name());
     List<Backend> idle = Rotation.withoutShare(spec, all);
     boolean unlisted = idle.stream().anyMatch(b -> b.group(spec).isEmpty());
-    if (!unlisted && (idle.isEmpty() || !Rotation.groups(spec, all).isEmpty())) {
+    if (!unlisted && (idle.isEmpty() || !idle.contains(Rotation.active(spec, all).getFirst()))) {
       return Stream.empty();
     }
     String cause =
         unlisted
             ? "has backends that its split does not list"
-            : "refuses connections: its healthy backends have share 0";
+            : "uses backends with share 0, because no others are healthy";
     return Stream.of(
         Problem.warn(
             "service-split",

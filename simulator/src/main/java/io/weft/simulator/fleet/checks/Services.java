@@ -147,7 +147,6 @@ public final class Services {
     List<Container> backends =
         view.containers().stream()
             .filter(c -> c.vni == client.vni && c.has(work.select()))
-            .filter(c -> oracle == null || !oracle.excludes(c))
             .toList();
     List<Container> healthy =
         backends.stream().filter(c -> !failedWithin(c, detectionMillis)).toList();
@@ -220,7 +219,7 @@ public final class Services {
       return;
     }
     for (String value : oracle.split().shares().keySet()) {
-      Predicate<Container> member = c -> oracle.value(c).equals(value);
+      Predicate<Container> member = c -> oracle.value(c).equals(value) && oracle.share(value) > 0;
       checkRotation(
           view.host(),
           work,

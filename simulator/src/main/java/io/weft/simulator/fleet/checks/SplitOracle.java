@@ -20,10 +20,6 @@ record SplitOracle(TrafficSplit split) {
     return split.shares().getOrDefault(value, 0);
   }
 
-  boolean excludes(Container backend) {
-    return split.shares().getOrDefault(value(backend), 1) == 0;
-  }
-
   /**
    * Describes a label value that gets the wrong fraction of connections.
    *
@@ -34,10 +30,11 @@ record SplitOracle(TrafficSplit split) {
     Map<String, Double> actual = new TreeMap<>();
     healthy.forEach(backend -> actual.put(value(backend), 0.0));
     fractions.forEach((backend, part) -> actual.merge(value(backend), part, Double::sum));
-    double total = Math.max(1, actual.keySet().stream().mapToInt(this::share).sum());
-    boolean fallback = actual.keySet().stream().allMatch(value -> share(value) == 0);
+    double total = actual.keySet().stream().mapToInt(this::share).sum();
+    if (total == 0) {
+      return Optional.empty(); // any working backend may stand in
+    }
     return actual.entrySet().stream()
-        .filter(e -> !fallback || split.shares().containsKey(e.getKey()))
         .filter(e -> Math.abs(e.getValue() - share(e.getKey()) / total) > ROUNDING)
         .findFirst()
         .map(
