@@ -110,3 +110,13 @@ is_rejected() { # SERVER CLIENT...
   eventually prints 'Connection refused' \
     "${@:2}" busybox sh -c "timeout 10 wget --spider http://$1/busybox 2>&1; true"
 }
+
+# A transfer between container "web" and pod "db" must make progress, and stay within 10 % of the limit.
+is_limited() { # KBITS PORT [IPERF_OPTION]
+  local pid address
+  pid=$(on 1 docker inspect -f '{{.State.Pid}}' web) &&
+    address=$(pod 2 db ip -4 -o address show eth0 | grep -oP 'inet \K[\d.]+') &&
+    pod 2 db iperf3 -sD1 -p "$2" && eventually prints ":$2" pod 2 db ss -ltn || return
+  on 1 nsenter -n -t "$pid" timeout 60 iperf3 -c "$address" -p "$2" -t 2 -f k "${@:3}" |
+    awk -v limit="$1" '{ print } /receiver/ { rate = $(NF - 2) } END { exit !(rate > 0 && rate < 1.1 * limit) }'
+}

@@ -20,8 +20,8 @@ final class CniFiles {
   /** How long another installer may take to rewrite the list in place. */
   private static final Duration WRITE_GRACE = Duration.ofSeconds(10);
 
-  private static final Pattern SHAPING =
-      Pattern.compile("\"bandwidth\"\\s*:\\s*true|\"egressRate\"");
+  private static final Pattern STATIC_RATE = Pattern.compile("\"egressRate\"\\s*:\\s*[1-9]");
+  private static final Pattern CAPABILITY = Pattern.compile("\"bandwidth\"\\s*:\\s*true");
 
   private final CniPlugins plugins;
   private final CniList list;
@@ -80,15 +80,17 @@ final class CniFiles {
 
   /**
    * Whether the configuration that the runtime uses, such as Multus's or the operator's own, has
-   * the bandwidth plugin shape pods. That plugin fails on a port that the agent already shapes.
+   * the bandwidth plugin limit a pod's egress. That plugin fails on a port that the agent already
+   * shapes.
    */
-  boolean pluginShapesPods() {
+  boolean pluginLimitsEgress(boolean annotated) {
     try (Stream<Path> files = Files.list(configuration.resolveSibling("."))) {
       Optional<Path> first =
           files
               .filter(file -> file.toString().matches(".*\\.(conf|conflist|json)"))
               .min(Path::compareTo);
-      return first.isPresent() && SHAPING.matcher(Files.readString(first.get())).find();
+      String text = first.isPresent() ? Files.readString(first.get()) : "";
+      return STATIC_RATE.matcher(text).find() || (annotated && CAPABILITY.matcher(text).find());
     } catch (IOException _) {
       return false;
     }

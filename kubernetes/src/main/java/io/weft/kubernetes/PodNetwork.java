@@ -91,6 +91,11 @@ final class PodNetwork {
       throw new ApiException(
           ErrorKind.REFUSED, "hostPort is ignored because the node lacks the CNI plugin 'portmap'");
     }
+    if (network.bandwidth().isLimited() && files.pluginLimitsEgress(true)) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "the network's bandwidth limits skip pods whose egress the CNI plugin 'bandwidth' limits; remove it from the node's CNI configuration");
+    }
   }
 
   /** The files come last, because they make a new node Ready. */

@@ -122,7 +122,7 @@ record PodSync(KubernetesClient client, CoreClient calls, PolicySource policies,
   /** The bandwidth plugin cannot limit a pod's egress if the agent has set any limit on it. */
   private Pod withoutConflictingLimits(Pod pod) {
     String egress = "kubernetes.io/egress-bandwidth";
-    if (!pod.getMetadata().getAnnotations().containsKey(egress) || !files.pluginShapesPods()) {
+    if (!files.pluginLimitsEgress(pod.getMetadata().getAnnotations().containsKey(egress))) {
       return pod;
     }
     Map<String, String> unlimited = Map.of(egress, "0", "kubernetes.io/ingress-bandwidth", "0");

@@ -106,10 +106,15 @@ final class CniFilesTest {
     Files.writeString(list.resolveSibling("10-unused.conflist"), released.toString());
     agent().install();
     assertThat(CniList.types(read())).contains("bandwidth");
-    assertThat(agent().pluginShapesPods()).isFalse();
+    assertThat(agent().pluginLimitsEgress(true)).isFalse();
 
     Files.writeString(list.resolveSibling("00-own.conflist"), released.toPrettyString());
-    assertThat(agent().pluginShapesPods()).isTrue();
+    assertThat(agent().pluginLimitsEgress(true)).isTrue();
+    assertThat(agent().pluginLimitsEgress(false)).isFalse();
+
+    released.withObject("/plugins/1").put("egressRate", 8000);
+    Files.writeString(list.resolveSibling("00-own.conflist"), released.toString());
+    assertThat(agent().pluginLimitsEgress(false)).as("a static rate").isTrue();
   }
 
   @Test

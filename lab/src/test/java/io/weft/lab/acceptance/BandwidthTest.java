@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.testing.Iperf;
 import io.weft.testing.Programs;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,13 @@ final class BandwidthTest {
     SharedHosts.createNetwork(hosts.host(2), "shaped", "10.185.0.0/16", null);
     hosts.host(2).sh("ip netns add unshaped; weft attach shaped --netns unshaped --ip " + PEER);
     assertThat(hosts.host(2).sh(QDISCS)).isEqualTo("0");
+  }
+
+  @AfterAll
+  static void detachPeer() {
+    if (hosts != null) {
+      hosts.host(2).sh("ip netns del unshaped");
+    }
   }
 
   private static String peer() throws Exception {
