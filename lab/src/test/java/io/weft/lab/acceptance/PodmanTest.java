@@ -101,12 +101,17 @@ final class PodmanTest {
     configure(host, podman, "netavark", podman5Root());
     host.sh("weft network create metered --subnet 10.176.0.0/16 --ingress-bandwidth 7M");
     host.sh(podman + " network create -d weft metered");
-    host.sh(podman + RUN + "--name metered --network metered -l weft.egress-bandwidth=3M" + SERVER);
+    host.sh(
+        podman
+            + RUN
+            + "--name metered --network metered -l weft.egress-bandwidth=3M --label=weft.weight=3"
+            + SERVER);
     try {
       assertThat(
               host.sh(
                   "ip netns add metered; weft -o json attach metered --netns metered --name capped --label weft.ingress-bandwidth=9M"))
           .contains("9mbit");
+      assertThat(host.sh("weft endpoints -f name=metered")).contains("weft.weight=3");
       DockerChecks.eventually(
           () -> assertThat(host.sh("tc qdisc")).contains("rate 3Mbit", "rate 7Mbit", "rate 9Mbit"));
     } finally {

@@ -80,7 +80,7 @@ public final class WeftLabels {
         .orElse(lowered.orElse(byDefault));
   }
 
-  public static boolean isUnknown(String key) {
+  private static boolean isUnknown(String key) {
     return key.startsWith(PREFIX)
         && ALL.stream()
             .noneMatch(known -> known.endsWith(".") ? key.startsWith(known) : key.equals(known));

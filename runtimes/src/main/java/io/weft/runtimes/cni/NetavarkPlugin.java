@@ -37,7 +37,11 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
             case "create" -> plugin.create();
             case "setup" -> {
               JsonNode status = plugin.setup(call.netns(), call.args());
-              hosts.add(call.netns(), flagValues(call.args(), "--add-host"));
+              hosts.add(
+                  call.netns(),
+                  flagValues(call.args(), "--add-host").stream()
+                      .flatMap(list -> Stream.of(list.split(",", -1)))
+                      .toList());
               yield status;
             }
             case "teardown" -> {
@@ -113,7 +117,7 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
           values.add(words.get(i).substring(flag.length() + 1));
         }
       }
-      return values.stream().flatMap(list -> Stream.of(list.split(",", -1))).toList();
+      return values;
     } catch (JsonProcessingException _) {
       return List.of();
     }
@@ -146,9 +150,11 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
     // The specification's own labels include the image's, which must not lift a limit.
     for (String flag : List.of("--label", "-l")) {
       for (String label : flagValues(podmanSpec, flag)) {
-        String[] parts = (label + "=").split("=", -1);
-        if (WeftLabels.BANDWIDTH.contains(parts[0]) || WeftLabels.isUnknown(parts[0])) {
-          labels.put(MetadataBudget.bounded(parts[0]), MetadataBudget.bounded(parts[1]));
+        String[] parts = label.split("=", 2);
+        if (label.startsWith(WeftLabels.PREFIX)) {
+          labels.put(
+              MetadataBudget.bounded(parts[0]),
+              parts.length == 1 ? "" : MetadataBudget.bounded(parts[1]));
         }
       }
     }
