@@ -375,7 +375,7 @@ final class ServiceClusterTest {
       try (Socket socket = ServiceRig.inside(host, () -> SocketChannel.open().socket())) {
         socket.setSoTimeout(15_000);
         socket.bind(new InetSocketAddress("127.0.1." + i, 0));
-        socket.connect(new InetSocketAddress("127.0.0.1", port), 15_000);
+        socket.connect(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port), 15_000);
         reached.add(backend(ask(socket)));
       }
     }

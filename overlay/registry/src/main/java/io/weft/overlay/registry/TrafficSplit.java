@@ -60,7 +60,7 @@ public record TrafficSplit(String label, SortedMap<String, Integer> shares) {
 
   /** An endpoint's value of the label, if the split lists it. */
   public Optional<String> groupOf(Map<String, String> labels) {
-    return Optional.ofNullable(labels.get(label)).filter(shares::containsKey);
+    return Optional.ofNullable(labels.get(label)).filter(value -> shares.containsKey(value));
   }
 
   /** The form that {@link #parse} reads. The registry stores it, so it must not change. */
