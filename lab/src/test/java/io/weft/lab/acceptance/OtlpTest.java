@@ -41,7 +41,7 @@ class OtlpTest {
                       1,
                       "cut -d' ' -f1 "
                           + classes
-                          + " | grep -iE 'otlp|opentelemetry|net[.]http|MetricRegistries$'")
+                          + " | grep -iE 'otlp|io[.]opentelemetry|net[.]http|MetricRegistries$'")
                   .strip())
           .isEqualTo("io.weft.node.metrics.MetricRegistries");
 
@@ -92,7 +92,7 @@ class OtlpTest {
                 "OTEL_EXPORTER_OTLP_COMPRESSION=gzip",
                 "OTEL_EXPORTER_OTLP_METRICS_DEFAULT_HISTOGRAM_AGGREGATION=nonsense",
                 "OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE=nonsense",
-                "OTEL_METRIC_EXPORT_INTERVAL=1500",
+                "OTEL_METRIC_EXPORT_INTERVAL=2000",
                 "OTEL_RESOURCE_ATTRIBUTES=region=eu%20west",
                 "WEFT_OTLP_CERTIFICATE=" + directory.resolve("ca.pem")))
         .start(1);

@@ -76,8 +76,13 @@ final class OtlpExporter {
      */
     @Override
     public int batchSize() {
-      if (running) {
-        refresh.run();
+      try {
+        if (running) {
+          refresh.run();
+        }
+      } catch (RuntimeException e) {
+        failure = Optional.of("the agent cannot sample them; see its log");
+        throw e;
       }
       return 1_000_000; // one request, and so one result, for each export
     }

@@ -71,7 +71,13 @@ final class OtlpSettings {
     usable = problems.isEmpty();
 
     consequence = "it has no effect";
-    headersFile = file.headersFile();
+    // An inherited variable must not divert the credentials of the configured collector.
+    String origin = url.getScheme() + "://" + url.getRawAuthority() + "/";
+    boolean diverted = !file.endpoint().isEmpty() && !(file.endpoint() + "/").startsWith(origin);
+    headersFile = diverted ? "" : file.headersFile();
+    if (usable && !headersFile.equals(file.headersFile())) {
+      report("otlp.headersFile for another server than otlp.endpoint", "unset " + endpoint);
+    }
     certificate = read(option("CERTIFICATE"), file.certificate(), text -> text, "");
     gzip = choice(option("COMPRESSION"), file.compression(), "gzip", "none").equals("gzip");
     temporality =

@@ -140,12 +140,32 @@ class OtlpExporterTest {
     var exporter = new OtlpExporter(settings(""), meters, () -> {});
     meters.counter("events").increment();
     exporter.close(); // the request's own timeout is an hour
+    assertThat(awaitProblem(exporter)).endsWith("interrupted");
+  }
+
+  @Test
+  void aFailedRefreshIsReported() throws Exception {
+    Runnable stuck =
+        () -> {
+          throw new IllegalStateException("stuck");
+        };
+    var exporter =
+        new OtlpExporter(
+            settings("", "OTEL_METRIC_EXPORT_INTERVAL=100"), new CompositeMeterRegistry(), stuck);
+    try {
+      assertThat(awaitProblem(exporter)).contains("cannot sample");
+    } finally {
+      exporter.close();
+    }
+  }
+
+  private static String awaitProblem(OtlpExporter exporter) throws InterruptedException {
     List<Problem> problems = new ArrayList<>();
     while (problems.isEmpty()) {
       Thread.sleep(10);
       exporter.problems(problems::add);
     }
-    assertThat(problems.getFirst().message()).endsWith("interrupted");
+    return problems.getFirst().message();
   }
 
   @Test

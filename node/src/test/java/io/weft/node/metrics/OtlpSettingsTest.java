@@ -88,6 +88,15 @@ class OtlpSettingsTest {
   }
 
   @Test
+  void aVariableCannotDivertTheHeadersFile() {
+    String file = "otlp: {endpoint: 'https://localhost', headersFile: /headers}";
+    assertThat(settings(file, "ENDPOINT=https://localhost/a").headersFile).isEqualTo("/headers");
+    OtlpSettings diverted = settings(file, "ENDPOINT=http://localhost");
+    assertThat(diverted.headersFile).isEmpty();
+    assertThat(diverted.problems).singleElement().asString().contains("otlp.headersFile");
+  }
+
+  @Test
   void theTimeoutEndsBeforeTheNextExport() {
     assertThat(settings(FILE, "TIMEOUT=0").timeoutMillis).isEqualTo(48_000);
     assertThat(settings(FILE, "OTEL_METRIC_EXPORT_TIMEOUT=5").timeoutMillis).isEqualTo(5);
