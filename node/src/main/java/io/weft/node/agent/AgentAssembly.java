@@ -135,7 +135,13 @@ final class AgentAssembly {
     // The last required port, taken before anything is written: a refused start changes no file.
     NettyTransport transport = opened(new NettyTransport(address, identity, knownHosts));
     process.closeNow(binding);
-    MetricRegistries registries = new MetricRegistries(settings.otlp(), System.getenv());
+    MetricRegistries registries =
+        new MetricRegistries(
+            settings.otlp(),
+            System.getenv(),
+            identity.cluster(),
+            identity.name(),
+            identity.id().shortForm());
     MeterRegistry metrics = registries.all();
     AdminServer admin = opened(new AdminServer(settings.admin()));
     RaftMetrics raft = new RaftMetrics(metrics);
@@ -265,7 +271,7 @@ final class AgentAssembly {
             }));
     loop.afterEachStep(tunnelHealth::observe);
     AgentAdmin content = AgentAdmin.of(api, meters);
-    opened(registries.export(identity, content::metrics, health));
+    opened(registries.export(content::metrics, health));
     worker.start();
     loop.start();
     Consumer<HostEvent> emit = event -> loop.run(() -> effects.emit(event));

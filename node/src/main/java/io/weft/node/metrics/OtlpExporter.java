@@ -15,21 +15,25 @@ final class OtlpExporter {
   private static final Duration FLUSH_LIMIT = Duration.ofSeconds(1);
 
   private final OtlpSettings settings;
-  private final Runnable refresh;
   private final OtlpMeterRegistry registry;
   private volatile Optional<String> failure = Optional.empty();
-  private volatile boolean running;
+  private volatile Runnable refresh = () -> {};
 
-  OtlpExporter(OtlpSettings settings, CompositeMeterRegistry meters, Runnable refresh) {
+  OtlpExporter(OtlpSettings settings, CompositeMeterRegistry meters) {
     this.settings = settings;
-    this.refresh = refresh;
     OtlpClient client = new OtlpClient(settings);
     registry =
         OtlpMeterRegistry.builder(new Config())
             .metricsSender(request -> failure = client.send(request.getMetricsData()))
             .build();
+    registry.stop(); // it starts by itself, but must only record until the agent is assembled
     meters.add(registry);
-    running = true;
+  }
+
+  OtlpExporter start(Runnable refresh) {
+    this.refresh = refresh;
+    registry.start(Thread.ofPlatform().name("otlp-export").daemon().factory());
+    return this;
   }
 
   void problems(Consumer<Problem> report) {
@@ -40,7 +44,7 @@ final class OtlpExporter {
 
   /** Sends the last counts, unless the collector would delay the shutdown. */
   void close() throws InterruptedException {
-    running = false;
+    refresh = () -> {};
     registry.stop();
     if (failure.isEmpty()) {
       Thread flush = Thread.ofPlatform().name("otlp-flush").daemon().start(registry::close);
@@ -77,9 +81,7 @@ final class OtlpExporter {
     @Override
     public int batchSize() {
       try {
-        if (running) {
-          refresh.run();
-        }
+        refresh.run();
       } catch (RuntimeException e) {
         failure = Optional.of("the agent cannot sample them; see its log");
         throw e;

@@ -137,7 +137,7 @@ class OtlpExporterTest {
   void closingDoesNotWaitForAHangingCollector() throws Exception {
     response = _ -> {};
     var meters = new CompositeMeterRegistry();
-    var exporter = new OtlpExporter(settings(""), meters, () -> {});
+    var exporter = new OtlpExporter(settings(""), meters).start(() -> {});
     meters.counter("events").increment();
     exporter.close(); // the request's own timeout is an hour
     assertThat(awaitProblem(exporter)).endsWith("interrupted");
@@ -151,7 +151,8 @@ class OtlpExporterTest {
         };
     var exporter =
         new OtlpExporter(
-            settings("", "OTEL_METRIC_EXPORT_INTERVAL=100"), new CompositeMeterRegistry(), stuck);
+                settings("", "OTEL_METRIC_EXPORT_INTERVAL=100"), new CompositeMeterRegistry())
+            .start(stuck);
     try {
       assertThat(awaitProblem(exporter)).contains("cannot sample");
     } finally {
@@ -172,10 +173,8 @@ class OtlpExporterTest {
   void countersHaveTheChosenTemporality() throws Exception {
     var meters = new CompositeMeterRegistry();
     var exporter =
-        new OtlpExporter(
-            settings("temporality: delta", "OTEL_METRIC_EXPORT_INTERVAL=300"),
-            meters,
-            () -> meters.counter("events").increment());
+        new OtlpExporter(settings("temporality: delta", "OTEL_METRIC_EXPORT_INTERVAL=300"), meters)
+            .start(() -> meters.counter("events").increment());
     try {
       UnknownFieldSet message = UnknownFieldSet.parseFrom(requests.take().body());
       for (int field : new int[] {1, 2, 2, 7}) { // resource_metrics, scope_metrics, metrics, sum

@@ -35,7 +35,7 @@ class OtlpSettingsTest {
   }
 
   private static boolean exports(String yaml, String... variables) {
-    return new MetricRegistries(file(yaml), environment(variables)).all()
+    return new MetricRegistries(file(yaml), environment(variables), "prod", "one", "abc").all()
         instanceof CompositeMeterRegistry;
   }
 
