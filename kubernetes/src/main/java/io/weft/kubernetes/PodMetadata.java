@@ -74,6 +74,13 @@ final class PodMetadata {
     Stream.of(LabelGroup.values())
         .filter(group -> !group.withContext(labels).equals(group.withContext(all)))
         .forEach(group -> labels.put(group.overflowKey(), "true"));
+    // Named ports have SRV records.
+    for (String port : PolicyLabels.namedPorts(all).keySet()) {
+      String key = PolicyLabels.PORT + port;
+      if (labels.putIfAbsent(key, all.get(key)) == null && !fit(labels)) {
+        labels.remove(key);
+      }
+    }
     if (labels.size() < RecordLimits.MAX_LABELS) {
       MetadataBudget.keepOneInvalid(labels, all);
     }

@@ -120,6 +120,7 @@ final class DnsClusterTest {
     awaitBothReplicas();
   }
 
+  /** The peers use TLS, because etcd 3.4.16 ignores the records of {@code _etcd-server}. */
   @Test
   void etcdDiscoversItsMembersByTheirNamedPort(@TempDir Path directory) throws Exception {
     Programs.require("etcd", "curl");
@@ -127,23 +128,25 @@ final class DnsClusterTest {
     List<Attached> members = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       members.add(
-          attach(1 + i % 2, "blue", "etcd" + i, Map.of("weft.port.etcd-server", "2380"), "etcd"));
+          attach(
+              1 + i % 2, "blue", "etcd" + i, Map.of("weft.port.etcd-server-ssl", "2380"), "etcd"));
     }
     for (Attached member : members) {
       until(
           "all members have an SRV record",
-          () -> dig(member, "+short _etcd-server._tcp.etcd.blue.weft SRV").lines().count() == 3);
+          () ->
+              dig(member, "+short _etcd-server-ssl._tcp.etcd.blue.weft SRV").lines().count() == 3);
       spawn(
           member.netns(),
           """
           cd %s && mount --bind resolv.conf /etc/resolv.conf &&
-          exec etcd --name %2$s --discovery-srv etcd.blue.weft --logger zap --log-level error \
-            --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://%2$s.blue.weft:2380
+          exec etcd --name %2$s --discovery-srv etcd.blue.weft --peer-auto-tls --logger zap --log-level error \
+            --listen-peer-urls https://0.0.0.0:2380 --initial-advertise-peer-urls https://%2$s.blue.weft:2380
           """
               .formatted(directory, member.view().name()));
     }
-    assertThat(dig(one, "+short _etcd-server._tcp.blue.weft SRV")).hasLineCount(3);
-    assertThat(dig(one, "_etcd-server._udp.etcd.blue.weft SRV")).contains("NXDOMAIN");
+    assertThat(dig(one, "+short _etcd-server-ssl._tcp.blue.weft SRV")).hasLineCount(3);
+    assertThat(dig(one, "_etcd-server-ssl._udp.etcd.blue.weft SRV")).contains("NXDOMAIN");
     // A member publishes its name through the Raft log.
     String list =
         "curl -s -m 5 --noproxy '*' -d {} http://127.0.0.1:2379/v3/cluster/member/list || true";

@@ -5,6 +5,7 @@ import io.weft.overlay.records.LabelLimits;
 import io.weft.overlay.records.RecordLimits;
 import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.NetworkPolicies;
+import io.weft.overlay.registry.PolicyLabels;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServiceSpec;
 import io.weft.overlay.registry.TrafficSplit;
@@ -64,8 +65,8 @@ public final class MetadataBudget {
   }
 
   /**
-   * Keeps the {@link #required} labels, then the shortest others that fit the share. A label is
-   * never truncated: it could come to match a selector.
+   * Keeps the {@link #required} labels, then the named ports and the shortest others that fit the
+   * share. A label is never truncated: it could come to match a selector.
    *
    * @param id names the endpoint if its own name is unusable
    */
@@ -81,7 +82,10 @@ public final class MetadataBudget {
                         && !LabelGroup.includes(l.getKey())
                         && share.limits.allows(l.getKey(), l.getValue())
                         && !BOILERPLATE.matcher(l.getKey()).matches())
-            .sorted(Comparator.comparingInt(l -> bytes(l.getKey() + l.getValue())))
+            .sorted(
+                Comparator.comparing(
+                        (Map.Entry<String, String> l) -> !l.getKey().startsWith(PolicyLabels.PORT))
+                    .thenComparingInt(l -> bytes(l.getKey() + l.getValue())))
             .toList();
     int left = share.optionalBytes;
     for (Map.Entry<String, String> label : optional) {

@@ -39,6 +39,14 @@ class MetadataBudgetTest {
   }
 
   @Test
+  void namedPortsComeBeforeShorterLabels() {
+    var labels = new TreeMap<>(Map.of("a", "1", "b", "2", "weft.port.peer", "2380"));
+    Metadata full = new Metadata("a", labels, List.of(), List.of());
+    assertThat(MetadataBudget.fit(ID, full, PolicyIndex.EMPTY.in("blue"), 30).labels())
+        .containsOnlyKeys("weft.port.peer");
+  }
+
+  @Test
   void aLabelThatExcludesAContainerIsKept() {
     LabelSelector trusted =
         new LabelSelector(
