@@ -46,6 +46,14 @@ class SwarmSettingsTest {
               "docker.enabled",
               "docker.socket",
               "docker.pluginSocket",
+              "otlp.attributes",
+              "otlp.certificate",
+              "otlp.compression",
+              "otlp.endpoint",
+              "otlp.headersFile",
+              "otlp.interval",
+              "otlp.temporality",
+              "otlp.timeout",
               "log.level"));
 
   @Test
