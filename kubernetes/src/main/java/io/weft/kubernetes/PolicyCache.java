@@ -59,7 +59,7 @@ final class PolicyCache {
     return newestVersion;
   }
 
-  /** For a restored etcd, which reuses versions. */
+  /** Forgets all resource versions, because a restored etcd reuses them. */
   synchronized void forgetVersions() {
     listedVersions.clear();
     watchVersion = 0;

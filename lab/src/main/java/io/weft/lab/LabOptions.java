@@ -35,7 +35,7 @@ public record LabOptions(
     this(name, hosts, driver, underlayMtu, clocks, disks, quarantine, underlay, LabTopology.FLAT);
   }
 
-  /** With the machine's clock for all, and both families. */
+  /** Describes a dual-stack lab whose hosts all use the machine's clock. */
   public LabOptions(String name, int hosts, String driver, int underlayMtu) {
     this(name, hosts, driver, underlayMtu, false, false, null, Families.DUAL);
   }

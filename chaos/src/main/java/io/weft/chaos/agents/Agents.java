@@ -146,7 +146,7 @@ public final class Agents {
     return new MembersRead(host, states);
   }
 
-  /** The types of the events that a host has told of a subject, in order. */
+  /** The types of the events that a host has emitted about a subject, in order. */
   public List<String> eventsOf(String host, String subject) {
     List<String> types = new ArrayList<>();
     String lines = cluster.exec(host, "weft", "events", "-o", "json").outputOrThrow("weft events");

@@ -171,7 +171,7 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     }
   }
 
-  /** One cluster after the other, each made when it is asked for. */
+  /** The matrix's clusters, created one at a time on demand. */
   private final class Stages implements AutoCloseable {
     private @Nullable Testbed stage;
     private ClusterSpec built = ClusterSpec.PLAIN;

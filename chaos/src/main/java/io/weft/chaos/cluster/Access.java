@@ -24,9 +24,7 @@ public record Access(
     return new Access(sockets, found, subnet, commands);
   }
 
-  /**
-   * For {@code sh}, with the host's name in {@code WEFT_HOST}: to end its agent, and to start it.
-   */
+  /** The shell commands that stop and start the agent of the host named in {@code WEFT_HOST}. */
   public record Commands(String stop, String start) {}
 
   /** These settings as command-line options. */

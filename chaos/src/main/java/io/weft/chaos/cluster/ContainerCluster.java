@@ -32,7 +32,7 @@ public final class ContainerCluster implements Cluster {
   private static final String JAVA_FLAGS = "WEFT_JAVA_FLAGS";
   private static final String TUN = "/dev/net/tun";
 
-  /** As many hosts as one machine can be asked for. */
+  /** The maximum number of hosts on one machine. */
   public static final int MAX_HOSTS = 16;
 
   private final Network network;

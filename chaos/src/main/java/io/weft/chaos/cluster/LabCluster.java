@@ -34,7 +34,7 @@ public final class LabCluster implements LiveCluster {
   private final Guard guard;
   private final LogCollector logs = new LogCollector();
 
-  /** By host: what tells the lab its build. */
+  /** The lab options that select each host's build. */
   private final Map<String, List<String>> builds = new ConcurrentHashMap<>();
 
   private volatile List<Host> hosts = List.of();
@@ -60,10 +60,10 @@ public final class LabCluster implements LiveCluster {
   }
 
   /**
-   * Builds a lab whose agents see each other alive. It goes when this is closed, and also when this
-   * process ends in any other way.
+   * Starts a lab and waits until its agents see each other alive. The lab is removed on close, or
+   * when this process exits.
    *
-   * @param name tells labs beside each other apart
+   * @param name distinguishes concurrent labs
    */
   public static LabCluster up(String name, int hosts, ClusterSpec outfit) {
     return up(name, hosts, outfit, List.of());
@@ -212,7 +212,7 @@ public final class LabCluster implements LiveCluster {
     return processOf(lab("status").path("hosts").path(at));
   }
 
-  /** One question tells of all. */
+  /** Finds the processes of all hosts with a single query. */
   @Override
   public List<Path> processes() {
     List<Path> agents = new ArrayList<>();

@@ -125,7 +125,7 @@ public interface LiveCluster extends AutoCloseable {
     return agents;
   }
 
-  /** The directory there of the process that encrypts for it, if its agent tells of one. */
+  /** The /proc directory of a host's encryptor, if its agent reports one. */
   default Optional<Path> encryptor(String host) {
     return Pattern.compile("in process (\\d+)")
         .matcher(client(host).status().driverWhy())

@@ -41,7 +41,7 @@ final class DropRules {
   private final List<Rule> cuts = new ArrayList<>();
   private final List<Rule> shares = new ArrayList<>();
 
-  /** For hosts of these networks, whose devices have these addresses. */
+  /** Takes each host's network and the MAC address of its device. */
   DropRules(SortedMap<String, HostNetwork> networks, SortedMap<String, String> macs) {
     this.networks = new TreeMap<>(networks);
     this.macs = new TreeMap<>(macs);

@@ -81,10 +81,10 @@ public final class LiveContainers implements LiveCluster {
   }
 
   /**
-   * Starts containers whose agents see each other alive. They go when this is closed, and also when
-   * this process ends in any other way.
+   * Starts containers and waits until their agents see each other alive. They are removed on close,
+   * or when this process exits.
    *
-   * @param name tells runs beside each other apart
+   * @param name distinguishes concurrent runs
    */
   public static LiveContainers up(String name, int hosts) {
     check(hosts);

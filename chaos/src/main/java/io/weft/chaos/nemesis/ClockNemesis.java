@@ -90,7 +90,7 @@ record ClockNemesis(boolean strobes) implements HostsNemesis {
       prove(seconds);
     }
 
-    /** A dead or frozen agent shows no time; it has this one when it goes on. */
+    /** Verifies the clock offset on the running agents. Dead or frozen ones cannot respond. */
     private void prove(long off) {
       List<String> running = cluster.in(hosts, Set.of(LiveCluster.State.RUNNING));
       try {
@@ -125,7 +125,7 @@ record ClockNemesis(boolean strobes) implements HostsNemesis {
       }
     }
 
-    /** An event has the time at which its agent heard of it. */
+    /** Measures an agent's clock offset from the timestamp that it gives a new event. */
     private static long secondsOff(ApiClient client) {
       client.fire(new FireRequest(MARK, null, null));
       Instant shown =

@@ -50,7 +50,7 @@ record DamageNemesis(FileDamage damage) implements Nemesis {
     return new Rot(cluster, hosts, voters, damage, random.nextLong());
   }
 
-  /** How many vote and are alive. */
+  /** The number of reachable voters, as the given host sees them. */
   private static int reachable(LiveCluster cluster, String asked) {
     return (int)
         cluster.client(asked).voters().voters().stream().filter(VoterView::reachable).count();

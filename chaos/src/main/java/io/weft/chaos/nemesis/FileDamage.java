@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 enum FileDamage {
   /** One bit is flipped. */
   BITROT,
-  /** Its end is cut off. */
+  /** Cuts off the end of the file. */
   TRUNCATE;
 
   String word() {
@@ -53,7 +53,7 @@ enum FileDamage {
     }
   }
 
-  /** A log ends in preallocated zeros, where corruption would have no effect. */
+  /** The length without a log's trailing zeros, where corruption would have no effect. */
   private static int written(byte[] bytes) {
     int length = bytes.length;
     while (length > 1 && bytes[length - 1] == 0) {

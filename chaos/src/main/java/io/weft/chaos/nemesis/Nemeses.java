@@ -54,7 +54,7 @@ public final class Nemeses {
 
   private Nemeses() {}
 
-  /** All of them. */
+  /** Every nemesis that a run can use. */
   public static List<Nemesis> all() {
     return ALL;
   }

@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 
 /** Generates faults of one kind. */
 public interface Nemesis {
-  /** Its name on the command line. */
+  /** The fault's name on the command line. */
   String name();
 
   /** A one-line description. */
@@ -60,7 +60,7 @@ public interface Nemesis {
     LAST
   }
 
-  /** Its place in the injection order. */
+  /** The fault's place in the injection order. */
   default Turn turn() {
     return Turn.ANY;
   }
@@ -85,7 +85,7 @@ public interface Nemesis {
     return endpoints || !needsEndpoints();
   }
 
-  /** Its targets, such as "leader"; at least one. */
+  /** The targets that this fault supports, such as "leader"; at least one. */
   List<String> targets();
 
   /** The minimum cluster size for a target. */

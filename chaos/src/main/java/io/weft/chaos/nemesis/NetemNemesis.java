@@ -33,7 +33,7 @@ final class NetemNemesis implements HostsNemesis {
     return List.of("iproute2", "a kernel with netem");
   }
 
-  /** Not every kernel has it. */
+  /** Returns false, because some kernels lack netem. */
   @Override
   public boolean worksAnywhere() {
     return false;

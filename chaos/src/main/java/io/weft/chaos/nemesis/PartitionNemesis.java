@@ -39,13 +39,13 @@ final class PartitionNemesis implements Nemesis {
     }
   }
 
-  /** With fewer hosts each one of a ring reaches all others. */
+  /** The smallest useful ring: with fewer hosts, each one reaches all the others. */
   private static final int FEWEST_IN_RING = 4;
 
   /** Enough regions to survive the loss of any one. */
   private static final int REGIONS = 3;
 
-  /** Its ends are then as far apart as a route allows: six relays. */
+  /** The longest chain of hosts. Its ends are six relays apart, the most that a route allows. */
   private static final int MAX_CHAIN = 8;
 
   /** The partitions that leave a route between every pair of hosts. */

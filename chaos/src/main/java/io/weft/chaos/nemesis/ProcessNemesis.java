@@ -137,7 +137,9 @@ final class ProcessNemesis implements HostsNemesis {
       }
     }
 
-    /** A frozen agent tells of no encryptor, and the kernel driver has none: those are killed. */
+    /**
+     * Kills each target's encryptor. Kills the agent instead if it is frozen or has no encryptor.
+     */
     private void wreck() {
       List<String> others = new ArrayList<>(struck);
       for (String host : cluster.in(struck, Set.of(State.RUNNING))) {

@@ -69,7 +69,7 @@ final class RenumberNemesis implements HostsNemesis {
       cluster.renumber(hosts);
     }
 
-    /** On the hosts themselves: another fault may have cut them off. */
+    /** Checks the addresses on the hosts themselves, since another fault may have isolated them. */
     @Override
     public void prove() {
       for (int i = 0; i < hosts.size(); i++) {

@@ -17,7 +17,7 @@ final class SlowDiskNemesis implements HostsNemesis {
   private static final int MOST_MILLIS = 2_000;
   private static final int BETWEEN_MILLIS = 20;
 
-  /** Of so many writes one meets the beginning of a stall, or none. */
+  /** The maximum number of test writes when checking that a disk is slow, or fast again. */
   private static final int WRITES = 500;
 
   @Override

@@ -52,7 +52,7 @@ final class StarvationNemesis implements HostsNemesis {
         cluster, victims, hosts, random.nextInt(LEAST_AWAKE_MILLIS, MOST_AWAKE_MILLIS + 1));
   }
 
-  /** Of /proc/PID/stat (proc_pid_stat(5)): the state, and utime with stime. */
+  /** A process's state and CPU time (utime plus stime), from /proc/PID/stat. */
   private record Look(boolean stopped, long ticks) {
     static Look at(Path process) {
       try {

@@ -16,7 +16,7 @@ public record TargetedNemesis(Nemesis nemesis, @Nullable String target) {
   /** Between the two on the command line. */
   private static final String COLON = ":";
 
-  /** At this alone. */
+  /** Restricts a nemesis to one target. */
   private static TargetedNemesis at(Nemesis nemesis, String target) {
     if (!nemesis.targets().contains(target)) {
       throw new ApiException(

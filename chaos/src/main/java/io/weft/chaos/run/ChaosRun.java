@@ -204,8 +204,8 @@ public final class ChaosRun {
   }
 
   /**
-   * Until then a cluster that has just come up, or has lost a voter, stands on fewer. All are
-   * asked: one that was taken out may not know it.
+   * Whether every host sees the expected number of reachable voters. All hosts are queried, because
+   * a removed voter may not know of its removal.
    */
   private boolean hasVoters() {
     return cluster.hosts().stream()
@@ -271,7 +271,7 @@ public final class ChaosRun {
     return first;
   }
 
-  /** Waits for a write that is asked for from now on, and says when it was acknowledged. */
+  /** Waits for a write that starts after this call, and returns when it was acknowledged. */
   private static long nextWrite(Acknowledged writes) {
     long nowNanos = System.nanoTime();
     Retry.until(

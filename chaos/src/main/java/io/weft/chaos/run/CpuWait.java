@@ -24,7 +24,7 @@ record CpuWait(Map<Path, Long> nanos) {
     return of(cluster.processes());
   }
 
-  /** Of these processes, each given by its directory in a /proc. */
+  /** Samples the CPU wait times of the processes with these /proc directories. */
   static CpuWait of(List<Path> processes) {
     Map<Path, Long> nanos = new TreeMap<>();
     for (Path process : processes) {

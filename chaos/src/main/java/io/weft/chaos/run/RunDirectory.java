@@ -164,7 +164,7 @@ public final class RunDirectory {
     return rounds;
   }
 
-  /** All of it in one. */
+  /** Summarizes the run's plan, rounds and errors. */
   public RunSummary summary() throws IOException {
     return RunSummary.of(path.toString(), plan(), rounds(), errors());
   }

@@ -26,7 +26,7 @@ public record RunPlan(
     Hold hold,
     long calmMillis,
     @Nullable Access access) {
-  /** The most rounds; a run that is to have so many is meant to end by its time limit. */
+  /** The maximum number of rounds, used for runs that should end at their time limit. */
   public static final int MAX_ROUNDS = 1_000_000;
 
   /** The file of an older run has no hold. */
@@ -34,7 +34,7 @@ public record RunPlan(
     hold = Objects.requireNonNullElse(hold, Hold.SHORT);
   }
 
-  /** On a cluster of the run's own. */
+  /** Plans a run that creates its own cluster. */
   public RunPlan(
       String backend,
       String workload,

@@ -47,9 +47,9 @@ final class Timeline {
   }
 
   /**
-   * All of it.
+   * The complete timeline, ready for plotting.
    *
-   * @param parts when each began
+   * @param parts the start time of each part
    */
   record View(
       double seconds,

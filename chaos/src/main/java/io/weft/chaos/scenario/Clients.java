@@ -32,7 +32,7 @@ final class Clients implements AutoCloseable {
   private static final int RETRY_MILLIS = 1_000;
   private static final int MAX_TRIES = 120;
 
-  /** For requests that may rightly be refused until the end. */
+  /** The attempt limit for requests that the cluster may legitimately keep refusing. */
   private static final int FEW_TRIES = 30;
 
   private record Place(String host, String network) {}

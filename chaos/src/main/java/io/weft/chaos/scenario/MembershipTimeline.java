@@ -80,7 +80,7 @@ final class MembershipTimeline {
         views.values().stream().allMatch(views.keySet()::equals));
   }
 
-  /** From a fault's start until the first host drops one that the fault affects. */
+  /** The time from a fault's start until any host declares an affected host failed. */
   synchronized @Nullable Double detectionSeconds(FaultSpec fault) {
     Long began = boundaries.get(fault.atMillis());
     if (began == null) {

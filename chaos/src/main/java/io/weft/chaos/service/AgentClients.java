@@ -113,9 +113,9 @@ public final class AgentClients {
   }
 
   /**
-   * Sees that the cluster could do without any one host now.
+   * Checks that the cluster could now survive the loss of any one host.
    *
-   * @param index up to which each voter must hold the log; only a leader among them can tell
+   * @param index the log index that each voter must have reached, which only a leader can report
    */
   void checkWell(long index) {
     agents.forEach(

@@ -11,15 +11,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Removes the networks that a run has made in a cluster in service, and no other. */
 public final class Leftovers {
-  /** For a write that was on its way when the run ended. */
+  /** The time allowed for a write that was in flight when the run ended. */
   private static final int LATE_MILLIS = 1_000;
 
   private Leftovers() {}
 
   /**
-   * For a run whose process is gone.
+   * Removes the networks of a run whose process has exited.
    *
-   * @param arguments what the networks' names begin with, and the agents' sockets
+   * @param arguments the prefix of the networks' names, followed by the agents' sockets
    */
   public static void main(String[] arguments) {
     remove(arguments[0], List.of(arguments).subList(1, arguments.length));

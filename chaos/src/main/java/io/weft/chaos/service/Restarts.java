@@ -28,7 +28,7 @@ final class Restarts {
   private final Consumer<String> tell;
   private final Set<String> voters;
 
-  /** Until its agent was started. */
+  /** The current outage; null once the stopped agent has been started again. */
   private @Nullable Outage outage;
 
   /** The host that was stopped, until its agent answers again. */

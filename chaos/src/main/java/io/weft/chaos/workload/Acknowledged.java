@@ -17,7 +17,7 @@ public final class Acknowledged {
     return writes.size();
   }
 
-  /** When the first write was acknowledged that was asked for after this moment. */
+  /** The first acknowledgement time of a write that started after the given time. */
   public OptionalLong firstAfter(long nanos) {
     return writes.stream()
         .filter(write -> write.askedNanos() - nanos > 0)

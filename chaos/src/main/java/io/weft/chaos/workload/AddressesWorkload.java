@@ -45,7 +45,10 @@ final class AddressesWorkload implements Workload {
   /** One in this many requests is a no-op registry write. */
   private static final int IDLE_WRITES = 4;
 
-  /** Of the others one in so many is a read, and of the reads one in so many is of the leases. */
+  /**
+   * Apart from idle writes, one in this many operations is a read. The same share of the reads
+   * lists the leases.
+   */
   private static final int READS = 4;
 
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
@@ -201,7 +204,10 @@ final class AddressesWorkload implements Workload {
       network.remove();
     }
 
-    /** Else a host that gives no address any more, or one twice, might never be asked for one. */
+    /**
+     * Attaches more endpoints than a block holds, to expose a host that has stopped assigning
+     * addresses or assigns one twice.
+     */
     private void attachBeyondABlock(String host, Queue<String> endpoints) {
       for (int i = 0; i <= BLOCK_ADDRESSES; i++) {
         Retry.until(

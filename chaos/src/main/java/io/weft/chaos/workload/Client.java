@@ -33,9 +33,9 @@ public final class Client {
   }
 
   /**
-   * Asks for a change.
+   * Performs and records a write.
    *
-   * @param call does it, and gives the answer as the history has it; throws {@link ApiException}
+   * @param call returns the response for the history, or throws {@link ApiException}
    */
   OperationType write(String f, JsonNode asked, Supplier<@Nullable JsonNode> call) {
     long askedNanos = System.nanoTime();
@@ -46,7 +46,7 @@ public final class Client {
     return told;
   }
 
-  /** Asks; says how it ended. */
+  /** Performs an operation, records it in the history, and returns its outcome. */
   OperationType ask(String f, JsonNode asked, Supplier<@Nullable JsonNode> call) {
     recorder.invoke(process(), f, asked);
     try {

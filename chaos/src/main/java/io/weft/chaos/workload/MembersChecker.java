@@ -78,8 +78,8 @@ final class MembersChecker implements Checker {
   }
 
   /**
-   * Completeness and accuracy alone. A suspicion of a moment is no failure to heal: of that only
-   * the reads at the end tell.
+   * Checks only the failure detector's completeness and accuracy. Healing is checked from the final
+   * reads, since a brief suspicion is not a failure to heal.
    */
   static Verdict during(List<Operation> history) {
     List<Operation> retold = retold(history);
@@ -94,7 +94,10 @@ final class MembersChecker implements Checker {
         accurate.judged());
   }
 
-  /** A partition has none: what each side holds of the other is told to all when it heals. */
+  /**
+   * Checks the hosts that no fault targeted. A partition has no such bystanders, because each
+   * side's view of the other spreads to all hosts after the heal.
+   */
   private static List<Verdict.Violation> ofBystanders(List<Operation> history) {
     List<FaultSpan> faults = FaultSpan.of(history);
     Set<String> struck = new HashSet<>();

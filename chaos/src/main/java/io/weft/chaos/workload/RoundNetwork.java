@@ -113,7 +113,7 @@ final class RoundNetwork {
     return shownBy(host).stream().filter(endpoint -> endpoint.host().equals(self)).toList();
   }
 
-  /** With its endpoints. That is no longer checked, and so not written down. */
+  /** Removes the network and its endpoints. This cleanup is not recorded in the history. */
   void remove() {
     for (String host : cluster.hosts()) {
       StuckException.unlessDone(

@@ -80,7 +80,7 @@ final class TrafficRound implements Workload.Round {
     return recorder.nowNanos();
   }
 
-  /** The registry is written to, so that it shows whether it goes on. */
+  /** Sends a no-op write, to show whether the registry is still available. */
   @Override
   public OperationType ask(Client client, String host, RandomGenerator random) {
     return new NetworkCalls(cluster).writeNothing(client, host);

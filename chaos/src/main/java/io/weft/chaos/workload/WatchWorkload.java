@@ -110,7 +110,7 @@ final class WatchWorkload implements Workload {
           });
     }
 
-    /** At a host that knows of all that was written before. */
+    /** Brings the host up to date with earlier writes, then retries a watch until it succeeds. */
     private void insistOnFollowing(String host, long after) {
       new NetworkCalls(cluster).catchUp(last, host);
       Retry.until(

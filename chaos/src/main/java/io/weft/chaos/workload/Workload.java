@@ -14,7 +14,7 @@ import java.util.random.RandomGenerator;
 
 /** The clients' operations during faults, and the checkers of their history. */
 public interface Workload {
-  /** Its name on the command line. */
+  /** The workload's name on the command line. */
   String name();
 
   /** A one-line description. */
@@ -28,7 +28,7 @@ public interface Workload {
     return false;
   }
 
-  /** The longest hold unless another is asked for: enough for failures to be declared. */
+  /** The default limit on a fault's duration, long enough for failures to be declared. */
   default long holdMillis(int hosts) {
     return 30_000;
   }

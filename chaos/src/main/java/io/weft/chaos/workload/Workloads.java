@@ -19,7 +19,7 @@ public final class Workloads {
 
   private Workloads() {}
 
-  /** All of them. */
+  /** Every workload that a run can use. */
   public static List<Workload> all() {
     return ALL;
   }

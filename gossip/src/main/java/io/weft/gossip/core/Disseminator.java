@@ -37,7 +37,7 @@ final class Disseminator {
   /** For each other owner, the version after which its records are new. */
   private final TransmitQueue<Long> relayed = new TransmitQueue<>();
 
-  /** The same for this node. */
+  /** The version after which this node's own records are new. */
   private final TransmitQueue<Long> own = new TransmitQueue<>();
 
   /** Whether the last message had no room for some owner's records. */

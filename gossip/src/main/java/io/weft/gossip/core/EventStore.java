@@ -27,7 +27,10 @@ final class EventStore {
   private final Members members;
   private final Broadcasts broadcasts;
 
-  /** By owner and generation. A stream outlives its owner's membership, which may resume. */
+  /**
+   * The event streams, by owner and generation. A stream outlives its owner's membership, which may
+   * resume.
+   */
   private final TreeMap<NodeId, TreeMap<Long, EventReplica>> streams = new TreeMap<>();
 
   private int retained;

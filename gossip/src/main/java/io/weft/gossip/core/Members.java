@@ -118,7 +118,7 @@ final class Members {
     return last == null ? null : new MemberEntry(last);
   }
 
-  /** In unspecified order. */
+  /** The other members, in unspecified order. */
   List<MemberEntry> others() {
     return table.values();
   }

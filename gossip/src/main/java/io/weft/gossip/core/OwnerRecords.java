@@ -89,7 +89,7 @@ final class OwnerRecords {
   private int failedPulls;
   private int tombstones;
 
-  /** The same for all generations; null until the first record arrives. */
+  /** The owner's key, shared by all its generations; null until the first record arrives. */
   private @Nullable OwnerKey ownerKey;
 
   /** Sum of the hashes of this generation's live records; equal on replicas with the same head. */

@@ -61,7 +61,7 @@ final class RecordStore {
     return owners.get(owner);
   }
 
-  /** In unspecified order. */
+  /** The records of every owner, in unspecified order. */
   List<OwnerRecords> all() {
     return owners.values();
   }

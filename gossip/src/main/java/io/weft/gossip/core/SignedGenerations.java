@@ -26,7 +26,7 @@ final class SignedGenerations {
     return item.generation() > CounterLimits.MAX_UNSIGNED && item.signed() == null;
   }
 
-  /** Signs this node's generation if it needs that. */
+  /** Adds a generation signature to this node's member item, if a required one is missing. */
   MemberItem sign(MemberItem self) {
     return lacksSignature(self)
         ? self.withSigned(

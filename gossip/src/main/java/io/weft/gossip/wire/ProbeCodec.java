@@ -18,7 +18,7 @@ final class ProbeCodec {
   /** Width of the wire type in a tag. */
   private static final int TYPE_BITS = 3;
 
-  /** The same in pings and acks. */
+  /** The protobuf tag of the sequence number, which is the same in pings and acks. */
   private static final int SEQUENCE_TAG =
       Ping.SEQUENCE_FIELD_NUMBER << TYPE_BITS | WireFormat.WIRETYPE_VARINT;
 

@@ -35,7 +35,7 @@ final class ToProto {
 
     void writeContent(CodedOutputStream out) throws IOException;
 
-    /** With tag and length. */
+    /** The encoded size in bytes, including the tag and length prefix. */
     default int size() {
       int content = contentBytes();
       return CodedOutputStream.computeTagSize(field())

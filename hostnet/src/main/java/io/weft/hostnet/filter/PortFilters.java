@@ -33,7 +33,10 @@ public final class PortFilters {
   private final Kernel host;
   private final Map<String, Known> byEndpoint = new HashMap<>();
 
-  /** Open endpoints that could not be looked at. Told once only: most never had a filter. */
+  /**
+   * Open endpoints that could not be inspected. Each is reported only once, since most never had a
+   * filter.
+   */
   private final Set<String> unseen = new HashSet<>();
 
   /** For the endpoints whose ports are in this namespace. */

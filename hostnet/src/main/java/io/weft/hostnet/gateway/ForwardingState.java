@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** The parts of forwarding that lie outside {@code Kernel}: a state file and iptables. */
 public interface ForwardingState {
-  /** The uplinks' switches that Weft turned on; absent if it forwards nothing. */
+  /** The uplink sysctls that Weft enabled; absent if Weft forwards nothing. */
   Optional<List<Sysctl>> load();
 
   void save(Optional<List<Sysctl>> owned);

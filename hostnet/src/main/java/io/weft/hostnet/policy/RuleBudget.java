@@ -27,7 +27,10 @@ import java.util.stream.Collectors;
  * other.
  */
 final class RuleBudget {
-  /** In units of {@link FilterPolicy#size}. All that feature level 2 allows fits. */
+  /**
+   * The rule limit for one endpoint, in units of {@link FilterPolicy#size}. It covers everything
+   * that feature level 2 allows.
+   */
   static final int PER_ENDPOINT = 5_120;
 
   static final int PER_NETWORK = 20_480;

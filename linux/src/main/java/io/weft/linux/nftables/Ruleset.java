@@ -26,7 +26,7 @@ public final class Ruleset extends RuleSink {
     final List<AnonymousSet> sets;
     private final String comment;
 
-    /** For comparison; sending the message changes its header. */
+    /** The rule's original bytes, kept for comparison because sending changes the header. */
     private final byte[] encoded;
 
     Rule(MessageWriter message, List<AnonymousSet> sets, String comment) {

@@ -36,7 +36,8 @@ public record TableState(String digest, List<String> comments) {
   private static final int TABLE_FLAGS = 2;
 
   /**
-   * Of {@code struct nfgenmsg}, which counts the changes of all tables and is left out for that.
+   * The size of {@code struct nfgenmsg}. Digests skip it, because it counts the changes of all
+   * tables.
    */
   static final int FIXED_BYTES = 4;
 

@@ -366,7 +366,10 @@ final class AgentAssembly {
     }
   }
 
-  /** Not for I/O errors, after which the core restarts the engine. */
+  /**
+   * Fails the agent on a fatal Raft error. After an I/O error, the core restarts the engine
+   * instead.
+   */
   private void engineFailed(String cause) {
     LOG.error("event=registry-engine-failed cause=\"{}\"", cause);
     process.failed(cause);

@@ -35,7 +35,7 @@ final class BackupDirectory {
     return directory;
   }
 
-  /** Null if there is none, or it is damaged. */
+  /** Returns the newest backup, or null if there is none or it is damaged. */
   @Nullable Backup newest() {
     try {
       List<Stored> stored = newestFirst();

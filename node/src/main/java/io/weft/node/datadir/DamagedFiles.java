@@ -28,7 +28,7 @@ public final class DamagedFiles {
     }
   }
 
-  /** For a file whose absence would have a meaning. */
+  /** Saves a copy of a damaged file and overwrites it. Use this if a missing file has a meaning. */
   static void replace(Path file, byte[] content) {
     attempt(
         file,

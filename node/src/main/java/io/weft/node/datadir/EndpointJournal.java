@@ -134,7 +134,7 @@ final class EndpointJournal {
     return out.toByteArray();
   }
 
-  /** Reads either format. */
+  /** Parses a journal, or a {@link LocalStateFile} if the journal header is absent. */
   static LocalState read(byte[] bytes) throws IOException {
     Matcher header =
         HEADER.matcher(

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Aggregates a request body, and rejects an oversized one with a JSON error. */
 final class BoundedBody extends HttpObjectAggregator {
-  /** For the current request's Content-Length. A chunked body has only the larger limit. */
+  /** The limit on this request's Content-Length. A chunked body has only the larger limit. */
   private int maxBytes = ApiServer.MAX_BODY_BYTES;
 
   BoundedBody() {

@@ -33,7 +33,7 @@ public final class HostRestart {
   /** Reached only if endpoints or hosts went away during the restart. */
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(45);
 
-  /** For queries in flight, and for the agent to apply what its API already shows. */
+  /** The time for queries in flight to end, and for the agent to apply what its API shows. */
   private static final Duration OVERLAP = Duration.ofSeconds(1);
 
   private final HostConfig config;

@@ -40,7 +40,7 @@ public final class HostUp {
   private static final TokenRequest TOKEN = new TokenRequest(Duration.ofHours(1).toMillis(), 100);
   private static final Duration MIN_TOKEN_LIFE = Duration.ofMinutes(15);
 
-  /** For what is worth a short wait, but not a failure. */
+  /** How long to wait for optional conditions, whose absence does not fail the command. */
   private static final Duration GRACE = Duration.ofSeconds(10);
 
   private final HostConfig config;

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * wildcard socket would send UDP replies from any address.
  */
 public final class Ipv6Proxy implements Manager, AutoCloseable {
-  /** For TCP and for UDP, so that clients cannot use up the agent's memory or descriptors. */
+  /** The flow limit per protocol, so that clients cannot exhaust memory or file descriptors. */
   public static final int MAX_FLOWS = 4_096;
 
   private static final List<String> OWN_DEVICES = List.of(DeviceNames.BRIDGE, DeviceNames.GATEWAY);

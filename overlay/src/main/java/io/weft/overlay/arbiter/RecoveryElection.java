@@ -20,7 +20,10 @@ final class RecoveryElection {
   /** Outlasts an election, and gossip after a restart. */
   private static final long BID_DELAY_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /** For a loss during a voter change, where no replica may show that the quorum is gone. */
+  /**
+   * The delay before bidding when hosts were lost during a voter change, in which case it is
+   * possible that no replica shows the lost quorum.
+   */
   private static final long LONG_BID_DELAY_NANOS = Duration.ofMinutes(2).toNanos();
 
   /** Time for a node with the CA key or a newer replica to outbid. */

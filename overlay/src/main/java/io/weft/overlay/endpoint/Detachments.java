@@ -38,18 +38,16 @@ public final class Detachments {
   private final TreeMap<String, Leaving> leaving = new TreeMap<>();
 
   /**
-   * None yet.
+   * Starts with no detachment in progress.
    *
-   * @param gone told of each whose interfaces are gone
+   * @param gone called for each endpoint whose interfaces have been removed
    */
   Detachments(EndpointHost host, Consumer<LocalEndpoint> gone) {
     this.host = host;
     this.gone = gone;
   }
 
-  /**
-   * Begins to remove an endpoint's interfaces; whoever asked for it is answered when that is done.
-   */
+  /** Starts removing an endpoint's interfaces, and replies when they are gone. */
   void begin(LocalEndpoint endpoint, @Nullable Reply<LocalEndpoint> reply) {
     Leaving entry = new Leaving(endpoint, reply);
     leaving.put(endpoint.record().id(), entry);

@@ -267,7 +267,7 @@ public final class EndpointController implements LifecycleView {
     return table.releaseAsked();
   }
 
-  /** Stores that durably. */
+  /** Durably records whether a request to release this host's blocks is unresolved. */
   public void releaseAsked(boolean asked) {
     table.releaseAsked(asked);
   }

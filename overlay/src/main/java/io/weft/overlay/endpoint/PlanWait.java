@@ -25,7 +25,7 @@ final class PlanWait {
 
   private final EndpointHost host;
 
-  /** In order of their deadlines. */
+  /** The requests that wait for a plan, ordered by deadline. */
   private final List<Waiting> waiting = new ArrayList<>();
 
   private long appliedVersion;

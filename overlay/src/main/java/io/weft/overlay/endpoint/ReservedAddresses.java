@@ -57,11 +57,11 @@ public final class ReservedAddresses {
   private boolean asked;
   private long lookNanos = Long.MIN_VALUE;
 
-  /** The recovery epoch in which this was last looked at. */
+  /** The recovery epoch at the last check. */
   private long recoveryEpoch;
 
   /**
-   * None looked at yet.
+   * Starts with no reserved address checked.
    *
    * @param inUse endpoints whose addresses are in use, or may be
    */

@@ -29,8 +29,8 @@ public final class PathCore {
   }
 
   /**
-   * Takes one input. What is due is done with {@link PathInput.Timer} only: after a pause of the
-   * process, answers that have arrived are to be heard before anybody is held silent.
+   * Handles one input. Deadlines are processed only on {@link PathInput.Timer}, so that after a
+   * process pause, queued responses are handled before any peer counts as silent.
    */
   public void step(long nowNanos, PathInput input, PathEffects out) {
     switch (input) {

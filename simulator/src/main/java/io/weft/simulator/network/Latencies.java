@@ -12,7 +12,7 @@ final class Latencies {
   /** The standard normal distribution's 99th percentile. */
   private static final double Z99 = 2.3263478740408408;
 
-  /** Its 99.9th percentile. */
+  /** The standard normal distribution's 99.9th percentile. */
   private static final double Z_MOST = 3.090232306167813;
 
   private static final double[] NORMAL = normal();

@@ -12,7 +12,7 @@ import io.weft.simulator.experiment.Variant;
 public final class ExperimentReport {
   private static final int TICKS = 5;
 
-  /** In percent of a plot's width. */
+  /** Where the axis ends, in percent of a plot's width. */
   private static final double AXIS_END = 88;
 
   private static final double NEVER_AT = 98;

@@ -59,7 +59,7 @@ final class Lanes {
     return leftOut;
   }
 
-  /** In order of time. */
+  /** The changes in chronological order. */
   List<Change> changes() {
     return changes;
   }

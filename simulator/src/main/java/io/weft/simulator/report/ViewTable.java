@@ -26,7 +26,7 @@ final class ViewTable {
     return before == 0 ? null : STATES.get(before - 1);
   }
 
-  /** Null if the host does not know the other. */
+  /** The state in which one host sees another, or null if it does not know that host. */
   @Nullable String get(int host, int other) {
     byte[] row = rows.get(host);
     return row == null || other >= row.length || row[other] == 0

@@ -70,7 +70,7 @@ public interface DataPlane extends AutoCloseable {
   /** Makes the next {@link #apply} dump the devices and compare everything. */
   default void resync() {}
 
-  /** For how many processors it would have associations of their own; 0 where it cannot. */
+  /** The number of per-CPU SAs that this driver wants; 0 if it does not support them. */
   default int processors() {
     return 0;
   }

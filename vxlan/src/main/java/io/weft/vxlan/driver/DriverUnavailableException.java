@@ -1,6 +1,6 @@
 package io.weft.vxlan.driver;
 
-/** This host cannot run the driver that was asked for; the message says why and what would do. */
+/** This host cannot run the requested driver. The message gives the cause and the remedy. */
 public final class DriverUnavailableException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 
 /**
- * The table {@code filter} of iptables-legacy, of whose changes the kernel tells nobody. Asking for
- * its outline takes neither a process nor the lock that all who change rules wait for.
+ * The {@code filter} table of iptables-legacy, for which the kernel sends no change notifications.
+ * Reading its outline needs neither a subprocess nor the xtables lock.
  */
 enum LegacyFilter {
   IPV4("ip_tables_names", Sockets.AF_INET, 0),

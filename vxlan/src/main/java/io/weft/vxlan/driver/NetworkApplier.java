@@ -106,8 +106,8 @@ final class NetworkApplier implements AutoCloseable {
   }
 
   /**
-   * Takes away what the {@code kernel} driver of a former run left to protect its devices: it would
-   * block those of another driver. After those devices are gone, or where none are to be protected.
+   * Deletes the guards that a previous {@code kernel} driver left, which would block another
+   * driver's devices. Call this only when no device needs their protection.
    */
   static void deleteGuards(DataPlaneConfig config) {
     cleanXfrm(config, XfrmReconciler::removeAll);

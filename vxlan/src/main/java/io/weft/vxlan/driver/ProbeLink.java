@@ -32,7 +32,7 @@ public final class ProbeLink {
   @SuppressWarnings("ArrayRecordComponent") // in passing: never compared, never changed
   public record Packet(InetAddress from, byte[] bytes) {}
 
-  /** For experiments within one site (IEEE 802, section 9.2.3). */
+  /** The EtherType reserved for local experiments (IEEE 802, section 9.2.3). */
   private static final short ETHERTYPE = (short) 0x88b5;
 
   private static final int HEADER_BYTES = 14;

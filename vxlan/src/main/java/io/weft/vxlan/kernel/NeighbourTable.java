@@ -22,7 +22,7 @@ public record NeighbourTable(boolean ipv6, int limit, long overflows) {
   private static final int NDTA_THRESH3 = 4;
   private static final int NDTA_STATS = 7;
 
-  /** Of {@code ndts_table_fulls} in {@code struct ndt_stats}. */
+  /** The offset of {@code ndts_table_fulls} in {@code struct ndt_stats}. */
   private static final int TABLE_FULLS_OFFSET = 80;
 
   /** Reads both tables by netlink, since only the initial namespace has their sysctls. */

@@ -26,7 +26,7 @@ public record VethSpec(
   /** The far end stays in this namespace. */
   public static final int SAME_NAMESPACE = -1;
 
-  /** With the kernel's own size of super-frames. */
+  /** Describes a veth pair with the kernel's default GSO size. */
   public VethSpec(
       String name,
       String alias,

@@ -24,7 +24,8 @@ public record VxlanSettings(
     boolean lowPorts) {
 
   /**
-   * No ordinary user's socket has such a port: by it a device's frames are told from forged ones.
+   * The highest VXLAN source port. It is privileged, which distinguishes a device's frames from
+   * those forged by an ordinary user.
    */
   public static final int LAST_SOURCE_PORT = 1023;
 

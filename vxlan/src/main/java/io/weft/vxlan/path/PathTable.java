@@ -43,7 +43,10 @@ import org.jspecify.annotations.Nullable;
 final class PathTable {
   private static final String NAME = "weft-paths";
 
-  /** Its name without a side port, as at feature level 1, so that a rollback to 0.1 adopts it. */
+  /**
+   * The table's name without a side port, as at feature level 1, so that a rollback to 0.1 adopts
+   * it.
+   */
   private static final String ROAMING_NAME = "weft-roaming";
 
   /**

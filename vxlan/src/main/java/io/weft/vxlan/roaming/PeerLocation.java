@@ -31,7 +31,7 @@ public final class PeerLocation {
   private long heardElsewhereNanos;
   private volatile @Nullable InetSocketAddress away;
 
-  /** For a peer that is at home, and has been silent for a while. */
+  /** Starts at the peer's home address, as if the peer had been silent for a while. */
   public PeerLocation(InetSocketAddress home, long nowNanos) {
     Arena arena = Arena.ofAuto();
     this.home = SocketAddresses.encode(arena, home.getAddress(), home.getPort());
@@ -47,8 +47,8 @@ public final class PeerLocation {
   }
 
   /**
-   * For a tunnel back from a relay, whose last packets would otherwise divert both ends there
-   * again.
+   * Creates the location for a tunnel that has just left a relay. It briefly stays at the home
+   * address, so that the last relayed packets cannot divert both ends back to the relay.
    */
   public static PeerLocation returned(InetSocketAddress home, long nowNanos) {
     return new PeerLocation(home, nowNanos + RETURN_NANOS);

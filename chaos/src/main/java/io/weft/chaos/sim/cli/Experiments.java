@@ -48,14 +48,14 @@ final class Experiments {
     return e.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** In seconds; null where there is none. */
+  /** Returns a quantile in seconds, or null if there are no samples. */
   static @Nullable Double quantile(List<Long> sortedNanos, double share) {
     return sortedNanos.isEmpty()
         ? null
         : sortedNanos.get(Quantile.index(sortedNanos.size(), share)) / NANOS_PER_SECOND;
   }
 
-  /** For a table; null where there is none. */
+  /** Formats a duration for a table cell, passing null through. */
   static @Nullable String seconds(@Nullable Double value) {
     return value == null ? null : String.format(Locale.ROOT, "%.2f s", value);
   }

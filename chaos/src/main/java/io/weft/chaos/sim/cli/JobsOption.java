@@ -24,9 +24,9 @@ final class JobsOption {
   private @Nullable Integer jobs;
 
   /**
-   * As many as were asked for, or as there are cores.
+   * The value of {@code --jobs}, by default the number of CPUs.
    *
-   * @throws ApiException of kind USAGE when that is none
+   * @throws ApiException of kind USAGE if the value is below 1
    */
   int threads() {
     int threads = jobs == null ? Runtime.getRuntime().availableProcessors() : jobs;

@@ -62,10 +62,10 @@ public final class ScenarioOption {
   }
 
   /**
-   * Reads it.
+   * Reads the scenario named on the command line.
    *
-   * @return empty when it is malformed; all that is wrong with it has been told then
-   * @throws ApiException when there is none
+   * @return empty if the scenario is malformed, after printing its errors
+   * @throws ApiException if there is no such scenario
    */
   Optional<Source> read() throws IOException {
     return read(what, spec().commandLine().getErr());

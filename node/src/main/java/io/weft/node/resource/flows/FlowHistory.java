@@ -25,7 +25,7 @@ final class FlowHistory {
   /** Kept apart, so that a denied scan evicts nothing that a suggestion needs. */
   static final int MAX_DENIED = 1_024;
 
-  /** Of the failed and of the refused lookups, which become no rules. */
+  /** The capacity of each table of lookups that yield no rules: failed ones and refused ones. */
   static final int MAX_LOOKUPS = 512;
 
   static final String ALL_NETWORKS = "";
@@ -71,7 +71,10 @@ final class FlowHistory {
   private final FlowTable deniedByName = new FlowTable(MAX_DENIED);
   private final FlowTable outboundByName = new FlowTable(MAX_PASSED);
 
-  /** {@code wouldDeny} keeps apart the clients that only an address rule distinguishes. */
+  /**
+   * Records a flow. {@code wouldDeny} is part of its key, to separate clients that only an address
+   * rule distinguishes.
+   */
   synchronized void add(Connection flow, boolean allowed, boolean wouldDeny, long nowMillis) {
     Seen seen = new Seen(flow, allowed, nowMillis);
     List<Object> byAddress = key(flow, identity(flow.to()), wouldDeny);

@@ -10,7 +10,10 @@ import java.util.Map;
 
 /** This host's latest samples and lookups. Not thread-safe. */
 final class RecentFlows {
-  /** Of each kind, so that neither busy traffic nor lookups push out the denied connections. */
+  /**
+   * The number of flows kept of each kind. Separate limits stop busy traffic and lookups from
+   * evicting denied connections.
+   */
   private static final int RETAINED = 1_000;
 
   private record Kind(boolean lookup, String verdict, boolean audited) {}

@@ -93,7 +93,7 @@ final class TunnelViews {
     return views;
   }
 
-  /** Keys alone are no tunnel: with them counts what the probes say. */
+  /** The state to display. Once a tunnel has keys, its probes decide whether it is up. */
   private static String state(TunnelStats tunnel, @Nullable PathStatus path) {
     return switch (tunnel.state()) {
       case CONNECTING, DOWN -> tunnel.state().label();

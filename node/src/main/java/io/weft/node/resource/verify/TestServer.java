@@ -50,7 +50,7 @@ final class TestServer {
         : ByteBuffer.wrap(pattern(BULK_BYTES)).put(greeting).array();
   }
 
-  /** Its period is prime, so that a misplaced segment shows. */
+  /** Returns a test payload. Its period is prime, so that a misplaced segment is detected. */
   static byte[] pattern(int length) {
     byte[] bytes = new byte[length];
     for (int i = 0; i < length; i++) {

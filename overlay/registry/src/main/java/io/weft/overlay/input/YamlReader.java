@@ -26,7 +26,7 @@ final class YamlReader {
   private static final int MAX_DEPTH = 32;
   private static final int MAX_NODES = 500_000;
 
-  /** For policy files, which may fill the registry. */
+  /** The YAML node limit for a stream, sized for policy files that fill the registry. */
   private static final int MAX_STREAM_NODES = 1_500_000;
 
   /** Total size that aliases may add, counting one per node and one per character. */

@@ -12,7 +12,7 @@ public record DeclaredRoute(
   public static final int DEFAULT_METRIC = 100;
   public static final int MAX_METRIC = 65_535;
 
-  /** In one network. */
+  /** The maximum number of routes that one host may have in one network. */
   public static final int MAX_PER_HOST = 64;
 
   public static ResourceId id(String network, IpPrefix subnet, String host) {

@@ -75,7 +75,7 @@ public final class RegistryLimits {
 
   public static final int MAX_POLICIES = 16_384;
 
-  /** Until {@link Capability#MANY_POLICIES}. */
+  /** The policy limit in a cluster without {@link Capability#MANY_POLICIES}. */
   public static final int MAX_POLICIES_LEVEL_2 = 1024;
 
   /** Bytes of all policies; no more than level 2 allows, so snapshots and backups still fit. */

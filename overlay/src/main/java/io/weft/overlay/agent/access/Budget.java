@@ -34,11 +34,11 @@ public enum Budget {
 
   /** How an allowance shrinks while the host is short of CPU time. */
   enum Scale {
-    /** Not at all, since a refusal would cause more work. */
+    /** The allowance does not shrink, since a refusal would cause more work. */
     FIXED,
-    /** As the timeouts lengthen. */
+    /** The allowance shrinks as the timeouts lengthen. */
     STRETCH,
-    /** As the host's work budget does, which pays for this too. */
+    /** The allowance shrinks with the host's work budget, which also pays for this work. */
     PRICE
   }
 

@@ -12,7 +12,10 @@ import java.util.Map;
 final class Budgets {
   private static final long SWEEP_MILLIS = 60_000;
 
-  /** For heavy users while the host's budget is low, or a few workers together could drain it. */
+  /**
+   * The price multiplier for heavy users while the host's budget is low. Without it, a few workers
+   * together could drain the budget.
+   */
   private static final int SURCHARGE = 8;
 
   private static final int MAX_BURSTS = 2;

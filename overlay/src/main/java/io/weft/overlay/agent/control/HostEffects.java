@@ -49,10 +49,10 @@ public interface HostEffects {
   /** Gives the consensus engine a task; {@link HostInput.EngineTaskEnded} follows. */
   void engineTask(EngineTask task);
 
-  /** Hands the engine a message of its counterpart at {@code from}. */
+  /** Delivers a peer's Raft message to the local engine. */
   void engineReceive(NodeId from, byte[] message);
 
-  /** Hands the engine a message of a node that is no voter, as far as this host knows. */
+  /** Delivers a Raft message from a node that this host does not know as a voter. */
   void engineReceiveFromOutside(NodeId from, byte[] message);
 
   /** Tells the engine whether a peer is linked. */
@@ -91,9 +91,9 @@ public interface HostEffects {
   void saveLocal(LocalState state);
 
   /**
-   * Keeps the registry as this host knows it, for a start without the others. May return before it
-   * is durable, but is durable before a later {@link #saveLocal} returns and before {@link #left}
-   * ends the process; of two in a row only the second need be written.
+   * Saves the registry replica, so that the host can start without its peers. The write may be
+   * asynchronous, but is durable before a later {@link #saveLocal} returns and before {@link #left}
+   * ends the process. A newer save may supersede a pending one.
    */
   void saveRegistry(long index, byte[] state);
 
@@ -104,24 +104,24 @@ public interface HostEffects {
   }
 
   /**
-   * Keeps the gossip keyring.
+   * Saves the gossip keyring.
    *
-   * @return whether it is durable; if not, this host goes on with the one it had
+   * @return whether it is durable; if not, this host keeps using the previous one
    */
   boolean saveGossipKeys(GossipKeys keys);
 
   /**
-   * Keeps this host's certificate and the CAs that it believes, after the registry's copy, and has
-   * new links use them.
+   * Saves this host's certificate and trusted CAs after the registry replica, and uses them for new
+   * links.
    *
-   * @return whether they are durable; if not, this host goes on with those it had
+   * @return whether they are durable; if not, this host keeps using the previous ones
    */
   default boolean saveIdentity(NodeIdentity identity) {
     return false;
   }
 
   /**
-   * Keeps where the other members are, for a start without seeds.
+   * Saves the other members' addresses, for a start without seeds.
    *
    * @return whether they are on disk
    */
@@ -138,12 +138,12 @@ public interface HostEffects {
   }
 
   /**
-   * This peer's identity is revoked: no handshake with it is to succeed any more. Said once for
-   * each in a run. Where it is this host itself, the process should end.
+   * Rejects all further handshakes with a revoked peer. Called once per peer and run. If the peer
+   * is this host, the process should exit.
    */
   default void shutOut(NodeId peer) {}
 
-  /** Tells those who watch the registry. Said before any answer that rests on it. */
+  /** Notifies the registry's watchers, before any reply that depends on the update. */
   default void registryUpdated(RegistryUpdate update) {}
 
   /**
@@ -161,7 +161,7 @@ public interface HostEffects {
     return ClusterCa.successor(current.certificate(), now);
   }
 
-  /** Tells the operator. */
+  /** Publishes an event for the operator. */
   void emit(HostEvent event);
 
   /** The cluster has been left; the process should end. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // messages in passing: never compared, never changed
 public interface HostInput {
 
-  /** The process begins: take up what is on disk, look for the others. Once, as the first. */
+  /** The first input, sent once: restores the saved state and starts looking for peers. */
   record Start(Instance instance) implements HostInput {
 
     /** For a host that has never been moved or restored. */
@@ -36,7 +36,7 @@ public interface HostInput {
     }
   }
 
-  /** The deadline that the core named has come. */
+  /** The core's next deadline has been reached. */
   record Timer() implements HostInput {}
 
   /** How long the control thread ran, and waited for a CPU, since the last such input. */
@@ -48,10 +48,10 @@ public interface HostInput {
   /** A path probe from the ESP socket, not yet authenticated. */
   record PathProbe(PeerAddress from, byte[] bytes) implements HostInput {}
 
-  /** The transport's answer to a dial. */
+  /** An outgoing link was established. */
   record Dialed(long linkId, NodeId peer) implements HostInput {}
 
-  /** The transport's other answer to a dial. */
+  /** An outgoing link could not be established. */
   record DialFailed(long linkId, String cause) implements HostInput {}
 
   /** A {@link HostEffects#checkPort} succeeded. */
@@ -69,7 +69,7 @@ public interface HostInput {
   /** A message on a link. */
   record Message(long linkId, Channel channel, byte[] bytes) implements HostInput {}
 
-  /** The consensus engine wants this carried to its counterpart. */
+  /** A message from the local Raft engine, to be sent to a peer's engine. */
   record EngineSends(NodeId to, byte[] message) implements HostInput {}
 
   /** The engine committed a command here. */
@@ -94,14 +94,14 @@ public interface HostInput {
   record SubmitFailed(long requestId, String cause) implements HostInput {}
 
   /**
-   * The data plane has applied a plan, except for what failed.
+   * The data plane has applied a plan, except for the listed failures.
    *
-   * @param keysPending the peers whose associations are not all at work yet; when that changes, the
-   *     same version is told again
+   * @param keysPending the peers whose SAs are not all active yet; the same version is reported
+   *     again when this set changes
    */
   record PlanApplied(long version, List<PlanFailure> failures, Set<InetAddress> keysPending)
       implements HostInput {
-    /** With all associations at work. */
+    /** Reports a plan with no pending keys. */
     public PlanApplied(long version, List<PlanFailure> failures) {
       this(version, failures, Set.of());
     }
@@ -126,51 +126,47 @@ public interface HostInput {
   /** The traffic sent to a peer since the previous report. */
   record Carried(InetAddress peer, long packets, long bytes) implements HostInput {}
 
-  /**
-   * See that this host's copy of the registry is as new as the registry itself: a majority of the
-   * voters says so. Answered with the index that it is at then.
-   */
+  /** Confirms with a quorum that the local replica is current, and replies with its index. */
   record Confirm(Reply<Long> reply) implements HostInput {}
 
-  /** Bring a command to the registry; answered once this host's own view holds it. */
+  /** Submits a registry command, and replies once the local replica has applied it. */
   record Submit(RegistryCommand command, Reply<CommandResult.Answer> reply) implements HostInput {}
 
   /**
-   * Put another gossip key in the place of the present one; answered with its epoch when the
-   * rotation has begun.
+   * Starts a gossip key rotation, and replies with the new key's epoch.
    *
    * @param secret 32 random bytes
    */
   record RotateGossipKey(byte[] secret, Reply<Integer> reply) implements HostInput {}
 
   /**
-   * Agree on fresh tunnel keys with every peer; answered with what that has to do. A peer without a
-   * link gets fresh ones in any case once there is one.
+   * Starts rotating the tunnel keys with every peer, and replies with a description of the
+   * rotation. A disconnected peer gets new keys when it reconnects.
    */
   record RotateTunnelKeys(Reply<TunnelRotation> reply) implements HostInput {}
 
-  /** Delete some of this host's labels, then set some, until its next start; answered with all. */
+  /** Deletes and then sets host labels until the next start, and replies with all labels. */
   record ChangeLabels(
       SortedMap<String, String> set, List<String> delete, Reply<SortedMap<String, String>> reply)
       implements HostInput {}
 
-  /** Fire a user's event, for all members; answered with its Lamport time when it is on its way. */
+  /** Broadcasts a user event, and replies with its Lamport time without waiting for delivery. */
   record FireEvent(String name, byte[] payload, Reply<Long> reply) implements HostInput {}
 
   /**
-   * Ask the members that the filter meets; answered when all have, or with the time.
+   * Queries the members that match the filter, and replies when all have responded or on timeout.
    *
-   * @param timeoutMillis 0: as long as the size of the cluster takes
+   * @param timeoutMillis 0 for a default that depends on the cluster's size
    */
   record Ask(
       String name, byte[] payload, QueryFilter whom, long timeoutMillis, Reply<QueryResult> reply)
       implements HostInput {}
 
-  /** Say who votes, or that the cluster is to choose; asked of a voter. */
+  /** Sets the voters, or lets the cluster choose them. Send this to a voter. */
   record SetVoterPolicy(VoterPolicy policy, Reply<CommandResult.Answer> reply)
       implements HostInput {}
 
-  /** Say that a host that is not there will not come back; asked of a voter. */
+  /** Removes a host that is down and will not return. Send this to a voter. */
   record RemoveHost(NodeId host, Reply<CommandResult.Answer> reply) implements HostInput {}
 
   /** Permanently revokes a host. Send this to a voter. */
@@ -180,9 +176,7 @@ public interface HostInput {
   record SetGrant(NodeId host, Grant grant, Reply<CommandResult.Answer> reply)
       implements HostInput {}
 
-  /**
-   * Put this CA in the place of the present one; asked of a voter, answered when that has begun.
-   */
+  /** Starts a rotation to this CA, and replies once it has begun. Send this to a voter. */
   record RotateCa(ClusterCa next, Reply<CommandResult.Answer> reply) implements HostInput {}
 
   /** One step in an endpoint's lifecycle. */
@@ -197,6 +191,6 @@ public interface HostInput {
   /** Remove an endpoint of this host, by id or by name. */
   record Detach(String idOrName, Reply<LocalEndpoint> reply) implements HostInput {}
 
-  /** Leave the cluster in good order; {@link HostEffects#left} follows. */
+  /** Leaves the cluster gracefully; {@link HostEffects#left} follows. */
   record Leave(Reply<NodeId> reply) implements HostInput {}
 }

@@ -3,7 +3,7 @@ package io.weft.overlay.agent.control;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 
-/** For commands that are looked at again anyway: whatever came of it, go on. */
+/** A reply that runs a callback whatever the outcome, for commands that are rechecked later. */
 public record Ignored<T>(Runnable after) implements Reply<T> {
   @Override
   public void done(T answer) {

@@ -56,7 +56,7 @@ public final class LeaseRecovery implements Controller {
   /** The requests that the registry refused, which are not retried until the next check. */
   private final Set<String> refused = new TreeSet<>();
 
-  /** The recovery epoch in which this was last looked at. */
+  /** The recovery epoch at the last check. */
   private long recoveryEpoch;
 
   public LeaseRecovery(

@@ -51,7 +51,7 @@ public final class NetworkUseController implements Controller {
    */
   public record RequireUnused(String network, Purpose purpose, Reply<String> reply)
       implements HostInput {
-    /** For a removal. */
+    /** Requests the check that precedes a network's removal. */
     public RequireUnused(String network, boolean force, Reply<String> reply) {
       this(network, force ? Purpose.FORCED_REMOVAL : Purpose.REMOVAL, reply);
     }

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * core is never re-entered.
  */
 public final class GossipController implements Controller {
-  /** In probe intervals; about what a silent host's suspicion lasts. */
+  /** The restart grace period in probe intervals; about as long as a silent host's suspicion. */
   private static final int RESTART_GRACE_INTERVALS = 5;
 
   /** A join commits before the host starts, so a current replica lacks few real members. */

@@ -21,7 +21,10 @@ import java.util.function.Supplier;
  * the same view pick the same winner.
  */
 public final class NameConflicts {
-  /** Not by generation or address: a restart or a move must not hand the name to the other. */
+  /**
+   * Orders members that share a name, winner first. It ignores generation and address, so that a
+   * restart or a move does not transfer the name.
+   */
   private static final Comparator<Member> WINNER_FIRST =
       Comparator.comparing(Member::present).reversed().thenComparing(Member::id);
 

@@ -148,7 +148,7 @@ public final class AliasController implements Controller {
     context.hostsChanged();
   }
 
-  /** In 240.0.0.0/5 (reserved) or 100::/64 (discard-only). */
+  /** Maps the bits to an address in 240.0.0.0/5 (reserved) or 100::/64 (discard-only). */
   private InetAddress address(long bits) {
     ByteBuffer octets =
         context.options.address().ip() instanceof Inet4Address

@@ -14,7 +14,7 @@ final class OwnAddresses {
 
   private final HostContext context;
 
-  /** With their expiry times, oldest first. */
+  /** This host's addresses as peers observed them, with their expiry times, oldest first. */
   private final LinkedHashMap<PeerAddress, Long> observed = new LinkedHashMap<>();
 
   private PeerAddress bound;

@@ -12,8 +12,8 @@ final class ProbeHistory {
   private static final int OUTAGE = 4;
 
   /**
-   * The same for a lossy path, where short runs of misses are normal. Forgetting them would make
-   * the worst paths look clean.
+   * The outage threshold for a lossy path, where short runs of misses are normal. Forgetting them
+   * would make the worst paths look clean.
    */
   private static final int LOSSY_OUTAGE = 12;
 
@@ -33,7 +33,7 @@ final class ProbeHistory {
     }
   }
 
-  /** Up to and including the newest answered probe. */
+  /** The probes whose outcome is known: all up to and including the newest answered one. */
   private final List<Sample> settled = new ArrayList<>();
 
   private final List<Sample> outstanding = new ArrayList<>();

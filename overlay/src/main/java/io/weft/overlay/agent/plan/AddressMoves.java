@@ -70,7 +70,10 @@ final class AddressMoves {
     }
   }
 
-  /** Not earlier, or the proxy would answer the next request with the old MAC again. */
+  /**
+   * Flushes moved addresses from the endpoints' neighbour caches once their plan is applied. Before
+   * that, the proxy would answer with the old MAC again.
+   */
   void applied(long version) {
     while (!moves.isEmpty() && moves.getFirst().planVersion() <= version) {
       Address address = moves.removeFirst().address();

@@ -35,7 +35,7 @@ public final class LocalCa {
     return Instant.ofEpochMilli(Math.max(context.out().wallMillis(), replica.view().timeMillis()));
   }
 
-  /** Null where this host holds no key, or only keeps it for a recovery. */
+  /** The signing CA, or null if this host has no CA key or holds it only as a standby. */
   public @Nullable ClusterCa ca() {
     Blob wrapped =
         replica.view().isStandby(context.self)

@@ -34,31 +34,28 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings commands to the registry, from wherever this host stands: through its own engine when it
- * is a voter, else over a link to one. The same bytes, and so the same idempotency key, are sent
- * until an answer comes or the time is over, so a command that is asked for twice takes effect
- * once.
+ * Submits commands to the registry: through the local Raft engine on a voter, otherwise over a link
+ * to a voter. Retries carry the same idempotency key, so a command takes effect at most once.
  *
- * <p>A request is answered when this host's own replica has applied it, so that whoever asked reads
- * what it wrote.
+ * <p>A request completes when the local replica has applied it, so callers read their own writes.
  */
 public final class Proposer implements Controller {
-  /** How long a request may take in all, whatever comes of its single attempts. */
+  /** The timeout for a request, across all its attempts. */
   public static final long REQUEST_MILLIS = 15_000;
 
-  /** When an attempt has brought no answer, another voter is asked. */
+  /** The timeout for one attempt, after which the request goes to another voter. */
   public static final long ATTEMPT_MILLIS = 6_000;
 
-  /** A voter that answers "no majority" may have one a moment later: an election is on. */
+  /** The retry delay after a voter reports no quorum, since an election may be in progress. */
   static final long RETRY_MILLIS = 500;
 
   /**
-   * A voter that has had no leader for so long has no majority, as an election is over by then: a
-   * request is refused at once.
+   * A voter that has had no leader for this long refuses requests immediately. With a quorum, an
+   * election would have finished by then.
    */
   static final long ALONE_MILLIS = 5_000;
 
-  /** The most requests under way. */
+  /** The maximum number of requests in flight. */
   public static final int MAX_REQUESTS = 1024;
 
   private static final class Request {
@@ -69,7 +66,7 @@ public final class Proposer implements Controller {
     long attemptNanos;
     int attempts;
 
-    /** Whether an engine or a voter was given it: then it may take effect at any later time. */
+    /** Whether the command went to an engine or a voter, and so may still take effect. */
     boolean sent;
 
     String lastError = "no voter is connected";
@@ -94,10 +91,10 @@ public final class Proposer implements Controller {
   private final ForwardedCommands forwarded;
   private final TreeMap<Blob, Request> requests = new TreeMap<>();
 
-  /** An attempt: which request, and which voter was asked; null is the engine here. */
+  /** One attempt at a request. A null voter means the local engine. */
   private record Attempt(Blob key, @Nullable NodeId voter) {}
 
-  /** The attempts that no answer has come for. */
+  /** The attempts that await a response. */
   private final TreeMap<Long, Attempt> attempts = new TreeMap<>();
 
   private long nextRequestId = 1;
@@ -193,10 +190,9 @@ public final class Proposer implements Controller {
   }
 
   /**
-   * Asks for something that changes nothing, whatever the registry says: that it answers shows that
-   * a majority of its voters can be reached.
+   * Submits a no-op command. Any response from the registry proves that a quorum is reachable.
    *
-   * @param unanswered told why, if none answered in time
+   * @param unanswered receives the cause if no response arrives in time
    */
   public void probe(Runnable answered, Consumer<Refusal> unanswered) {
     submit(
@@ -324,7 +320,7 @@ public final class Proposer implements Controller {
     attempts.values().removeIf(a -> peer.equals(a.voter()));
   }
 
-  /** The replica holds this command now. */
+  /** Called when the local replica has applied a command. */
   void applied(RegistryReplica.Applied applied) {
     Request request = requests.remove(applied.key());
     attempts.values().removeIf(a -> a.key().equals(applied.key()));

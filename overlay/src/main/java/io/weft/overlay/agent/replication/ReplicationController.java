@@ -348,7 +348,7 @@ public final class ReplicationController implements Controller {
         return;
       }
       turns++;
-      // By turns: a member may say that it is of a later epoch, and not be.
+      // Alternate with known voters, because a member may falsely claim a later epoch.
       boolean ofLater = later != null && (follows || turns % 2 == 1);
       NodeId next = ofLater ? later : voters.reachableVoter(turns);
       if (!Objects.equals(next, source)) {

@@ -70,7 +70,7 @@ final class SnapshotParts {
     }
   }
 
-  /** Puts one state together; a part that does not follow is dropped, and asked for again. */
+  /** Reassembles a snapshot. An out-of-order part is dropped and requested again. */
   static final class Receiver {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private long index;

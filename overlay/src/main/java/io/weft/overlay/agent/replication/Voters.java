@@ -91,8 +91,8 @@ public final class Voters {
   }
 
   /**
-   * Whether the engine here takes part in a majority, as far as it knows. One that has no leader
-   * may be alone, or was voted out while it was away: then the other voters are asked.
+   * Whether the local Raft engine believes that it is part of a quorum. An engine without a leader
+   * may be isolated or removed, so requests then go to the other voters.
    */
   public boolean engineFollows() {
     return switch (status.role()) {
@@ -102,7 +102,7 @@ public final class Voters {
     };
   }
 
-  /** Whether the engine here takes itself for a voter and hears no leader, though one is linked. */
+  /** Whether the local engine acts as a voter without a leader, despite a link to the leader. */
   public boolean missesLinkedLeader() {
     return engineServes()
         && !engineFollows()

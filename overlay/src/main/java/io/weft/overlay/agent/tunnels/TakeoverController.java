@@ -23,23 +23,23 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Knows after a start which other hosts this one has heard out. The kernel still carries frames on
- * what the former run had told it; a plan that is made before the others' endpoints are known here
- * again must not take that away (INV-NET-4).
+ * Tracks which peers this agent has resynchronized with since it started. The kernel still forwards
+ * with the previous agent's state, which a plan must not remove before the peers' endpoints are
+ * known again (INV-NET-4).
  */
 public final class TakeoverController implements Controller {
-  /** How often it is looked, and so long a host's tunnel must have been open for it to count. */
+  /** The check interval, and how long a peer's tunnel must be open before the peer is settled. */
   public static final long LOOK_MILLIS = 5_000;
 
   /**
-   * Until then all stays that the former run has left. After it only the ways to hosts that are
-   * awaited do, whose agents may be down or slow, for as long as the former keys serve.
+   * How long inherited state is kept by default. Afterwards, only the state for awaited peers
+   * remains, until the inherited keys expire; their agents may be down or slow.
    */
   public static final long TIMEOUT_MILLIS = 45_000;
 
   /**
-   * So long the former run's keys serve where no new ones come into use: whoever holds them may
-   * have been revoked since, and may be the one who keeps the new ones from it (INV-SEC-3).
+   * How long inherited keys stay usable if no new ones replace them. Their holder may have been
+   * revoked since, and may be blocking the key exchange (INV-SEC-3).
    */
   public static final long FORMER_KEYS_MILLIS = 300_000;
 
@@ -83,7 +83,7 @@ public final class TakeoverController implements Controller {
     keysEndNanos = context.inMillis(FORMER_KEYS_MILLIS);
   }
 
-  /** A plan, with what of the former run's may stay beside it. */
+  /** Marks in a plan which of the previous agent's state may remain. */
   public DesiredState addedTo(DesiredState planned) {
     DesiredState desired = planned.withSettled(settled);
     return formerKeys ? desired : desired.withoutFormerKeys();
@@ -179,8 +179,8 @@ public final class TakeoverController implements Controller {
   }
 
   /**
-   * Of whom gossip tells, and who of those is done with; where the latter are, and where the
-   * others. An address may be in both.
+   * The members known from gossip ({@code told}), those that are settled ({@code heard}), and the
+   * addresses of settled and awaited members. An address may be in both sets.
    */
   private static final class Roll {
     final TreeSet<NodeId> told = new TreeSet<>();
@@ -208,7 +208,7 @@ public final class TakeoverController implements Controller {
     return roll;
   }
 
-  /** Only those who are done with; of two at one address the awaited one counts. */
+  /** Settles only the addresses of settled peers, unless an awaited peer shares the address. */
   private Settled beforeTimeout(Roll roll) {
     // A reinstalled host uses its former identity's address, even before gossip reports it.
     for (KnownPeer peer : context.options.former()) {
@@ -226,7 +226,7 @@ public final class TakeoverController implements Controller {
     return Settled.only(roll.done);
   }
 
-  /** All but those who are awaited; of two at one address the one done with counts. */
+  /** Settles all addresses except those of awaited peers that no settled peer shares. */
   private Settled afterwards(Roll roll) {
     for (KnownPeer peer : context.options.former()) {
       NodeId id = peer.id();

@@ -66,7 +66,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     /** Whether {@link #staged} has a path. */
     boolean pathReady;
 
-    /** The associations in use that others took from the kernel, as last heard. */
+    /** The active SAs that another program deleted from the kernel, as last reported. */
     Set<Integer> lost = Set.of();
 
     boolean uses(int spi) {
@@ -295,7 +295,10 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     reply.done(rotation);
   }
 
-  /** The registry knows peers of whom gossip has not told since a restart. */
+  /**
+   * Describes the next rotation. The registry supplies the peers that gossip has not reported since
+   * a restart.
+   */
   public TunnelRotation nextRotation(RegistryView registry) {
     List<TunnelKeyStatus> replaced =
         core.statuses().stream().filter(keys -> keys.linked() && keys.spiOut() != 0).toList();

@@ -53,7 +53,7 @@ public final class WatchedPeers {
     return peers;
   }
 
-  /** Of two at one address the planner gives the tunnel to the one that started later. */
+  /** Returns the member that started later, which gets the tunnel if both have one address. */
   private static Member later(Member a, Member b) {
     return a.generation() >= b.generation() ? a : b;
   }

@@ -20,8 +20,8 @@ import java.util.stream.IntStream;
  *     idle peers
  * @param settled the hosts whose endpoints are all in here
  * @param policy what endpoints may send and receive
- * @param formerKeys whether the keys that a former run has left may serve until new ones are in
- *     use; nobody knows whose they are, so they cannot be revoked (INV-SEC-3)
+ * @param formerKeys whether the keys inherited from the previous agent stay valid until they are
+ *     replaced; their owners are unknown, so they cannot be revoked (INV-SEC-3)
  * @param services absent while those of the previous agent must stay as they are
  * @param published the endpoints that have port mappings or their own outbound access, by ID
  */

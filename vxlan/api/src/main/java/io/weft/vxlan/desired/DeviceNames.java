@@ -157,7 +157,7 @@ public final class DeviceNames {
         && isHexFrom(PORT.length(), name);
   }
 
-  /** Without a pattern: asked of every port in every plan. */
+  /** Checks for hex digits without a regex, because this runs for every port in every plan. */
   private static boolean isHexFrom(int begin, String text) {
     for (int i = begin; i < text.length(); i++) {
       char c = text.charAt(i);

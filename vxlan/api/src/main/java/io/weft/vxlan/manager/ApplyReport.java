@@ -40,12 +40,12 @@ public record ApplyReport(
     keysPending = Set.copyOf(keysPending);
   }
 
-  /** Of what has no keys, and knows of no damage. */
+  /** Creates a report without key status or damage. */
   public ApplyReport(List<String> found, List<ApplyFailure> failures) {
     this(found, List.of(), failures);
   }
 
-  /** Of what has no keys. */
+  /** Creates a report without key status. */
   public ApplyReport(List<String> found, List<String> damage, List<ApplyFailure> failures) {
     this(found, damage, failures, Map.of(), Set.of());
   }

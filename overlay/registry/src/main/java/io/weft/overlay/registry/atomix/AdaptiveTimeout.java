@@ -32,7 +32,7 @@ final class AdaptiveTimeout {
     /** Based on repeated late responses. */
     long sustainedMillis = minMillis;
 
-    /** Based on the last response. */
+    /** The timeout derived from the peer's last response alone. */
     long lastMillis = minMillis;
 
     /** Timely responses still needed to offset the late ones. */

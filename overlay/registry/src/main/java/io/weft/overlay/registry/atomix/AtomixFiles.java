@@ -26,7 +26,7 @@ final class AtomixFiles {
   private static final String MEMBERS = PREFIX + ".conf";
   private static final String LOCK = "." + PREFIX + ".lock";
 
-  /** The same for segments and snapshots. */
+  /** The header size of both log segments and snapshots. */
   private static final int HEADER_BYTES = 64;
 
   private static final int ENTRY_HEAD_BYTES = 2 * Integer.BYTES;

@@ -54,7 +54,7 @@ final class Calls {
     return timeouts.millis(to);
   }
 
-  /** For requests that may be forwarded to any peer. */
+  /** The slowest peer's timeout, for requests that may be forwarded to any peer. */
   long slowestTimeoutMillis() {
     return timeouts.slowestMillis();
   }

@@ -86,7 +86,7 @@ public final class NetworkCommands {
           BandwidthOptions.NONE);
     }
 
-    /** With nothing to avoid, and nothing reserved. */
+    /** Creates a network with no subnets to avoid and no reserved addresses. */
     public CreateNetwork(
         String name,
         @Nullable IpPrefix subnet,

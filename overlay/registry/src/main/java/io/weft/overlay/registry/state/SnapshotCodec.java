@@ -27,16 +27,16 @@ import io.weft.overlay.registry.state.NetworkTable.Retired;
 public final class SnapshotCodec {
   private static final int FIRST_FORMAT = 1;
 
-  /** With recovery epochs and the voter policy. */
+  /** The format that adds recovery epochs and the voter policy. */
   private static final int FORMAT_WITH_EPOCHS = 2;
 
-  /** With networks that have reserved addresses. */
+  /** The format that adds reserved addresses to networks. */
   private static final int FORMAT_WITH_RESERVED = 3;
 
-  /** With policies, services, and a CA that was replaced. */
+  /** The format that adds policies, services and CA rotation. */
   private static final int FORMAT_WITH_POLICIES = 4;
 
-  /** With the epoch of the tunnel keys. */
+  /** The format that adds the tunnel key epoch. */
   private static final int FORMAT_WITH_TUNNEL_EPOCH = 5;
 
   /** With a feature level above 1. From here on, the level identifies the content. */
