@@ -75,7 +75,7 @@ public final class Agents {
   }
 
   /**
-   * Has a host whose agent has ended, and whose disk is empty, join as a new one.
+   * Joins a host as a new member, after its agent has exited and its disk was wiped.
    *
    * @param addresses where each host is now
    * @throws ClusterException when a command fails

@@ -9,7 +9,7 @@ final class Exit {
   /** Every checked invariant holds. */
   static final int HOLDS = 0;
 
-  /** Something does not. */
+  /** The exit code for a violated invariant. */
   static final int VIOLATED = 1;
 
   private Exit() {}

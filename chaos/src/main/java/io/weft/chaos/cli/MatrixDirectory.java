@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 record MatrixDirectory(Path directory) {
   private static final String LOCK = ".lock";
 
-  /** Whether it is there, and all that it holds is a matrix's. */
+  /** Whether the directory exists and contains only a matrix's files. */
   boolean holdsOne() throws IOException {
     List<String> own = Workloads.all().stream().map(Workload::name).toList();
     List<Path> entries = entries(directory);
@@ -63,7 +63,7 @@ record MatrixDirectory(Path directory) {
     }
   }
 
-  /** Draws the page that leads to all runs. */
+  /** Writes the index page that links to all runs. */
   void draw() throws IOException {
     try (FileChannel channel = lockFile();
         FileLock _ = channel.lock()) {
@@ -88,9 +88,9 @@ record MatrixDirectory(Path directory) {
   }
 
   /**
-   * The run of this plan, begun now or gone on with.
+   * Starts or resumes the run for a plan.
    *
-   * @throws ApiException of kind USAGE when it was begun by another plan
+   * @throws ApiException of kind USAGE if the existing run has a different plan
    */
   private RunDirectory run(RunPlan plan) throws IOException {
     Path path = directory.resolve(plan.workload()).resolve(plan.nemesis().replaceAll("[:/]", "-"));

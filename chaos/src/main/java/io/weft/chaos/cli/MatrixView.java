@@ -60,7 +60,7 @@ record MatrixView(
           runs.stream().mapToDouble(RunSummary::seconds).sum());
     }
 
-    /** Where no round was done, nothing held. */
+    /** The overall outcome. A matrix in which no round ran does not pass. */
     Verdict.Outcome outcome() {
       if (violations > 0) {
         return Verdict.Outcome.INVALID;

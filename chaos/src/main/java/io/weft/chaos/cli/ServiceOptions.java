@@ -98,9 +98,9 @@ final class ServiceOptions {
   }
 
   /**
-   * The agents of a plan, once it is seen that it may be done to them.
+   * Connects to the agents, and checks that the plan may run against them.
    *
-   * @throws ApiException when not
+   * @throws ApiException if it may not
    */
   static AgentClients reach(RunPlan plan, Access access) {
     check(plan, access);

@@ -23,7 +23,7 @@ public record Ballast(Path disk) {
   private static final String NO_SPACE = "No space left on device";
 
   /**
-   * Puts it there, or takes it away.
+   * Creates or removes the ballast file.
    *
    * @throws ClusterException when the directory is no file system of its own, room does not come
    *     back, or a write fails for another reason
@@ -52,7 +52,7 @@ public record Ballast(Path disk) {
   }
 
   /**
-   * Takes what is free yet, or again; whether a block more is refused then.
+   * Fills any remaining space, and returns whether writing one more block then fails.
    *
    * @throws ClusterException when a write fails for another reason: a broken disk is no full one
    */

@@ -18,7 +18,7 @@ public record FileSizeLimit(String pid, List<String> inside) {
   }
 
   /**
-   * Takes it all, or gives it back.
+   * Imposes or lifts the file size limit.
    *
    * @throws ApiException when the process is not there, or prlimit(1) is not
    */

@@ -54,7 +54,7 @@ public final class Guard implements AutoCloseable {
     }
   }
 
-  /** All is gone already; nothing is left to be done. */
+  /** Cancels the guard, once the caller has cleaned up itself. */
   @Override
   public void close() {
     try (OutputStream pipe = shell.getOutputStream()) {

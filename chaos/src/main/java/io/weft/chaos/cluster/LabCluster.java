@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** A lab, controlled through {@link LabCli}. */
 public final class LabCluster implements LiveCluster {
 
-  /** No round lasts so long. */
+  /** A duration longer than any round. */
   private static final String LONGEST_SECONDS = "86400";
 
   private record Host(
@@ -48,7 +48,7 @@ public final class LabCluster implements LiveCluster {
   }
 
   /**
-   * Refuses what no lab can be.
+   * Rejects a host count that a lab does not support.
    *
    * @throws ApiException of kind USAGE
    */

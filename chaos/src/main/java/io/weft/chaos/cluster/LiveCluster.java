@@ -100,13 +100,10 @@ public interface LiveCluster extends AutoCloseable {
   /** Gives these hosts other addresses; their agents are left to notice. */
   void renumber(List<String> hosts);
 
-  /**
-   * Puts the wall clocks of these hosts' agents off by so much from the machine's; they see it
-   * within two seconds.
-   */
+  /** Offsets the wall clocks of these hosts' agents. It takes effect within two seconds. */
   void putClocksOff(List<String> hosts, long millis);
 
-  /** Has hosts whose agents have ended, and whose disks are empty, join as new ones. */
+  /** Joins hosts as new members, after their agents have exited and their disks were wiped. */
   void join(List<String> hosts);
 
   /** The directory of a host's agent in a /proc that this machine sees. */
@@ -143,17 +140,17 @@ public interface LiveCluster extends AutoCloseable {
     return Footprint.of(process(host));
   }
 
-  /** Takes all room that a host's agent has for its files, or gives it back. */
+  /** Exhausts or restores the disk space of a host's agent. */
   void fillDisk(String host, boolean full);
 
   /** Ends these agents at once, and has their disks lose all that was not synced. */
   void cutPower(List<String> hosts);
 
-  /** Has all writes to these hosts' disks wait for so long, and returns when they go on. */
+  /** Blocks all writes to these hosts' disks for the given time, and returns afterwards. */
   void stallDisks(List<String> hosts, int millis);
 
   /**
-   * Says of which build a host's agent is from its next start on.
+   * Selects the build that a host's agent runs from its next start.
    *
    * @param launcher that build's {@code weft}; null for this build
    */
@@ -211,9 +208,7 @@ public interface LiveCluster extends AutoCloseable {
    */
   boolean reaches(String from, String to, String protocol);
 
-  /**
-   * Whether there is a path at all: one answer shows it, only several losses that there is none.
-   */
+  /** Whether any path exists. One response proves that; only repeated losses disprove it. */
   default boolean hasPath(String from, String to, String protocol) {
     for (int i = 0; i < 10; i++) {
       if (reaches(from, to, protocol)) {
@@ -241,7 +236,7 @@ public interface LiveCluster extends AutoCloseable {
   /** Adds what the agents wrote since the last time to a directory, one file a host. */
   void keepLogs(Path directory) throws IOException;
 
-  /** Removes it all. Safe to call twice. */
+  /** Removes the cluster. Safe to call twice. */
   @Override
   void close();
 }

@@ -19,7 +19,7 @@ final class Addresses {
       [ -z "$gate" ] || ip route replace default via "$gate"
       """;
 
-  /** Addresses are given in order from the first one on: so far apart, no two ever meet. */
+  /** The offset of a host's new address, large enough to clear those assigned in sequence. */
   private static final int STEP = 20;
 
   private static final int LAST_OCTETS = 240;
@@ -33,12 +33,12 @@ final class Addresses {
     }
   }
 
-  /** A host's present one. */
+  /** A host's current address. */
   String of(String host) {
     return Objects.requireNonNull(byHost.get(host), host);
   }
 
-  /** Gives a host another, in its network namespace. */
+  /** Gives a host a new address in its network namespace. */
   void renumber(String host, HostNetwork network) {
     String old = of(host);
     String next = next(old);

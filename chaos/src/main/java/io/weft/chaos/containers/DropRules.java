@@ -18,7 +18,7 @@ final class DropRules {
   /** The interface that carries traffic between containers. */
   static final String DEVICE = "eth0";
 
-  /** One rule: exactly it can be taken away again. */
+  /** One drop rule, recorded so that it can be deleted individually. */
   private record Rule(HostNetwork network, String match) {
     void put() {
       if (!network.run("iptables -w -t raw -I " + match)) {

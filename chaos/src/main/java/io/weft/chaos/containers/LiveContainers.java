@@ -29,7 +29,7 @@ import org.testcontainers.DockerClientFactory;
  * injected into their network namespaces from outside.
  */
 public final class LiveContainers implements LiveCluster {
-  /** An agent ends in order within this time, or it never does. */
+  /** The timeout for an agent's graceful shutdown. */
   private static final long LIMIT_MILLIS = 60_000;
 
   private static final String DEVICE = DropRules.DEVICE;
@@ -59,7 +59,7 @@ public final class LiveContainers implements LiveCluster {
   }
 
   /**
-   * Refuses what cannot come up.
+   * Checks that a container cluster of this size can start.
    *
    * @throws ApiException which says why
    */
@@ -111,7 +111,7 @@ public final class LiveContainers implements LiveCluster {
     }
   }
 
-  /** An engine may well run elsewhere, and then nothing here would reach its containers. */
+  /** Checks that the containers are visible from this machine; the engine may be remote. */
   private void isSeenFromHere() {
     for (String host : hosts()) {
       // By its MAC: /sys stays this machine's, whose own device may have the same name, or not.
@@ -187,7 +187,7 @@ public final class LiveContainers implements LiveCluster {
     return seenFromHere(host, Path.of("/proc", agents.pid(host)));
   }
 
-  /** The agent's number counts in its container only. */
+  /** Exhausts or restores an agent's disk space. Its PID is valid only inside its container. */
   @Override
   public void fillDisk(String host, boolean full) {
     String there = cluster.networkNamespace(host).replace("/ns/net", "/ns/pid");

@@ -74,13 +74,13 @@ enum DiskExhaustion {
   }
 
   /**
-   * Takes all room, or gives it back.
+   * Exhausts or restores a host's disk space.
    *
    * @throws ClusterException when that cannot be done
    */
   abstract void set(LiveCluster cluster, String host, boolean full);
 
-  /** Whether there is none now. */
+  /** Whether the host currently has no disk space. */
   abstract boolean holds(LiveCluster cluster, String host);
 
   static boolean runs(LiveCluster cluster, String host) {

@@ -8,10 +8,10 @@ public interface Disturbance {
   /** The kind of fault, such as "leader": faults of one kind are measured together. */
   String kind();
 
-  /** How the history names it. */
+  /** The history entry for the start of this fault. */
   FaultAction act();
 
-  /** How the history names its end. */
+  /** The history entry for the end of this fault. */
   FaultAction end();
 
   /** Whether a quorum stays reachable, so that writes must continue. */
@@ -19,12 +19,12 @@ public interface Disturbance {
     return true;
   }
 
-  /** The hosts that leave or are removed by it, and may come back without their endpoints. */
+  /** The hosts that this fault removes from the cluster. They may return without endpoints. */
   default List<String> parted() {
     return List.of();
   }
 
-  /** The hosts whose agents may be gone while it holds. */
+  /** The hosts whose agents may exit while this fault is active. */
   default List<String> mayEnd() {
     return List.of();
   }
@@ -40,7 +40,7 @@ public interface Disturbance {
   void prove();
 
   /**
-   * Lifts it, and returns once it was seen to be gone.
+   * Heals the fault, and returns after verifying that it is gone.
    *
    * @throws io.weft.node.api.ApiException when an agent does not do its part: a violation
    * @throws io.weft.chaos.cluster.ClusterException when the run cannot do its own: an error

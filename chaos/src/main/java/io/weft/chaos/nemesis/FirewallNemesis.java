@@ -89,7 +89,7 @@ final class FirewallNemesis implements HostsNemesis {
       guarded.forEach(host -> must(host, "nft delete table inet weft-guard"));
     }
 
-    /** The rules were there, and the kernel has said that they went. */
+    /** Does nothing, because the kernel has already confirmed the flush. */
     @Override
     public void prove() {}
 
@@ -102,7 +102,7 @@ final class FirewallNemesis implements HostsNemesis {
       awaitRules();
     }
 
-    /** Only now: that Weft's rule is there does not show that frames pass by it. */
+    /** Cleans up last, since the presence of Weft's rule does not prove that frames pass it. */
     @Override
     public void tidy() {
       hosts.forEach(host -> must(host, "iptables -w -P FORWARD ACCEPT"));

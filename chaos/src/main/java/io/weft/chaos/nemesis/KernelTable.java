@@ -63,7 +63,7 @@ enum KernelTable {
     return cluster.run(host, list);
   }
 
-  /** Deletes all; whether the kernel said of any that it was there and is gone. */
+  /** Deletes all entries, and returns whether the kernel confirmed any deletion. */
   boolean empty(LiveCluster cluster, String host) {
     String each =
         """
@@ -76,7 +76,7 @@ enum KernelTable {
     return cluster.run(host, isOfIpsec() ? list + " && " + delete : each);
   }
 
-  /** Whether it has what the host needs now. */
+  /** Whether the table has every entry that the host currently needs. */
   boolean isWhole(LiveCluster cluster, String host) {
     String checks =
         needed(cluster, host)

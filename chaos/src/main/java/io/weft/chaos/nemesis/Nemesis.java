@@ -70,7 +70,7 @@ public interface Nemesis {
     return turn() == Turn.ANY;
   }
 
-  /** Whether hosts are gone while it holds, on which any other fault may count. */
+  /** Whether this fault must run alone, because it removes hosts that other faults may need. */
   default boolean standsAlone() {
     return false;
   }
@@ -80,7 +80,7 @@ public interface Nemesis {
     return false;
   }
 
-  /** Whether it has something to disturb where there are endpoints, or none. */
+  /** Whether this fault has any effect on a workload with, or without, endpoints. */
   default boolean fits(boolean endpoints) {
     return endpoints || !needsEndpoints();
   }

@@ -81,7 +81,10 @@ final class NetemNemesis implements HostsNemesis {
       hosts.forEach(host -> Netem.takeOff(cluster.network(host)));
     }
 
-    /** Only now: other faults leave such marks, too. A delay may be this machine's own. */
+    /**
+     * Verifies recovery after all faults are healed, since others cause similar symptoms. A
+     * remaining delay may come from this machine itself.
+     */
     @Override
     public void awaitRecovery() {
       for (String host : hosts) {

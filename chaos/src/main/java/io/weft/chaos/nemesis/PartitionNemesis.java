@@ -115,7 +115,7 @@ final class PartitionNemesis implements Nemesis {
     }
   }
 
-  /** Labels the hosts in turn with their regions, over which voters spread; those of one. */
+  /** Assigns region labels to the hosts in turn, and returns the hosts of one region. */
   private static List<String> region(LiveCluster cluster, RandomGenerator random) {
     List<String> hosts = cluster.hosts();
     for (int i = 0; i < hosts.size(); i++) {
@@ -151,7 +151,7 @@ final class PartitionNemesis implements Nemesis {
     return new Cut(cluster, Victims.voters(cluster), "partition-bridge", groups, Loss.ALL);
   }
 
-  /** Each reaches a majority, and no two the same one (Jepsen's majorities-ring). */
+  /** A ring in which every host reaches a different majority (Jepsen's majorities-ring). */
   private static Disturbance ring(LiveCluster cluster) {
     List<String> hosts = cluster.hosts();
     int eachSide = Math.ceilDiv(hosts.size() / 2, 2);
@@ -285,7 +285,7 @@ final class PartitionNemesis implements Nemesis {
           || voters.stream().anyMatch(voter -> reached(voter) > voters.size() / 2);
     }
 
-    /** How many voters one of them shares a group with, itself too. */
+    /** The number of voters that share a group with the given voter, including itself. */
     private long reached(String voter) {
       return voters.stream()
           .filter(o -> groups.stream().anyMatch(g -> g.contains(voter) && g.contains(o)))

@@ -7,7 +7,7 @@ import io.weft.node.api.ErrorKind;
 public final class Pause {
   private Pause() {}
 
-  /** Waits so long. */
+  /** Sleeps for the given time. */
   public static void millis(long millis) {
     try {
       Thread.sleep(millis);

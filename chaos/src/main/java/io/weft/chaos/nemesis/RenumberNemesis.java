@@ -24,7 +24,7 @@ final class RenumberNemesis implements HostsNemesis {
     return List.of(Victims.ONE, Victims.LEADER, Victims.MINORITY, Victims.MAJORITY);
   }
 
-  /** Two together may move all. */
+  /** Returns false, because two such faults together could renumber every host. */
   @Override
   public boolean stacks() {
     return false;

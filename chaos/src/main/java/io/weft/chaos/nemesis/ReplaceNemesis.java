@@ -15,7 +15,7 @@ import org.apache.commons.io.FileUtils;
 
 /** Removes hosts permanently. On healing, replacements with empty disks join. */
 record ReplaceNemesis(Parting parting) implements HostsNemesis {
-  /** How they go. */
+  /** How the hosts leave the cluster. */
   enum Parting {
     /** By {@code weft leave --purge}: the cluster is smaller while it holds. */
     LEAVE("replace", "leave permanently"),

@@ -5,7 +5,7 @@ import java.util.function.BooleanSupplier;
 
 /** Retries with a deadline that is long enough for a busy machine. */
 public final class Retry {
-  /** Several times what any host ever needed. */
+  /** The retry timeout: several times the longest wait that has been observed. */
   public static final int LIMIT_SECONDS = 60;
 
   private static final int POLL_MILLIS = 50;

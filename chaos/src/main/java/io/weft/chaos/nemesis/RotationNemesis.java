@@ -52,7 +52,7 @@ final class RotationNemesis implements Nemesis {
       this.kind = kind;
     }
 
-    /** Has the host begin. */
+    /** Starts the rotation on the host. */
     abstract void begin();
 
     /** Whether the new keys are used, and nobody uses the old ones any more. */

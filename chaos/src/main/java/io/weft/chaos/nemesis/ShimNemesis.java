@@ -85,7 +85,7 @@ record ShimNemesis(Impairment impairment) implements HostsNemesis {
       Shim.closeAll(shims);
     }
 
-    /** Only now: one shim leaves marks like those of another. */
+    /** Verifies recovery after all faults are healed, since shims cause similar symptoms. */
     @Override
     public void awaitRecovery() {
       hosts.forEach(host -> expect(host, false));

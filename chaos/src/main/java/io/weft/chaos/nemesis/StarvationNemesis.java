@@ -117,7 +117,10 @@ final class StarvationNemesis implements HostsNemesis {
                       Thread.ofPlatform().name("chaos-starve").daemon()::start)));
     }
 
-    /** A second at a time. Its directory stays empty once it has ended, whoever gets its number. */
+    /**
+     * Throttles a process, one second at a time. Its /proc directory stays empty after it exits,
+     * even if the PID is reused.
+     */
     private void ration(String host, Path process) {
       String command =
           String.format(

@@ -9,7 +9,7 @@ public final class Survivors {
   private Survivors() {}
 
   /**
-   * Sees that all agents are there which none of these faults may have ended.
+   * Checks that all agents are running, except those that these faults may have stopped.
    *
    * @throws StuckException when one is not
    */

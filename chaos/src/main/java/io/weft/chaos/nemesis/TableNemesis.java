@@ -42,7 +42,7 @@ record TableNemesis(KernelTable table) implements HostsNemesis {
   private record Deletion(
       LiveCluster cluster, KernelTable table, Victims victims, List<String> hosts)
       implements Disturbance {
-    /** Entries come and go with the clients' endpoints, and with other faults. */
+    /** The attempt limit. Retries are needed because endpoints and other faults change entries. */
     private static final int TRIES = 50;
 
     private static final int BETWEEN_MILLIS = 200;

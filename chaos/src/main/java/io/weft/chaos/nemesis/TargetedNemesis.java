@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param target null to choose one at random each time
  */
 public record TargetedNemesis(Nemesis nemesis, @Nullable String target) {
-  /** Between the two on the command line. */
+  /** Separates a nemesis from its target on the command line. */
   private static final String COLON = ":";
 
   /** Restricts a nemesis to one target. */

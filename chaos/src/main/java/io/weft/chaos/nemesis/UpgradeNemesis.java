@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 record UpgradeNemesis(String launcher) implements Nemesis {
   /**
-   * From what the command line names.
+   * Creates the nemesis for the launcher named on the command line.
    *
    * @throws ApiException of kind USAGE when that is no program
    */
@@ -70,7 +70,7 @@ record UpgradeNemesis(String launcher) implements Nemesis {
         cluster, early, runsThisBuild(cluster, hosts.getFirst()) ? Path.of(launcher) : null);
   }
 
-  /** By its class path: two builds may well say the same version. */
+  /** Identifies a host's build by its class path, since two builds may have the same version. */
   private static boolean runsThisBuild(LiveCluster cluster, String host) {
     try {
       return Files.readString(cluster.process(host).resolve("cmdline"))
@@ -81,10 +81,10 @@ record UpgradeNemesis(String launcher) implements Nemesis {
   }
 
   /**
-   * All go to one build.
+   * Moves all hosts to one build.
    *
-   * @param early those that do before the fault is lifted
-   * @param build null for this one
+   * @param early the hosts that switch before the fault is healed
+   * @param build null for this build
    */
   private record Change(LiveCluster cluster, List<String> early, @Nullable Path build)
       implements Disturbance {

@@ -33,7 +33,7 @@ enum Victims {
     return valueOf(word.toUpperCase(Locale.ROOT));
   }
 
-  /** Which hosts these are now. */
+  /** Selects the target hosts from the cluster's current state. */
   List<String> of(LiveCluster cluster, RandomGenerator random) {
     List<String> hosts = cluster.hosts();
     return switch (this) {

@@ -11,11 +11,11 @@ abstract class WireFault implements Disturbance {
   private final FaultAction act;
 
   /**
-   * One of these hosts.
+   * Creates a fault on the given hosts.
    *
-   * @param name the nemesis'
-   * @param millis the time that was drawn for it
-   * @param means how a history names what does it
+   * @param name the name of the nemesis
+   * @param millis the randomly chosen time
+   * @param means the mechanism's name in the history
    */
   WireFault(
       String name,

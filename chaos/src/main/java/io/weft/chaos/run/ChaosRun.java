@@ -112,7 +112,7 @@ public final class ChaosRun {
     }
   }
 
-  /** Does a round and keeps it, however it ends; null when it was abandoned. */
+  /** Runs a round and saves its result, whatever the outcome. Returns null if it was abandoned. */
   private @Nullable RoundResult checkedRound(int number) throws IOException {
     RoundFindings findings = new RoundFindings();
     long roundNanos = System.nanoTime();
@@ -146,7 +146,7 @@ public final class ChaosRun {
     return result;
   }
 
-  /** Where the run fails because an agent has ended, that is what counts. */
+  /** Runs a round. If it fails because an agent exited, reports that exit as the cause. */
   private void roundOrItsCause(int number, RoundFindings findings) {
     try {
       round(number, findings);
@@ -280,7 +280,7 @@ public final class ChaosRun {
     return writes.firstAfter(nowNanos).orElseThrow();
   }
 
-  /** Each is lifted, whatever becomes of the others. */
+  /** Heals every fault, even if healing some of them fails. */
   private void lift(List<Disturbance> placed) {
     List<RuntimeException> failures = new ArrayList<>();
     for (Disturbance fault : placed.reversed()) {

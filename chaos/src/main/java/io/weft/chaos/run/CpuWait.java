@@ -46,7 +46,7 @@ record CpuWait(Map<Path, Long> nanos) {
     }
   }
 
-  /** The most that one thread has waited since then; those that have ended are not seen. */
+  /** The longest CPU wait of any thread since an earlier sample, ignoring exited threads. */
   OptionalLong longestMillisSince(CpuWait before) {
     return nanos.entrySet().stream()
         .mapToLong(each -> each.getValue() - before.nanos.getOrDefault(each.getKey(), 0L))

@@ -5,7 +5,7 @@ import java.util.random.RandomGenerator;
 
 /** How long a round's faults last once verified, in milliseconds. */
 public record Hold(long leastMillis, long mostMillis) {
-  /** Too short for a failure to be declared; what a plan has that names none. */
+  /** The default hold time, which is too short for a failure to be declared. */
   public static final Hold SHORT = new Hold(0, 1_500);
 
   /** The default, from too short to detect to long enough for every host to detect. */
@@ -23,7 +23,7 @@ public record Hold(long leastMillis, long mostMillis) {
     return text(leastMillis) + ".." + text(mostMillis);
   }
 
-  /** One time, as the command line has it. */
+  /** Formats a duration in command-line syntax. */
   public static String text(long millis) {
     return millis % 1_000 == 0 ? millis / 1_000 + "s" : millis + "ms";
   }

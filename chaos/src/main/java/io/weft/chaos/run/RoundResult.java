@@ -43,7 +43,7 @@ public record RoundResult(
     int lines) {
   /** A checker's outcome, and how many items it checked. */
   public record Said(Verdict.Outcome outcome, long judged) {
-    /** Both together: the worse outcome. */
+    /** Combines two results, keeping the worse outcome. */
     Said and(Said other) {
       boolean worse = outcome == Verdict.Outcome.VALID || other.outcome == Verdict.Outcome.INVALID;
       return new Said(worse ? other.outcome : outcome, judged + other.judged);

@@ -88,7 +88,7 @@ public final class RunDirectory {
     return new RunDirectory(path);
   }
 
-  /** Where it is. */
+  /** The path of the run's directory. */
   public Path path() {
     return path;
   }
@@ -257,7 +257,7 @@ public final class RunDirectory {
     append(file, JSON.writeValueAsString(round) + "\n");
   }
 
-  /** A machine that went down may have left half a line. */
+  /** Reads a file's complete lines, since a crash may have left a partial one. */
   private static String wholeLines(Path file) throws IOException {
     String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
     return text.substring(0, text.lastIndexOf('\n') + 1);

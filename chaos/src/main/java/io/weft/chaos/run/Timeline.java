@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * A run's histories, aggregated for plotting. Times are in seconds, with the parts concatenated.
  */
 final class Timeline {
-  /** A longer run has longer steps. */
+  /** The maximum number of time steps. A longer run uses longer steps. */
   private static final int MOST_STEPS = 20_000;
 
   /** Latencies up to this to the power of n milliseconds are in bin n; bins can be added up. */

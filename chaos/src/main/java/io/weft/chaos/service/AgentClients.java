@@ -53,12 +53,12 @@ public final class AgentClients {
     return reached;
   }
 
-  /** Their identities, in the order of their names. */
+  /** The agents' node IDs, ordered by host name. */
   public List<String> nodes() {
     return agents.values().stream().map(Agent::node).toList();
   }
 
-  /** Sees that each of them may be away for so long, and that all voters can be watched then. */
+  /** Checks that each agent may be stopped for this long, and that all voters can be watched. */
   public void checkStoppable(long holdMillis) {
     Set<String> lacking = new TreeSet<>(voters());
     nodes().forEach(lacking::remove);
@@ -97,7 +97,7 @@ public final class AgentClients {
         .collect(Collectors.toSet());
   }
 
-  /** The highest index that one of them knows to be committed. */
+  /** The highest commit index that any of the agents knows. */
   long commitIndex() {
     return hosts().stream().mapToLong(host -> ask(host).status().commitIndex()).max().orElse(0);
   }

@@ -26,7 +26,8 @@ public final class Leftovers {
   }
 
   /**
-   * Asks one agent after the other, until one that is not stale shows none of them.
+   * Requests the removal from each agent in turn, until an up-to-date one lists none of the
+   * networks.
    *
    * @throws io.weft.chaos.nemesis.StuckException when none does
    */

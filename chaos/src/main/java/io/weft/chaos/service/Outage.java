@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
  * between them for a pipe to close, so the start follows the stop even if this process dies.
  */
 final class Outage {
-  /** Room for an upgrade among the commands. */
+  /** The timeout for the operator's commands, long enough for an upgrade. */
   private static final int LIMIT_MINUTES = 10;
 
   /**
@@ -57,7 +57,7 @@ final class Outage {
     return new Outage(commands.stop(), commands.start(), host, log);
   }
 
-  /** One in which nothing is stopped: its end shows whether the command to start works. */
+  /** Creates an outage that stops nothing. Ending it tests the start command. */
   static Outage rehearsal(Access.Commands commands, String host, Path log) {
     return new Outage("", commands.start(), host, log);
   }
@@ -87,7 +87,7 @@ final class Outage {
   }
 
   /**
-   * Has the command run that starts, and waits for it. Safe to call twice.
+   * Runs the start command and waits for it. Safe to call twice.
    *
    * @throws ClusterException when it fails
    */

@@ -61,7 +61,7 @@ final class Restarts {
     return host.equals(away) && !reached.answers(host);
   }
 
-  /** Returns when the agent is gone and the registry has written without it; else it is back. */
+  /** Stops an agent and waits for a registry write without it. Restarts the agent on failure. */
   void stop(String host) {
     try {
       checkOver();
@@ -76,7 +76,7 @@ final class Restarts {
     }
   }
 
-  /** A command may only have sent a signal: a start that came now would find nothing to do. */
+  /** Waits until the agent has exited, because the stop command may only have sent a signal. */
   private void awaitGone(String host) {
     for (int seconds = 0; reached.answers(host); seconds++) {
       if (seconds == GOODBYE_SECONDS) {

@@ -68,7 +68,7 @@ public final class ServiceCluster extends ProtectedHosts {
     }
   }
 
-  /** The registry knows best whether it overlaps with a network, or with the hosts' addresses. */
+  /** Lets the registry check whether the subnet overlaps a network or the hosts' addresses. */
   private void trySubnet() {
     ApiClient agent = client(hosts().getFirst());
     String name = sandbox.name("all");

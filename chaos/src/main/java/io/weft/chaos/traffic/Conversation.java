@@ -30,11 +30,11 @@ public final class Conversation implements AutoCloseable {
   private volatile boolean over;
 
   /**
-   * Lets them begin.
+   * Starts the traffic between the parties.
    *
-   * @param mark a text that all they send holds
-   * @param clockNanos the history's
-   * @throws ApiException when no socket can be had
+   * @param mark a text included in everything that they send
+   * @param clockNanos the history's clock
+   * @throws ApiException if a socket cannot be opened
    */
   public void begin(List<Party> parties, String mark, Pace pace, LongSupplier clockNanos) {
     for (Party party : parties) {
@@ -102,7 +102,7 @@ public final class Conversation implements AutoCloseable {
         .forEach(end -> end.address().set(InetAddress.ofLiteral(address)));
   }
 
-  /** Whether each has reached each other one since this time, by datagram and by stream. */
+  /** Whether every party has reached every other since this time, over both UDP and TCP. */
   public boolean allCarriedSince(long nanos) {
     return ledgers.stream().allMatch(ledger -> ledger.carriedSince(nanos));
   }

@@ -115,7 +115,7 @@ final class Flow implements Closeable {
     }
   }
 
-  /** Fills the block; the time is for all of it, where a socket's own is for each read. */
+  /** Fills the block within one overall timeout; a socket's own timeout applies to each read. */
   static void readWithin(int millis, Socket reader, byte[] block) throws IOException {
     long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     for (int filled = 0; filled < block.length; ) {

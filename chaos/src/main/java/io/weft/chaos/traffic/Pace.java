@@ -8,7 +8,7 @@ package io.weft.chaos.traffic;
  * @param blockMillis between the arrival of a block and the next
  */
 public record Pace(int datagramMillis, int blockBytes, int blockMillis) {
-  /** Enough to see what passes. */
+  /** A low rate that suffices to show which paths work. */
   public static final Pace LIGHT = new Pace(50, 8_192, 250);
 
   /** Dense enough that a brief outage loses packets. */

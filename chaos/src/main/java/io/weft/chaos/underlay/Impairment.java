@@ -13,7 +13,10 @@ public enum Impairment {
   /** Each datagram that the host sends is sent again after the time, and again in the end. */
   REPLAY("POSTROUTING");
 
-  /** Each has its own: a packet that a queue lets go skips the rest of the chain. */
+  /**
+   * The iptables chain. Each impairment has its own, because a packet released from a queue skips
+   * the rest of its chain.
+   */
   private final String chain;
 
   Impairment(String chain) {

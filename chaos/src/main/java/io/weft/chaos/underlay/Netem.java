@@ -22,7 +22,7 @@ public record Netem(int millis) {
   }
 
   /**
-   * Puts it on a host's wire.
+   * Adds the netem qdisc to a host's interface.
    *
    * @throws ApiException when the kernel has no netem
    */
@@ -36,7 +36,7 @@ public record Netem(int millis) {
     }
   }
 
-  /** Takes it off a host's wire, if it is there; what it holds is lost. */
+  /** Removes the netem qdisc from a host, if present. Queued packets are lost. */
   public static void takeOff(HostNetwork host) {
     host.run("tc qdisc del dev eth0 root");
   }

@@ -80,7 +80,7 @@ final class PacketQueue implements AutoCloseable {
             .attributeBe32(NFQA_CFG_FLAGS, NFQA_CFG_F_FAIL_OPEN));
   }
 
-  /** The next ones; none when none come within this time. */
+  /** Returns the next queued packets, or an empty list on timeout. */
   List<Packet> take(int waitMillis) {
     int _ = Descriptors.tryPoll(pollfd, 1, waitMillis);
     long length =
@@ -97,12 +97,12 @@ final class PacketQueue implements AutoCloseable {
     return ByteBuffer.wrap(Objects.requireNonNull(all.octets(type)));
   }
 
-  /** Lets it go on its way. */
+  /** Releases a held packet. */
   void release(Packet packet) {
     send(accept(NFQNL_MSG_VERDICT, packet.id()));
   }
 
-  /** Lets all go that are held, taken or not, in their order, and holds none from then on. */
+  /** Releases all held packets in order, including unread ones, and stops holding new ones. */
   void open() {
     // The second time for those that came meanwhile. In one call: later ones pass as soon as the
     // length is 0, and this thread may have to wait for a processor between two.

@@ -27,7 +27,7 @@ public record ProbeBurst(List<Arrival> arrivals) {
     arrivals = List.copyOf(arrivals);
   }
 
-  /** Sends them, and listens until it has seen enough, for so long at most. */
+  /** Sends the probes, and listens until enough have arrived or the timeout expires. */
   public static ProbeBurst between(
       LiveCluster cluster, String from, String to, int listenMillis, Predicate<ProbeBurst> enough) {
     try (ProbeSockets sender = new ProbeSockets(cluster, from);
@@ -63,7 +63,7 @@ public record ProbeBurst(List<Arrival> arrivals) {
     };
   }
 
-  /** Whether each has come. */
+  /** Whether every probe has arrived. */
   public boolean isWhole() {
     return arrivals.stream().map(Arrival::number).distinct().count() == DATAGRAMS;
   }

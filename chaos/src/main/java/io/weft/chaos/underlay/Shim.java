@@ -21,15 +21,18 @@ import java.util.random.RandomGenerator;
  * packets pass unchanged.
  */
 public final class Shim implements AutoCloseable {
-  /** How a history names the means. */
+  /** The name of this mechanism in the history. */
   public static final String MEANS = "nfqueue";
 
   private static final double DEFAULT_RATE = 1.0 / 3;
 
-  /** No more copies than these wait for their time. */
+  /** The maximum number of packet copies that wait to be sent. */
   private static final int MOST_WAITING = 16_384;
 
-  /** Smaller ones wait all the same: a flood must not crowd out those that prove the fault. */
+  /**
+   * Smaller packets are queued even beyond the limit, so that a flood cannot crowd out the probes
+   * that verify the fault.
+   */
   private static final int SMALL_BYTES = 48;
 
   /** This many of the oldest packets are replayed at the end. */
@@ -114,8 +117,8 @@ public final class Shim implements AutoCloseable {
   }
 
   /**
-   * Before the rule goes: what is overtaken by a replay window's worth of packets is lost. One by
-   * one as far as that goes, since a burst may overrun a queue of the kernel's.
+   * Releases the held packets before the rule is removed, or newer ones could push them out of the
+   * replay window. It avoids bursts, which could overrun a kernel queue.
    */
   private void letAllGo() {
     while (!impairment.copies() && !waiting.isEmpty()) {
@@ -173,7 +176,7 @@ public final class Shim implements AutoCloseable {
     }
   }
 
-  /** Closes each, whatever becomes of the others; the first failure is thrown. */
+  /** Closes every shim, even if some fail, and throws the first failure. */
   public static void closeAll(List<Shim> shims) {
     if (!shims.isEmpty()) {
       try (Shim _ = shims.getLast()) {

@@ -136,7 +136,7 @@ final class AddressesWorkload implements Workload {
       return told;
     }
 
-    /** Without a word to the registry, so that a host that is cut off answers, too. */
+    /** Reads without contacting the registry, so that an isolated host also responds. */
     private OperationType read(Client client, String host) {
       return client.ask(
           AddressCalls.SHOWN,

@@ -44,7 +44,7 @@ final class MembersChecker implements Checker {
           "wipe",
           "evict");
 
-  /** Alone these leave gossip a way. */
+  /** The faults that gossip can bypass, as long as they occur alone. */
   private static final Set<String> BYPASSED =
       Set.of("partition-udp", "partition-tcp", "mtu-narrow");
 
@@ -69,9 +69,9 @@ final class MembersChecker implements Checker {
   }
 
   /**
-   * Within this time who is gone must be found. With the default settings a host that hears nobody
-   * takes 5 s for a probe; one of m others has its turn within 2m - 1 probes (SWIM, section 4.3);
-   * and a suspicion that nobody confirms lasts 12 s. That is 3 s short of ten for each host.
+   * The time bound for detecting a failed host. With the default settings, a probe takes 5 s on an
+   * isolated host, each of m peers is probed within 2m - 1 probes (SWIM, section 4.3), and an
+   * unconfirmed suspicion lasts 12 s. The total is 10 s per host, less 3 s.
    */
   static long completeNanos(int hosts) {
     return hosts * 10_000_000_000L;

@@ -38,7 +38,7 @@ final class MembersWorkload implements Workload {
     return "poll membership on all hosts; checks that exactly the failed hosts are detected";
   }
 
-  /** Some reads beyond the bound. */
+  /** Holds a fault for a few reads longer than the detection bound. */
   @Override
   public long holdMillis(int hosts) {
     return MembersChecker.completeNanos(hosts) / 1_000_000 + 5_000;

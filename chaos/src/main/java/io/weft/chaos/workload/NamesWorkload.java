@@ -78,8 +78,8 @@ final class NamesWorkload implements Workload {
     }
 
     /**
-     * Removes what a question without an answer made after its round was over. This round's history
-     * has nothing of it.
+     * Removes networks that unanswered requests created after their round had ended, since this
+     * round's history does not include them.
      */
     void clear() {
       ApiClient agent = cluster.client(cluster.hosts().getFirst());
@@ -105,7 +105,7 @@ final class NamesWorkload implements Workload {
       read(client, host, names.get(random.nextInt(NAMES)));
     }
 
-    /** Rounds that follow each other have other subnets: what one left behind hinders none. */
+    /** Chooses a subnet that differs from the previous round's, so leftovers cannot conflict. */
     private String subnet(int name) {
       return cluster.sandbox().subnet(number * NAMES + name);
     }

@@ -74,7 +74,7 @@ final class NetworkCalls {
         });
   }
 
-  /** An answer that says it is stale counts as none. */
+  /** Reads the leases, treating a stale response as no response. */
   OperationType readLeases(Client client, String host) {
     return client.ask(
         AddressCalls.LEASES,
@@ -111,7 +111,7 @@ final class NetworkCalls {
     return remove(client, host, cluster.sandbox().name(NOBODY));
   }
 
-  /** Afterwards the host knows of all that was written before. */
+  /** Waits until the host has applied all earlier writes. */
   void catchUp(Client client, String host) {
     insistOnRemoving(client, host, cluster.sandbox().name(NOBODY));
   }

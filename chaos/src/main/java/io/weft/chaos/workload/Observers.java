@@ -25,7 +25,7 @@ public final class Observers implements AutoCloseable {
 
   private Observers() {}
 
-  /** Lets those of a round begin. */
+  /** Starts the observers for a round. */
   public static Observers begin(LiveCluster cluster, HistoryRecorder recorder, int round) {
     Observers all = new Observers();
     for (String host : cluster.hosts()) {
@@ -39,7 +39,7 @@ public final class Observers implements AutoCloseable {
     return all;
   }
 
-  /** Whether a line is of the workload: neither theirs nor the nemesis'. */
+  /** Whether a history entry comes from the workload, not from an observer or the nemesis. */
   public static boolean isOfClient(Operation line) {
     return !line.process().startsWith(PREFIX) && !line.process().equals(Operation.NEMESIS);
   }
@@ -66,7 +66,7 @@ public final class Observers implements AutoCloseable {
     return new MembersRead(host, states);
   }
 
-  /** Returns once all are answered. */
+  /** Waits for the observers' outstanding requests. */
   @Override
   public void close() {
     over.countDown();

@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
 final class RotationWorkload implements Workload {
   private static final String ROTATE = "rotate-keys";
 
-  /** Between two rotations in the whole cluster, at least. */
+  /** The minimum interval between two rotations anywhere in the cluster. */
   private static final long APART_NANOS = 500_000_000;
 
   @Override
@@ -96,7 +96,10 @@ final class RotationWorkload implements Workload {
       traffic.calm(millis);
     }
 
-    /** Each host once more, and seen to have other keys: doing nothing loses nothing either. */
+    /**
+     * Rotates each host's keys once more and verifies the change, since a no-op would also lose no
+     * packets.
+     */
     @Override
     public void settle() {
       traffic.calm(0); // else the fault would explain what these rotations lose

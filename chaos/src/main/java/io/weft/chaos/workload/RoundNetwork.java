@@ -60,7 +60,7 @@ final class RoundNetwork {
     make(client, 28, reserved(0) + "/28");
   }
 
-  /** Afterwards all hosts know it. */
+  /** Creates the network, and waits until all hosts know it. */
   void make(Client client, @Nullable Integer hostBlock) {
     make(client, hostBlock, null);
   }

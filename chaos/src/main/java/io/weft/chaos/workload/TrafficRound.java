@@ -73,7 +73,7 @@ final class TrafficRound implements Workload.Round {
     readyNanos = allReach("before any fault", recorder.nowNanos());
   }
 
-  /** Waits for it, and says when it was so. */
+  /** Waits until all endpoints reach each other, and returns that time. */
   private long allReach(String when, long sinceNanos) {
     Retry.until(
         "all endpoints reach all others " + when, () -> conversation.allCarriedSince(sinceNanos));

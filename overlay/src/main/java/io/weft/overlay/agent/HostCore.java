@@ -149,7 +149,7 @@ public final class HostCore implements HostQueries {
     return cluster.directory().tunnelHandle(peer);
   }
 
-  /** How often gossip met what is rare. */
+  /** Counters of rare gossip events. */
   public GossipCounts gossipCounts() {
     return controller(GossipController.class).counts();
   }

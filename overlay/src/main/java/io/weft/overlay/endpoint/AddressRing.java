@@ -150,7 +150,7 @@ final class AddressRing {
     }
   }
 
-  /** To be kept; networks that are no more are left out. */
+  /** The ring's positions, for saving. Removed networks are omitted. */
   List<LastGiven> lastGiven() {
     if (host.registry().created()) {
       lastGiven.keySet().removeIf(ring -> host.registry().networkById(ring.networkId()).isEmpty());

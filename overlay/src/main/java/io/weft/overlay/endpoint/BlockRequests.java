@@ -26,7 +26,7 @@ final class BlockRequests {
     return waiting.containsKey(network);
   }
 
-  /** Asks, or waits for the answer that is under way. */
+  /** Requests a block, or waits for the request that is already in flight. */
   void ask(Network network, boolean additional, Reply<CommandResult.Answer> reply) {
     List<Reply<CommandResult.Answer>> all =
         waiting.computeIfAbsent(network.name(), _ -> new ArrayList<>());

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Endpoints that are no more, until their interfaces are gone too. As long as an interface is there
- * its addresses are not another's (INV-IPAM-1), and it is removed again and again.
+ * Tracks detached endpoints until their interfaces are gone, and retries failed removals. An
+ * address is not reassigned while its interface exists (INV-IPAM-1).
  */
 public final class Detachments {
   /** How long the removal of an interface may take. */

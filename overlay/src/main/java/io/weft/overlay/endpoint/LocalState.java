@@ -24,7 +24,7 @@ public record LocalState(
     PersistentMap<String, AddressClaim> claims,
     PersistentMap<String, AddressRelease> releases) {
 
-  /** A new host's. */
+  /** The empty state of a new host. */
   public static final LocalState NONE = new LocalState(List.of(), List.of(), false);
 
   /** Copies the list. */

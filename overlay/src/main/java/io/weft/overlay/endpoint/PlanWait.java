@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** New endpoints whose interfaces are made, until the data plane is as planned with them in it. */
+/** Holds newly wired endpoints until the data plane has applied a plan that includes them. */
 final class PlanWait {
   /** How long the data plane may take to apply the plan with a new endpoint. */
   static final long APPLY_MILLIS = 20_000;
@@ -99,7 +99,7 @@ final class PlanWait {
     }
   }
 
-  /** The endpoint is no more. */
+  /** Ends the wait for an endpoint that has been removed. */
   void end(LocalEndpoint endpoint, String why) {
     for (Waiting next : take(w -> w.endpoint().record().id().equals(endpoint.record().id()))) {
       next.reply().refused(new Refusal(Refusal.Kind.REFUSED, why));

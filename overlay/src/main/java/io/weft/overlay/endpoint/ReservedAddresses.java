@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * left over soon after.
  */
 public final class ReservedAddresses {
-  /** Asked again after this time when the registry did not take it. */
+  /** The retry delay after failing to return an address to the registry. */
   public static final long RETRY_MILLIS = 2_000;
 
-  /** Looked at again after this time when nothing was left over. */
+  /** The delay before the next check when no address is left to return. */
   public static final long LOOK_MILLIS = 30_000;
 
-  /** Whoever detaches an endpoint is answered after this time, its address given back or not. */
+  /** The longest that a detach waits for its address to be returned. */
   static final long TIMEOUT_MILLIS = 3_000;
 
   /** Long enough for a host to shut down after its container engine. */

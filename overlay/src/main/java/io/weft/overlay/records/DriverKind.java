@@ -6,7 +6,7 @@ import java.util.Optional;
 public enum DriverKind {
   /** ESP in the kernel. */
   KERNEL("kernel"),
-  /** ESP in the agent. */
+  /** ESP in user space. */
   USER("user"),
   /** No encryption. */
   CLEAR("clear");

@@ -9,7 +9,7 @@ final class MtuSearch {
   private int fails;
 
   /**
-   * Between two lengths.
+   * Starts a search between two packet lengths.
    *
    * @param passes known to pass
    * @param fails known not to
@@ -35,7 +35,7 @@ final class MtuSearch {
     return rounded > passes ? rounded : middle;
   }
 
-  /** Takes in what became of {@link #tries}. */
+  /** Records whether a packet of length {@link #tries} passed. */
   void tried(boolean passed) {
     int tried = tries();
     if (passed) {

@@ -2,7 +2,7 @@ package io.weft.overlay.tunnelhealth;
 
 /** Which of the last probes were answered. */
 final class Outcomes {
-  /** How many are remembered. */
+  /** The number of probe outcomes that are kept. */
   static final int WINDOW = 64;
 
   private long lost;
@@ -18,7 +18,7 @@ final class Outcomes {
     count = 0;
   }
 
-  /** 0..100; -1 when there were none. */
+  /** The percentage of recent probes that were lost, or -1 if there were none. */
   int lossPercent() {
     return count == 0 ? -1 : (100 * Long.bitCount(lost) + count / 2) / count;
   }

@@ -8,8 +8,8 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
- * Finds out whether each tunnel carries frames, and how long ones. Without clock, socket and
- * thread; for one thread.
+ * Determines whether each tunnel carries frames, and up to what size. It is single-threaded and has
+ * no clock or I/O.
  *
  * <p>An idle tunnel costs a probe every {@link Pace#IDLE_NANOS}, each third of them of full size. A
  * probe that is not answered begins a trial, and only trials lead to another state (see {@link
@@ -20,9 +20,9 @@ public final class PathCore {
   private final TreeMap<InetAddress, PeerPath> paths = new TreeMap<>(AddressOrder.BY_OCTETS);
 
   /**
-   * Without peers yet.
+   * Creates a core without peers.
    *
-   * @param random numbers the probes, so that nobody can answer one that he did not get
+   * @param random generates probe numbers, so that only a probe's receiver can answer it
    */
   public PathCore(RandomGenerator random) {
     this.random = random;

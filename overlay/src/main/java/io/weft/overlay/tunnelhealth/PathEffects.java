@@ -13,10 +13,10 @@ public interface PathEffects {
    */
   void send(InetAddress peer, byte[] packet);
 
-  /** An answer came after this time. */
+  /** Reports a probe's round-trip time. */
   void measured(WatchedPeer peer, long rttNanos);
 
-  /** Frames pass that did not, or no longer do, or only shorter ones. */
+  /** Reports that a path has come up, gone down, or now passes only smaller frames. */
   void changed(PathStatus status);
 
   /** A tunnel has become {@link PathStatus#silent}, which path selection should learn at once. */

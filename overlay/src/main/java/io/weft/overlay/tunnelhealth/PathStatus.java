@@ -1,7 +1,7 @@
 package io.weft.overlay.tunnelhealth;
 
 /**
- * How it stands with the way to a peer.
+ * The status of the path to a peer.
  *
  * @param peer to whom
  * @param state whether frames pass

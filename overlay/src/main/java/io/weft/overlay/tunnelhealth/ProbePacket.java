@@ -28,7 +28,7 @@ public record ProbePacket(boolean answer, long number, int length) {
         .array();
   }
 
-  /** Reads one; null when it is neither. */
+  /** Parses a probe or a response, and returns null for anything else. */
   public static @Nullable ProbePacket read(byte[] bytes) {
     if (bytes.length < ANSWER_BYTES) {
       return null;

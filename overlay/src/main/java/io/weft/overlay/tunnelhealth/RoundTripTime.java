@@ -16,8 +16,8 @@ final class RoundTripTime {
   }
 
   /**
-   * How long the way is: the lesser of the last two, as what was held up at an end says nothing of
-   * it; -1 while nothing was measured.
+   * The lower of the last two round-trip times, which filters out delays at either end; -1 before
+   * the first measurement.
    */
   long nanos() {
     return secondLastNanos < 0 ? lastNanos : Math.min(lastNanos, secondLastNanos);

@@ -99,7 +99,10 @@ public final class NeighbourLimits implements Manager {
         new ApplyFailure(null, detail, "sysctl -w " + table.sysctl(3) + "=" + limit));
   }
 
-  /** Fails in a container, and outside the initial network namespace. */
+  /**
+   * Raises a neighbour table threshold. Returns false if it cannot, as in a container or outside
+   * the initial network namespace.
+   */
   private boolean raise(NeighbourTable table, int threshold, int value) {
     Sysctl sysctl = Sysctl.neighbourThreshold(table.ipv6(), threshold);
     OptionalInt actual = host.sysctl(sysctl);

@@ -38,7 +38,7 @@ final class Experiments {
     return chosen;
   }
 
-  /** As they are written in tables and options. */
+  /** The names of enum constants, as written in tables and options. */
   static <E extends Enum<E>> List<String> titles(E[] all) {
     return Arrays.stream(all).map(Experiments::title).toList();
   }
@@ -60,7 +60,7 @@ final class Experiments {
     return value == null ? null : String.format(Locale.ROOT, "%.2f s", value);
   }
 
-  /** A share of one, for a table; null where there is none. */
+  /** Formats a fraction as a percentage for a table cell, passing null through. */
   static @Nullable String percent(@Nullable Double share, int digits) {
     return share == null
         ? null

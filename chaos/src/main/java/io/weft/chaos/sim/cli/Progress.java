@@ -29,7 +29,7 @@ final class Progress {
     return console != null && console.isTerminal();
   }
 
-  /** Whether anybody sees it. */
+  /** Whether the progress line is displayed. */
   boolean shown() {
     return shown;
   }
@@ -66,7 +66,7 @@ final class Progress {
     out.flush();
   }
 
-  /** Takes the line away. */
+  /** Erases the progress line. */
   synchronized void clear() {
     if (shown) {
       out.print("\r" + " ".repeat(WIDTH) + "\r");

@@ -36,7 +36,7 @@ final class RapidCommand implements Callable<Integer> {
   /** Memory per pair of members, which limits parallel runs. */
   private static final int MAX_MEMBERS = 5_000;
 
-  /** Bytes are counted for each member and second. */
+  /** The longest run, limited because bytes are counted per member and second. */
   private static final int MAX_SECONDS = 3_600;
 
   @Mixin private final OutputOption output = new OutputOption();

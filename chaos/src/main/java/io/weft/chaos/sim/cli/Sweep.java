@@ -76,7 +76,7 @@ final class Sweep {
     this.next = seeds.first();
   }
 
-  /** Runs it to its end. */
+  /** Runs the sweep to completion. */
   Totals run(int jobs) throws InterruptedException {
     List<Thread> threads = new ArrayList<>();
     for (int i = 0; i < jobs; i++) {

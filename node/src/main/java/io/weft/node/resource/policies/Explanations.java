@@ -42,7 +42,7 @@ record Explanations(
         core.policyAdmission().podNetwork());
   }
 
-  /** {@code network} is empty unless the user named one. */
+  /** Explains a connection's policy verdict. {@code network} is empty unless the user set it. */
   PolicyVerdictView explain(
       String from, String to, String port, String network, Destinations destinations) {
     List<EndpointRecord> sources = find(from, network);

@@ -130,7 +130,7 @@ public record HostOptions(
         settings.registry().maxFeatureLevel());
   }
 
-  /** Where to look for other members: the seeds, then where members were; not here. */
+  /** The addresses to try for other members: seeds, then known peers, excluding this host. */
   public List<PeerAddress> whereOthersMayBe() {
     return Stream.concat(seeds.stream(), former.stream().map(KnownPeer::address))
         .distinct()

@@ -5,10 +5,9 @@ import io.weft.security.identity.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where another member was.
+ * Another member's last known address.
  *
- * @param address for datagrams and links
- * @param id whose it was; null where that is not known, as of an address that the one who let it
- *     join did not name
+ * @param address the address for datagrams and links
+ * @param id the member's ID, or null if unknown, as when a join response did not name it
  */
 public record KnownPeer(PeerAddress address, @Nullable NodeId id) {}

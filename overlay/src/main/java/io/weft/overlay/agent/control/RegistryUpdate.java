@@ -30,9 +30,7 @@ public record RegistryUpdate(
                             && host.state() != HostState.ACTIVE));
   }
 
-  /**
-   * Whether networks, leases or policies are otherwise than before: the plan rests on these alone.
-   */
+  /** Whether networks, leases or policies changed. The plan depends only on these. */
   public boolean isOfAddresses() {
     return reset || changes.stream().anyMatch(c -> !(c instanceof RegistryChange.HostIs));
   }

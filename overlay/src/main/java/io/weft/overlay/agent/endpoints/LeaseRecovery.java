@@ -29,16 +29,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a registry that was recovered or restored what it may have lost: that this host is a
- * member, and which blocks its endpoints lie in. Until all hosts have had the time to do so the
- * registry gives no block that seems free to another (INV-IPAM-1). Endpoints in a block that it
- * gives to another host all the same are given up.
+ * Reclaims this host's membership and address blocks after the registry is recovered or restored.
+ * Until all hosts have had time to do so, the registry leases no apparently free block
+ * (INV-IPAM-1). If another host still gets a block, this host gives up its endpoints in it.
  */
 public final class LeaseRecovery implements Controller {
-  /** Asked again after this time when the registry did not take it. */
+  /** The retry delay after a failed claim. */
   public static final long RETRY_MILLIS = 2_000;
 
-  /** Looked at again after this time when it did. */
+  /** The delay before the next check after a successful claim. */
   public static final long LOOK_MILLIS = 30_000;
 
   /** A listed holder that stays silent for this long may be using the address. */
@@ -153,9 +152,8 @@ public final class LeaseRecovery implements Controller {
   }
 
   /**
-   * Whether what is said to be another's may be a reserved address that it had before, and that
-   * went from host to host since: it gives back what it does not have, as soon as it is in this
-   * recovery epoch. Until the registry has rested nobody is given such an address (INV-IPAM-1).
+   * Whether another host's lease may be a reserved address that has since moved. That host returns
+   * it on entering this recovery epoch, and the quarantine prevents reassignment (INV-IPAM-1).
    */
   private boolean mayComeFree(String networkId, IpPrefix block) {
     RegistryView view = replica.view();
@@ -204,7 +202,7 @@ public final class LeaseRecovery implements Controller {
         && !network.reserves(range);
   }
 
-  /** The holder gives the same addresses to others (INV-IPAM-1). */
+  /** Gives up the endpoints in a lost block, whose holder may reuse the addresses (INV-IPAM-1). */
   private void giveUp(Network network, IpPrefix lost) {
     for (LocalEndpoint endpoint : endpoints.known()) {
       if (endpoint.record().networkId().equals(network.id())

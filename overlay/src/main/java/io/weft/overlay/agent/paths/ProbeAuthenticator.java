@@ -114,7 +114,7 @@ final class ProbeAuthenticator {
     return mac != null && mac.verifies(message, tag);
   }
 
-  /** Null until the peer's public key has arrived. */
+  /** The MAC shared with a peer, or null until the peer's public key has arrived. */
   private @Nullable PairwiseMac mac(NodeId peer) {
     PairwiseKeys keys = cluster.access().keys();
     PairwiseMac mac = keys.get(peer);

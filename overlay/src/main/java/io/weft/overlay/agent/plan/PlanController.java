@@ -257,9 +257,8 @@ public final class PlanController implements Controller {
   }
 
   /**
-   * Whoever lost its address to another member, or moved, has no associations in the kernel any
-   * more. Were its keys kept, and the address fell back to it, they would be put to use a second
-   * time, with sequence numbers from the beginning (INV-SEC-2).
+   * Discards the keys of peers that moved or lost their address to another member. Their SAs have
+   * left the kernel, and reinstalling them would reuse sequence numbers (INV-SEC-2).
    */
   private void forgetKeysOfLosers(List<Finding> found) {
     tunnels.heed(found);

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * A network whose subnet held the addresses by which hosts reach each other would draw their
- * packets, those of the tunnels among them, into itself.
+ * Detects subnets that contain a host's underlay address. Such a network would capture the traffic
+ * between hosts, including its own tunnels.
  */
 public final class HostAddresses {
   private HostAddresses() {}

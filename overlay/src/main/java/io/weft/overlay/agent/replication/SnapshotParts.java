@@ -91,7 +91,7 @@ final class SnapshotParts {
       return bytes.size();
     }
 
-    /** Forgets what was begun: its sender is gone. */
+    /** Discards the partial snapshot, because its sender is gone. */
     void reset() {
       bytes.reset();
       index = 0;
@@ -99,8 +99,8 @@ final class SnapshotParts {
     }
 
     /**
-     * Takes a part; says the whole state once it is complete. The beginning of another state ends
-     * the one that is under way.
+     * Adds a part, and returns the snapshot once it is complete. The first part of another snapshot
+     * discards the current one.
      */
     byte @Nullable [] take(StateSnapshot part) {
       if (part.getOffset() == 0 && part.getIndex() != index) {

@@ -232,7 +232,7 @@ public final class Voters {
     return roles;
   }
 
-  /** Whether the registry has a majority without this host, by the members that are there. */
+  /** Whether the live members still form a quorum without this host. */
   public boolean dispensable() {
     Set<NodeId> ids = new TreeSet<>(status.voterIds());
     if (!engineServes()) {

@@ -27,7 +27,7 @@ public record Reachability(
     List<Long> unreachable,
     boolean natUnconfirmed,
     @Nullable PeerAddress address) {
-  /** The key under which it is gossiped. */
+  /** The key of the reachability record in gossip. */
   public static final String KEY = "reach";
 
   /** The maximum length of each list. */

@@ -62,7 +62,7 @@ final class ServiceChanges {
     endpointChanged(backend);
   }
 
-  /** An endpoint that is still unknown counts as changed when it arrives. */
+  /** Marks a remote backend as changed. An unknown one counts as changed when it arrives. */
   void remoteHealthChanged(NodeId host, String endpointId) {
     EndpointRecord backend = endpoints.of(host).get(endpointId);
     if (backend != null) {

@@ -225,10 +225,9 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
   }
 
   /**
-   * Drops the associations that the last plan could not take in. A plan that leaves one out takes
-   * it from the kernel, and if it came back later the kernel would count its packets from one
-   * again: so it must never come back (INV-SEC-2). Who moved gets a new exchange at once, who lost
-   * its address to another when it has one of its own again.
+   * Permanently drops the SAs that the last plan omitted, since reinstalling one would restart its
+   * sequence numbers (INV-SEC-2). A peer that moved gets a new key exchange at once; one that lost
+   * its address gets it when it has an address again.
    */
   public void heed(List<Finding> findings) {
     TreeSet<NodeId> losers = new TreeSet<>();

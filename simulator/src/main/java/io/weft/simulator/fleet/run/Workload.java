@@ -23,7 +23,7 @@ import java.util.function.Function;
 /** Schedules a scenario's workload, and plays the operator's commands in it. */
 final class Workload {
 
-  /** Operator commands wait for failure detection or a quorum. */
+  /** The attempt limit for operator commands, which wait for failure detection or a quorum. */
   private static final int OPERATOR_TRIES = 30;
 
   /** Network names are lowercase, so no scenario can create this one. */

@@ -310,7 +310,7 @@ final class Voter {
     submissions.failAll("the registry's log on this host cannot be written");
   }
 
-  /** Acknowledged entries are already durable. */
+  /** Stops the voter. No flush is needed, because acknowledged entries are already durable. */
   void stop() {
     if (stopped) {
       return;

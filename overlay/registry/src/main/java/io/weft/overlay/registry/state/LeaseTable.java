@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** All leases, indexed by block, holder and quarantine expiry so that no command scans them. */
 public final class LeaseTable {
-  /** Shared by a voter's two state machines, and by the hosts of a simulation. */
+  /** Interns leases, so that a voter's two state machines, or simulated hosts, share them. */
   private static final Interner<Lease> LEASES = Interners.newWeakInterner();
 
   /** Ids are ASCII. */
