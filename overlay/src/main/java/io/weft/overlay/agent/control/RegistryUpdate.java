@@ -30,7 +30,7 @@ public record RegistryUpdate(
                             && host.state() != HostState.ACTIVE));
   }
 
-  /** Whether networks, leases or policies changed. The plan depends only on these. */
+  /** Whether the update is a reset, or changes anything other than host entries. */
   public boolean isOfAddresses() {
     return reset || changes.stream().anyMatch(c -> !(c instanceof RegistryChange.HostIs));
   }
