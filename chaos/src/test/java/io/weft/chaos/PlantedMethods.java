@@ -34,7 +34,12 @@ public final class PlantedMethods {
     return List.of(only);
   }
 
-  /** The same. */
+  /** Leaves the list of stock reject rules unchanged. */
+  public static List<Object> of(Object first, Object second) {
+    return List.of(first, second);
+  }
+
+  /** Leaves the path of the bridge sysctls unchanged. */
   public static Path of(String first, String... more) {
     return Path.of(first, more);
   }
