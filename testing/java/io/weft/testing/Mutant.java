@@ -15,6 +15,8 @@ import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -159,8 +161,7 @@ public record Mutant(String name, List<Edit> edits) {
         for (int i = 0; i < type.parameterCount(); i++) {
           builder.loadLocal(TypeKind.from(type.parameterType(i)), builder.parameterSlot(i));
         }
-        builder.invokestatic(
-            e.owner().describeConstable().orElseThrow(), method.methodName().stringValue(), type);
+        callReplacement(builder, e.owner(), method.methodName().stringValue(), type);
         builder.return_(TypeKind.from(type.returnType()));
         yield 1;
       }
@@ -186,8 +187,7 @@ public record Mutant(String name, List<Edit> edits) {
         for (var element : code) {
           if (element instanceof InvokeInstruction call
               && call.name().stringValue().equals(e.call())) {
-            builder.invokestatic(
-                e.owner().describeConstable().orElseThrow(), e.call(), call.typeSymbol());
+            callReplacement(builder, e.owner(), e.call(), call.typeSymbol());
             changes++;
           } else {
             builder.with(element);
@@ -249,6 +249,20 @@ public record Mutant(String name, List<Edit> edits) {
         yield changes;
       }
     };
+  }
+
+  /** Fails now if the replacement is missing, which the JVM would notice only in a slow test. */
+  private static void callReplacement(
+      CodeBuilder builder, Class<?> owner, String name, MethodTypeDesc type) {
+    String wanted = name + type.descriptorString();
+    for (Method method : owner.getMethods()) {
+      MethodType found = MethodType.methodType(method.getReturnType(), method.getParameterTypes());
+      if (wanted.equals(method.getName() + found.descriptorString())) {
+        builder.invokestatic(owner.describeConstable().orElseThrow(), name, type);
+        return;
+      }
+    }
+    throw new IllegalStateException(owner.getName() + " needs the public static method " + wanted);
   }
 
   private static int answer(MethodModel method, CodeBuilder builder, long number) {
