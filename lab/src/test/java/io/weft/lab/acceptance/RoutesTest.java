@@ -75,7 +75,8 @@ final class RoutesTest {
 
     two.sh("ip link set lan down");
     awaitGateway(1);
-    two.sh("ip link set lan up");
+    // The link lost its IPv6 address when it went down, and other tests route through that address.
+    two.sh("ip link set lan up; ip address replace 2001:db8:1::2/64 dev lan nodad");
     awaitGateway(2);
     two.killAgent();
     try {
