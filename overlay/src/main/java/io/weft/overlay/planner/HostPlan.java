@@ -91,6 +91,11 @@ final class HostPlan {
     if (peer == null) {
       return id.equals(input.self()) ? LOCAL : null;
     }
+    // A host deletes its endpoints before it releases its blocks, and gossip may never report that
+    // (INV-NET-2). It stays a member, because it may still have a vote to hand over.
+    if (peer.released() && !peer.present()) {
+      return null;
+    }
     HostRecord host = peer.host();
     if (host != null && peer.carries() && tunnels.holdsAddress(input, peer)) {
       return new HostRoute(peer.present(), peer.handle(host), host.innerMtu());

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param inherited whether the kernel may still have the previous agent's tunnel to it
  * @param scope null for an admin
  * @param idle whether its tunnel is closed until a frame needs it
+ * @param released whether the registry lists it as left
  */
 public record PlannedPeer(
     NodeId id,
@@ -31,11 +32,12 @@ public record PlannedPeer(
     TunnelPath path,
     boolean inherited,
     @Nullable WorkerScope scope,
-    boolean idle) {
+    boolean idle,
+    boolean released) {
   /** A peer that is reached at its own address. */
   public PlannedPeer(
       NodeId id, MemberState state, long generation, @Nullable HostRecord host, PeerKeys keys) {
-    this(id, state, generation, host, keys, null, TunnelPath.HOME, false, null, false);
+    this(id, state, generation, host, keys, null, TunnelPath.HOME, false, null, false, false);
   }
 
   /** The address that stands for the peer in the data plane. */

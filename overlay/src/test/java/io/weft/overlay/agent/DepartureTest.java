@@ -68,6 +68,21 @@ class DepartureTest {
   }
 
   @Test
+  void theRegistryAloneRemovesTheEntriesOfAHostThatLeft() { // random seed 567859983332
+    SimHost leaving = attachedSecond();
+    world.attached(1, "blue");
+    world.until("1 reaches 2", () -> world.get(1).reachable().size() == 1);
+    leaving.crash(); // gossip reports neither the detach nor the departure
+    world.until("it has failed", () -> knownAs(2, MemberState.FAILED));
+    world.run(60_000);
+    assertThat(world.get(1).reachable()).as("INV-NET-4").hasSize(1);
+
+    world.submit(1, new HostCommands.ReleaseHost(leaving.id));
+    world.run(1_000);
+    assertThat(world.get(1).reachable()).as("INV-NET-2").isEmpty();
+  }
+
+  @Test
   void noAddressIsUsedAnyMoreOnceTheBlocksAreGivenBack() { // INV-IPAM-2; found by the simulator
     world.founded().joined(2, 1);
     world.submit(1, CreateNetwork.named("blue"));

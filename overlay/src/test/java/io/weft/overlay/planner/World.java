@@ -82,7 +82,8 @@ final class World {
           TunnelPath.HOME,
           false,
           null,
-          idle);
+          idle,
+          false);
     }
   }
 

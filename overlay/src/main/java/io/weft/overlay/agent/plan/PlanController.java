@@ -30,6 +30,7 @@ import io.weft.overlay.planner.PlannerInput;
 import io.weft.overlay.policy.PolicyPlanner;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.registry.Capability;
+import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.tunnelhealth.PathStatus;
 import io.weft.security.identity.NodeId;
@@ -134,6 +135,9 @@ public final class PlanController implements Controller {
 
   private void registryUpdated(RegistryUpdate update) {
     log.registryUpdated(update);
+    if (update.hasDepartures()) {
+      context.hostsChanged();
+    }
     if (last != null
         && last.policy().rollbackPossible()
         && replica.view().supports(Capability.HOST_POLICY)) {
@@ -183,7 +187,8 @@ public final class PlanController implements Controller {
               paths.path(member.id()),
               takeover.awaits(member.id()),
               directory.endpoints().scope(member.id()).orElse(null),
-              tunnels.isIdle(member.id()) && !takeover.keepsIdleTunnels()));
+              tunnels.isIdle(member.id()) && !takeover.keepsIdleTunnels(),
+              hasReleased(member.id())));
     }
     HostOptions options = context.options;
     return new PlannerInput(
@@ -195,6 +200,10 @@ public final class PlanController implements Controller {
         replica.view(),
         peers,
         unreachable.peers());
+  }
+
+  private boolean hasReleased(NodeId peer) {
+    return replica.view().host(peer).filter(host -> host.state() == HostState.LEFT).isPresent();
   }
 
   private Planner withCurrentHosts() {
