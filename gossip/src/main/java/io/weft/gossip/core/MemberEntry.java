@@ -40,6 +40,9 @@ final class MemberEntry {
   private float lastMillis = NONE;
   private float secondLastMillis = NONE;
 
+  /** A lower bound on the probe timeout, raised by late acks that give no RTT sample. */
+  float backoffMillis;
+
   // The encoded coordinate; restBits is 0 until a valid one arrives.
   private long axesBits;
   private long restBits;
@@ -123,6 +126,7 @@ final class MemberEntry {
     smoothedMillis = NONE;
     lastMillis = NONE;
     secondLastMillis = NONE;
+    backoffMillis = 0;
     axesBits = 0;
     restBits = 0;
     linkOnly = false;

@@ -26,6 +26,9 @@ final class Prober {
   /** The direct timeout as a multiple of the RTT. */
   private static final int ROUND_TRIPS = 3;
 
+  /** The direct timeout as a multiple of the time that a late ack took. */
+  private static final double BACKOFF_FACTOR = 1.5;
+
   /** Allows for a busy host. */
   private static final long MIN_TIMEOUT_MILLIS = 100;
 
@@ -227,14 +230,20 @@ final class Prober {
   }
 
   private long timeoutMillis(MemberEntry entry) {
+    if (!config.detector().measuredTimeouts()) {
+      return config.probeTimeoutMillis();
+    }
+    long max =
+        Math.max(MAX_TIMEOUT_INTERVALS * config.probeIntervalMillis(), OpenProbes.LONG_PATH_MILLIS);
     float rttMillis = entry.rttMillis();
-    return rttMillis < 0 || !config.detector().measuredTimeouts()
-        ? config.probeTimeoutMillis()
-        : Math.clamp(
-            (long) (ROUND_TRIPS * rttMillis),
-            Math.min(MIN_TIMEOUT_MILLIS, config.probeTimeoutMillis()),
-            Math.max(
-                MAX_TIMEOUT_INTERVALS * config.probeIntervalMillis(), OpenProbes.LONG_PATH_MILLIS));
+    long measured =
+        rttMillis < 0
+            ? config.probeTimeoutMillis()
+            : Math.clamp(
+                (long) (ROUND_TRIPS * rttMillis),
+                Math.min(MIN_TIMEOUT_MILLIS, config.probeTimeoutMillis()),
+                max);
+    return Math.max(measured, Math.min((long) entry.backoffMillis, max));
   }
 
   /**
@@ -535,6 +544,7 @@ final class Prober {
         probe.introduction != null
             && probe.introduction.equals(members.self())
             && entry.item.generation() == probe.generation;
+    updateBackoff(step, route, probe, entry);
     switch (route) {
       case Route.Datagram d
           when route.relayed() && probe.indirectSent -> {} // may be the retry's ack
@@ -547,6 +557,23 @@ final class Prober {
       case Route.Link l -> reachability(step, entry, true);
     }
     return true;
+  }
+
+  /**
+   * An ack that may belong to a retry gives no RTT sample, so a relay that is slower than the
+   * timeout would never be measured. As in Karn's algorithm, the timeout backs off instead. A fast
+   * ack undoes that, so a pause does not slow down later detection.
+   */
+  private void updateBackoff(Step step, Route route, Probe probe, MemberEntry entry) {
+    boolean retried = probe.indirectSent && route.relayed();
+    if (retried && probe.timedOut) {
+      double millis = (step.nowNanos() - probe.sentNanos) / NANOS_PER_MILLI;
+      entry.backoffMillis = (float) (BACKOFF_FACTOR * millis);
+    } else {
+      long pingNanos = retried ? probe.directNanos : probe.sentNanos;
+      double millis = (step.nowNanos() - pingNanos) / NANOS_PER_MILLI;
+      entry.backoffMillis = (float) Math.min(entry.backoffMillis, ROUND_TRIPS * millis);
+    }
   }
 
   /** Reports a member as degraded while only its link works, ignoring occasional loss. */

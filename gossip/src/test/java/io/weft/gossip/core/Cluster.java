@@ -42,6 +42,9 @@ final class Cluster {
   /** Of these hosts no datagram comes or goes; their links work. */
   final TreeSet<Integer> withoutUdp = new TreeSet<>();
 
+  /** Whether datagrams arrive as if through a relay. Only for a cluster of hosts 1 and 2. */
+  boolean relayed;
+
   /** Is told of each datagram. */
   Consumer<byte[]> tap = payload -> {};
 
@@ -233,7 +236,7 @@ final class Cluster {
       boolean blocked =
           withoutUdp.contains(number) || withoutUdp.stream().anyMatch(n -> address(n).equals(to));
       if (payload.length <= pathBytes && !blocked) {
-        transport.sendDatagram(to, payload);
+        transport.sendDatagram(relayed ? address(3 - number) : to, payload);
       }
     }
 
@@ -288,7 +291,7 @@ final class Cluster {
     public void datagram(PeerAddress from, byte[] payload) {
       NodeId sender =
           nodes.stream().filter(n -> n.address.equals(from)).findFirst().orElseThrow().id;
-      input(new GossipInput.DatagramReceived(from, sender, payload));
+      input(new GossipInput.DatagramReceived(relayed ? RELAYED : from, sender, payload));
     }
 
     @Override
