@@ -144,7 +144,20 @@ public final class AgentStart {
             seeds.former(),
             PeerIdFile.aliased(files.directory()).load(),
             copy == null ? null : copy.saved(),
-            local));
+            files.hasLocal() ? local : createLocal(copy)));
+  }
+
+  /** Creates the endpoint file before the first lease, so that its absence later means a loss. */
+  private LocalState createLocal(@Nullable Copy copy) {
+    LocalState state =
+        copy == null ? LocalState.NONE : LocalState.missing(copy.state(), identity.id());
+    try {
+      files.saveLocal(state);
+    } catch (IOException e) {
+      // The agent must start on a failed disk too. The next save or start creates the file.
+      LOG.warn("event=endpoint-file-not-created cause=\"{}\"", e.getMessage());
+    }
+    return state;
   }
 
   /** Saves each replica after the audit entries that it covers. */

@@ -330,8 +330,12 @@ public final class HostFiles {
     SecretFiles.write(peers(), PeersFile.write(peers));
   }
 
+  public boolean hasLocal() {
+    return Files.exists(endpoints());
+  }
+
   public LocalState loadLocal() throws IOException {
-    if (!Files.exists(endpoints())) {
+    if (!hasLocal()) {
       return LocalState.NONE;
     }
     try {

@@ -31,8 +31,10 @@ import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.cluster.ClusterCommands;
 import io.weft.overlay.registry.hosts.HostCommands;
+import io.weft.overlay.registry.leases.LeaseCommands.LeaseBlock;
 import io.weft.overlay.registry.machine.RegistryCodec;
 import io.weft.overlay.registry.machine.RegistryState;
+import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.security.identity.NodeId;
 import io.weft.testing.Prerequisite;
@@ -336,6 +338,17 @@ class AgentStartTest {
         .hasMessageContaining("join again with a token");
   }
 
+  @Test
+  void aMissingEndpointFileSuspendsTheLeases() throws Exception { // INV-IPAM-2
+    assertThat(options(overrides()).local().releaseAsked()).isFalse();
+    knowsOfItself(self -> new LeaseBlock("blue", self, List.of(), false));
+    assertThat(options(overrides()).local().releaseAsked()).as("an unused lease").isFalse();
+
+    Files.delete(directory.resolve("data/endpoints.json"));
+    assertThat(options(overrides()).local().releaseAsked()).isTrue();
+    assertThat(files().loadLocal().releaseAsked()).isTrue();
+  }
+
   /** Its copy of the registry holds this of it, beside that another host founded the cluster. */
   private void knowsOfItself(Function<NodeId, RegistryCommand> last) throws IOException {
     NodeId self = files().loadIdentity().id();
@@ -346,6 +359,7 @@ class AgentStartTest {
         List.of(
             new ClusterCommands.CreateGenesis("weft", blob, other, "two", blob, 10_000),
             new HostCommands.RegisterHost(self, "one"),
+            new CreateNetwork("blue", IpPrefix.parseSubnet("10.40.0.0/16"), null, 0, 0, 0),
             last.apply(self));
     for (int i = 0; i < log.size(); i++) {
       byte[] key = ByteBuffer.allocate(RegistryLimits.IDEMPOTENCY_KEY_BYTES).putInt(i + 1).array();

@@ -139,8 +139,8 @@ final class Allocator {
     if (table.releaseAsked()) {
       return new Refusal(
           Refusal.Kind.NO_QUORUM,
-          "this host was asked to leave, and its blocks may have been released already; if it"
-              + " stays, try again when the registry has a quorum");
+          "this host was asked to leave or lost its endpoint file, so its blocks may have been"
+              + " released; try again in 30 s, once the registry has a quorum");
     }
     if (network == null) {
       return new Refusal(

@@ -1,7 +1,9 @@
 package io.weft.overlay.endpoint;
 
 import io.weft.collect.PersistentMap;
+import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.leases.LeaseCommands.ReturnRange;
+import io.weft.security.identity.NodeId;
 import java.util.Collection;
 import java.util.List;
 
@@ -43,6 +45,15 @@ public record LocalState(
         List.of(),
         PersistentMap.empty(),
         PersistentMap.empty());
+  }
+
+  /**
+   * The state of a host whose endpoint file is missing. The file may have recorded the release of
+   * any lease that the stored replica still lists, so a release counts as pending (INV-IPAM-2).
+   */
+  public static LocalState missing(RegistryView replica, NodeId self) {
+    boolean holdsLeases = replica.leases().stream().anyMatch(lease -> lease.holder().equals(self));
+    return new LocalState(List.of(), List.of(), holdsLeases);
   }
 
   /** The endpoints, ordered by ID. */

@@ -7,6 +7,7 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.endpoints.LocalEndpoints;
 import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.ReservedAddresses;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.leases.LeaseCommands.LeaseAddress;
@@ -104,6 +105,29 @@ class ReservedEndpointTest {
     assertThat(two.registry().leases()).extracting(Lease::holder).containsExactly(two.id);
     assertThat(world.await(world.attaching(2, web())).refusal().kind())
         .isEqualTo(Refusal.Kind.NO_QUORUM);
+  }
+
+  @Test
+  void aReleaseOfUnknownOutcomeOutlivesTheEndpointFile_INV_IPAM_2() {
+    SimHost two = world.get(2);
+    assertThat(LocalState.missing(two.registry(), two.id)).isEqualTo(LocalState.NONE);
+    LocalEndpoint first = world.await(world.attaching(2, web())).granted();
+    world.network.filter = (_, _, _, _) -> !leases().isEmpty();
+    world.await(world.detaching(2, first.record().id())).granted();
+    LocalState lost = LocalState.missing(two.registry(), two.id);
+    two.crash();
+    two.saved = lost;
+    world.network.cut(2);
+    world.await(world.attaching(1, web())).granted();
+    two.restart();
+    world.run(ReservedAddresses.LOOK_MILLIS);
+
+    assertThat(world.await(world.attaching(2, web())).refusal().message())
+        .contains("lost its endpoint file");
+    world.network.heal();
+    world.until("a quorum confirms its leases", () -> !two.saved.releaseAsked());
+    assertThat(world.await(world.attaching(2, web())).refusal().message()).contains("held by host");
+    world.attached(2, "blue");
   }
 
   @Test

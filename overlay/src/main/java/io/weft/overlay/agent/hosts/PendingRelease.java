@@ -7,7 +7,7 @@ import io.weft.overlay.endpoint.EndpointController;
 /**
  * Tracks an unanswered release of this host's blocks, which may have committed or may yet commit.
  * The blocks were unused, and stay so until the outcome is known (INV-IPAM-2). This state survives
- * restarts.
+ * restarts. A host that lost its endpoint file also starts in this state.
  *
  * <p>The outcome is known once the registry answers a request sent after the release has expired on
  * every voter: a release not committed by then never will be.

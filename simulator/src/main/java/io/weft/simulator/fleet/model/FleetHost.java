@@ -278,7 +278,7 @@ public final class FleetHost implements Machine {
       environment.note("host " + number + " cannot start: it has left its cluster");
       return;
     }
-    if (start.movesDamagedEndpoints()) {
+    if (start.movesDamagedEndpoints(made)) {
       phase = Phase.DOWN;
       environment.note("host " + number + " cannot start: its endpoint file is damaged");
       supervise();

@@ -20,6 +20,7 @@ import io.weft.vxlan.driver.EspOverhead;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** Models the agent's startup sequence. */
 final class HostStart {
@@ -41,13 +42,15 @@ final class HostStart {
   }
 
   /** Models an operator discarding a corrupt endpoint file; returns whether it was corrupt. */
-  boolean movesDamagedEndpoints() {
+  boolean movesDamagedEndpoints(Identities.Made made) {
     if (!disk.rottenEndpoints) {
       return false;
     }
     disk.rottenEndpoints = false;
     disk.endpointsDiscardedNanos = host.world().nowNanos();
-    disk.local = LocalState.NONE;
+    RegistryState replica = replica();
+    disk.local =
+        replica == null ? LocalState.NONE : LocalState.missing(replica, made.identity().id());
     host.environment().monitor().endpointsChanged();
     return true;
   }
@@ -118,18 +121,21 @@ final class HostStart {
 
   /** Whether the agent refuses to start, because this host has left its cluster. */
   boolean hasLeft(Identities.Made made) {
+    RegistryState state = replica();
+    return state != null
+        && state.host(made.identity().id()).filter(h -> h.state() == HostState.LEFT).isPresent()
+        && !LeaveController.mustResume(
+            state, made.identity().id(), AtomixEngine.hasState(disk.log(disk.recoveryEpoch())));
+  }
+
+  /** Loads the stored replica, and discards it if it is malformed. */
+  private @Nullable RegistryState replica() {
     HostOptions.SavedRegistry saved = disk.loadRegistry();
-    if (saved == null) {
-      return false;
-    }
     try {
-      RegistryState state = RegistryState.restore(saved.state().toByteArray());
-      return state.host(made.identity().id()).filter(h -> h.state() == HostState.LEFT).isPresent()
-          && !LeaveController.mustResume(
-              state, made.identity().id(), AtomixEngine.hasState(disk.log(disk.recoveryEpoch())));
+      return saved == null ? null : RegistryState.restore(saved.state().toByteArray());
     } catch (MalformedRegistryException e) {
       disk.registry = null;
-      return false;
+      return null;
     }
   }
 
