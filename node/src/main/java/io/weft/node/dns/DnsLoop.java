@@ -75,6 +75,19 @@ final class DnsLoop implements AutoCloseable {
     }
   }
 
+  /**
+   * Waits until the event loop has polled its selector again. Only then does Java release the
+   * socket of a closed channel, although Netty reports the close earlier.
+   */
+  @SuppressWarnings("FutureReturnValueIgnored") // both futures are awaited
+  void awaitSelect() {
+    // A timer that the loop sets itself fires in its next iteration, which starts with a select.
+    loop.submit(() -> loop.schedule(() -> {}, 0, TimeUnit.NANOSECONDS))
+        .syncUninterruptibly()
+        .getNow()
+        .awaitUninterruptibly();
+  }
+
   @Override
   public void close() {
     loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();

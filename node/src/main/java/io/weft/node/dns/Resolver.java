@@ -240,7 +240,10 @@ final class Resolver implements AutoCloseable {
     }
   }
 
-  /** May block for an RCU grace period while the kernel removes the table. */
+  /**
+   * Frees the ports before it returns. May block for an RCU grace period while the kernel removes
+   * the table.
+   */
   @Override
   public void close() {
     // A client sees the end of its connection only while the table translates it.
@@ -256,5 +259,6 @@ final class Resolver implements AutoCloseable {
     Optional.ofNullable(interception).ifPresent(Interception::close);
     // On the event loop, which may be using the descriptor.
     loop.eventLoop().submit(namespace::close).awaitUninterruptibly();
+    loop.awaitSelect();
   }
 }

@@ -204,8 +204,8 @@ public final class NettyTransport implements Transport {
 
   private PortTakenException bindFailure(
       String protocol, PeerAddress bind, @Nullable Throwable cause) {
-    loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-    datagramLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    // The caller may retry at once, and a closed channel keeps its port until its selector lets go.
+    stopLoops();
     String why = cause == null ? "unknown" : LinkHandler.rootMessage(cause);
     return new PortTakenException(
         "cannot listen on "
@@ -362,6 +362,10 @@ public final class NettyTransport implements Transport {
     listener = null;
     server.close().awaitUninterruptibly();
     udp.close().awaitUninterruptibly();
+    stopLoops();
+  }
+
+  private void stopLoops() {
     loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
     datagramLoop.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
   }
