@@ -13,7 +13,7 @@ public record AddressClaim(String networkId, IpAddress address, Claimant claiman
     return key(networkId, address);
   }
 
-  static String key(String networkId, IpAddress address) {
+  public static String key(String networkId, IpAddress address) {
     return networkId + " " + address;
   }
 

@@ -1,21 +1,31 @@
 package io.weft.runtimes.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.ApiException;
+import io.weft.node.api.HttpExchange;
 import io.weft.overlay.endpoint.AddressClaim;
 import io.weft.overlay.endpoint.Claimant;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LifecycleView;
+import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +36,10 @@ final class ClaimTracker implements AutoCloseable {
   private static final String COMPOSE = "com.docker.compose.";
   private static final Duration CREATE_TO_START = Duration.ofSeconds(2);
   private static final int MAX_INSPECTIONS = 16;
+  private static final int HISTORY_MILLIS = 3_000;
+
+  /** More events than the engine buffers for a subscriber, and so more than a stream can lag. */
+  private static final int REMEMBERED_EVENTS = 2_048;
 
   private final ControlPlane control;
   private final Engine engine;
@@ -41,7 +55,23 @@ final class ClaimTracker implements AutoCloseable {
   /** The containers that have never started and have a claimant's name, keyed by that name. */
   private final Map<String, Claimant> replacements = new ConcurrentHashMap<>();
 
+  /** Each endpoint's container, in case no inspection sees its addresses. */
+  private final Map<Owner, Joined> joined = new ConcurrentHashMap<>();
+
+  /** The latest events, since one may come from both the stream and {@link #catchUp}. */
+  private final SequencedSet<String> applied = new LinkedHashSet<>();
+
+  /** The time up to which events are applied; null before the first {@link #resync}. */
+  private @Nullable Instant appliedUntil;
+
   private volatile long newUntilNanos = System.nanoTime();
+
+  private record Joined(String containerId, String name, Set<String> fixed) {
+    Claimant claimant(IpAddress address) {
+      return new Claimant(
+          Owner.Kind.DOCKER, containerId, name, fixed.contains(address.toString()), "", "");
+    }
+  }
 
   ClaimTracker(ControlPlane control, Engine engine, Bindings bindings) {
     this.control = control;
@@ -50,7 +80,8 @@ final class ClaimTracker implements AutoCloseable {
   }
 
   /** Catches up with what happened while there was no event stream. */
-  void resync() {
+  synchronized void resync() {
+    appliedUntil = Instant.now();
     replacements.clear();
     JsonNode containers;
     try {
@@ -77,20 +108,52 @@ final class ClaimTracker implements AutoCloseable {
     missing.values().forEach(this::removed);
   }
 
+  /**
+   * Applies the events that the stream has not delivered yet. Driver calls use another connection,
+   * so an address request can overtake the events that say which container it is for.
+   */
+  void catchUp() {
+    Instant since;
+    synchronized (this) { // waits for a resync or an event in progress
+      since = appliedUntil;
+    }
+    if (since == null) {
+      resync();
+      return;
+    }
+    try (HttpExchange history = engine.history(since, "connect", "create", "start", "destroy")) {
+      for (String line; (line = history.readLine(HISTORY_MILLIS)) != null; ) {
+        observe(line);
+      }
+    } catch (IOException e) {
+      LOG.warn("event=docker-claims-stale cause=\"{}\"", e.getMessage());
+    }
+  }
+
   /** Takes a line of the engine's event stream. */
-  void observe(String line) throws IOException {
+  synchronized void observe(String line) throws IOException {
     JsonNode event = Engine.JSON.readTree(line);
     String id = event.at("/Actor/ID").asText();
     JsonNode attributes = event.at("/Actor/Attributes");
     String name = stableName(attributes.path("name").asText(), attributes);
-    switch (event.path("Type").asText() + " " + event.path("Action").asText()) {
+    String kind = event.path("Type").asText() + " " + event.path("Action").asText();
+    Instant time = Instant.EPOCH.plusNanos(event.path("timeNano").asLong());
+    if (id.isEmpty() || !applied.add(time + " " + kind + " " + id)) {
+      return;
+    }
+    if (applied.size() > REMEMBERED_EVENTS) {
+      applied.removeFirst();
+    }
+    appliedUntil = time;
+    switch (kind) {
       case "network connect" -> {
         if (bindings.all().containsKey(id)) {
           inspectLater(attributes.path("container").asText());
         }
       }
       case "container create" -> {
-        newUntilNanos = System.nanoTime() + CREATE_TO_START.toNanos();
+        long ageNanos = Math.max(0, Duration.between(time, Instant.now()).toNanos());
+        newUntilNanos = System.nanoTime() - ageNanos + CREATE_TO_START.toNanos();
         created(id, name);
       }
       case "container start" -> {
@@ -107,6 +170,53 @@ final class ClaimTracker implements AutoCloseable {
       replacements.put(name, new Claimant(Owner.Kind.DOCKER, id, name));
       inspectLater(id);
     }
+  }
+
+  /** Notes which container an endpoint belongs to, from the container's summary. */
+  void joined(Owner owner, JsonNode summary) {
+    Set<String> fixed =
+        summary
+            .at("/NetworkSettings/Networks")
+            .valueStream()
+            .flatMap(
+                n -> Stream.of(n.at("/IPAMConfig/IPv4Address"), n.at("/IPAMConfig/IPv6Address")))
+            .map(address -> address.asText(""))
+            .collect(Collectors.toSet());
+    String name = stableName(summary.at("/Names/0").asText(), summary.path("Labels"));
+    joined.put(owner, new Joined(summary.path("Id").asText(), name, fixed));
+  }
+
+  /**
+   * Records the missing claims of an endpoint that is about to be released. If its container stops
+   * before the connect event is handled, the inspection shows no addresses.
+   */
+  void releasing(Owner owner) {
+    Joined container = joined.remove(owner);
+    if (container == null) {
+      return;
+    }
+    for (EndpointRequest.Claim claim :
+        control.endpoints(local -> missingClaims(local, owner, container))) {
+      var _ = control.step(_ -> claim);
+    }
+  }
+
+  private static List<EndpointRequest.Claim> missingClaims(
+      LifecycleView local, Owner owner, Joined container) {
+    LocalEndpoint endpoint = local.of(owner).orElse(null);
+    if (endpoint == null) {
+      return List.of();
+    }
+    String networkId = endpoint.record().networkId();
+    List<EndpointRequest.Claim> missing = new ArrayList<>();
+    for (InetAddress ip : endpoint.record().ips()) {
+      IpAddress address = IpAddress.of(ip);
+      AddressClaim known = local.claims().get(AddressClaim.key(networkId, address));
+      if (known == null || !known.claimant().id().equals(container.containerId())) {
+        missing.add(new EndpointRequest.Claim(networkId, address, container.claimant(address)));
+      }
+    }
+    return missing;
   }
 
   /** The claim's container or its replacement; null if there is neither. */
@@ -204,6 +314,7 @@ final class ClaimTracker implements AutoCloseable {
 
   private synchronized void removed(Claimant container) {
     pending.remove(container.id());
+    joined.values().removeIf(j -> j.containerId().equals(container.id()));
     replacements.values().removeIf(c -> c.id().equals(container.id()));
     var _ = control.step(_ -> new EndpointRequest.ContainerRemoved(container));
   }

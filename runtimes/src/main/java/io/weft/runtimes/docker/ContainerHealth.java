@@ -60,7 +60,7 @@ final class ContainerHealth {
   /** Replaces what is known with the engine's view. Call it after subscribing to events. */
   void resync() throws IOException {
     signalled.clear();
-    try (HttpExchange history = engine.history(STOPPING, "kill", "start")) {
+    try (HttpExchange history = engine.history(Instant.now().minus(STOPPING), "kill", "start")) {
       for (String line = "{}"; line != null; line = history.readLine(Engine.TIMEOUT_MILLIS)) {
         observe(line);
       }

@@ -47,9 +47,15 @@ final class Containers {
   private final Engine engine;
   private final BooleanSupplier engineReady;
   private final DiscoveredContainers discovered;
+  private final ClaimTracker claims;
   private final Map<Owner, Description> known = new ConcurrentHashMap<>();
 
-  Containers(Engine engine, BooleanSupplier engineReady, DiscoveredContainers discovered) {
+  Containers(
+      Engine engine,
+      BooleanSupplier engineReady,
+      DiscoveredContainers discovered,
+      ClaimTracker claims) {
+    this.claims = claims;
     this.discovered = discovered;
     this.engine = engine;
     this.engineReady = engineReady;
@@ -57,7 +63,7 @@ final class Containers {
 
   /** Caches a joining container's names and labels, and returns its ID, if the engine responds. */
   Optional<String> identify(Owner owner) {
-    int timeout = engineReady.getAsBoolean() ? JOIN_MILLIS : BOOT_MILLIS;
+    int timeout = engineReady.getAsBoolean() || engine.hasClients() ? JOIN_MILLIS : BOOT_MILLIS;
     try {
       JsonNode network = engine.network(owner.slot(), timeout);
       for (JsonNode endpoint : network.path("Containers")) {
@@ -65,6 +71,7 @@ final class Containers {
           String name = endpoint.path("Name").asText();
           Optional<JsonNode> found = engine.container(name, timeout);
           if (found.isPresent()) {
+            claims.joined(owner, found.get());
             remember(owner, partial(name, found.get(), storedAliases(found.get(), network)));
           }
           return found.map(summary -> summary.path("Id").asText());

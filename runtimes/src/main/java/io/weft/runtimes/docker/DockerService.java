@@ -60,13 +60,13 @@ public final class DockerService implements AutoCloseable {
       WeftConfig.Docker config, Path stateFile, ControlPlane control, DnsService dns) {
     this.control = control;
     engine = new Engine(config.socket());
-    Releases releases = new Releases(control, engine);
     bindings = new Bindings(stateFile);
+    claims = new ClaimTracker(control, engine, bindings);
+    Releases releases = new Releases(control, engine, claims);
     discovered = new DiscoveredContainers(control, engine);
-    Containers descriptions = new Containers(engine, () -> events != null, discovered);
+    Containers descriptions = new Containers(engine, () -> events != null, discovered, claims);
     AutomaticSubnets subnets = new AutomaticSubnets(control, bindings);
     networks = new NetworkController(control, engine, bindings, subnets);
-    claims = new ClaimTracker(control, engine, bindings);
     ipam =
         new IpamDriver(
             control,

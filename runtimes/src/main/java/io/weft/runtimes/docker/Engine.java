@@ -7,12 +7,12 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.HttpExchange;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -71,6 +71,20 @@ final class Engine {
     }
   }
 
+  /**
+   * Whether the engine is serving an API client, such as a {@code docker run}. Unlike a timeout,
+   * this tells a slow engine from a booting one, which listens but accepts no connection. False if
+   * the agent cannot see the engine's process.
+   */
+  boolean hasClients() {
+    try {
+      return EngineProcess.of(socket.resolveSibling("docker.pid"))
+          .hasAccepted(String.valueOf(socket.toRealPath().getFileName()));
+    } catch (IOException | UncheckedIOException _) {
+      return false;
+    }
+  }
+
   /** Forgets what an upgrade of the engine can change. */
   void reset() {
     nameServers = null;
@@ -112,11 +126,10 @@ final class Engine {
   }
 
   /** The recent events that the engine still has, one per line. */
-  HttpExchange history(Duration age, String... actions) throws IOException {
-    Instant now = Instant.now();
+  HttpExchange history(Instant since, String... actions) throws IOException {
     return events(
         "since=%s&until=%s&%s"
-            .formatted(timestamp(now.minus(age)), timestamp(now), filter("event", actions)));
+            .formatted(timestamp(since), timestamp(Instant.now()), filter("event", actions)));
   }
 
   private static String timestamp(Instant time) {

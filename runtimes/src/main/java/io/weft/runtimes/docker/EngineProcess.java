@@ -2,9 +2,13 @@ package io.weft.runtimes.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -15,6 +19,9 @@ import java.util.stream.Stream;
  * @param words its command line
  */
 record EngineProcess(Path directory, List<String> words) {
+  /** A line of {@code /proc/net/unix} for an accepted connection, with its inode and path. */
+  private static final Pattern ACCEPTED = Pattern.compile(" 0001 03 +([1-9][0-9]*) (/.*)");
+
   static EngineProcess of(Path pidFile) throws IOException {
     Path directory = Path.of("/proc", Files.readString(pidFile).strip());
     String commandLine = Files.readString(directory.resolve("cmdline"));
@@ -35,6 +42,34 @@ record EngineProcess(Path directory, List<String> words) {
             : Engine.JSON.missingNode();
     Stream<JsonNode> values = value.isTextual() ? Stream.of(value) : value.valueStream();
     return Stream.concat(flags(name), values.map(JsonNode::asText));
+  }
+
+  /**
+   * Whether this process holds a connection that it accepted on a Unix socket of this file name.
+   */
+  boolean hasAccepted(String socketName) throws IOException {
+    // Only the name is compared, because /run is also /var/run, and may be mounted elsewhere.
+    Set<String> connections =
+        ACCEPTED
+            .matcher(Files.readString(directory.resolve("net/unix"), StandardCharsets.ISO_8859_1))
+            .results()
+            .filter(line -> line.group(2).endsWith("/" + socketName))
+            .map(line -> "socket:[" + line.group(1) + "]")
+            .collect(Collectors.toSet());
+    if (connections.isEmpty()) {
+      return false;
+    }
+    try (Stream<Path> descriptors = Files.list(directory.resolve("fd"))) {
+      return descriptors.map(EngineProcess::target).anyMatch(connections::contains);
+    }
+  }
+
+  private static String target(Path descriptor) {
+    try {
+      return Files.readSymbolicLink(descriptor).toString();
+    } catch (IOException _) {
+      return ""; // closed since the listing
+    }
   }
 
   private Stream<String> flags(String name) {

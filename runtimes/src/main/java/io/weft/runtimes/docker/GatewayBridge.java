@@ -45,7 +45,7 @@ final class GatewayBridge {
 
   /** The engine's settings, or the last known ones while it boots. */
   OutboundSettings outbound() {
-    if (defaults == null && engineReady.getAsBoolean()) {
+    if (defaults == null && hasBooted()) {
       reconcile();
     }
     return outbound;
@@ -58,8 +58,9 @@ final class GatewayBridge {
 
   /** Prepares the network for a Join, and refuses one whose ports would be too widely published. */
   void admit(JsonNode join) {
-    // A booting engine serves no API, and only restarts containers that it ran before.
-    if (!engineReady.getAsBoolean() && !engine.responds(BOOT_MILLIS)) {
+    // A booting engine serves no API, and only restarts containers that it ran before. A slow one
+    // may accept the probe, or the agent's subscription, while the probe waits.
+    if (!hasBooted() && !engine.responds(BOOT_MILLIS) && !hasBooted()) {
       return;
     }
     // Without defaults, the network that Docker creates is right.
@@ -78,8 +79,11 @@ final class GatewayBridge {
     }
   }
 
-  synchronized void reconcile() {
+  private boolean hasBooted() {
+    return engineReady.getAsBoolean() || engine.hasClients();
+  }
 
+  synchronized void reconcile() {
     try {
       Map<String, String> known = defaults;
       BridgeSettings settings =

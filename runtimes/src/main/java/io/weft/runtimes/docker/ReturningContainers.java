@@ -28,6 +28,13 @@ record ReturningContainers(
 
   /** The former addresses of the containers that are connecting now, most likely first. */
   List<IpAddress> formerAddresses(Network network, boolean ipv6) throws IOException {
+    if (control.endpoints(local -> local.idleClaims(network.id())).isEmpty()) {
+      return List.of();
+    }
+    boolean booted = engineReady.getAsBoolean() || engine.hasClients();
+    if (booted) {
+      tracker.catchUp();
+    }
     Set<String> pending = tracker.pending();
     List<Candidate> candidates = candidates(network, ipv6);
     if (candidates.isEmpty()) {
@@ -35,7 +42,7 @@ record ReturningContainers(
     }
     StartOrder order = new StartOrder();
     candidates.removeIf(c -> order.covers(c.container()) && !order.isMounted(c.container()));
-    if (engineReady.getAsBoolean()) {
+    if (booted) {
       candidates = connecting(candidates, order, pending);
     }
     return candidates.stream()

@@ -15,7 +15,8 @@ final class DriverRig implements AutoCloseable {
   final AutomaticSubnets subnets;
   final NetworkController networks;
   final IpamDriver ipam;
-  private final ClaimTracker claims;
+  final ClaimTracker claims;
+  final Releases releases;
 
   DriverRig(Path directory) throws IOException {
     Path socket = directory.resolve("engine");
@@ -25,10 +26,11 @@ final class DriverRig implements AutoCloseable {
     subnets = new AutomaticSubnets(control, bindings);
     networks = new NetworkController(control, client, bindings, subnets);
     claims = new ClaimTracker(control, client, bindings);
+    releases = new Releases(control, client, claims);
     ipam =
         new IpamDriver(
             control,
-            new Releases(control, client),
+            releases,
             networks,
             bindings,
             subnets,

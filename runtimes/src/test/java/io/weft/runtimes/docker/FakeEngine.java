@@ -13,13 +13,23 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 
-/** The Engine API's networks and containers, without events, on a Unix socket. */
+/** The Engine API's networks, containers and past events, on a Unix socket. */
 final class FakeEngine implements AutoCloseable {
   final Map<String, JsonNode> networks = new ConcurrentSkipListMap<>();
   final Map<String, JsonNode> containers = new ConcurrentSkipListMap<>();
+  final List<String> events = new CopyOnWriteArrayList<>();
+
+  /** The paths whose requests are accepted, but get no response. */
+  final Set<String> stalled = ConcurrentHashMap.newKeySet();
+
+  private final List<SocketChannel> accepted = new CopyOnWriteArrayList<>();
   private final AtomicInteger ids = new AtomicInteger();
   private final ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
 
@@ -40,21 +50,35 @@ final class FakeEngine implements AutoCloseable {
 
   private void serve() {
     while (server.isOpen()) {
-      try (SocketChannel client = server.accept()) {
-        Object body =
-            respond(new BufferedReader(Channels.newReader(client, StandardCharsets.UTF_8)));
-        client.write(
-            StandardCharsets.UTF_8.encode(
-                "HTTP/1.0 200 OK\r\n\r\n" + Engine.JSON.writeValueAsString(body)));
+      try {
+        handle(server.accept());
       } catch (IOException _) {
         // Closed, or the client reports it.
       }
     }
   }
 
-  private Object respond(BufferedReader request) throws IOException {
-    String[] line =
-        request.lines().takeWhile(header -> !header.isEmpty()).toList().getFirst().split(" ", -1);
+  private void handle(SocketChannel client) throws IOException {
+    accepted.add(client);
+    var request = new BufferedReader(Channels.newReader(client, StandardCharsets.UTF_8));
+    List<String> head = request.lines().takeWhile(header -> !header.isEmpty()).toList();
+    if (head.isEmpty()) {
+      return; // the client was interrupted
+    }
+    String[] line = head.getFirst().split(" ", -1);
+    if (stalled.contains(line[1])) {
+      return;
+    }
+    try (client) {
+      String body =
+          line[1].startsWith("/events")
+              ? events.stream().map(event -> event + "\n").collect(Collectors.joining())
+              : Engine.JSON.writeValueAsString(respond(line, request));
+      client.write(StandardCharsets.UTF_8.encode("HTTP/1.0 200 OK\r\n\r\n" + body));
+    }
+  }
+
+  private Object respond(String[] line, BufferedReader request) throws IOException {
     if (line[1].startsWith("/containers/")) {
       String id = line[1].split("[/?]", -1)[2];
       return id.equals("json")
@@ -64,12 +88,20 @@ final class FakeEngine implements AutoCloseable {
     return switch (line[0]) {
       case "POST" -> add(Engine.JSON.createParser(request).readValueAsTree());
       case "DELETE" -> networks.remove(line[1].substring("/networks/".length()));
-      default -> networks.values();
+      default ->
+          networks.values().stream()
+              .filter(network -> line[1].equals("/networks/" + network.path("Name").asText()))
+              .map(Object.class::cast)
+              .findFirst()
+              .orElse(networks.values());
     };
   }
 
   @Override
   public void close() throws IOException {
     server.close();
+    for (SocketChannel client : accepted) {
+      client.close();
+    }
   }
 }

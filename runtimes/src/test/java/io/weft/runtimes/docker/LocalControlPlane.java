@@ -95,7 +95,7 @@ final class LocalControlPlane implements ControlPlane, EndpointHost {
   }
 
   @Override
-  public <T> CompletableFuture<T> ask(Function<Reply<T>, HostInput> request) {
+  public synchronized <T> CompletableFuture<T> ask(Function<Reply<T>, HostInput> request) {
     CompletableFuture<T> response = new CompletableFuture<>();
     HostInput input =
         request.apply(
@@ -108,6 +108,10 @@ final class LocalControlPlane implements ControlPlane, EndpointHost {
       submit(submit.command(), submit.reply());
     } else if (input instanceof HostInput.EndpointStep(EndpointRequest step)) {
       endpoints.handle(step);
+      if (step instanceof EndpointRequest.Claim
+          || step instanceof EndpointRequest.ContainerRemoved) {
+        return response; // these have no reply
+      }
     }
     while (!unwiring.isEmpty()) {
       endpoints.unwired(unwiring.removeFirst(), null);
@@ -122,7 +126,7 @@ final class LocalControlPlane implements ControlPlane, EndpointHost {
   }
 
   @Override
-  public <T> T endpoints(Function<LifecycleView, T> question) {
+  public synchronized <T> T endpoints(Function<LifecycleView, T> question) {
     return question.apply(endpoints);
   }
 
