@@ -99,15 +99,14 @@ final class RegistryRecoveryTest {
         .asString()
         .contains("this host's last known state");
 
-    long before = System.nanoTime();
     Outcome refused = lab.weft(3, "network", "create", "red");
     assertThat(refused.code()).isEqualTo(5);
     assertThat(refused.errorLines())
         .singleElement()
         .asString()
-        .contains("nothing was changed")
+        .as("the immediate refusal; a request that timed out has another message")
+        .contains("nothing was changed: the registry has had no quorum for")
         .contains("host1, host2");
-    assertThat(System.nanoTime() - before).as("no 15 s are waited").isLessThan(14_000_000_000L);
   }
 
   @Test
