@@ -30,6 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The lab with real namespaces and processes, but with agents that only pretend. */
 final class LabTest {
+  private static final int REPLY_MILLIS = 20_000;
+  private static final int SILENCE_MILLIS = 300;
+
   private static final int MTU = 1500;
 
   @TempDir Path root = Path.of("unset");
@@ -119,15 +122,15 @@ final class LabTest {
     lab.cont(1);
     await(() -> lab.status().hosts().getFirst().state().equals("running"));
 
-    assertThat(reaches()).isTrue();
+    assertThat(reaches(REPLY_MILLIS)).isTrue();
     assertThat(lab.partition(Partition.parse("1/2", false, 2)).cuts()).hasSize(2);
-    assertThat(reaches()).isFalse();
+    assertThat(reaches(SILENCE_MILLIS)).isFalse();
     assertThat(lab.heal().cuts()).isEmpty();
-    assertThat(reaches()).isTrue();
+    assertThat(reaches(REPLY_MILLIS)).isTrue();
     lab.loss(2, 100);
-    assertThat(reaches()).isFalse();
+    assertThat(reaches(SILENCE_MILLIS)).isFalse();
     assertThat(lab.loss(2, 0).lossPercent()).isEmpty();
-    assertThat(reaches()).isTrue();
+    assertThat(reaches(REPLY_MILLIS)).isTrue();
 
     List<ProcessRef> processes = processes();
     assertThat(lab.down()).isTrue();
@@ -174,11 +177,11 @@ final class LabTest {
     return processes;
   }
 
-  private boolean reaches() {
+  private boolean reaches(int timeoutMillis) {
     Path first = Path.of(lab.status().hosts().getFirst().netns());
     try (NetworkNamespace namespace = NetworkNamespace.open(first);
         Ping ping = new Ping(namespace)) {
-      return ping.once(LabNetwork.address(2), 56, 300).isPresent();
+      return ping.once(LabNetwork.address(2), 56, timeoutMillis).isPresent();
     }
   }
 

@@ -223,7 +223,19 @@ final class AcceptanceLab implements AutoCloseable {
     return new Attached(host, view, netns);
   }
 
+  /** Sends one ping, and waits long enough that only its loss fails the test. */
+  void assertPings(Attached from, Attached to) {
+    if (!pings(from, to, TIMEOUT_SECONDS * 1_000)) {
+      throw new AssertionError(from.view().name() + " got no reply from " + to.view().name());
+    }
+  }
+
+  /** Sends one ping with a short timeout, for polling or an expected drop. */
   boolean pings(Attached from, Attached to) {
+    return pings(from, to, PING_TIMEOUT_MILLIS);
+  }
+
+  private boolean pings(Attached from, Attached to, int timeoutMillis) {
     Ping ping =
         pings.computeIfAbsent(
             from.netns(),
@@ -232,7 +244,7 @@ final class AcceptanceLab implements AutoCloseable {
                 return new Ping(namespace);
               }
             });
-    return ping.once(to.address(), PAYLOAD_BYTES, PING_TIMEOUT_MILLIS).isPresent();
+    return ping.once(to.address(), PAYLOAD_BYTES, timeoutMillis).isPresent();
   }
 
   /** Waits until each of these reaches each other (INV-NET-1). */

@@ -276,7 +276,7 @@ final class LabLifecycleTest {
   void aOneWayPartitionHealsToo() throws Exception {
     lab.lab().partition(Partition.parse("1/2", true, HOSTS));
     assertThat(lab.pings(ENDPOINTS.get(0), ENDPOINTS.get(1))).isFalse();
-    assertThat(lab.pings(ENDPOINTS.get(0), ENDPOINTS.get(2))).isTrue();
+    lab.assertPings(ENDPOINTS.get(0), ENDPOINTS.get(2));
     lab.lab().heal();
     lab.untilAllAlive();
     lab.untilAllPing(ENDPOINTS);

@@ -78,7 +78,7 @@ final class WireTest {
         WireTap onWire = new WireTap(wire);
         WireTap inside = tap(second.netns())) {
       for (int i = 0; i < 10; i++) {
-        assertThat(lab.pings(first, second)).isTrue();
+        lab.assertPings(first, second);
         Echo.untilEchoed(first, second, repeated(secret));
       }
       // The same tap where it is clear shows that it would have found these bytes.
@@ -179,7 +179,7 @@ final class WireTest {
       // Agents send path probes to the same port whenever a tunnel is slow to respond.
       prober.send(LabNetwork.address(1), ESP_PORT, new byte[PATH_PROBE_BYTES]);
       sender.send(first.address(), Echo.PORT, repeated(secret));
-      assertThat(target.receives(repeated(secret))).isTrue();
+      AcceptanceLab.until("the datagram arrives", () -> target.receives(repeated(secret)));
       AcceptanceLab.until("the tap inside has it", () -> inside.received(secret) == 1);
       AcceptanceLab.until(
           "the tap on the wire has it",
