@@ -5,6 +5,7 @@ import static io.weft.lab.acceptance.ServiceRig.ask;
 import static io.weft.lab.acceptance.ServiceRig.backend;
 import static io.weft.lab.acceptance.ServiceRig.connect;
 import static io.weft.lab.acceptance.ServiceRig.flow;
+import static io.weft.lab.acceptance.ServiceRig.probe;
 import static io.weft.lab.acceptance.ServiceRig.untilRound;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -91,7 +92,6 @@ final class ServiceClusterTest {
       untilRound(backend, ip, 80, "b1", "b2", "b3");
       assertThat(ask(client, ip, 81)).isEqualTo("ConnectException");
       try (DatagramSocket flow = flow(client, ip, 80)) {
-        flow.setSoTimeout(15_000);
         assertThat(ask(flow)).startsWith("b");
       }
     }
@@ -117,7 +117,7 @@ final class ServiceClusterTest {
     ServiceView web =
         rig.create(
             "lb-sticky",
-            "--algorithm source-hash --health http:/healthz --health-interval 200ms --eject-time 1s");
+            "--algorithm source-hash --health http:/healthz --health-interval 200ms --health-timeout 10s --eject-time 1s");
     try (DatagramSocket flow = flow(client, web.ip(), 80);
         Socket held = connect(client, web.ip(), 80)) {
       String chosen = backend(ask(held));
@@ -125,7 +125,7 @@ final class ServiceClusterTest {
       assertThat(backend(ask(flow))).isEqualTo(chosen);
       TestBackend server = rig.servers.get(chosen.charAt(1) - '1');
       server.status = 503;
-      until("the UDP flow moves", () -> ask(flow).matches("(?!" + chosen + ")b.*"));
+      until("the UDP flow moves", () -> probe(flow).matches("(?!" + chosen + ")b.*"));
       server.status = 200;
       rig.untilRound(web, chosen);
 
@@ -159,7 +159,7 @@ final class ServiceClusterTest {
       until(
           "refusals eject it",
           () -> {
-            ask(client, web.ip(), 80);
+            probe(client, web.ip(), 80);
             return backends("lb-least").anyMatch(b -> b.state().equals("ejected"));
           });
       rig.untilRound(web, "b1", "b1", "b1", "b2", "b2", "b2");
@@ -177,7 +177,7 @@ final class ServiceClusterTest {
     for (var host : lab.lab().status().hosts()) {
       untilRound(one, host.address(), 9080, "b1", "b2", "b3");
       try (DatagramSocket flow = flow(one, host.address(), 9080)) {
-        until("UDP is published", () -> ask(flow).startsWith("b"));
+        until("UDP is published", () -> probe(flow).startsWith("b"));
       }
     }
     untilRound(one, "127.0.0.1", 9080, "b1", "b2", "b3");
@@ -222,7 +222,7 @@ final class ServiceClusterTest {
     for (int i = 0; i < hosts.size(); i++) {
       assertThat(ask(one, two, 9081)).endsWith(seen);
       try (DatagramSocket flow = flow(one, two, 9081)) {
-        until("UDP keeps its client", () -> ask(flow).endsWith(seen));
+        until("UDP keeps its client", () -> probe(flow).endsWith(seen));
       }
     }
     untilRound(one, "127.0.0.1", 9082, "b1", "b2", "b3");
@@ -248,11 +248,11 @@ final class ServiceClusterTest {
     rig.weft("service create lb-udp --network balanced --select app=web --port 53:8080/udp");
     until("all backends pass", () -> backends("lb-udp").allMatch(BackendView::active));
     try (DatagramSocket flow = flow(client, lab.client(1).service("lb-udp").ip(), 53)) {
-      until("the service responds", () -> ask(flow).startsWith("b"));
+      until("the service responds", () -> probe(flow).startsWith("b"));
       int chosen = ask(flow).charAt(1) - '1';
       rig.servers.get(chosen).close();
       try {
-        until("the flow moves", () -> ask(flow).matches("b(?!" + (chosen + 1) + ").*"));
+        until("the flow moves", () -> probe(flow).matches("b(?!" + (chosen + 1) + ").*"));
         assertThat(backends("lb-udp").toList().get(chosen).state()).isEqualTo("unhealthy");
       } finally {
         rig.servers.set(chosen, new TestBackend(rig.endpoints.get(chosen)));
@@ -323,7 +323,6 @@ final class ServiceClusterTest {
     try (Socket held = connect(client, web.ip(), 80);
         Socket published = connect(outside, two, 9083);
         DatagramSocket flow = flow(client, web.ip(), 80)) {
-      flow.setSoTimeout(15_000);
       assertThat(ask(flow)).startsWith("b3");
       rig.weft("service update lb-split --split version=stable:100,canary:0");
       rig.untilRound(web, "b1", "b2");
@@ -345,14 +344,14 @@ final class ServiceClusterTest {
         rig.create(
             "lb-groups",
             "--split version=stable:3,canary:1 --algorithm least-connections --publish 9084 --health-timeout 10s");
-    until("the canary has had its turn", () -> ask(client, web.ip(), 80).startsWith("b3"));
+    until("the canary has had its turn", () -> probe(client, web.ip(), 80).startsWith("b3"));
     try (Socket held = connect(client, web.ip(), 80)) {
       String idle = ask(held).startsWith("b1") ? "b2" : "b1";
       rig.untilRound(web, idle, idle, idle, "b3");
     }
 
     Path host = Path.of(lab.lab().status().hosts().getFirst().netns());
-    until("the port is published", () -> ask(host, "127.0.0.1", 9084).startsWith("b"));
+    until("the port is published", () -> probe(host, "127.0.0.1", 9084).startsWith("b"));
     update("lb-groups", "algorithm", "source-hash");
     until(
         "clients are hashed",

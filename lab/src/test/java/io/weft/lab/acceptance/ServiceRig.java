@@ -35,7 +35,8 @@ import java.util.stream.Stream;
 public final class ServiceRig implements AutoCloseable {
   static final String NETWORK = "balanced";
   public static final String TIMEOUT = "SocketTimeoutException";
-  private static final int TIMEOUT_MILLIS = 1_500;
+  private static final int TIMEOUT_MILLIS = 15_000;
+  private static final int PROBE_MILLIS = 1_500;
 
   final List<Attached> endpoints = new ArrayList<>();
   final List<TestBackend> servers = new ArrayList<>();
@@ -100,7 +101,7 @@ public final class ServiceRig implements AutoCloseable {
               .allMatch(e -> rules.contains(" " + e.view().ip() + " . " + TestBackend.PORT));
         });
     ServiceView service = lab.client(1).service(name);
-    until(name + " responds", () -> ask(client.netns(), service.ip(), 80).startsWith("b"));
+    until(name + " responds", () -> probe(client.netns(), service.ip(), 80).startsWith("b"));
     return service;
   }
 
@@ -120,7 +121,7 @@ public final class ServiceRig implements AutoCloseable {
           ip + " leads to " + List.of(round),
           () -> {
             seen.clear();
-            expected.forEach(_ -> seen.add(backend(ask(from, ip, port))));
+            expected.forEach(_ -> seen.add(backend(probe(from, ip, port))));
             return seen.stream().sorted().toList().equals(expected);
           });
     } catch (AssertionError e) {
@@ -136,9 +137,26 @@ public final class ServiceRig implements AutoCloseable {
     return response.split(" ", -1)[0];
   }
 
+  /**
+   * Like {@link #ask(Path, String, int)}, but soon gives up connecting. A busy machine can cause
+   * that timeout, so use this only to poll, or where the connection must be dropped.
+   */
+  public static String probe(Path from, String ip, int port) {
+    return ask(from, ip, port, PROBE_MILLIS);
+  }
+
+  /** Like {@link #ask(DatagramSocket)}, with a short timeout for polling or an expected drop. */
+  public static String probe(DatagramSocket socket) {
+    return ask(socket, PROBE_MILLIS);
+  }
+
   /** The response on a new connection, or the kind of error. */
   public static String ask(Path from, String ip, int port) {
-    try (Socket socket = connect(from, ip, port)) {
+    return ask(from, ip, port, TIMEOUT_MILLIS);
+  }
+
+  private static String ask(Path from, String ip, int port, int connectMillis) {
+    try (Socket socket = connect(from, ip, port, connectMillis)) {
       return ask(socket);
     } catch (IOException e) {
       return e.getClass().getSimpleName();
@@ -153,7 +171,12 @@ public final class ServiceRig implements AutoCloseable {
 
   /** Sends a datagram that needs fragmenting. */
   public static String ask(DatagramSocket socket) {
+    return ask(socket, TIMEOUT_MILLIS);
+  }
+
+  private static String ask(DatagramSocket socket, int timeoutMillis) {
     try {
+      socket.setSoTimeout(timeoutMillis);
       DatagramPacket packet = new DatagramPacket(new byte[3_000], 3_000);
       socket.send(packet);
       socket.receive(packet);
@@ -164,15 +187,19 @@ public final class ServiceRig implements AutoCloseable {
   }
 
   public static Socket connect(Path from, String ip, int port) throws IOException {
+    return connect(from, ip, port, TIMEOUT_MILLIS);
+  }
+
+  private static Socket connect(Path from, String ip, int port, int connectMillis)
+      throws IOException {
     Socket socket = inside(from, () -> SocketChannel.open().socket());
-    socket.setSoTimeout(10 * TIMEOUT_MILLIS);
-    socket.connect(new InetSocketAddress(InetAddress.ofLiteral(ip), port), TIMEOUT_MILLIS);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
+    socket.connect(new InetSocketAddress(InetAddress.ofLiteral(ip), port), connectMillis);
     return socket;
   }
 
   public static DatagramSocket flow(Path from, String ip, int port) throws IOException {
     DatagramSocket socket = inside(from, DatagramSocket::new);
-    socket.setSoTimeout(TIMEOUT_MILLIS);
     socket.connect(InetAddress.ofLiteral(ip), port);
     return socket;
   }

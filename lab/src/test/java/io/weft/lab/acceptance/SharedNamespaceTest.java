@@ -45,7 +45,7 @@ final class SharedNamespaceTest {
       for (String ip : new String[] {first.view().ip(), second.ip(), second6}) {
         until(
             ip + " responds",
-            () -> ServiceRig.ask(client, ip, TestBackend.PORT).startsWith("twice-first"));
+            () -> ServiceRig.probe(client, ip, TestBackend.PORT).startsWith("twice-first"));
       }
     }
     String rules = "nsenter --net=" + first.netns() + " sh -c 'ip rule; ip -6 rule'";

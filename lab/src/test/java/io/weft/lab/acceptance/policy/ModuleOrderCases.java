@@ -1,6 +1,7 @@
 package io.weft.lab.acceptance.policy;
 
 import static io.weft.lab.acceptance.ServiceRig.ask;
+import static io.weft.lab.acceptance.ServiceRig.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -295,7 +296,7 @@ class ModuleOrderCases {
     }
 
     void assertDenied(String ip, int port) {
-      assertThat(ask(other.netns(), ip, port)).isEqualTo(ServiceRig.TIMEOUT);
+      assertThat(probe(other.netns(), ip, port)).isEqualTo(ServiceRig.TIMEOUT);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.weft.lab.acceptance.policy;
 
 import static io.weft.lab.acceptance.ServiceRig.ask;
+import static io.weft.lab.acceptance.ServiceRig.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -130,7 +131,7 @@ class PublishedPortsTest {
         "{podSelector: {}, policyTypes: [Ingress, Egress], ingress: [{from: [{ipBlock: {cidr: 192.0.2.254/32}}, {ipBlock: {cidr: '2001:db8::/64'}}]}]}");
     publish(true, new HostPort(null, PORT));
     assertPreserved();
-    assertThat(ask(hosts.get(1).netns(), "192.0.2.1", PORT)).isEqualTo(ServiceRig.TIMEOUT);
+    assertThat(probe(hosts.get(1).netns(), "192.0.2.1", PORT)).isEqualTo(ServiceRig.TIMEOUT);
 
     publish(false);
     assertThat(backend.sh("nft list tables; ip rule; ip -6 rule")).doesNotContain("weft", "7940");
@@ -156,7 +157,7 @@ class PublishedPortsTest {
     PolicyRig.sh(
         lan,
         "ip address flush dev lo; sysctl -w net.ipv4.conf.lan.route_localnet=1; ip route add 127.0.0.1 via 192.0.2.1");
-    assertThat(ask(client, "127.0.0.1", 1)).isEqualTo(ServiceRig.TIMEOUT);
+    assertThat(probe(client, "127.0.0.1", 1)).isEqualTo(ServiceRig.TIMEOUT);
   }
 
   @ParameterizedTest
@@ -179,11 +180,11 @@ class PublishedPortsTest {
     assertThat(rig.two.enforcer.hostSide()).isNotEqualTo(inEndpoints);
     assertSeen(own, "10.32.0.1", TestBackend.PORT, "10.32.1.2");
     assertSeen(own, "fd00::1", TestBackend.PORT, "fd00::1:2");
-    assertThat(ask(hosts.get(0).netns(), "10.32.0.1", TestBackend.PORT))
+    assertThat(probe(hosts.get(0).netns(), "10.32.0.1", TestBackend.PORT))
         .isEqualTo(ServiceRig.TIMEOUT);
-    assertThat(ask(client, "2001:db8::2", PORT)).isEqualTo(ServiceRig.TIMEOUT);
+    assertThat(probe(client, "2001:db8::2", PORT)).isEqualTo(ServiceRig.TIMEOUT);
     if (inEndpoints) {
-      assertThat(ask(backend.netns(), "192.0.2.2", PORT)).isEqualTo(ServiceRig.TIMEOUT);
+      assertThat(probe(backend.netns(), "192.0.2.2", PORT)).isEqualTo(ServiceRig.TIMEOUT);
     }
 
     rig.store();
@@ -265,7 +266,7 @@ class PublishedPortsTest {
       assertThat(List.of(ask(allowed), ask(revoked), ask(flow))).containsOnly("web 10.32.1.1");
       proxy("2001:db8::254/128");
       assertThatThrownBy(() -> ask(revoked)).hasMessageContaining("reset");
-      assertThat(ask(flow)).isEqualTo(ServiceRig.TIMEOUT);
+      assertThat(probe(flow)).isEqualTo(ServiceRig.TIMEOUT);
       assertThat(ask(denied, "2001:db8::1", PORT)).isEqualTo("ConnectException");
       assertThat(ask(one.netns(), "::1", PORT)).isEqualTo("ConnectException");
       assertThat(ask(allowed)).startsWith("web");
@@ -280,7 +281,6 @@ class PublishedPortsTest {
     Host one = hosts.getFirst();
     proxy("::/0");
     try (DatagramSocket flow = ServiceRig.flow(client, "2001:db8::1", PORT)) {
-      flow.setSoTimeout(15_000);
       assertThat(ask(flow)).startsWith("web");
       one.proxy.close();
       assertThat(ask(client, "2001:db8::1", PORT)).isEqualTo("ConnectException");
@@ -326,7 +326,6 @@ class PublishedPortsTest {
         .hasMessageContaining("reset");
     for (int i = 0; i < 2 * MAX_FLOWS; i++) {
       try (DatagramSocket flow = ServiceRig.flow(client, "2001:db8::1", PORT)) {
-        flow.setSoTimeout(15_000);
         assertThat(ask(flow)).startsWith("web");
       }
     }
@@ -387,7 +386,6 @@ class PublishedPortsTest {
   private static void assertSeen(Path from, String ip, int port, String seen) throws IOException {
     assertThat(ask(from, ip, port)).as("TCP to %s", ip).isEqualTo("web " + seen);
     try (DatagramSocket flow = ServiceRig.flow(from, ip, port)) {
-      flow.setSoTimeout(15_000);
       assertThat(ask(flow)).as("UDP to %s", ip).isEqualTo("web " + seen);
     }
   }
