@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.lab.Lab;
 import io.weft.lab.demo.DemoResult;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class DemoTest {
   private static final String OF_A_PARTITION =
       "event=(tunnel-down|member-failed|problem code=(isolated|hosts-unreachable|no-quorum|quorum-at-risk|voters-pending|tunnels-(down|lossy))) ";
+
+  /** An agent that has waited less for a CPU cannot have had a stretch of 4 for ten seconds. */
+  private static final Duration MIN_STARVED_WAIT = Duration.ofSeconds(1);
 
   /** Docker leaves root this capability, without which it cannot map itself. */
   private static final List<String> WITHOUT_CAPABILITIES =
@@ -88,7 +93,15 @@ final class DemoTest {
       for (int host = 1; host <= result.hosts(); host++) {
         Path files = lab.socket(host).getParent();
         assertThat(Warnings.in(Files.readString(files.resolve("setup.log")))).isEmpty();
-        assertThat(Warnings.in(Files.readString(files.resolve("agent.log"))))
+        List<String> warnings =
+            new ArrayList<>(Warnings.in(Files.readString(files.resolve("agent.log"))));
+        // On a busy machine this warning is correct, but the scheduler must confirm it.
+        if (warnings.removeIf(line -> line.contains("event=problem code=cpu-starved "))) {
+          assertThat(controlThreadWait(lab.status().hosts().get(host - 1).pid()))
+              .as("CPU wait of host %d, which reported cpu-starved", host)
+              .isGreaterThan(MIN_STARVED_WAIT);
+        }
+        assertThat(warnings)
             .isNotEmpty()
             .allSatisfy(
                 line -> {
@@ -99,6 +112,27 @@ final class DemoTest {
     } finally {
       demo.destroyForcibly().waitFor();
       lab.down();
+    }
+  }
+
+  /** How long an agent's control thread has waited in the kernel's run queue. */
+  private static Duration controlThreadWait(long pid) throws IOException {
+    try (var threads = Files.newDirectoryStream(Path.of("/proc/" + pid + "/task"))) {
+      for (Path thread : threads) {
+        if (isControlThread(thread)) {
+          String[] fields = Files.readString(thread.resolve("schedstat")).split(" ", -1);
+          return Duration.ofNanos(Long.parseLong(fields[1]));
+        }
+      }
+    }
+    throw new AssertionError("process " + pid + " has no control thread");
+  }
+
+  private static boolean isControlThread(Path thread) {
+    try {
+      return Files.readString(thread.resolve("comm")).strip().equals("weft-control");
+    } catch (IOException _) {
+      return false; // the thread has just exited
     }
   }
 }
