@@ -14,6 +14,7 @@ import io.weft.overlay.agent.routing.Routing;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -48,6 +49,11 @@ public final class RelayDialer implements Controller {
     final long echoId = context.random.nextLong();
     long directLink = -1;
     long directSinceNanos;
+
+    /** The links through this host's NAT that seemed to work when the direct link stalled. */
+    List<Long> natLinks = List.of();
+
+    boolean natLinksChecked;
     boolean confirmed;
     List<RelayRoute> tried = List.of();
     long triedNanos = sinceNanos;
@@ -128,6 +134,8 @@ public final class RelayDialer implements Controller {
     if (link != outage.directLink) {
       outage.directLink = link;
       outage.directSinceNanos = context.now();
+      outage.natLinks = link < 0 ? List.of() : workingNatLinks();
+      outage.natLinksChecked = false;
     }
     if (link < 0) {
       return;
@@ -138,8 +146,40 @@ public final class RelayDialer implements Controller {
       }
     } else if (routing.behindNat(context.self)
         && elapsed(outage.directSinceNanos, NAT_REDIAL_MILLIS)) {
-      links.close(link, "no response through the NAT");
+      closeIfNatWasReset(outage);
     }
+  }
+
+  /**
+   * A reset of the NAT stalls every link through it. While another one works, the peer is probably
+   * just slow, and closing its link would drop the frames that the link still carries. If only this
+   * link lost its mapping, a relayed link or the keepalive closes it.
+   */
+  private void closeIfNatWasReset(Outage outage) {
+    List<NodeId> responsive =
+        outage.natLinks.stream()
+            .map(links::peerOf)
+            .filter(Objects::nonNull)
+            .filter(peer -> links.works(peer) && outage.natLinks.contains(links.directLink(peer)))
+            .toList();
+    if (responsive.isEmpty()) {
+      links.close(outage.directLink, "no response through the NAT");
+    } else if (!outage.natLinksChecked) {
+      // The check of all links that follows a stall is rate-limited, and may have been skipped.
+      outage.natLinksChecked = true;
+      responsive.forEach(links::suspect);
+    }
+  }
+
+  /** Omits peers behind a NAT, which may be on this host's own LAN. */
+  private List<Long> workingNatLinks() {
+    if (!routing.behindNat(context.self)) {
+      return List.of();
+    }
+    return links.up().stream()
+        .filter(peer -> routing.hasDirectPath(peer) && !routing.behindNat(peer))
+        .map(links::directLink)
+        .toList();
   }
 
   private void probe(NodeId peer, Outage outage) {
