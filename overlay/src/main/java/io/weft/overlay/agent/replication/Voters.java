@@ -232,7 +232,10 @@ public final class Voters {
     return roles;
   }
 
-  /** Whether the live members still form a quorum without this host. */
+  /**
+   * Whether the live members still form a quorum without this host. A demoted voter does not count:
+   * if it is removed first, the smaller configuration may need this host's vote (INV-MEM-5).
+   */
   public boolean dispensable() {
     Set<NodeId> ids = new TreeSet<>(status.voterIds());
     if (!engineServes()) {
@@ -240,8 +243,18 @@ public final class Voters {
     }
     ids.add(self); // the status can predate its promotion
     long others =
-        ids.stream().flatMap(id -> directory.member(id).stream()).filter(Member::present).count();
+        ids.stream()
+            .filter(id -> !awaitsRemoval(id))
+            .flatMap(id -> directory.member(id).stream())
+            .filter(Member::present)
+            .count();
     return others * 2 > ids.size();
+  }
+
+  /** An engine that does not serve may never update its configuration, so gossip decides then. */
+  private boolean awaitsRemoval(NodeId voter) {
+    return !replica.view().wantedVoters().contains(voter)
+        && (engineServes() || claimedVoters.containsKey(voter));
   }
 
   /** Whether any other member is there. */
