@@ -49,7 +49,10 @@ public final class BandwidthManager implements Manager {
 
   private Set<String> undecided = Set.of();
 
-  /** Bounded, because each attempt without a module makes the kernel run modprobe. */
+  /**
+   * The remaining reconcile attempts. They are bounded because the kernel runs modprobe for each
+   * attempt that needs a missing module.
+   */
   private int attemptsLeft = Managers.PROMPT_RETRIES;
 
   public BandwidthManager(Kernel host) {
@@ -84,7 +87,10 @@ public final class BandwidthManager implements Manager {
     return ApplyReport.repaired(repairs).and(failures);
   }
 
-  /** While the registry replica lacks a network, the plan lacks its default, so its queues stay. */
+  /**
+   * The queues to keep because the registry replica lacks their network, so that the plan lacks its
+   * default limits.
+   */
   private static Set<String> undecidedQueues(DesiredState desired) {
     Set<String> names = new HashSet<>();
     for (FilterNetwork network : desired.policy().networks()) {

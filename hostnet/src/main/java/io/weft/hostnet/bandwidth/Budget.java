@@ -63,7 +63,10 @@ record Budget(String port, Direction direction, TokenBucket bucket, List<Slot> s
     return budgets;
   }
 
-  /** Ports of other bridges count, since Docker and podman route outside traffic through them. */
+  /**
+   * Whether the link is the host's end of a container's veth pair. Ports of other bridges count,
+   * since Docker and podman route outside traffic through them.
+   */
   private static boolean leadsToContainer(LinkState link) {
     return link.kind().equals(LinkState.VETH)
         && (link.port() != null

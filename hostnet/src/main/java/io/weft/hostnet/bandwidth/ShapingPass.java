@@ -58,8 +58,9 @@ final class ShapingPass {
   }
 
   /**
-   * An ingress qdisc excludes clsact. The CNI bandwidth plugin uses one for a pod's egress limit,
-   * so an egress limit of Weft's replaces it, but only on Weft's own port.
+   * Ensures that the interface has a clsact qdisc. An ingress qdisc excludes clsact. The CNI
+   * bandwidth plugin uses one for a pod's egress limit, so an egress limit of Weft's replaces it,
+   * but only on Weft's own port.
    */
   private void ensureHooks(Slot slot) {
     String kind = qdiscs.hooks().get(slot.device());

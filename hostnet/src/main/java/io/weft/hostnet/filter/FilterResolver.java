@@ -82,7 +82,10 @@ public final class FilterResolver {
     return policies.isEmpty() ? Optional.empty() : Optional.of(allowed);
   }
 
-  /** An unknown address may belong to an allowed endpoint that gossip has yet to announce. */
+  /**
+   * The addresses to drop instead of reject; empty if no policy rejects. These are the network's
+   * unknown addresses, which may belong to allowed endpoints that gossip has yet to announce.
+   */
   private Optional<List<IpPrefix>> rejectExcept(FilterNetwork.Port port) {
     if (network.selecting(port, PolicyDirection.EGRESS).stream().noneMatch(FilterPolicy::reject)) {
       return Optional.empty();

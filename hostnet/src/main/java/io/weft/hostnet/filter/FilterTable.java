@@ -44,7 +44,10 @@ final class FilterTable {
   private static final String NEWCOMERS = "newcomers";
   private static final String REVISION = "revision ";
 
-  /** After connection tracking (-200), and before the endpoint's own NAT changes a port (-100). */
+  /**
+   * The filter's chain priority: after connection tracking (-200), and before the endpoint's own
+   * NAT changes a port (-100).
+   */
   private static final int PRIORITY = -160;
 
   private static final int AFTER_DNAT = 0;
@@ -69,7 +72,7 @@ final class FilterTable {
     return inside.nftables().state(table);
   }
 
-  /** The revision that a table was written for; -1 where it lacks the rule that drops. */
+  /** The policy revision in the comment of the table's drop rule; -1 if that rule is missing. */
   static long revision(TableState state) {
     return state.comments().stream()
         .filter(comment -> comment.matches(REVISION + "[0-9]{1,18}"))
@@ -82,14 +85,14 @@ final class FilterTable {
     inside.nftables().commit(table, false, TableEditor::delete);
   }
 
-  /** Puts these rules in the place of all former ones. */
+  /** Replaces all of the table's rules with those of the filter. */
   void write(PortFilter filter) {
     int device = device();
     new TableReconciler(inside.nftables(), table)
         .apply(filter, rules -> fill(rules, device, filter));
   }
 
-  /** Lets these sources in beside those that it was written with, under the same revision. */
+  /** Allows these sources in addition to the table's original ones, keeping its revision. */
   void admit(List<Allowance> allowed) {
     Ruleset change = new Ruleset(table);
     change.chain(NEWCOMERS);
@@ -97,7 +100,10 @@ final class FilterTable {
     inside.nftables().commit(table, false, change::replaceChains);
   }
 
-  /** By its MAC, as the path of a process's namespace may lead to a stranger's by now. */
+  /**
+   * The index of the endpoint's interface. It is found by MAC, because the namespace path of an
+   * exited process may now lead to another namespace.
+   */
   int device() {
     return EndpointInterface.find(inside, port.mac())
         .orElseThrow(
@@ -131,7 +137,8 @@ final class FilterTable {
   }
 
   /**
-   * The postrouting hook cannot reject. UDP needs no rule, since a dropped send fails with EPERM.
+   * Resets denied outbound TCP connections in the output hook, because the postrouting hook cannot
+   * reject. UDP needs no rule, since a dropped send fails with EPERM.
    */
   private static void reset(
       Ruleset change, int device, List<Allowance> allowed, List<IpPrefix> except) {
@@ -184,7 +191,8 @@ final class FilterTable {
   }
 
   /**
-   * Single addresses go into a set for each family: one look-up a packet, however many they are.
+   * Writes the rules that match the allowed peers. Single addresses share one set per family, so
+   * any number of them costs one lookup per packet.
    */
   private static void peers(
       Function<String, RuleWriter> rule,

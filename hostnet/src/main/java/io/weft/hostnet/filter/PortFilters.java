@@ -18,9 +18,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Keeps the endpoints' filters as desired, where the kernel cannot filter on the host. They stay
- * when this process ends. No namespace is held open, which would keep a container's interfaces
- * alive after its end. Not safe for use by several threads at once.
+ * Reconciles the filters inside endpoints' namespaces, for kernels that cannot filter on the host.
+ * The filters outlive this process. No namespace is held open, since that would keep an exited
+ * container's interfaces alive. Not thread-safe.
  */
 public final class PortFilters {
   /**
@@ -39,15 +39,15 @@ public final class PortFilters {
    */
   private final Set<String> unseen = new HashSet<>();
 
-  /** For the endpoints whose ports are in this namespace. */
+  /** Manages the filters of the endpoints whose bridge ports are in the host's namespace. */
   public PortFilters(Kernel host) {
     this.host = host;
   }
 
   /**
-   * Has a new endpoint take nothing but replies, until {@link #apply} names it.
+   * Restricts a new endpoint to receiving replies, until {@link #apply} sets its filter.
    *
-   * @throws IllegalStateException with one line that says why it cannot be done
+   * @throws IllegalStateException with a one-line cause, if the filter cannot be installed
    */
   public void shut(LocalPort port) {
     PortFilter filter = PortFilter.closed(port);
@@ -61,8 +61,9 @@ public final class PortFilters {
   /**
    * Applies each filter in its own transaction, skipping those that are already in place.
    *
-   * @param settled whether no more sources are waited for: those that only a former run allowed go
-   * @return which filters somebody else had changed, and which could not be set
+   * @param settled whether all sources are known, so that those allowed only by a previous agent
+   *     can be removed
+   * @return the filters that had drifted, and those that could not be installed
    */
   public ApplyReport apply(List<PortFilter> filters, boolean settled) {
     List<String> found = new ArrayList<>();
@@ -95,7 +96,7 @@ public final class PortFilters {
     List.copyOf(byEndpoint.keySet()).stream().filter(test).forEach(this::forget);
   }
 
-  /** Takes away the filter of an endpoint whose interface is gone, if it had one. */
+  /** Removes the filter, if any, of an endpoint whose interface is gone. */
   public void forget(String endpointId) {
     unseen.remove(endpointId);
     Known known = byEndpoint.remove(endpointId);

@@ -69,7 +69,10 @@ record AccessRules(
     }
   }
 
-  /** Runs before conntrack, so that a forged packet cannot touch another endpoint's connection. */
+  /**
+   * Drops spoofed packets from gateway links. This runs before conntrack, so that they cannot
+   * affect another endpoint's connection.
+   */
   private static void checkSources(Ruleset table) {
     table.chain(SOURCES, TableChange.PREROUTING, KernelIds.CHAIN_ACCESS_SOURCES);
     for (IpPrefix range : List.of(GatewayLink.RANGE_V4, GatewayLink.RANGE_V6)) {
@@ -77,7 +80,7 @@ record AccessRules(
     }
   }
 
-  /** Policy does not see the gateway link, so it carries nothing between host and endpoint. */
+  /** Blocks traffic between host and endpoint on the gateway link, where policy does not see it. */
   private static void isolateHost(Ruleset table) {
     table.chain(OUTPUT, TableChange.OUTPUT, KernelIds.CHAIN_ACCESS);
     for (int type : NEIGHBOUR_DISCOVERY) {

@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  * disable_ipv6}. A closed bridge is a second barrier, for the time after a firewall flush.
  */
 public final class BridgeSysctls implements Manager {
-  /** Without {@code ipv6}, services that are not known yet may need the current setting. */
+  /**
+   * A bridge's desired settings. An empty {@code ipv6} keeps the current setting, which services
+   * that are not known yet may need.
+   */
   private record Bridge(
       String name, int index, boolean gateway, boolean publishes, Optional<Boolean> ipv6) {}
 

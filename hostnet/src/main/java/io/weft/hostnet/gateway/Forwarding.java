@@ -15,7 +15,7 @@ final class Forwarding {
   private final Kernel host;
   private final ForwardingState state;
 
-  /** The global switches that were off when the owned ones were claimed. */
+  /** The global forwarding sysctls that were off when Weft claimed the per-interface ones. */
   private List<Sysctl> assumedOff = List.of();
 
   Forwarding(Kernel host, ForwardingState state) {
@@ -23,7 +23,7 @@ final class Forwarding {
     this.state = state;
   }
 
-  /** The switch for packets that arrive on this interface. */
+  /** The forwarding sysctl for packets that arrive on this interface. */
   static Sysctl of(boolean ipv6, String device) {
     return new Sysctl(ipv6, device, ipv6 ? "force_forwarding" : "forwarding");
   }

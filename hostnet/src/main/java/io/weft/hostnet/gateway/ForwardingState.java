@@ -12,6 +12,9 @@ public interface ForwardingState {
 
   void save(Optional<List<Sysctl>> owned);
 
-  /** Lets the traffic of gateway links and of routed bridges pass a drop policy, or stops. */
+  /**
+   * Adds or removes the iptables rules that exempt gateway links and routed bridges from a drop
+   * policy.
+   */
   ApplyReport accept(boolean links, boolean bridges);
 }

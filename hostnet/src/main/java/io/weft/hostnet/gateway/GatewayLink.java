@@ -91,7 +91,10 @@ final class GatewayLink {
     }
   }
 
-  /** Starts at a hash, so that a new endpoint rarely inherits an old one's conntrack entries. */
+  /**
+   * Finds an unused address pair. The search starts at a hash of the ID, so that a new endpoint
+   * rarely inherits an old one's conntrack entries.
+   */
   private static int freeSlot(Kernel host, String endpointId) {
     Set<IpPrefix> used = host.addresses().stream().map(InterfaceAddress::prefix).collect(toSet());
     for (int i = 0; i < SLOTS; i++) {

@@ -47,7 +47,10 @@ record GatewayRules(
     masquerade(table, uplinks);
   }
 
-  /** Policy trusts the network's addresses, and its connections share the host's conntrack zone. */
+  /**
+   * Drops packets with spoofed source addresses, because policy trusts the network's addresses, and
+   * its connections share the host's conntrack zone.
+   */
   private void checkSources(Ruleset table) {
     String foreign = chain(table, "foreign");
     table.rule(foreign).inByName(DeviceNames.exposed(vni) + '\0').accept();
@@ -197,7 +200,10 @@ record GatewayRules(
     table.rule(chain).related().accept();
   }
 
-  /** Names the gateway as its endpoint's port would be, so that the waiting request fails. */
+  /**
+   * Reports a gateway failure under its endpoint's port name, so that the request waiting for that
+   * endpoint fails.
+   */
   ApplyFailure failure(RuntimeException cause) {
     return new ApplyFailure(
         DeviceNames.port(gateway.endpointId()),

@@ -51,13 +51,13 @@ public final class HostAccess implements Manager {
   private PersistentMap<String, LinkState> swept = PersistentMap.empty();
   private HostLinks known = new HostLinks(swept, List.of());
 
-  /** Null before the first plan, while the previous agent's gateways are unknown. */
+  /** The planned gateways; null before the first plan, while the previous agent's are unknown. */
   private @Nullable List<GatewayRules> gateways;
 
   private List<GatewayRules> guarded = List.of();
   private boolean inForce;
 
-  /** Nothing is in use or left over, so reconciling is free. */
+  /** Whether reconciliation can be skipped, because nothing is in use or needs cleanup. */
   private boolean idle;
 
   public HostAccess(Kernel host, int vxlanPort, ForwardingState state) {

@@ -116,7 +116,10 @@ public final class HostInterfaces implements Manager {
     return own;
   }
 
-  /** Only the link's ends record its addresses. The endpoint's end cannot claim another link's. */
+  /**
+   * Recovers the host's addresses on a gateway link from either end, since they are stored nowhere
+   * else. The endpoint's end cannot claim another link's addresses.
+   */
   private List<IpPrefix> ofGateway(LinkState link, FilterNetwork.Port port, boolean ipv6) {
     Optional<List<IpPrefix>> known = derive(addressesOf(link.name()).stream(), ipv6);
     if (known.isPresent()) {

@@ -92,7 +92,10 @@ public final class HostLinks {
     return ipv6Gateway;
   }
 
-  /** Such as docker_gwbridge, where containers of every Weft network have a second interface. */
+  /**
+   * Whether the link is a bridge with only veth ports, such as docker_gwbridge, where containers of
+   * every Weft network have a second interface.
+   */
   private boolean isContainerBridge(LinkState link) {
     return link.kind().equals(LinkState.BRIDGE)
         && all.values().stream()

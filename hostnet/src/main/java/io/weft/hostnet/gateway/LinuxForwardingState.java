@@ -24,7 +24,7 @@ public final class LinuxForwardingState implements ForwardingState, AutoCloseabl
   private final Rules linkRules;
   private final Rules bridgeRules;
 
-  /** The file should last until the next boot. */
+  /** Stores the state in a file, which should last until the next boot. */
   public LinuxForwardingState(Path file) {
     this.file = file;
     linkRules = new Rules(BridgeFirewall::forGateway, Files.exists(file));
@@ -65,7 +65,7 @@ public final class LinuxForwardingState implements ForwardingState, AutoCloseabl
     return linkRules.apply(links).and(bridgeRules.apply(bridges));
   }
 
-  /** The rules stay. */
+  /** Stops watching iptables, and leaves the rules in place. */
   @Override
   public void close() {
     linkRules.close();

@@ -5,7 +5,7 @@ import io.weft.vxlan.manager.ApplyReport;
 import java.util.List;
 import java.util.Optional;
 
-/** For a host without iptables, with the state file in memory. */
+/** In-memory forwarding state that models a host without iptables. */
 public final class ModelForwardingState implements ForwardingState {
   private Optional<List<Sysctl>> saved = Optional.empty();
 

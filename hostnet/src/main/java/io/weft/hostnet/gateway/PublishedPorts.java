@@ -102,7 +102,10 @@ public final class PublishedPorts implements Manager {
     return endpoint != null && !endpoint.mappings().isEmpty();
   }
 
-  /** A busy UDP flow never expires, so it would stay with the port's previous owner. */
+  /**
+   * Deletes the stale UDP conntrack entries of the changed ports. A busy UDP flow never expires, so
+   * it would stay with the port's previous owner.
+   */
   private void purgeUdp(Set<PortMapping> changed) {
     List<HostPort> ports =
         changed.stream()
@@ -219,7 +222,10 @@ public final class PublishedPorts implements Manager {
         .to(own.address(), mapping.port());
   }
 
-  /** For an interface that no stored endpoint owns, before the managers start. */
+  /**
+   * Removes the table of an interface that no stored endpoint owns. Call it before the managers
+   * start.
+   */
   public static void removeOrphan(String endpointId) {
     LinuxNftables.remove(table(endpointId));
   }

@@ -25,10 +25,10 @@ import java.util.Map;
 /** Assembles a table: which hook runs which rules. Both families number their hooks alike. */
 final class BaseChains {
 
-  /** 01:80:c2:..., which skip the prerouting hook. */
+  /** The prefix of link-local MACs (01:80:c2:...), whose frames skip the prerouting hook. */
   private static final int LINK_LOCAL_MACS = 0x0180;
 
-  /** After the host's mangle rules, which may overwrite marks. */
+  /** A chain priority after the host's mangle rules, which may overwrite marks. */
   private static final int LATE = 1_000;
 
   private static final NamedSet GATEWAYS = NamedSet.of(SetNames.GATEWAYS, IIFNAME);
@@ -159,7 +159,10 @@ final class BaseChains {
         .forEach(port -> rules.rule(base).inByName(port).jump(chain));
   }
 
-  /** The host's own packets pass as replies, as Kubernetes requires for a node and its pods. */
+  /**
+   * Marks the replies that are routed into a gateway's subnet. The host's own packets pass as
+   * replies, as Kubernetes requires for a node and its pods.
+   */
   private void markRouted(IpPrefix gateway) {
     IpPrefix subnet = IpPrefix.around(gateway.ip(), gateway.length());
     String marking = replyMarking();
@@ -190,7 +193,10 @@ final class BaseChains {
     layout.zones().forEach((vni, zone) -> setZone(prerouting, vni, zone));
   }
 
-  /** For IP only: many kernels leak the conntrack template of any other frame. */
+  /**
+   * Sets the conntrack zone of a network's IP frames only, because many kernels leak the conntrack
+   * template of any other frame.
+   */
   private void setZone(String chain, int vni, int zone) {
     NamedSet ports = NamedSet.of(SetNames.ports(vni), IIFNAME);
     for (boolean ipv6 : List.of(false, true)) {
@@ -201,7 +207,7 @@ final class BaseChains {
     }
   }
 
-  /** For the networks that br_netfilter tracks. */
+  /** Sets the conntrack zones of the networks that br_netfilter tracks. */
   private void setZones() {
     Map<Integer, Integer> zones = layout.zones();
     for (Layout.Network network : layout.networks()) {
@@ -275,7 +281,7 @@ final class BaseChains {
     }
   }
 
-  /** Frames between an endpoint and its host skip the forward hook. */
+  /** Samples the frames between an endpoint and its host, which skip the forward hook. */
   private void logRoutedFlows() {
     if (owned || !layout.kernel().flowLog()) {
       return;
@@ -314,7 +320,10 @@ final class BaseChains {
         .inByName(new String(SetElement.device(device), StandardCharsets.US_ASCII));
   }
 
-  /** The owned copy runs first, so that its counters survive a flush. */
+  /**
+   * Declares a base chain and returns its name. The owned table's chain runs first, so that its
+   * counters survive a flush.
+   */
   private String hook(String name, int hook, int priority) {
     rules.chain(name, hook, owned ? priority - 1 : priority);
     return name;

@@ -25,7 +25,7 @@ public final class BrNetfilterModule {
     return Files.exists(SYSCTLS);
   }
 
-  /** Whether it handles the IP traffic of every bridge. */
+  /** Whether br_netfilter handles the IP traffic of every bridge. */
   static boolean isGlobal() {
     return isGlobal(false);
   }
@@ -39,8 +39,8 @@ public final class BrNetfilterModule {
   }
 
   /**
-   * Loads it if possible. The kernel does that for the first physdev match, so the agent needs
-   * neither CAP_SYS_MODULE nor the host's module files.
+   * Loads br_netfilter if possible. The kernel does that for the first physdev match, so the agent
+   * needs neither CAP_SYS_MODULE nor the host's module files.
    */
   public static void load() {
     if (isLoaded()) {
@@ -59,7 +59,10 @@ public final class BrNetfilterModule {
     }
   }
 
-  /** Says whether it is loaded, after trying once: each attempt makes the kernel run modprobe. */
+  /**
+   * Returns a check for whether br_netfilter is loaded. It tries to load the module only once,
+   * because each attempt makes the kernel run modprobe.
+   */
   public static BooleanSupplier onDemand() {
     AtomicBoolean attempted = new AtomicBoolean();
     return () -> {

@@ -17,7 +17,10 @@ final class BridgeNetfilter {
     this.host = host;
   }
 
-  /** A bridge that does not exist yet is left for the call that its creation triggers. */
+  /**
+   * Enables br_netfilter on exactly the bridges that need it. A missing bridge is skipped, since
+   * its creation triggers another call.
+   */
   void apply(Layout layout) {
     Map<String, LinkState> links = host.snapshot().links();
     for (Layout.Network network : layout.networks()) {

@@ -54,7 +54,10 @@ final class DirectionRules {
   final String drop;
   private final Set<FilterPolicy> written = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  /** A gateway link leads to no endpoint, so its table needs no selectors or named ports. */
+  /**
+   * Whether the table is in the bridge family. A gateway link leads to no endpoint, so its table
+   * needs no selectors or named ports.
+   */
   private final boolean bridged;
 
   DirectionRules(Ruleset rules, Layout layout, PolicyDirection direction) {
@@ -131,7 +134,7 @@ final class DirectionRules {
     }
   }
 
-  /** No policy keeps an endpoint from itself, also when a service leads back to it. */
+  /** Allows an endpoint to reach itself, also through a service, regardless of policy. */
   private void allowHairpin(String chain) {
     for (boolean ipv6 : FAMILIES) {
       String own = SetNames.family(SetNames.OWN, ipv6);

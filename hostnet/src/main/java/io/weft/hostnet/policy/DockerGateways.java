@@ -31,7 +31,10 @@ import java.util.stream.Stream;
 final class DockerGateways {
   static final String BRIDGE = "docker_gwbridge";
 
-  /** No rule reads it. It keeps {@link #gatewayOf} for the next agent, as a peer may have moved. */
+  /**
+   * Stores {@link #gatewayOf} for the next agent, since a veth peer may have moved. No rule reads
+   * this set.
+   */
   static final NamedSet OWNERS = NamedSet.of("docker-owners", Field.IIFNAME, Field.OIFNAME);
 
   /**
@@ -43,7 +46,10 @@ final class DockerGateways {
   /** The ports of containers on no Weft network, which must not use up the sampling rate. */
   static final String UNSAMPLED = "flows-docker-foreign";
 
-  /** A starting container's port looks foreign until Docker has moved its Weft interface too. */
+  /**
+   * The delay before a port counts as foreign. A starting container's port looks foreign until
+   * Docker has moved its Weft interface too.
+   */
   private static final Duration DISCOVERY = Duration.ofSeconds(5);
 
   private static final int MAX_DEPARTED = 256;
@@ -135,7 +141,7 @@ final class DockerGateways {
         .toList();
   }
 
-  /** Thread-safe. */
+  /** Reports a gateway port whose source addresses are not checked, if any. Thread-safe. */
   Optional<KernelSupport.Weakness> weakness() {
     return unpinned.stream()
         .findFirst()

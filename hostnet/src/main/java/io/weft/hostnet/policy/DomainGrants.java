@@ -90,7 +90,10 @@ public final class DomainGrants {
     inherited = new GrantRecords(found);
   }
 
-  /** If several endpoints share a namespace, a name needs a rule of one that has domain rules. */
+  /**
+   * Decides whether the endpoints may resolve a name. If several endpoints share a namespace, a
+   * name needs a rule of one that has domain rules.
+   */
   public synchronized Decision decide(List<String> endpointIds, String name) {
     if (isPending(endpointIds)) {
       return Decision.REFUSED;
@@ -184,7 +187,9 @@ public final class DomainGrants {
         unrecorded.getOrDefault(endpointId, Map.of()).keySet().stream());
   }
 
-  /** Notes an answer, and returns whether the kernel already has all that it opens. */
+  /**
+   * Records a DNS answer, and returns whether the kernel already has every grant that it allows.
+   */
   public synchronized boolean repeat(long now, Answer answer) {
     long until = answer.until(now);
     return forAll(answer, until, (grants, grant) -> grants.touch(grant, until));
@@ -381,7 +386,7 @@ public final class DomainGrants {
         });
   }
 
-  /** The kernel now has every change so far. */
+  /** Records that all changes so far have been written to the kernel. */
   synchronized void committed() {
     endpoints.values().forEach(EndpointGrants::committed);
   }

@@ -16,7 +16,7 @@ public final class DropCounters {
 
   private DropCounters() {}
 
-  /** Reads them in the calling thread's network namespace. */
+  /** Reads the counters in the calling thread's network namespace. */
   public static DropCounters read(KernelSupport kernel) {
     DropCounters counters = new DropCounters();
     if (kernel.bridgeTables()) {

@@ -34,7 +34,7 @@ final class EarlierConnections {
     this.sockets = sockets;
   }
 
-  /** Call it before the layout's rules are installed. */
+  /** Adds existing connections to conntrack. Call it before the layout's rules are installed. */
   void track(DesiredPolicy desired, Layout layout) {
     for (FilterNetwork network : desired.networks()) {
       if (layout.kernel().hostSide()
@@ -95,7 +95,10 @@ final class EarlierConnections {
     }
   }
 
-  /** Replies skip the client's ingress rules, so only a local client can say that it is one. */
+  /**
+   * Whether this endpoint's sockets are trusted as evidence of the flow. Replies skip the client's
+   * ingress rules, so a local client's flows are taken only from its own sockets.
+   */
   private static boolean speaksFor(
       FilterNetwork network, FilterNetwork.Port port, ConntrackEntry.Flow flow) {
     FilterNetwork.Identity client = network.addresses().get(flow.source().ip());

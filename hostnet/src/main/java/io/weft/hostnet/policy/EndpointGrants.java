@@ -25,10 +25,13 @@ final class EndpointGrants {
 
   private static final int LOW_WATER = HIGH_WATER * 3 / 4;
 
-  /** The latest answers are never evicted: their clients may be about to connect. */
+  /**
+   * The number of most recent grants that are never evicted, since their clients may be about to
+   * connect.
+   */
   private static final int RECENT = 256;
 
-  /** Dormant grants leave room for the answers that a rule allows. */
+  /** The limit on dormant grants, which leaves room for the answers that a rule allows. */
   private static final int MAX_DORMANT = DomainGrants.MAX_PER_ENDPOINT * 3 / 4;
 
   private static final int NAME_SHARE = 64;
@@ -43,12 +46,15 @@ final class EndpointGrants {
   private final String id;
   private final SetContents contents;
 
-  /** Least recently answered first. */
+  /** The grants, least recently answered first. */
   private final SequencedMap<DnsGrant, Lease> leases = new LinkedHashMap<>();
 
   private final Set<DnsGrant> uncommitted = new HashSet<>();
 
-  /** Removed by the last sweep. The next restores those that a connection used in between. */
+  /**
+   * The grants that the last sweep removed. The next sweep restores any that a connection has used
+   * since.
+   */
   private final List<DnsGrant> removed = new ArrayList<>();
 
   private Allowlist allowlist = Allowlist.NONE;
@@ -56,7 +62,9 @@ final class EndpointGrants {
   private boolean restricted;
   private int sweepAbove = HIGH_WATER;
 
-  /** When a scan began that has not made room, so that lookups cannot force one each. */
+  /**
+   * The start time of a scan that has not freed space. It keeps lookups from forcing a scan each.
+   */
   private @Nullable Long scannedFull;
 
   EndpointGrants(String id, SetContents contents) {
@@ -78,7 +86,10 @@ final class EndpointGrants {
     restricted = next;
   }
 
-  /** With {@link Allowlist#NONE}, grants stay, and open nothing. */
+  /**
+   * Applies a new allowlist and devices. With {@link Allowlist#NONE}, grants are kept but permit
+   * nothing.
+   */
   void update(Allowlist next, List<String> nextDevices) {
     boolean changed = !next.equals(allowlist) || !nextDevices.equals(devices);
     allowlist = next;
@@ -109,7 +120,7 @@ final class EndpointGrants {
         : restricted && !allowlist.opening(grant.name(), grant.address()).isEmpty();
   }
 
-  /** Least recently answered first. */
+  /** The grants, least recently answered first. */
   Stream<DnsGrant> stream() {
     return leases.keySet().stream();
   }

@@ -152,7 +152,10 @@ final class FlowRules {
     rules.rule(chain).jump(sampler(rules, direction.toString()));
   }
 
-  /** Skips repeats before the rate limit, so that one busy client does not use it up. */
+  /**
+   * Writes a logging chain and returns its name. Repeats are skipped before the rate limit, so that
+   * one busy client cannot exhaust it.
+   */
   private static String sampler(Ruleset rules, String prefix) {
     String chain = "log-" + prefix;
     for (boolean ipv6 : Protocols.FAMILIES) {

@@ -81,7 +81,7 @@ final class GrantRecords {
     return !byOwner.isEmpty() && byOwner.containsKey(owner(endpointId));
   }
 
-  /** Its grants and their expiries. */
+  /** An endpoint's grants and their expiry times. */
   Map<DnsGrant, Long> of(String endpointId) {
     return byOwner.getOrDefault(owner(endpointId), Map.of());
   }

@@ -49,7 +49,10 @@ public final class HostFilter {
   /** The time of the last {@link #permit}. */
   private @Nullable Long lastNanos;
 
-  /** For a kernel whose features never change, and endpoints without filters of their own. */
+  /**
+   * Creates a filter for a kernel whose features never change, and for endpoints without filters of
+   * their own.
+   */
   public HostFilter(Kernel host, KernelSupport support) {
     this(host, () -> support, null, null);
   }
@@ -114,7 +117,7 @@ public final class HostFilter {
     return sets.refuses(desired);
   }
 
-  /** Whether older rules still decide after these were applied. */
+  /** Whether older rules remain in force after this policy was applied. */
   boolean isStale(DesiredPolicy desired) {
     return refuses(desired) || !elements.contents().of(SetNames.MIGRATING).isEmpty();
   }
@@ -165,7 +168,10 @@ public final class HostFilter {
     return apply(state, state.policy());
   }
 
-  /** {@code requested} has the rules that did not fit too, which still restrict DNS. */
+  /**
+   * Installs the state's policy. {@code requested} also has the rules that exceeded the budget,
+   * which still restrict DNS.
+   */
   ApplyReport apply(DesiredState state, DesiredPolicy requested) {
     installed = false;
     DesiredPolicy desired = state.policy();

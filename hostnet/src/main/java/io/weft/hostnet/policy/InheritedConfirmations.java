@@ -18,7 +18,10 @@ import java.util.Set;
 final class InheritedConfirmations {
   private final Map<InetAddress, String> owners = new HashMap<>();
 
-  /** Must run before the first plan replaces the inherited elements. */
+  /**
+   * Finds the previous agent's confirmations. Must run before the first plan replaces the inherited
+   * elements.
+   */
   void find(DesiredPolicy first, PreviousRun previous, Elements elements) {
     for (FilterNetwork network : first.networks()) {
       if (!previous.recordedUnconfirmed(network.vni())) {

@@ -31,7 +31,8 @@ final class Migration {
   private @Nullable Set<List<String>> inspected;
 
   /**
-   * Docker's driver goes on closing new endpoints from inside if the kernel needed that at startup.
+   * Creates the migration. If the kernel needed in-namespace filters at startup, it keeps looking
+   * for them, because Docker's driver continues to install them in new endpoints.
    */
   Migration(Kernel host, KernelSupport atStartup) {
     this.host = host;

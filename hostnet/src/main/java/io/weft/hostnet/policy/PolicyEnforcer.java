@@ -42,7 +42,7 @@ public final class PolicyEnforcer {
   private volatile int unenforced;
   private volatile Runnable repairListener = () -> {};
 
-  /** Whether the host's tables are in use. There is no way back. */
+  /** Whether the host's tables are in use. Once true, it stays true. */
   private volatile boolean active;
 
   /** An enforcer that does not look for connections older than a network's first policy. */
@@ -146,7 +146,10 @@ public final class PolicyEnforcer {
     return onHost != null && onHost.inherited();
   }
 
-  /** Probes rarely, since a kernel that lacks a module runs modprobe each time. */
+  /**
+   * Updates the known kernel features as modules are loaded. It probes rarely, since a kernel that
+   * lacks a module runs modprobe each time.
+   */
   private void followModules(DesiredState state, ReconcileDepth scope) {
     if (kernel.bridgeTables() && !kernel.hostSide()) {
       boolean loaded = BrNetfilterModule.isLoaded();
@@ -194,7 +197,9 @@ public final class PolicyEnforcer {
     return onHost == null ? device : onHost.portOf(device);
   }
 
-  /** Whether it is the gateway port of a container that is on no Weft network. Thread-safe. */
+  /**
+   * Whether the device is the gateway port of a container that is on no Weft network. Thread-safe.
+   */
   public boolean isForeign(String device) {
     return onHost != null && onHost.isForeign(device);
   }

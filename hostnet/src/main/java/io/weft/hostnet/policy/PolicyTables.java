@@ -54,7 +54,10 @@ final class PolicyTables {
             : null;
   }
 
-  /** Replies are marked before the rules that need the mark take effect. */
+  /**
+   * The inet and bridge tables, in that order, so that replies are marked before the rules that
+   * need the mark take effect.
+   */
   private List<Copy> copies(String name) {
     return Arrays.asList(new Copy(Table.inet(name)), new Copy(Table.bridge(name)));
   }

@@ -62,7 +62,7 @@ final class PreviousRun {
     return revision >= 0;
   }
 
-  /** The peers that it knew, which stay until every host has reported. */
+  /** The previous agent's peer elements, which are kept until every host has reported. */
   List<SetElement> takePeers() {
     List<SetElement> taken = List.copyOf(peers);
     peers.clear();
@@ -70,7 +70,8 @@ final class PreviousRun {
   }
 
   /**
-   * Whether it enforced later policies on these endpoints: the replica reaches disk after its use.
+   * Whether the previous agent enforced a newer policy revision on these endpoints. That can happen
+   * because the replica is used before it is saved.
    */
   boolean isAheadOf(DesiredPolicy desired) {
     return revision > desired.revision()
@@ -81,7 +82,10 @@ final class PreviousRun {
                         .anyMatch(port -> had(SetNames.ports(network.vni()), port)));
   }
 
-  /** The set of unconfirmed addresses exists only together with that of the remote members. */
+  /**
+   * Whether the previous agent recorded the network's unconfirmed addresses. The set of unconfirmed
+   * addresses exists only together with that of the remote members.
+   */
   boolean recordedUnconfirmed(int vni) {
     return setNames.contains(SetNames.members(vni));
   }

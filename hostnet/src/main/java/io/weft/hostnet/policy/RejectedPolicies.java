@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * endpoints, and do not hold up the other policies, which share their transaction.
  */
 final class RejectedPolicies {
-  /** Each failure rewrites the tables. */
+  /** The limit on failed installs in one bisection, since each rewrites the tables. */
   private static final int MAX_FAILURES = 32;
 
   private final Map<FilterPolicy, String> rejected = new HashMap<>();
@@ -99,12 +99,12 @@ final class RejectedPolicies {
     policies.forEach(policy -> rejected.put(policy, reason));
   }
 
-  /** Makes the next pass try them again. */
+  /** Makes the next pass retry the rejected policies. */
   void retry() {
     rejected.clear();
   }
 
-  /** Passes each one's name and the reason. */
+  /** Passes the name of each rejected policy, and the reason. */
   void forEach(BiConsumer<String, String> action) {
     rejected.forEach((policy, reason) -> action.accept(policy.name(), reason));
   }

@@ -68,7 +68,10 @@ final class RemoteChecks {
   /** The distinct combinations of groups among the planned remote endpoints. */
   private final Map<List<String>, Integer> receivers = new HashMap<>();
 
-  /** Cover the local addresses coarsely, so that they rarely change. */
+  /**
+   * Reference-counted prefixes that cover the local addresses. They are coarse, so that they rarely
+   * change.
+   */
   private final Map<IpPrefix, Integer> localRanges = new HashMap<>();
 
   private final Set<String> omitted = new TreeSet<>();

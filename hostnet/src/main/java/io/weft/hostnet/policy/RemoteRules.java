@@ -51,7 +51,10 @@ final class RemoteRules {
     shared.jumpOnTunnel(base, vni, entry);
   }
 
-  /** A frame may carry a gateway's, a virtual or a group MAC instead of the endpoint's own. */
+  /**
+   * Writes the chain that identifies the remote endpoint by MAC or IP address. A frame may carry a
+   * gateway, virtual or multicast MAC instead of the endpoint's own.
+   */
   private String identify() {
     String chain = entry + "-check";
     String byMac = entry + "-mac";
@@ -93,7 +96,10 @@ final class RemoteRules {
     rules.rule(byAddress).jump(shared.drop);
   }
 
-  /** One frame serves every receiver, so it is dropped only if none of them admits it. */
+  /**
+   * Writes the chain for flooded frames. One frame serves every receiver, so it is dropped only if
+   * none of them admits it.
+   */
   private String flooded() {
     String chain = entry + "-flood";
     rules.rule(chain).protocol(Protocols.IGMP).leave();

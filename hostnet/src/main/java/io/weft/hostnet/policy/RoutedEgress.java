@@ -128,7 +128,10 @@ final class RoutedEgress {
     }
   }
 
-  /** An endpoint whose labels or policies are not known yet counts as isolated. */
+  /**
+   * The names of the egress sets that an endpoint belongs to. An endpoint whose labels or policies
+   * are not known yet counts as isolated.
+   */
   private static Stream<String> setsOf(DesiredPolicy policy, String endpointId) {
     for (FilterNetwork network : policy.networks()) {
       FilterNetwork.Port port = network.ports().get(endpointId);

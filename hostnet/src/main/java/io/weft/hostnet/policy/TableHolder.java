@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class TableHolder {
   private static final Logger LOG = LoggerFactory.getLogger(TableHolder.class);
 
-  /** Ends in "sleep" for busybox, which goes by the name. */
+  /** The holder's process name. It ends in "sleep" because busybox selects its applet by name. */
   private static final String NAME = "/weft-policy/sleep";
 
   private static final long EXIT_NANOS = TimeUnit.SECONDS.toNanos(2);

@@ -43,7 +43,7 @@ final class Zones {
   private static final Logger LOG = LoggerFactory.getLogger(Zones.class);
   private static final Table HOLD = Table.inet("weft-zone-move");
 
-  /** Its elements expire, in case the agent dies during a move. */
+  /** The bridges that are changing zones. Elements expire, in case the agent dies during a move. */
   private static final NamedSet MOVING = NamedSet.dynamic("bridges", 5_000, Field.IIFNAME);
 
   private static final int AFTER_CONNTRACK = -195;
@@ -66,7 +66,10 @@ final class Zones {
   private final Map<InetAddress, CompletableFuture<Void>> purging = new HashMap<>();
   private Layout applied;
 
-  /** The previous agent's zones follow from the bridges that it left, in every release. */
+  /**
+   * Derives the previous agent's zones from the bridges that it left, which works for every
+   * release.
+   */
   Zones(Kernel host, KernelSupport kernel) {
     this.host = host;
     hold = new TableReconciler(host.nftables(), HOLD);
@@ -111,7 +114,10 @@ final class Zones {
     }
   }
 
-  /** A network changes zone when it gains or loses a gateway, or when another VNI displaces it. */
+  /**
+   * The zone changes that the layout requires. A network changes zone when it gains or loses a
+   * gateway, or when another VNI displaces it.
+   */
   private List<Move> moves(Layout layout) {
     Map<Integer, Integer> before = applied.zones();
     List<Move> moves = new ArrayList<>();
@@ -133,8 +139,9 @@ final class Zones {
   }
 
   /**
-   * A connection that opens after the first copy has no entry in the new zone until the second. Its
-   * packets would pass untranslated and cause a reset, so they are dropped and retransmitted.
+   * Drops untracked packets during a zone change. A connection that opens after the first copy has
+   * no entry in the new zone until the second. Its packets would pass untranslated and cause a
+   * reset, so they are dropped and retransmitted.
    */
   private void holdUntracked(List<Move> moves) {
     if (moves.isEmpty()) {
@@ -162,7 +169,10 @@ final class Zones {
     hold.apply(rules, bridges, Map.of());
   }
 
-  /** The host's own stack always uses zone 0. ICMP recovers with its next request. */
+  /**
+   * Copies a network's conntrack entries to its new zone. It skips the host's own connections,
+   * which always use zone 0, and ICMP, which recovers with its next request.
+   */
   private void copy(Move move, boolean deleteOriginals) {
     List<InetAddress> own = host.addresses().stream().map(a -> a.prefix().address()).toList();
     List<ConntrackEntry> entries =
@@ -213,7 +223,10 @@ final class Zones {
     return host.conntrack().dump(Conntrack.Filter.ALL).filter(wanted).toList();
   }
 
-  /** Conntrack, which may be too large to dump, must not hold up policy. */
+  /**
+   * Runs a conntrack operation and tolerates its failure. The table may be too large to dump, which
+   * must not block policy.
+   */
   private static void attempt(String purpose, Runnable step) {
     try {
       step.run();

@@ -59,7 +59,10 @@ final class Connections {
     this.host = host;
   }
 
-  /** UDP flows that began while the tables were damaged were not translated. */
+  /**
+   * Schedules a check of the UDP flows, since those that began while the tables were damaged were
+   * not translated.
+   */
   void tablesRepaired() {
     udpChecked = false;
   }
@@ -93,7 +96,10 @@ final class Connections {
     return failures;
   }
 
-  /** A busy UDP flow never expires, so it would stay with a former backend, or with none. */
+  /**
+   * Deletes stale UDP conntrack entries. A busy UDP flow never expires, so it would stay with a
+   * former backend, or with none.
+   */
   private void clearUdp(List<ServiceNetwork> networks) {
     Map<IpPort, Set<IpPort>> now = new HashMap<>();
     for (Frontend frontend :
@@ -135,7 +141,10 @@ final class Connections {
     }
   }
 
-  /** A NAT chain checks only a connection's first packet. */
+  /**
+   * Deletes the connections of clients that are now denied, since a NAT chain checks only a
+   * connection's first packet.
+   */
   private void clearDenied(List<ServiceNetwork> networks) {
     admitted = admissions(networks);
     if (!admissions(applied).containsAll(admitted)) {

@@ -39,7 +39,10 @@ final class ReturnRules {
 
   private ReturnRules() {}
 
-  /** The others stay masqueraded, since replies to them would not pass a gateway. */
+  /**
+   * Marks the connections of outside clients to preserve their addresses. Other clients stay
+   * masqueraded, since replies to them would not pass a gateway.
+   */
   static void markOutsideClients(Ruleset rules, String entry) {
     String chain = "preserve-client";
     rules.rule(chain).fromHost().leave();

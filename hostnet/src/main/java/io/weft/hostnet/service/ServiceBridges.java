@@ -80,7 +80,7 @@ final class ServiceBridges {
     putNeighbours(bridge, backends, false);
   }
 
-  /** Attracts traffic, once the rules are in force. */
+  /** Starts answering ARP and ND for the virtual addresses. Call it once the rules are in force. */
   void announce(ServiceNetwork network, LinkState bridge) {
     MacAddress mac =
         host.link(DeviceNames.SERVICES + network.vni()).map(LinkState::mac).orElseThrow();

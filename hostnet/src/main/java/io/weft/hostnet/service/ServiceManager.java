@@ -31,10 +31,10 @@ public final class ServiceManager implements Manager {
   private Map<Integer, Integer> zones = Map.of();
   private Map<String, LinkState> links = Map.of();
 
-  /** Nothing is planned or left over, so a pass is free. */
+  /** Whether reconciliation can be skipped, because nothing is planned or needs cleanup. */
   private boolean idle;
 
-  /** {@code brNetfilter} tries to provide that module. */
+  /** Creates the manager. {@code brNetfilter} tries to load the br_netfilter module. */
   public ServiceManager(Kernel host, BooleanSupplier brNetfilter) {
     this.host = host;
     this.brNetfilter = brNetfilter;
@@ -113,7 +113,7 @@ public final class ServiceManager implements Manager {
     }
   }
 
-  /** A network's bridge may appear later. */
+  /** Runs the work for each network whose bridge is up. The other bridges may appear later. */
   private void onBridges(
       List<ServiceNetwork> networks, BiConsumer<ServiceNetwork, LinkState> work) {
     for (ServiceNetwork network : networks) {

@@ -87,7 +87,10 @@ final class ServiceRuleset {
 
   private ServiceRuleset() {}
 
-  /** Hairpin mode would also return an endpoint's broadcasts to it. */
+  /**
+   * Renders the bridge table, which keeps hairpin mode from returning an endpoint's broadcasts to
+   * it.
+   */
   static Ruleset bridge(List<ServiceNetwork> networks) {
     Ruleset rules = new Ruleset(BRIDGE);
     rules.chain("forward", TableChange.FORWARD, KernelIds.CHAIN_SERVICE_EARLY);
@@ -131,8 +134,8 @@ final class ServiceRuleset {
   }
 
   /**
-   * The policy tables set the zones first. Those of 0.2.0, which a rollback restores, omit networks
-   * without a policy.
+   * Sets the conntrack zones again after the policy tables. The policy tables of 0.2.0, which a
+   * rollback restores, omit networks without a policy.
    */
   private static void repeatZones(
       Ruleset rules, List<ServiceNetwork> networks, Map<Integer, Integer> zones) {
@@ -190,7 +193,10 @@ final class ServiceRuleset {
     }
   }
 
-  /** Runs while a reply still has the backend's source address. */
+  /**
+   * Records which backends accept or refuse TCP connections. The chain runs while a reply still has
+   * the backend's source address.
+   */
   private static void observeTcp(Ruleset rules) {
     String chain = "observe";
     for (int hook : List.of(TableChange.INPUT, TableChange.POSTROUTING)) {
@@ -424,7 +430,10 @@ final class ServiceRuleset {
     }
   }
 
-  /** Keyed by device, so that no network can reach another's services. */
+  /**
+   * The set of virtual addresses. It is keyed by device, so that no network can reach another's
+   * services.
+   */
   private static NamedSet addresses(boolean ipv6, Field device) {
     return NamedSet.of(name("addresses", ipv6), device, Field.destination(ipv6));
   }
