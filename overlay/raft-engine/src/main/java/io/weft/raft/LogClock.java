@@ -33,7 +33,7 @@ public final class LogClock {
   /** Whether this is the cluster's time rather than just the local one. */
   private boolean agreed;
 
-  /** Whether no leader has confirmed it yet. */
+  /** Whether no leader has confirmed this clock's time yet. */
   private boolean unconfirmed;
 
   private boolean leaderLags;

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 public final class DirectoryDisk implements Disk {
   private final Path directory;
 
-  /** Whether its entry in the parent directory has been synced. */
+  /** Whether this directory's entry in its parent has been synced. */
   private boolean entrySynced;
 
   public DirectoryDisk(Path directory) {

@@ -190,7 +190,7 @@ public final class EntryLog implements AutoCloseable {
     }
   }
 
-  /** Syncs each deletion, so that a power loss cannot leave a gap. */
+  /** Deletes a segment and syncs the deletion, so that a power loss cannot leave a gap. */
   private void drop(int which) throws IOException {
     try (Segment dropped = segments.remove(which)) {
       disk.delete(dropped.name);

@@ -183,7 +183,7 @@ public final class RaftStore implements AutoCloseable {
     return vote;
   }
 
-  /** Must return before the vote is sent. */
+  /** Durably saves a vote. Must return before the vote is sent. */
   public void saveVote(Vote made) throws IOException {
     Sealed.write(disk, VOTE, made.encode());
     vote = made;

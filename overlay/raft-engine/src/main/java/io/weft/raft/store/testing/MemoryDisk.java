@@ -33,7 +33,7 @@ public final class MemoryDisk implements Disk {
     this.place = place;
   }
 
-  /** While it is full, no file grows. */
+  /** Sets whether the disk is full, in which case no file can grow. */
   public void full(boolean on) {
     full = on;
   }
