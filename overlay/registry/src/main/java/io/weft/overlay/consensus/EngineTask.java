@@ -5,13 +5,13 @@ import java.util.List;
 
 /** A task for the consensus engine, which runs one at a time. */
 public sealed interface EngineTask {
-  /** Found a cluster of one. */
+  /** Bootstraps a single-voter cluster. */
   public record Bootstrap() implements EngineTask {}
 
-  /** Go on from disk. */
+  /** Restarts from the state on disk. */
   public record Restart() implements EngineTask {}
 
-  /** Become a voter beside these. */
+  /** Joins the given voters. */
   public record JoinVoters(List<NodeId> voters) implements EngineTask {
     /** Copies the list. */
     public JoinVoters {
@@ -19,7 +19,9 @@ public sealed interface EngineTask {
     }
   }
 
-  /** Stop being a voter; these may know of a leader if this one's engine does not. */
+  /**
+   * Leaves the voter set. The given voters are contacted in case the local engine knows no leader.
+   */
   public record LeaveVoters(List<NodeId> voters) implements EngineTask {
     /** Copies the list. */
     public LeaveVoters {

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe, except for {@link #status} and {@link #handOver}.
  */
 public final class EpochEngine implements ConsensusEngine {
-  /** Precedes the 8-byte epoch. Unambiguous, since protobuf has no field 0. */
+  /**
+   * The marker before a message's 8-byte epoch. It is unambiguous, since protobuf has no field 0.
+   */
   private static final byte MARK = 0;
 
   private static final int HEAD_BYTES = 1 + Long.BYTES;

@@ -23,7 +23,7 @@ public final class DomainList {
   private static final Pattern WITH_PORT = Pattern.compile("([^:/@]+):([^:/@]*)");
   private static final Pattern SEPARATOR = Pattern.compile("[\\s\\h,]+");
 
-  /** The names without a port of their own are under the empty list. */
+  /** The domain names by their ports. Names without a port are under the empty list. */
   private final Map<List<PortRange>, List<String>> byPorts = new LinkedHashMap<>();
 
   /** Adds entries that are separated by spaces or commas, and returns an error for each bad one. */

@@ -39,7 +39,7 @@ public final class ManifestWriter {
     return file.toString();
   }
 
-  /** Empty for null. */
+  /** A resource as YAML; empty for null. */
   public static String item(@Nullable Resource resource) {
     ManifestWriter writer = new ManifestWriter();
     switch (resource) {

@@ -173,7 +173,7 @@ public final class NetworkPolicyReader {
         block.list("except", NetworkPolicyReader::cidr));
   }
 
-  /** Kubernetes ignores host bits. */
+  /** Parses a CIDR and ignores its host bits, as Kubernetes does. */
   private static IpPrefix cidr(YamlNode node) {
     IpPrefix prefix = IpPrefix.parse(Fields.text(node));
     return IpPrefix.subnet(prefix.base(), prefix.length());

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Resource {
   ResourceId id();
 
-  /** The name of the network that it is, or is part of. */
+  /** The name of the resource's network, or its own name if it is a network. */
   String network();
 
   /**

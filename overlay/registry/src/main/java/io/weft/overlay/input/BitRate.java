@@ -15,7 +15,10 @@ public final class BitRate {
   public static final String UNLIMITED = "unlimited";
   private static final List<String> PREFIXES = List.of("", "k", "m", "g", "t", "p");
 
-  /** Excludes "mbps" and "mb", which mean bytes to tc and bits to many people. */
+  /**
+   * The syntax of a rate. It excludes "mbps" and "mb", which mean bytes to tc and bits to many
+   * people.
+   */
   private static final Pattern RATE =
       Pattern.compile(
           "(\\+?[0-9]{0,18}\\.?[0-9]{1,18}(?:e\\+?[0-9]{1,2})?) ?(?:([kmgtp])(i)?)?(?:bit(?:/s)?)?");

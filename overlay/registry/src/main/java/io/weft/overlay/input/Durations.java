@@ -17,7 +17,7 @@ public final class Durations {
 
   private record Unit(String name, long millis) {}
 
-  /** Largest first. */
+  /** The duration units, largest first. */
   private static final List<Unit> UNITS =
       List.of(
           new Unit("d", 86_400_000),

@@ -39,7 +39,7 @@ public sealed interface YamlNode {
       return entries.stream().filter(entry -> entry.key().equals(key)).findFirst().orElse(null);
     }
 
-    /** The value of that entry. */
+    /** The value of the first entry with this key. */
     public Optional<YamlNode> value(String key) {
       return Optional.ofNullable(get(key)).map(Entry::value);
     }

@@ -4,17 +4,17 @@ import io.weft.linux.ip.IpPrefix;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Blocks of any lengths, some perhaps several times; says at once whether one overlaps any. */
+/** A multiset of address blocks of any prefix length, with a fast overlap test. */
 public final class BlockBag {
-  /** How often each block is in it, by the lengths that there are: most often one or two. */
+  /** Each block's count, grouped by prefix length. There are usually only one or two lengths. */
   private final TreeMap<Integer, TreeMap<IpPrefix, Integer>> byLength = new TreeMap<>();
 
-  /** Puts a block in once more. */
+  /** Adds one occurrence of a block. */
   public void add(IpPrefix block) {
     byLength.computeIfAbsent(block.length(), n -> new TreeMap<>()).merge(block, 1, Integer::sum);
   }
 
-  /** Takes a block out once. */
+  /** Removes one occurrence of a block. */
   public void remove(IpPrefix block) {
     TreeMap<IpPrefix, Integer> same = byLength.get(block.length());
     if (same == null || !same.containsKey(block)) {
@@ -26,7 +26,7 @@ public final class BlockBag {
     }
   }
 
-  /** Whether any address of the block lies in a block that is in it. */
+  /** Whether the block overlaps any block in this multiset. */
   public boolean overlaps(IpPrefix block) {
     for (Map.Entry<Integer, TreeMap<IpPrefix, Integer>> entry : byLength.entrySet()) {
       int length = entry.getKey();

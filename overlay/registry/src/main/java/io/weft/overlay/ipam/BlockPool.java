@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 
 /** Finds free blocks inside a larger one, lowest first. */
 public final class BlockPool {
-  /** Blocks looked at before a pool counts as exhausted; above any number of leases at once. */
+  /** The number of blocks scanned before a pool counts as exhausted. It exceeds the lease limit. */
   public static final int MAX_SCANNED_BLOCKS = 1 << 20;
 
   private BlockPool() {}
@@ -37,12 +37,11 @@ public final class BlockPool {
   }
 
   /**
-   * The lowest block of the given length of which no address is taken, however many blocks before
-   * it are.
+   * The lowest free block of the given length. Taken ranges are skipped without scanning them.
    *
    * @param pool the block to choose from
    * @param blockLength prefix length of the blocks, at least the pool's
-   * @param taken what may not be used, by several reasons
+   * @param taken the sets of unavailable addresses
    */
   public static Optional<IpPrefix> lowestFree(
       IpPrefix pool, int blockLength, List<TakenRanges> taken) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Chooses addresses for endpoints within the blocks that a host holds. */
 public final class LocalAddresses {
 
-  /** No address can be given. */
+  /** No address can be allocated. */
   public static final class UnavailableException extends Exception {
     @Serial private static final long serialVersionUID = 1;
 
@@ -23,7 +23,7 @@ public final class LocalAddresses {
       this.exhausted = exhausted;
     }
 
-    /** Whether a further block would help: all that the host holds are full. */
+    /** Whether all of the host's blocks are full, so that leasing another would help. */
     public boolean exhausted() {
       return exhausted;
     }
@@ -32,8 +32,8 @@ public final class LocalAddresses {
   private LocalAddresses() {}
 
   /**
-   * As {@link #pick(IpPrefix, List, SortedSet, IpAddress, IpAddress)}, on from the highest address
-   * that is taken.
+   * As {@link #pick(IpPrefix, List, SortedSet, IpAddress, IpAddress)}, starting after the highest
+   * address in use.
    */
   public static IpAddress pick(
       IpPrefix subnet,
@@ -45,15 +45,15 @@ public final class LocalAddresses {
   }
 
   /**
-   * An address that nobody on this host has: the wanted one, or the next free one after the one
-   * that was given last, all blocks in a ring, so that one that was just given back is the last to
-   * be given again.
+   * Picks the requested address, or else the next free one after the last allocation. The search
+   * wraps around all blocks, so that a released address is reused as late as possible.
    *
-   * @param subnet the network's; its first address, and for IPv4 its last, are never given
-   * @param blocks those that this host holds in the subnet
-   * @param taken all addresses of the network that are in use on this host
-   * @param wanted the one that is asked for, or null for any
-   * @param lastGiven where the ring begins, just behind it; null for the lowest address
+   * @param subnet the network's subnet; its first address, and for IPv4 its last, are never
+   *     allocated
+   * @param blocks this host's blocks in the subnet
+   * @param taken the network's addresses that are in use on this host
+   * @param wanted the requested address, or null for any
+   * @param lastGiven the search starts after this address; null to start at the lowest
    */
   public static IpAddress pick(
       IpPrefix subnet,
@@ -116,7 +116,7 @@ public final class LocalAddresses {
     return null;
   }
 
-  /** How many addresses of one of the subnet's blocks can be given. */
+  /** The number of assignable addresses in one of the subnet's blocks. */
   public static BigInteger capacity(IpPrefix subnet, IpPrefix block) {
     long never =
         Stream.of(subnet.base(), subnet.last())
@@ -125,7 +125,7 @@ public final class LocalAddresses {
     return block.size().subtract(BigInteger.valueOf(never));
   }
 
-  /** Whether it is the subnet's first address or, for IPv4, its last. */
+  /** Whether the address is the subnet's first or, for IPv4, its last. */
   public static boolean isNeverGiven(IpPrefix subnet, IpAddress address) {
     return address.equals(subnet.base()) || (!subnet.isIpv6() && address.equals(subnet.last()));
   }

@@ -8,14 +8,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Addresses that are taken. Ranges that touch are kept as one, so that what is free behind a long
- * row of blocks is found at once.
+ * A set of used addresses. Adjacent ranges are merged, so that a search skips a long run of used
+ * blocks in one step.
  */
 public final class TakenRanges {
   /** The last address of each range, by its first. */
   private final TreeMap<IpAddress, IpAddress> ranges = new TreeMap<>();
 
-  /** Takes a block; what is taken already stays so. */
+  /** Marks a block as used. It may overlap used ranges. */
   public void take(IpPrefix block) {
     IpAddress first = block.base();
     IpAddress last = block.last();
@@ -33,7 +33,7 @@ public final class TakenRanges {
     ranges.put(first, last);
   }
 
-  /** Frees a block, all of which is taken. */
+  /** Frees a block, which must be entirely in use. */
   public void free(IpPrefix block) {
     IpAddress first = block.base();
     IpAddress last = block.last();
@@ -61,7 +61,7 @@ public final class TakenRanges {
     return range != null && range.getValue().compareTo(block.base()) >= 0 ? range.getValue() : null;
   }
 
-  /** Whether a range that ends there and one that begins here touch or overlap. */
+  /** Whether a range ending at {@code last} adjoins or overlaps one starting at {@code first}. */
   private static boolean reaches(IpAddress last, IpAddress first) {
     return last.bits() == first.bits()
         && last.value().add(BigInteger.ONE).compareTo(first.value()) >= 0;

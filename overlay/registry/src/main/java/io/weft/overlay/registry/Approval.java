@@ -9,7 +9,7 @@ public sealed interface Approval {
   /** The option of {@code weft node approve} that grants it. */
   String option();
 
-  /** Lets it advertise subnets within the prefix into a network, and send from them. */
+  /** Lets a worker advertise subnets within the prefix into a network, and send from them. */
   record Route(String network, IpPrefix subnet) implements Approval {
     @Override
     public String option() {
@@ -17,7 +17,7 @@ public sealed interface Approval {
     }
   }
 
-  /** Lets it be a gateway of this region. */
+  /** Lets a worker be a gateway of this region. */
   record Gateway(String region) implements Approval {
     @Override
     public String option() {

@@ -71,7 +71,7 @@ public enum Capability {
     return level;
   }
 
-  /** The subject of an error message. */
+  /** The capability's name as the subject of an error message. */
   public String description() {
     return description;
   }

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param values sorted, except that a zone's servers stay in order of preference
  */
 public record DnsRecordSet(String network, String name, Type type, List<String> values) {
-  /** The log and snapshots store these by name. */
+  /** A record type. The log and snapshots store the constants by name. */
   public enum Type {
     A,
     AAAA,

@@ -13,7 +13,7 @@ public final class IngressBlocks {
   public static final IngressBlocks NONE =
       new IngressBlocks(PersistentMap.empty(), PersistentMap.empty());
 
-  /** By their text: the CIDR, then a space and any exceptions. */
+  /** The blocks, keyed by their text: the CIDR, then a space and any exceptions. */
   private final PersistentMap<String, IpBlock> blocks;
 
   private final PersistentMap<String, Integer> uses;

@@ -93,13 +93,13 @@ public record LabelSelector(SortedMap<String, String> labels, List<Expression> e
     }
   }
 
-  /** Whether an endpoint with these labels is among them. */
+  /** Whether this selector matches an endpoint with these labels. */
   public boolean matches(Map<String, String> of) {
     return of.entrySet().containsAll(labels.entrySet())
         && expressions.stream().allMatch(expression -> expression.matches(of));
   }
 
-  /** 128 bits that identify it on every host and across restarts. */
+  /** 128 bits that identify this selector on every host and across restarts. */
   public String id() {
     return Blob.sha256(encode().toByteArray()).toString().substring(0, 32);
   }

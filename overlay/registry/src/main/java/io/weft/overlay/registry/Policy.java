@@ -105,7 +105,7 @@ public record Policy(
     return kubernetes ? network + "/" + name : name;
   }
 
-  /** Whether it isolates an endpoint with these labels. */
+  /** Whether this policy isolates an endpoint with these labels. */
   public boolean selects(Map<String, String> labels) {
     return select.matches(PolicyLabels.inNetwork(network, labels));
   }

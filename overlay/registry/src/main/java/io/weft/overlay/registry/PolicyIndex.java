@@ -107,7 +107,7 @@ public final class PolicyIndex {
     return byId.size();
   }
 
-  /** Their total encoded size. */
+  /** The total encoded size of the policies. */
   public long bytes() {
     return bytes;
   }

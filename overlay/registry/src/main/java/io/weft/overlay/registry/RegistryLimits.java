@@ -126,7 +126,7 @@ public final class RegistryLimits {
   /** Voters wanted at once. */
   public static final int MAX_VOTERS = 7;
 
-  /** A voter's restart takes less. */
+  /** The shortest delay before a failed voter is replaced. It is longer than a voter's restart. */
   public static final long MIN_REPLACE_AFTER_MILLIS = 10_000;
 
   /** The longest delay before a failed voter is replaced: 30 days. */

@@ -7,7 +7,7 @@ public record ResourceId(Kind kind, String name) implements Comparable<ResourceI
   /** The owner of the services that labels define. No manifest can take this name. */
   public static final String LABELS = ":labels";
 
-  /** Snapshots store these by name. */
+  /** A resource type. Snapshots store the constants by name. */
   public enum Kind {
     NETWORK,
     SERVICE,

@@ -52,7 +52,10 @@ public record Scope(
     return hostLabels.isEmpty() ? declared : hostLabels;
   }
 
-  /** Not a regular expression, because a worker chooses the text and could make it backtrack. */
+  /**
+   * Matches a wildcard pattern. It avoids regular expressions, because a worker chooses the text
+   * and could cause excessive backtracking.
+   */
   private static boolean matches(String pattern, String text) {
     String[] parts = pattern.split("\\*", -1);
     if (parts.length == 1) {

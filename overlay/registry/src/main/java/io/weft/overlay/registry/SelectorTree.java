@@ -55,7 +55,10 @@ record SelectorTree(
         children.with(path.getFirst(), child.equals(EMPTY) ? null : child), selectors);
   }
 
-  /** Its labels, followed by each value of its narrowest In expression. */
+  /**
+   * A selector's paths in the trie: its labels, followed by each value of its narrowest In
+   * expression.
+   */
   private static List<List<String>> paths(LabelSelector selector) {
     List<String> stem = terms(selector.labels()).limit(MAX_DEPTH).toList();
     return selector.expressions().stream()

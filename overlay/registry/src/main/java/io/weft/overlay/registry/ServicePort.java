@@ -119,7 +119,7 @@ public record ServicePort(Protocol protocol, int port, int target, List<HostPort
     return published.size() <= 1 && published.stream().allMatch(host -> host.address() == null);
   }
 
-  /** As {@code --publish} takes them. */
+  /** The published ports in the syntax of {@code --publish}. */
   public List<String> publishedText() {
     return published.stream().map(host -> text(host.toString(), port)).toList();
   }

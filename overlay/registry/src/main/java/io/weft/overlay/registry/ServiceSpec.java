@@ -91,7 +91,10 @@ public record ServiceSpec(
     return ports.stream().anyMatch(port -> !port.published().isEmpty());
   }
 
-  /** Without streams, because a batch calls it for every pair of services. */
+  /**
+   * Whether the service publishes this host port. It avoids streams, because a batch calls it for
+   * every pair of services.
+   */
   public boolean occupies(PortRange.Protocol protocol, HostPort host) {
     for (ServicePort port : ports) {
       if (port.occupies(protocol, host)) {

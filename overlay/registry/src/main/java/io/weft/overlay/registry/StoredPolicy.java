@@ -11,10 +11,10 @@ public interface StoredPolicy {
 
   boolean audit();
 
-  /** Whether it isolates its endpoints for egress. */
+  /** Whether the policy isolates its endpoints for egress. */
   boolean egress();
 
-  /** Decodes it on each call. */
+  /** Decodes the policy, without caching it. */
   Policy policy();
 
   ByteString bytes();

@@ -13,23 +13,29 @@ import org.jspecify.annotations.Nullable;
  * <p>A slow response raises the timeout until the next one; repeated slowness raises it for longer.
  */
 final class AdaptiveTimeout {
-  /** Fewer late responses suggest a transient stall or partition. */
+  /**
+   * The number of late responses that count as sustained slowness. Fewer suggest a transient stall
+   * or partition.
+   */
   private static final int LATE_THRESHOLD = 3;
 
   /** Timely responses that offset a late one; an overloaded host gives a mix. */
   private static final int TIMELY_PER_LATE = 8;
 
-  /** With slower responses, no request could meet its 15 s limit. */
+  /**
+   * The longest timeout, as a multiple of the minimum. With slower responses, no request could meet
+   * its 15 s limit.
+   */
   private static final int MAX_FACTOR = 16;
 
   /** Prompt heartbeats for this many minimum timeouts end a stall. */
   private static final int STALL_RESET_FACTOR = 1;
 
-  /** After this many (10 s by default), all timeouts are reset. */
+  /** Prompt heartbeats for this many minimum timeouts (10 s by default) reset all timeouts. */
   private static final int FULL_RESET_FACTOR = 20;
 
   private final class Peer {
-    /** Based on repeated late responses. */
+    /** The timeout derived from repeated late responses. */
     long sustainedMillis = minMillis;
 
     /** The timeout derived from the peer's last response alone. */

@@ -154,7 +154,10 @@ public final class AtomixEngine implements ConsensusEngine {
         });
   }
 
-  /** After an abandoned join, committing the removal may need this node's vote. */
+  /**
+   * Restarts the voter in order to leave. After an abandoned join, committing the removal may need
+   * this node's vote.
+   */
   private CompletableFuture<Void> reopenAndLeave(List<NodeId> voters) {
     open().resume();
     return leaveRunning(voters).whenComplete((_, _) -> stop("the attempt to leave has ended"));

@@ -15,7 +15,10 @@ import java.util.function.Function;
 
 /** Matches Raft responses to requests. Every call ends with a response, a timeout or link loss. */
 final class Calls {
-  /** Above a correct engine's maximum: two appends per voter, plus submissions. */
+  /**
+   * The limit on pending calls. A correct engine stays below it, with two appends per voter plus
+   * submissions.
+   */
   static final int MAX_OPEN_CALLS = 4096;
 
   static final int VERSION = 1;

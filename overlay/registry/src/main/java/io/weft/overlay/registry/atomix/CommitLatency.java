@@ -19,7 +19,10 @@ import java.util.concurrent.CompletableFuture;
 final class CommitLatency {
   private static final int SAMPLES = 8;
 
-  /** Without writes, a past stall would otherwise count forever. */
+  /**
+   * How long fsync measurements stay valid. Without writes, a past stall would otherwise count
+   * forever.
+   */
   private static final long SYNC_LIFETIME_MILLIS = 60_000;
 
   private static final class Peer {
@@ -93,7 +96,7 @@ final class CommitLatency {
     }
   }
 
-  /** Empty until a quorum has enough samples. */
+  /** The estimated commit latency; empty until a quorum has enough samples. */
   OptionalLong millis() {
     List<MemberId> others = otherVoters();
     return others.stream()

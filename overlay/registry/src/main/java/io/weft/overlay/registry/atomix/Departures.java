@@ -17,7 +17,10 @@ import java.util.function.Supplier;
 
 /** Handles requests to remove a member. Followers forward them to the leader. */
 final class Departures {
-  /** Above any legitimate load; bounded because a member can name arbitrary nodes. */
+  /**
+   * The limit on pending barriers, needed because a member can name arbitrary nodes. Legitimate
+   * load stays below it.
+   */
   static final int MAX_BARRIERS = 256;
 
   private final RaftContext raft;
@@ -66,7 +69,9 @@ final class Departures {
         .thenApply(Frames::writeMembership);
   }
 
-  /** Bypasses Atomix, whose request cannot carry the index. */
+  /**
+   * Forwards a removal to the leader. This bypasses Atomix, whose request cannot carry the index.
+   */
   private CompletableFuture<MembershipReply> forward(MembershipCall request) {
     RaftMember leader = raft.getLeader();
     MembershipReply none = refusal(RaftError.Type.NO_LEADER);
@@ -118,7 +123,10 @@ final class Departures {
         .anyMatch(m -> Frames.sameMember(m.memberId(), member.memberId()));
   }
 
-  /** A configuration applies before it commits, so one without a live quorum cannot be undone. */
+  /**
+   * Whether the other voters have a reachable quorum. A configuration applies before it commits, so
+   * one without a live quorum cannot be undone.
+   */
   private boolean hasQuorumWithout(RaftMember member) {
     List<NodeId> remaining =
         configuration().members().stream()

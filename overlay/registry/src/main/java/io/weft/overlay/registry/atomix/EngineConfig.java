@@ -69,7 +69,8 @@ public record EngineConfig(
   }
 
   /**
-   * Below the election timeout, so that a lost heartbeat is retried before a follower campaigns.
+   * The timeout of a Raft request. It is below the election timeout, so that a lost heartbeat is
+   * retried before a follower campaigns.
    */
   long requestTimeoutMillis() {
     return electionTimeoutMillis / 2;

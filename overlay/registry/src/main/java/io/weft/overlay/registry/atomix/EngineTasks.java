@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Submits work to the engine thread until the engine ends. */
 final class EngineTasks {
-  /** Further peer messages are dropped. */
+  /** The limit on queued peer messages. Further ones are dropped. */
   static final int MAX_QUEUED_MESSAGES = 8192;
 
   private final GuardedRuntime runtime;

@@ -40,7 +40,10 @@ import org.jspecify.annotations.Nullable;
  * length, and throws IllegalArgumentException for invalid ones.
  */
 final class Frames {
-  /** Never reached, since Atomix limits a batch to 32 KiB. */
+  /**
+   * The limit on entries per append. Valid appends never reach it, since Atomix limits a batch to
+   * 32 KiB.
+   */
   static final int MAX_ENTRIES = 16_384;
 
   /** Atomix sends 32 KiB chunks. */

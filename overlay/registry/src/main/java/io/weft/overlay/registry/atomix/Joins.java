@@ -50,7 +50,7 @@ final class Joins {
     this.stop = stop;
   }
 
-  /** A voter with a corrupt log has itself removed first. */
+  /** Joins the given voters. A voter with a corrupt log has itself removed first. */
   CompletableFuture<Void> join(List<NodeId> voters) {
     Optional<StateFile.Content> state = directory.state();
     if (state.isPresent() && directory.damage(state.get().stage()).isPresent()) {

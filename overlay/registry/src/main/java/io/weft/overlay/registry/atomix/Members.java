@@ -15,7 +15,7 @@ import java.util.List;
 
 /** Converts Raft members between Atomix and protobuf. */
 final class Members {
-  /** Above any real configuration, including joining members. */
+  /** The limit on a configuration's members. No real one reaches it, even with joining members. */
   static final int MAX_MEMBERS = 64;
 
   /** The order defines the stored codes. */

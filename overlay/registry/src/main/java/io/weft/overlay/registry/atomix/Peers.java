@@ -76,7 +76,10 @@ final class Peers extends ServerOnlyProtocol {
         frame -> Frames.readVote(observeTime(frame.getVoteReply())));
   }
 
-  /** A candidate needs the log time, since it will timestamp entries if elected. */
+  /**
+   * Passes the time in a vote response to the log clock. A candidate needs the log time, since it
+   * will timestamp entries if elected.
+   */
   private BallotReply observeTime(BallotReply reply) {
     Frames.readTime(reply).ifPresent(runtime::told);
     return reply;

@@ -42,13 +42,19 @@ final class Quiescence {
   private static final int QUIET = 5;
   private static final double OVERDUE = 1.2;
 
-  /** Ends 1.6 to 2 timeouts after the last heartbeat, so no later than an active follower. */
+  /**
+   * The election timeout factor after an overdue heartbeat. The timer then ends 1.6 to 2 timeouts
+   * after the last heartbeat, no later than an active follower's.
+   */
   private static final double AFTER_OVERDUE = 0.4;
 
-  /** The least that an active follower's timer has left. */
+  /**
+   * The election timeout factor after link loss: the least that an active follower's timer has
+   * left.
+   */
   private static final double AFTER_LINK_LOSS = 0.75;
 
-  /** Keeps the election timer from firing before the heartbeat is overdue. */
+  /** The election timeout factor that keeps the timer from firing before a heartbeat is overdue. */
   private static final double SUSPENDED = 2;
 
   private final long heartbeatMillis;

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 
 /** Tracks voters' link state and last contact. */
 final class Reachability {
-  /** Far above any number of voters. */
+  /** The limit on tracked peers, far above any number of voters. */
   private static final int MAX_PEERS = 4096;
 
   private final RaftRuntime runtime;

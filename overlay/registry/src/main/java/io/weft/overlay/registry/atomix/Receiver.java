@@ -28,7 +28,10 @@ import org.slf4j.LoggerFactory;
  * sender matches the link's certificate (INV-SEC-4). Invalid ones are counted and dropped.
  */
 final class Receiver {
-  /** An election raises the term by one, so a huge jump is an attempt to exhaust terms. */
+  /**
+   * The largest accepted increase of the term. An election raises the term by one, so a huge jump
+   * is an attempt to exhaust terms.
+   */
   static final long MAX_TERM_JUMP = 1L << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(Receiver.class);
@@ -45,7 +48,7 @@ final class Receiver {
   private final GuardedRuntime runtime;
   private final BiConsumer<MemberId, Frame> send;
 
-  /** When this voter first yielded since it last had a leader; -1 if it has not. */
+  /** The term in which this voter first yielded since it last had a leader; -1 if it has not. */
   private long yieldedTerm = -1;
 
   private long yieldedNanos;

@@ -15,7 +15,10 @@ import java.util.function.Function;
  * so each names a committed index, and the leader rejects it if membership has changed since.
  */
 final class RemovalRequest {
-  /** No member joins at the first entry, and 0 would match any configuration. */
+  /**
+   * The lowest index that a request names. No member joins at the first entry, and 0 would match
+   * any configuration.
+   */
   private static final long FIRST_INDEX = 1;
 
   private final RaftMember member;

@@ -72,7 +72,7 @@ abstract class ServerOnlyProtocol implements RaftServerProtocol {
     return refused();
   }
 
-  /** {@link Departures} forwards these itself, with an extra field. */
+  /** Unused, because {@link Departures} forwards leave requests itself, with an extra field. */
   @Override
   public CompletableFuture<LeaveResponse> leave(MemberId to, LeaveRequest request) {
     return refused();

@@ -29,7 +29,7 @@ final class SlowLeaderDetector implements AppendExtension {
   private static final int SURVEY_PAUSE = 30;
   private static final int MEMORY = 600;
 
-  /** A follower's latency, which has had the advantage since that time. */
+  /** A follower's commit latency, and since when it has been sufficiently below the leader's. */
   private record Offer(long millis, long sinceNanos) {}
 
   private final EngineConfig config;

@@ -47,7 +47,7 @@ public final class ClusterCommands {
       long quarantineMillis,
       int featureLevel)
       implements RegistryCommand {
-    /** At the base feature level. */
+    /** Creates a cluster at the base feature level. */
     public CreateGenesis(
         String cluster,
         Blob caCertificateDer,

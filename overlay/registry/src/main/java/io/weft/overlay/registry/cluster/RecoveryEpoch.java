@@ -61,7 +61,7 @@ public record RecoveryEpoch(
     revoked = Collections.unmodifiableSortedSet(new TreeSet<>(revoked));
   }
 
-  /** Keeps the CA. */
+  /** Creates an epoch that keeps the current CA. */
   public RecoveryEpoch(
       long number,
       NodeId voter,

@@ -16,7 +16,7 @@ final class GrantSyntax {
   private static final int MAX_BLOCKS = 4096;
   private static final int MAX_ENTRIES = 64;
 
-  /** Every host stores its grant, so this bounds the snapshot. */
+  /** The size limit of a grant. Every host stores its grant, so this bounds the snapshot. */
   private static final int MAX_BYTES = 2048;
 
   private static final Duration MIN_ABSENCE = Duration.ofSeconds(20);

@@ -43,7 +43,7 @@ public final class HostRules {
     return bad != null ? bad : new Done(new HostAnswer(activate(data, c.host(), c.name())));
   }
 
-  /** A fenced host regains the blocks that no other host has leased since. */
+  /** Makes a host active. A fenced host regains the blocks that no other host has leased since. */
   static Host activate(RegistryData data, NodeId id, String name) {
     LeaseRules.regain(data, id);
     Host known = data.hosts.get(id);

@@ -59,7 +59,10 @@ public final class RoleRules {
     return new Refused(RefusalCode.WRONG_PHASE, "host " + host.name() + " " + cause);
   }
 
-  /** The CA is replaced even if the host never had its key, because it certified an admin. */
+  /**
+   * Withdraws a demoted admin's vote and CA key, and revokes all join tokens. The CA is replaced
+   * even if the host never had its key, because it certified an admin.
+   */
   private static void withdrawSecrets(RegistryData data, NodeId id) {
     data.wantedVoters.remove(id);
     data.wrappedCaKeys.remove(id);

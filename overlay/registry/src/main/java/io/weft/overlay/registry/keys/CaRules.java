@@ -75,7 +75,10 @@ public final class CaRules {
     }
   }
 
-  /** A holder of the old key could forge a certificate and exchange it for a new one. */
+  /**
+   * Returns a refusal during a CA rotation, when a holder of the old key could forge a certificate
+   * and exchange it for a new one.
+   */
   public static @Nullable Refused underWay(RegistryData data) {
     return data.caRotation.isUnderWay()
         ? new Refused(

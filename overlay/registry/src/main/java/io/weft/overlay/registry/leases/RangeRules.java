@@ -23,7 +23,10 @@ import java.util.Optional;
 final class RangeRules {
   private RangeRules() {}
 
-  /** Needs no quarantine: the holder stopped using the range durably before it asked. */
+  /**
+   * Returns a range to the pool without quarantine, since its holder durably stopped using it
+   * before the request.
+   */
   static CommandResult returnRange(RegistryData data, ReturnRange c) {
     Lease lease = data.leases.at(c.networkId(), c.range().base()).filter(c::appliesTo).orElse(null);
     if (lease != null) {

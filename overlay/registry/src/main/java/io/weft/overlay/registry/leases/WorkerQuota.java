@@ -54,7 +54,10 @@ final class WorkerQuota {
             "--max-blocks");
   }
 
-  /** A limit on labels is meant to keep a worker out of services, so it then needs the name too. */
+  /**
+   * Whether a worker may hold a service's address. A limit on labels is meant to keep it out of
+   * services, so its scope must then allow the service's name explicitly.
+   */
   private static boolean mayHold(Scope scope, Service service) {
     return scope.names().isEmpty()
         ? scope.endpointLabels().isEmpty()

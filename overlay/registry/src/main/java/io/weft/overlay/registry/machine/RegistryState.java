@@ -108,8 +108,8 @@ public final class RegistryState implements RegistryView {
   }
 
   /**
-   * The proposer's replica may have missed a demotion. An admin's command is not checked again, so
-   * that it survives a change of voters.
+   * Authorizes a command again and applies it, since the proposer's replica may have missed a
+   * demotion. An admin's command is not rechecked, so that it survives a change of voters.
    */
   private CommandResult applyIfPermitted(RegistryCodec.Envelope envelope) {
     NodeId origin = envelope.origin();

@@ -174,7 +174,7 @@ public final class NetworkCommands {
       return key.matches("[A-Za-z0-9._-]{0,255}");
     }
 
-    /** With everything chosen by the registry. */
+    /** Creates a network whose settings are all chosen by the registry. */
     public static CreateNetwork named(String name) {
       return new CreateNetwork(name, null, null, 0, 0, 0);
     }

@@ -22,10 +22,16 @@ import java.util.function.LongUnaryOperator;
  */
 public record SubnetPool(
     Collection<IpPrefix> used, Map<IpPrefix, Long> quarantined, Collection<IpPrefix> avoided) {
-  /** For hosts that route all of the usual range, such as those in a 10.0.0.0/8 site. */
+  /**
+   * The fallback range for hosts that route all of the usual range, such as those in a 10.0.0.0/8
+   * site.
+   */
   public static final IpPrefix FALLBACK = IpPrefix.parseSubnet("100.96.0.0/12");
 
-  /** Docker also takes its bridges' subnets from here. It was the first fallback up to 0.3.0. */
+  /**
+   * The range tried last, because Docker also takes its bridges' subnets from it. It was the first
+   * fallback up to 0.3.0.
+   */
   public static final IpPrefix LAST_RESORT = IpPrefix.parseSubnet("172.24.0.0/13");
 
   public static final List<IpPrefix> RANGES =
@@ -59,7 +65,7 @@ public record SubnetPool(
         .findFirst();
   }
 
-  /** The highest one instead, and at most a /20. */
+  /** Like {@code lowest}, but picks the highest subnet, and at most a /20. */
   public Optional<IpPrefix> highest(List<IpPrefix> ranges) {
     return ranges.stream()
         .flatMap(range -> choose(range, MEDIUM, SMALL, true).stream())

@@ -154,7 +154,10 @@ public final class PolicyRules {
     return bad != null ? bad : checkSize(policy, stored);
   }
 
-  /** A rule for all ports, and each further peer, costs the kernel as much as one port. */
+  /**
+   * A policy's cost against the port limit. A rule for all ports, and each further peer, costs the
+   * kernel as much as one port.
+   */
   private static int ports(Policy policy) {
     return policy
         .rules()
@@ -196,7 +199,7 @@ public final class PolicyRules {
     return new Done(new Nothing());
   }
 
-  /** A later network of the same name begins without policies. */
+  /** Removes a network's policies, so that a later network of the same name starts without any. */
   public static void removeAllOf(RegistryData data, Network network) {
     PolicyIndex next = data.policies;
     for (StoredPolicy policy : data.policies.byId().values()) {

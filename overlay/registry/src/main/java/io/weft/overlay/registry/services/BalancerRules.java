@@ -157,7 +157,7 @@ final class BalancerRules {
     return address != null ? address : highestFree(data, network, network.subnet(), named);
   }
 
-  /** From the top, because hosts lease from the bottom. */
+  /** Finds a free address from the top of the subnet, because hosts lease from the bottom. */
   private static @Nullable IpAddress highestFree(
       RegistryData data, Network network, IpPrefix subnet, Set<IpAddress> named) {
     IpAddress above = subnet.last().plus(subnet.isIpv6() ? 1 - ANYCAST_ADDRESSES : 0);

@@ -26,12 +26,12 @@ public final class LeaseTable {
   /** Interns leases, so that a voter's two state machines, or simulated hosts, share them. */
   private static final Interner<Lease> LEASES = Interners.newWeakInterner();
 
-  /** Ids are ASCII. */
+  /** Sorts after every network ID, since IDs are ASCII. */
   private static final String AFTER_ALL_IDS = "\u007f";
 
   /** Orders leases by network, then block. */
   private record Key(String networkId, IpPrefix block) implements Comparable<Key> {
-    /** No block sorts before it. */
+    /** A prefix that no block sorts before. */
     private static final IpPrefix FIRST = IpPrefix.parseSubnet("0.0.0.0/0");
 
     static Key of(Lease lease) {
@@ -71,7 +71,7 @@ public final class LeaseTable {
     return leases.size();
   }
 
-  /** All, by network id and block. */
+  /** All leases, by network ID and block. */
   public Collection<Lease> all() {
     return Collections.unmodifiableCollection(leases.values());
   }

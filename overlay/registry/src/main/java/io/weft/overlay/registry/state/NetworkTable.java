@@ -68,7 +68,7 @@ public final class NetworkTable {
     return Collections.unmodifiableCollection(retired.values());
   }
 
-  /** Their IPv4 subnets, each with the end of its last quarantine. */
+  /** The IPv4 subnets of quarantined networks, each with the end of its last quarantine. */
   public Map<IpPrefix, Long> quarantinedSubnets() {
     Map<IpPrefix, Long> ends = new LinkedHashMap<>();
     retired

@@ -74,7 +74,7 @@ public final class Refusals {
         : knownHost(data, id);
   }
 
-  /** A host that may lease. */
+  /** Requires an active host, which may lease addresses. */
   public static @Nullable Refused activeHost(RegistryData data, NodeId id) {
     Refused bad = knownHost(data, id);
     Host host = data.hosts.get(id);
@@ -87,7 +87,10 @@ public final class Refusals {
     return bad;
   }
 
-  /** Resources lost in a recovery may still be in use. */
+  /**
+   * The refusal shortly after a recovery, when resources that the registry lost may still be in
+   * use.
+   */
   public static Refused recovering(RegistryData data, String why) {
     return new Refused(
         RefusalCode.WRONG_PHASE,

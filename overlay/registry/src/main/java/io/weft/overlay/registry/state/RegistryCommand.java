@@ -12,7 +12,7 @@ public interface RegistryCommand {
   /** Whether a voter may propose this command for another host. */
   boolean permits(Requester from);
 
-  /** Must be deterministic, and must change nothing if it refuses. */
+  /** Applies this command. It must be deterministic, and must change nothing if it refuses. */
   CommandResult apply(RegistryData data);
 
   void encode(Command.Builder envelope);

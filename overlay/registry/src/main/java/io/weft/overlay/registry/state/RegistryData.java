@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * subnet scans all networks.
  */
 public final class RegistryData {
-  /** Shared by a voter's two state machines, and by the hosts of a simulation. */
+  /** Interns hosts, so that a voter's two state machines, or simulated hosts, share them. */
   private static final Interner<Host> HOSTS = Interners.newWeakInterner();
 
   private static final Interner<Token> TOKENS = Interners.newWeakInterner();
@@ -60,10 +60,16 @@ public final class RegistryData {
   /** See {@link RegistryView#recoveryEpoch}. */
   public long recoveryEpoch;
 
-  /** Recovery is offline, so its quarantine starts only once an agent runs. */
+  /**
+   * Marks a recovery quarantine that has yet to start. Recovery runs offline, so the quarantine
+   * starts only once an agent runs.
+   */
   public static final long QUARANTINE_NOT_STARTED = Long.MAX_VALUE;
 
-  /** No allocation until then: a recovery may have lost leases that are in use. */
+  /**
+   * The log time until which allocation is suspended, since a recovery may have lost leases that
+   * are in use.
+   */
   public long recoveryUntilMillis;
 
   /** The snapshot chunks received so far. */
@@ -151,7 +157,7 @@ public final class RegistryData {
     return hostList;
   }
 
-  /** A later resource of the same name must not be pruned. */
+  /** Clears a removed resource's owner, so that a later resource of the same name is not pruned. */
   public void disown(ResourceId removed) {
     owners = owners.without(removed);
   }

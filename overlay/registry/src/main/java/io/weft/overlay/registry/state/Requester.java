@@ -24,13 +24,16 @@ public record Requester(RegistryView registry, NodeId id) {
     return isAdmin() && registry.wantedVoters().contains(id);
   }
 
-  /** Includes a former voter that still has the CA key, because it may be the only holder. */
+  /**
+   * Whether the host may sign certificates. This includes a former voter that still has the CA key,
+   * because it may be the only holder.
+   */
   public boolean canSign() {
     return isVoter()
         || (isAdmin() && registry.wrappedCaKey(id).isPresent() && !registry.isStandby(id));
   }
 
-  /** Whether it has left, but must still pass the CA key to the hosts that remain. */
+  /** Whether the host has left, but must still pass the CA key to the hosts that remain. */
   public boolean leftWithLastCaKey() {
     return registry.host(id).filter(host -> host.state() == HostState.LEFT).isPresent()
         && registry.wrappedCaKey(id).isPresent()

@@ -39,7 +39,7 @@ public final class SnapshotCodec {
   /** The format that adds the tunnel key epoch. */
   private static final int FORMAT_WITH_TUNNEL_EPOCH = 5;
 
-  /** With a feature level above 1. From here on, the level identifies the content. */
+  /** The format for feature levels above 1, where the level identifies the content. */
   private static final int LAST_FORMAT = 6;
 
   private SnapshotCodec() {}

@@ -101,7 +101,10 @@ public final class VoterRules {
     }
   }
 
-  /** An operator who pins the voters has also decided which hosts are trusted with the key. */
+  /**
+   * Whether a sole voter needs a standby for the CA key. Pinned voters get none, because the
+   * operator has then decided which hosts are trusted with the key.
+   */
   public static boolean wantsStandby(RegistryData data) {
     return Capability.CA_STANDBY.availableAt(data.featureLevel)
         && data.wantedVoters.size() == 1
