@@ -45,13 +45,13 @@ public final class HostCore implements HostQueries {
   private final Scheduler scheduler;
 
   /**
-   * A host that is about to start; its first input is {@link HostInput.Start}.
+   * Creates a host's core, whose first input must be {@link HostInput.Start}.
    *
-   * @param exchange how tunnel secrets are agreed on
-   * @param signer signs this host's records, with the key of its identity
+   * @param exchange the key exchange for tunnels
+   * @param signer signs this host's records with its identity key
    * @param random for jitter, random choices and values that must not repeat, so reseeded at each
    *     start; not for secrets
-   * @throws MalformedRegistryException when the registry that was kept on disk cannot be read
+   * @throws MalformedRegistryException if the saved registry replica cannot be decoded
    */
   public HostCore(
       HostOptions options, KeyExchange exchange, RecordSigner signer, RandomGenerator random)
@@ -97,7 +97,7 @@ public final class HostCore implements HostQueries {
     controllers.forEach(controller -> controller.subscribe(context.bus));
   }
 
-  /** Takes one input, then does all that is due at this time. */
+  /** Delivers one input, then runs the controllers that are due or dirty. */
   public void step(long nowNanos, HostInput input, HostEffects out) {
     step(nowNanos, List.of(input), out);
   }

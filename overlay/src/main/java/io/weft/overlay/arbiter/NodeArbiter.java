@@ -191,7 +191,10 @@ public final class NodeArbiter {
     polledNanos = now;
   }
 
-  /** The Secret decides between clusters, unless it was emptied. */
+  /**
+   * Whether this is the cluster that the nodes have chosen. The join Secret decides, or the roster
+   * if the Secret was emptied.
+   */
   private static boolean belongs(String cluster, Observation seen) {
     boolean emptied = seen.cluster().isEmpty() && seen.tokenCa().isEmpty();
     String chosen = emptied ? seen.roster().cluster() : seen.cluster();
@@ -209,8 +212,8 @@ public final class NodeArbiter {
   }
 
   /**
-   * A recovered registry may have forgotten hosts, so none is dropped until they had time to
-   * register.
+   * Updates the roster from the registry. A recovered registry may have forgotten hosts, so none is
+   * dropped until they had time to register.
    */
   private static Roster describe(HostFacts host, Roster roster) {
     Epoch epoch = roster.epoch();

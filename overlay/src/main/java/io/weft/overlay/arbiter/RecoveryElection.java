@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * replica may be stale, so any silent host may be part of a quorum that it does not know.
  */
 final class RecoveryElection {
-  /** Outlasts an election, and gossip after a restart. */
+  /** The delay before bidding. It outlasts an election, and gossip after a restart. */
   private static final long BID_DELAY_NANOS = Duration.ofSeconds(10).toNanos();
 
   /**
@@ -133,7 +133,8 @@ final class RecoveryElection {
   }
 
   /**
-   * Without a loss the outage has another cause, such as full disks, that a recovery would not fix.
+   * The delay before this node bids. It is infinite if no host is lost, since the outage then has a
+   * cause that recovery would not fix, such as full disks.
    */
   private static long bidDelayNanos(HostFacts host, Roster roster) {
     List<NodeId> holders = liveHolders(host, roster);

@@ -59,7 +59,7 @@ public record Roster(
   public record Entry(String node, Status status) {}
 
   /**
-   * The registry that counts.
+   * The authoritative recovery epoch.
    *
    * @param ca its CA's fingerprint
    * @param reserved the highest recovery epoch that any host was allowed to begin
@@ -115,7 +115,7 @@ public record Roster(
     return entry == null ? null : entry.status();
   }
 
-  /** A Node has one host, so this one replaces any other. */
+  /** Lists a host under its Node, replacing any other host of that Node. */
   Roster with(NodeId host, String node, Status status) {
     SortedMap<NodeId, Entry> next = new TreeMap<>(hosts);
     next.put(host, new Entry(node, status));
@@ -127,7 +127,10 @@ public record Roster(
                 .toList());
   }
 
-  /** Losing the last member retires the cluster, unless it lives on outside Kubernetes. */
+  /**
+   * Marks hosts as lost. Losing the last member retires the cluster, unless it lives on outside
+   * Kubernetes.
+   */
   Roster losing(List<NodeId> gone) {
     SortedMap<NodeId, Entry> left = new TreeMap<>(hosts);
     left.keySet().removeAll(gone);

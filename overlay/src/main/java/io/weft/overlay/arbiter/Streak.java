@@ -5,7 +5,7 @@ final class Streak {
   private boolean held;
   private long sinceNanos;
 
-  /** Returns 0 while it does not hold. */
+  /** How long the condition has held; 0 while it does not. */
   long nanos(long now, boolean holds) {
     if (!held || !holds) {
       sinceNanos = now;

@@ -24,7 +24,10 @@ public record WorkerClaim(String node, long recoveryEpoch) {
     return new TreeMap<>(Map.of(NODE, node, EPOCH, Long.toString(recoveryEpoch)));
   }
 
-  /** The name goes into an API request, so anything but a valid one is ignored. */
+  /**
+   * Reads a claim from host labels. An invalid Node name is ignored, because the name goes into an
+   * API request.
+   */
   static Optional<WorkerClaim> of(Map<String, String> labels) {
     String node = labels.getOrDefault(NODE, "");
     String recoveryEpoch = labels.getOrDefault(EPOCH, "");
@@ -39,7 +42,10 @@ public record WorkerClaim(String node, long recoveryEpoch) {
         && !roster.lost().contains(host);
   }
 
-  /** The Node must name the host too. Otherwise a worker could displace another Node's host. */
+  /**
+   * Lists the worker in the roster. The Node must name the host too. Otherwise a worker could
+   * displace another Node's host.
+   */
   Roster applyTo(Roster roster, NodeId host, UnaryOperator<String> nodeHost) {
     return isPending(host, roster) && nodeHost.apply(node).equals(host.hex())
         ? roster.with(host, node, Roster.Status.MEMBER)

@@ -64,7 +64,9 @@ public final class AddressCheck {
     return new AddressReport(subnets.stream().map(Subnet::use).toList(), findings);
   }
 
-  /** Registry time is monotonic but advances only with commands. */
+  /**
+   * The later of wall time and registry time, which is monotonic but advances only with commands.
+   */
   private long nowMillis() {
     return Math.max(input.nowMillis(), input.registry().timeMillis());
   }

@@ -74,7 +74,10 @@ final class BlockRules {
                     .formatted(hosts.name(holder), holder.shortForm(), quarantineMillis / 1000)));
   }
 
-  /** A host needs its used blocks, plus one if those are full. */
+  /**
+   * Reports a host's surplus empty blocks. A host needs its used blocks, plus one if those are
+   * full.
+   */
   private void leaks(Subnet subnet, List<Lease> leases) {
     boolean room =
         leases.stream().anyMatch(l -> subnet.isUsed(l.block()) && subnet.hasRoom(l.block()));

@@ -99,7 +99,10 @@ final class ConfigBuilder {
         Detector.WEFT);
   }
 
-  /** Anti-entropy needs time to bring the rest of a restarted host's endpoints (INV-NET-4). */
+  /**
+   * How long superseded records are kept. Anti-entropy needs time to bring the rest of a restarted
+   * host's endpoints (INV-NET-4).
+   */
   private long supersededMillis() {
     long repairMillis =
         Math.min(

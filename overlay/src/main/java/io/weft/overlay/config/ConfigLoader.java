@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * precedence, and reports all errors together. Performs no I/O.
  */
 public final class ConfigLoader {
-  /** A file with more errors is probably not a configuration. */
+  /** The limit on reported errors. A file with more errors is probably not a configuration. */
   private static final int MAX_ERRORS = 100;
 
   private final List<ConfigError> errors = new ArrayList<>();
@@ -177,7 +177,10 @@ public final class ConfigLoader {
         });
   }
 
-  /** Variables such as WEFT_REQUIRE are for other programs; those of a section are ours. */
+  /**
+   * Whether an environment variable names a configuration section. Others, such as WEFT_REQUIRE,
+   * belong to other programs.
+   */
   private static boolean inSection(String variable) {
     return Schema.sections().stream()
         .anyMatch(s -> variable.startsWith("WEFT_" + s.toUpperCase(Locale.ROOT) + "_"));

@@ -23,7 +23,10 @@ final class Schema {
   private static final long HOUR = 60 * MINUTE;
   private static final long DAY = 24 * HOUR;
 
-  /** Leaves a host ample time to learn of its blocks' release, or of its own isolation. */
+  /**
+   * The shortest quarantine. It leaves a host ample time to learn of its blocks' release, or of its
+   * own isolation.
+   */
   private static final long MIN_QUARANTINE = 10 * SECOND;
 
   private static final int MAX_SEEDS = 64;

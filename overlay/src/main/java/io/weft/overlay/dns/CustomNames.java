@@ -42,7 +42,7 @@ public final class CustomNames {
     }
   }
 
-  /** Null if the network has none. */
+  /** Indexes a network's custom names; null if it has none. */
   public static @Nullable CustomNames of(RegistryView registry, String network) {
     List<DnsRecordSet> sets = registry.dnsRecords(network);
     return sets.isEmpty() ? null : new CustomNames(network, sets);
@@ -67,7 +67,10 @@ public final class CustomNames {
     nodes.computeIfAbsent(set.name(), _ -> new Node(new ArrayList<>(), "")).records().add(record);
   }
 
-  /** A target without a dot is on this network, whatever other networks the client has. */
+  /**
+   * Appends this network's domain to a target without a dot, regardless of the client's other
+   * networks.
+   */
   private String qualify(String target) {
     String full = target + "." + domain;
     return target.contains(".") || !DomainNames.isValid(full) ? target : full;

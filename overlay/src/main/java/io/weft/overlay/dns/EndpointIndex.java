@@ -31,7 +31,9 @@ record EndpointIndex(
 
   private static final int SHORT_ID_DIGITS = 12;
 
-  /** IDs are unique only within a host. */
+  /**
+   * Identifies an endpoint. It includes the host, since endpoint IDs are unique only within one.
+   */
   record Key(String id, NodeId host) implements Comparable<Key> {
     @Override
     public int compareTo(Key other) {

@@ -25,7 +25,7 @@ public sealed interface Lookup {
   enum Miss implements Lookup {
     /** The zone is authoritative for the name. */
     NXDOMAIN,
-    /** Another resolver may have it. */
+    /** Another resolver may have the name. */
     FORWARD
   }
 }

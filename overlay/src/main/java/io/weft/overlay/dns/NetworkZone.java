@@ -106,7 +106,10 @@ record NetworkZone(Network network, EndpointIndex index, Preferences preferences
         .toList();
   }
 
-  /** Covers all regions, since the members of a cluster find each other this way. */
+  /**
+   * The SRV records of a named port. They cover all regions, since clustered applications use them
+   * to find their peers.
+   */
   private List<ZoneRecord> namedPorts(String portName, String protocol, @Nullable String owner) {
     Service service = owner == null ? null : balanced(owner);
     Stream<EndpointRecord> endpoints;

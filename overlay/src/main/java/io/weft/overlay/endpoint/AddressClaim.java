@@ -8,7 +8,7 @@ import io.weft.linux.ip.IpAddress;
  * @param sequence higher for claims that were used more recently
  */
 public record AddressClaim(String networkId, IpAddress address, Claimant claimant, long sequence) {
-  /** An address has at most one claim. */
+  /** The map key, which allows one claim per address. */
   public String key() {
     return key(networkId, address);
   }

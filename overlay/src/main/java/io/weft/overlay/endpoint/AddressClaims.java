@@ -61,7 +61,10 @@ final class AddressClaims {
         .toList();
   }
 
-  /** Only Docker reports removals, so other runtimes' claims would keep a block forever. */
+  /**
+   * Whether a stopped Docker container has a claim in the block. Only Docker reports removals, so
+   * other runtimes' claims would keep a block forever.
+   */
   boolean keeps(Network network, IpPrefix block) {
     return idle(network.id()).stream()
         .filter(c -> c.claimant().runtime() == Owner.Kind.DOCKER && !c.claimant().isRemoved())
@@ -103,7 +106,10 @@ final class AddressClaims {
     trim(inUse.negate(), MAX_IDLE);
   }
 
-  /** The name stays, for a replacement, until the addresses are allocated again. */
+  /**
+   * Records a container's removal. Its claims keep its name, for a replacement container, until the
+   * addresses are allocated again.
+   */
   void removed(Claimant container) {
     for (AddressClaim claim : matching(c -> c.claimant().hasIdOf(container))) {
       Claimant name = new Claimant(container.runtime(), "", container.name());

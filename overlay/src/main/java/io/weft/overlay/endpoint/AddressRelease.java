@@ -8,7 +8,7 @@ import io.weft.linux.ip.IpAddress;
  * @param sequence higher for later releases
  */
 public record AddressRelease(String networkId, IpAddress address, long sequence) {
-  /** Only an address's latest release counts. */
+  /** The map key, under which only an address's latest release is kept. */
   public String key() {
     return AddressClaim.key(networkId, address);
   }

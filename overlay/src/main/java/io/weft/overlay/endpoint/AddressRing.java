@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives this host's addresses in a ring, so that one that was given back is reused last: others may
- * still have it in their caches. Where the ring stands is kept with the endpoints, across restarts.
+ * Allocates this host's addresses round-robin, so that a released address, which may still be in
+ * neighbour caches, is reused last. The position is saved with the endpoints.
  */
 final class AddressRing {
   private record Ring(String networkId, boolean ipv6) implements Comparable<Ring> {
@@ -49,7 +49,7 @@ final class AddressRing {
   }
 
   /**
-   * An address of each of these subnets.
+   * Allocates an address from each of these subnets.
    *
    * @param taken all addresses of the network that are in use here
    */
@@ -133,7 +133,7 @@ final class AddressRing {
     return LocalAddresses.pick(subnet, blocks, taken, wanted, last);
   }
 
-  /** An address that is free again and would be the very next to be given is passed over once. */
+  /** Advances the ring past a released address that would otherwise be allocated next. */
   void givenBack(Network network, List<InetAddress> ips, SortedSet<IpAddress> taken) {
     List<IpPrefix> leases =
         host.registry().leasesOf(network.id(), host.self()).stream().map(Lease::block).toList();

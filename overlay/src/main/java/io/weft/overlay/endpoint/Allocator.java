@@ -94,7 +94,10 @@ final class Allocator {
     }
   }
 
-  /** Otherwise {@link #choose} explains why the address cannot be assigned. */
+  /**
+   * Whether to request a lease for the wanted address. If not, {@link #choose} explains why it
+   * cannot be assigned.
+   */
   private boolean isLeasable(Network network, IpAddress wanted) {
     return host.registry().supports(Capability.RANGE_RETURNS)
         && Stream.of(network.subnet(), network.subnet6())
@@ -102,7 +105,10 @@ final class Allocator {
                 s -> s != null && s.contains(wanted) && !LocalAddresses.isNeverGiven(s, wanted));
   }
 
-  /** A restored registry may list a range here that has since gone to another host. */
+  /**
+   * The addresses that must not be allocated. After a recovery these include remote endpoints'
+   * addresses, since the registry may list a range here that has since gone to another host.
+   */
   private SortedSet<IpAddress> unavailable(Network network) {
     if (!host.registry().isRecovering()) {
       return table.taken(network);

@@ -36,7 +36,7 @@ public record AttachOrder(
     aliases = List.copyOf(aliases);
   }
 
-  /** With at most one specific address. */
+  /** Creates an order with at most one specific address. */
   public AttachOrder(
       String id,
       String network,

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates requests to attach an endpoint. */
 final class AttachValidator {
-  /** Digits of the id that name the endpoint's device, and the endpoint itself if nothing else. */
+  /** The number of ID digits in an endpoint's device name, and in its default name. */
   static final int DEVICE_DIGITS = RecordLimits.MIN_ENDPOINT_ID_DIGITS;
 
   private static final Pattern ID =

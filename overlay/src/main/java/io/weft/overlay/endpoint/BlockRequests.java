@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Asks the registry for blocks, one at a time for each network: many attachments that find the
- * present ones full must not get one each.
+ * Requests blocks from the registry, one at a time per network, so that concurrent attaches on a
+ * full host do not each lease a block.
  */
 final class BlockRequests {
   private final EndpointHost host;

@@ -17,12 +17,15 @@ public record Claimant(
     this(runtime, id, name, false, "", "");
   }
 
-  /** Under CNI, names are not unique: pods in different namespaces share them. */
+  /**
+   * The claimant for a plugin's container. Under CNI it has no name, since pods in different
+   * namespaces can share one.
+   */
   static Claimant ofPlugin(Owner owner, String name) {
     return new Claimant(owner.runtime(), owner.id(), owner.runtime() == Owner.Kind.CNI ? "" : name);
   }
 
-  /** Whether only a replacement can come back. */
+  /** Whether the container was removed, so that only a replacement can reclaim its address. */
   public boolean isRemoved() {
     return id.isEmpty();
   }

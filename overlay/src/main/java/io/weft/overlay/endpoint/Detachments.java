@@ -15,14 +15,14 @@ public final class Detachments {
   /** How long the removal of an interface may take. */
   public static final long REMOVE_MILLIS = 30_000;
 
-  /** How long after a removal that failed it is tried again. */
+  /** The retry delay after a failed removal. */
   public static final long RETRY_MILLIS = 2_000;
 
   private static final class Leaving {
     final LocalEndpoint endpoint;
     @Nullable Reply<LocalEndpoint> reply;
 
-    /** Whether its removal was ordered and has not ended: it is not ordered again meanwhile. */
+    /** Whether the interface's removal is in progress, and so must not be requested again. */
     boolean underWay;
 
     long dueNanos;

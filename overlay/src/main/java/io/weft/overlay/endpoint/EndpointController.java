@@ -287,7 +287,7 @@ public final class EndpointController implements LifecycleView {
     of(owner).ifPresent(endpoint -> reserved.keep(endpoint.record()));
   }
 
-  /** Gives up unused addresses. */
+  /** The component that returns unused addresses to the pool. */
   public RangeReturns returns() {
     return returns;
   }

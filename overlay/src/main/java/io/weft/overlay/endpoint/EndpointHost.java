@@ -41,7 +41,7 @@ public interface EndpointHost {
   /** Proceeds once the replica's leases can be trusted, which is at once except after a start. */
   void whenMayAllocate(Runnable proceed, Consumer<Refusal> refuse);
 
-  /** Responds once the replica holds the result. */
+  /** Submits a registry command, and replies once the local replica has applied it. */
   void submit(RegistryCommand command, Reply<CommandResult.Answer> reply);
 
   /** Like {@link #submit} for a lease, but asks other hosts for addresses if the pool has none. */

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Enforces the limits on the number and the gossip size of this host's endpoints. */
 final class EndpointQuota {
-  /** The state file repeats the labels that gossip shares, and must stay readable. */
+  /**
+   * The limit on the stored size of all endpoints. The state file repeats the labels that gossip
+   * shares, and must stay readable.
+   */
   private static final int MAX_STORED_BYTES = 8 << 20;
 
   private final EndpointHost host;
@@ -27,7 +30,10 @@ final class EndpointQuota {
     count += (after == null ? 0 : 1) - (before == null ? 0 : 1);
   }
 
-  /** Usage far above the level 1 limit proves level 2, even if the replica has been lost. */
+  /**
+   * Whether records may refer to shared label sets. Usage far above the level 1 limit proves level
+   * 2, even if the replica has been lost.
+   */
   boolean sharesLabels() {
     return host.registry().supports(Capability.LABEL_SETS)
         || usage.bytes(false) > RecordLimits.MAX_ENDPOINTS_BYTES;

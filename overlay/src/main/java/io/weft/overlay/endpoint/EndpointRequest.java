@@ -40,7 +40,7 @@ public sealed interface EndpointRequest {
       Metadata metadata,
       Reply<LocalEndpoint> reply)
       implements EndpointRequest {
-    /** With at most one specific address. */
+    /** Creates a request with at most one specific address. */
     public Allocate(
         Owner owner,
         String id,

@@ -31,7 +31,7 @@ final class EndpointTable {
   private final Map<String, LocalEndpoint> byDevice = new LinkedHashMap<>();
   private final Map<String, SortedSet<IpAddress>> addressesByNetwork = new TreeMap<>();
 
-  /** Without containers, whose names need not be unique. */
+  /** The endpoints by name, excluding containers, whose names need not be unique. */
   private final Map<String, LocalEndpoint> byName = new LinkedHashMap<>();
 
   private PersistentMap<String, LocalEndpoint> byId = PersistentMap.empty();

@@ -15,7 +15,10 @@ import java.util.function.UnaryOperator;
 
 /** Creates this host's gateways on demand, and releases those that nothing uses. */
 final class GatewayLifecycle {
-  /** Spares a restarting container the setup of the gateway, the bridge and the NAT rules. */
+  /**
+   * How long an unused gateway is kept. This spares a restarting container the setup of the
+   * gateway, the bridge and the NAT rules.
+   */
   private static final long LINGER_MILLIS = 30_000;
 
   private final EndpointHost host;

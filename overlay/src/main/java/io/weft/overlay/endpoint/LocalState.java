@@ -10,10 +10,10 @@ import java.util.List;
 /**
  * The endpoint state that only this host holds, persisted across restarts.
  *
- * @param byId those that are attached, and those that were begun
- * @param lastGiven where the choice of addresses stands
- * @param releaseAsked whether the registry was asked to take this host's blocks back, and it is not
- *     known whether it did: they may be others' soon (INV-IPAM-2)
+ * @param byId the endpoints in every stage
+ * @param lastGiven the positions of the round-robin allocator
+ * @param releaseAsked whether a release of this host's blocks has an unknown outcome, so that they
+ *     may be reassigned (INV-IPAM-2)
  * @param returns ranges that are being returned and must not be used
  * @param claims which container last had which address, by {@link AddressClaim#key}
  * @param releases those that some peer has yet to confirm, by {@link AddressRelease#key}
@@ -35,7 +35,7 @@ public record LocalState(
     returns = List.copyOf(returns);
   }
 
-  /** From a list of endpoints. */
+  /** Creates a state from a list of endpoints. */
   public LocalState(
       List<LocalEndpoint> endpoints, List<LastGiven> lastGiven, boolean releaseAsked) {
     this(

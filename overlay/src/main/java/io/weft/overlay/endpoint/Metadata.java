@@ -24,7 +24,7 @@ public record Metadata(
     ports = List.copyOf(ports);
   }
 
-  /** Nothing but a name made of the ID's first digits. */
+  /** Metadata with only a name, taken from the ID's first digits. */
   public static Metadata anonymous(String id) {
     return new Metadata(
         id.substring(0, Math.min(NAME_DIGITS, id.length())), new TreeMap<>(), List.of(), List.of());

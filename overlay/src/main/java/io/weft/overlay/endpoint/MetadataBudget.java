@@ -27,7 +27,10 @@ public final class MetadataBudget {
   private static final int MAX_SHARE_BYTES = 1_024;
   private static final int MAX_ALIAS_BYTES = 2_048;
 
-  /** Few containers have a {@link LabelGroup}, and their replicas share it. */
+  /**
+   * The size budget for a {@link LabelGroup}, in shares. It can be larger because few containers
+   * have a group, and their replicas share it.
+   */
   private static final int GROUP_SHARES = 3;
 
   private static final int LARGE_GROUP_SHARES = 32;
@@ -155,7 +158,10 @@ public final class MetadataBudget {
     return value.length() > RecordLimits.MAX_TEXT ? OMITTED : value;
   }
 
-  /** A value that a policy compares stays whole, even if the endpoint is then refused. */
+  /**
+   * The labels that policies need, with long values replaced by a placeholder. A value that a
+   * policy compares stays whole, even if the endpoint is then refused.
+   */
   private static SortedMap<String, String> forPolicies(
       SortedMap<String, String> all, NetworkPolicies policies) {
     SortedMap<String, String> labels = policies.requiredLabels(all);

@@ -40,7 +40,7 @@ final class PlanWait {
     waiting.add(new Waiting(endpoint, UNPLANNED, host.inMillis(APPLY_MILLIS), reply));
   }
 
-  /** The plan of this step was made, as this version; it may be the same as the one before. */
+  /** Records the version of this step's plan, which may equal the previous one. */
   void planned(long version) {
     waiting.replaceAll(w -> w.planVersion() == UNPLANNED ? w.inPlan(version) : w);
     if (appliedVersion >= version) {
@@ -106,7 +106,10 @@ final class PlanWait {
     }
   }
 
-  /** Removes before anyone is told, as a reply may call back into this class. */
+  /**
+   * Removes and returns the matching requests. This precedes their replies, which may re-enter this
+   * class.
+   */
   private List<Waiting> take(Predicate<Waiting> due) {
     if (waiting.isEmpty()) {
       return List.of();

@@ -62,8 +62,8 @@ public final class RangeReturns {
   }
 
   /**
-   * Returns this address, or with null any spare range. Responds false if it is, or all are, in
-   * use.
+   * Returns the wanted address to the pool, or any spare range if it is null. Replies false if
+   * nothing suitable is unused.
    */
   public void spare(Network network, @Nullable IpAddress wanted, Reply<Boolean> reply) {
     List<IpPrefix> blocks = returnable(network);
@@ -151,7 +151,9 @@ public final class RangeReturns {
     }
   }
 
-  /** Keeps enough free addresses to allocate without a quorum. */
+  /**
+   * Returns idle blocks to the pool, but keeps enough free addresses to allocate without a quorum.
+   */
   private void returnIdle(Network network, Set<Lease> empty) {
     List<IpPrefix> kept = returnable(network);
     if (kept.size() < 2 || !host.hasQuorum()) {

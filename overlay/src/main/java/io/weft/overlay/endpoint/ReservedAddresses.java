@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives back the reserved addresses that this host holds and that no endpoint here has any more
- * (docs/internals/registry.md): after a detachment at once, and what a crash or a refused order has
- * left over soon after.
+ * Releases the reserved addresses that this host leases but no local endpoint uses
+ * (docs/internals/registry.md). It does so immediately after a detach, and soon after a crash or a
+ * refused request.
  */
 public final class ReservedAddresses {
   /** The retry delay after failing to return an address to the registry. */
@@ -31,7 +31,10 @@ public final class ReservedAddresses {
   /** The longest that a detach waits for its address to be returned. */
   static final long TIMEOUT_MILLIS = 3_000;
 
-  /** Long enough for a host to shut down after its container engine. */
+  /**
+   * How long a postponed release waits: long enough for a host to shut down after its container
+   * engine.
+   */
   public static final long KEEP_MILLIS = 120_000;
 
   private record Address(String networkId, IpAddress ip) implements Comparable<Address> {
@@ -96,7 +99,7 @@ public final class ReservedAddresses {
     }
   }
 
-  /** The address is not given back until the order is answered, which goes through this reply. */
+  /** Wraps a request's reply, and keeps the address leased until the request completes. */
   Reply<LocalEndpoint> during(
       String id, Network network, IpAddress ip, Reply<LocalEndpoint> reply) {
     Address address = new Address(network.id(), ip);
@@ -114,7 +117,9 @@ public final class ReservedAddresses {
         });
   }
 
-  /** Answers a detachment when the address can be had on another host, if it is a reserved one. */
+  /**
+   * Wraps a detach's reply to wait until its reserved address, if any, is available to other hosts.
+   */
   Reply<LocalEndpoint> untilGivenBack(Reply<LocalEndpoint> reply) {
     return Reply.of(
         endpoint -> {
@@ -148,12 +153,12 @@ public final class ReservedAddresses {
     return false;
   }
 
-  /** An address may have come free. */
+  /** Schedules a check, because an address may have become unused. */
   void look() {
     lookNanos = host.now();
   }
 
-  /** Whether nothing is left to be given back. */
+  /** Whether no reserved address is left to release. */
   boolean isClear() {
     return leftOver() == null;
   }

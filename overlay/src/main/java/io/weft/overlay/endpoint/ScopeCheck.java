@@ -33,7 +33,10 @@ final class ScopeCheck {
     return metadata(host, request.owner(), request.id(), request.metadata());
   }
 
-  /** Images and runtimes add names and labels, which must not keep a container from starting. */
+  /**
+   * Checks an endpoint's names and labels. Containers are exempt, since what images and runtimes
+   * add must not keep them from starting.
+   */
   static @Nullable Refusal metadata(EndpointHost host, Owner owner, String id, Metadata metadata) {
     Scope scope = grant(host).scope();
     if (!owner.hasUniqueName()) {

@@ -1,6 +1,6 @@
 package io.weft.overlay.endpoint;
 
-/** How far an endpoint has come. The names are stored on disk. */
+/** An endpoint's lifecycle stage. The names are stored on disk. */
 public enum Stage {
   /** Its addresses are held. */
   ALLOCATED,

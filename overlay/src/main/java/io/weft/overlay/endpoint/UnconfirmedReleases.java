@@ -13,7 +13,10 @@ import java.util.SequencedSet;
 
 /** The releases that some peer has yet to confirm. Their addresses are reused last (INV-POL-1). */
 public final class UnconfirmedReleases {
-  /** An IPv6 block never wraps around, and a peer can stay down indefinitely. */
+  /**
+   * The limit on tracked releases. An IPv6 block never wraps around, and a peer can stay down
+   * indefinitely.
+   */
   private static final int MAX_RELEASES = 4096;
 
   private static final Comparator<AddressRelease> OLDEST_FIRST =

@@ -6,11 +6,11 @@ import java.net.InetAddress;
 import java.util.List;
 
 /**
- * Make an endpoint's pair of interfaces.
+ * A request to create an endpoint's veth pair.
  *
  * @param netns empty to leave the far end in the host's namespace, for a runtime to move
  * @param mtu bytes of the largest IP packet
- * @param shut whether a policy selects it: then it takes nothing until a plan says what
+ * @param shut whether a policy selects the endpoint, which then stays closed until it is planned
  * @param defaultRoute whether the namespace also gets a gateway link
  * @param routers next hops for default routes on the interface itself
  */

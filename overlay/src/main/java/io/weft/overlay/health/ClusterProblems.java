@@ -79,7 +79,10 @@ public final class ClusterProblems {
     return joining;
   }
 
-  /** The leader copies the CA key to a new admin only after gossip has seen it. */
+  /**
+   * The new hosts that may still receive the CA key. The leader copies the CA key to a new admin
+   * only after gossip has seen it.
+   */
   private static Set<NodeId> awaitingKey(ClusterQueries core, long wallMillis) {
     RegistryView view = core.registry();
     Set<NodeId> hosts = joining(core, wallMillis);

@@ -24,7 +24,10 @@ public final class TunnelProblems {
     this.diagnosis = diagnosis;
   }
 
-  /** Call it regularly: it times how long each tunnel has been connecting. */
+  /**
+   * Reports the current problems. Call it regularly, since it times how long each tunnel has been
+   * connecting.
+   */
   public void find(long nowNanos, List<PathStatus> paths, Consumer<Problem> report) {
     List<PathStatus> down = in(PathState.DOWN, paths);
     if (!down.isEmpty()) {

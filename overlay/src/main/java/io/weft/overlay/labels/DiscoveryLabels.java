@@ -27,7 +27,10 @@ public final class DiscoveryLabels {
 
   private DiscoveryLabels() {}
 
-  /** Also true for an invalid value, so that it is reported. */
+  /**
+   * Whether the labels enable discovery by this tool. Also true for an invalid value, so that it is
+   * reported.
+   */
   public static boolean optsIn(LabelGroup tool, Map<String, String> labels) {
     return labels.containsKey(tool.overflowKey())
         || isOn(labels, tool == LabelGroup.TRAEFIK ? "traefik.enable" : "prometheus.io/scrape");
@@ -103,7 +106,10 @@ public final class DiscoveryLabels {
         .isPresent();
   }
 
-  /** As in Traefik, a sidecar has no default port, and its carrier's choice of network wins. */
+  /**
+   * The containers that share this endpoint's namespace. As in Traefik, they have no default port,
+   * and the endpoint's choice of network wins.
+   */
   private static List<Labelled> sidecars(Labelled carrier) {
     Map<String, SortedMap<String, String>> byName = new TreeMap<>();
     carrier

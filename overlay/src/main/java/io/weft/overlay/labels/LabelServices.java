@@ -211,7 +211,8 @@ public final class LabelServices {
   }
 
   /**
-   * A canary can bring its split, so the running replicas need not be replaced to agree with it.
+   * The traffic split in an endpoint's labels. A canary alone can define it, so the running
+   * replicas need not be replaced.
    */
   private Stream<TrafficSplit> splitOf(String name, Labelled source) {
     try {

@@ -32,7 +32,7 @@ public record Labelled(Host host, Network network, EndpointRecord endpoint, bool
     return group.read(endpoint.labels());
   }
 
-  /** Its address with this port, or else with the lowest that it exposes. */
+  /** The endpoint's address with the given port, or else with its lowest exposed port. */
   String address(@Nullable String port, Predicate<PortRange.Protocol> protocols, String label) {
     Optional<Long> chosen =
         port != null
@@ -50,7 +50,7 @@ public record Labelled(Host host, Network network, EndpointRecord endpoint, bool
     return (ip.isIpv6() ? "[" + ip + "]" : ip.toString()) + ":" + number;
   }
 
-  /** Equal for the endpoints of one container. */
+  /** A key that is equal for all endpoints of one container. */
   String container() {
     return host.id().hex() + endpoint.name();
   }

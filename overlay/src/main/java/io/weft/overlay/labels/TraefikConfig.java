@@ -170,7 +170,10 @@ public final class TraefikConfig {
     }
   }
 
-  /** A failed host is the last resort: only its agent may have stopped. */
+  /**
+   * The containers on live hosts, or all if there are none, since only a failed host's agent may
+   * have stopped.
+   */
   private static List<TraefikContainer> preferLive(List<TraefikContainer> all) {
     List<TraefikContainer> live = all.stream().filter(c -> c.source.live()).toList();
     return live.isEmpty() ? all : live;

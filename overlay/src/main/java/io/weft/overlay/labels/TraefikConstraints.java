@@ -10,7 +10,7 @@ import java.util.regex.PatternSyntaxException;
 
 /** Traefik's expression for selecting containers by label. An empty one selects all. */
 public record TraefikConstraints(String expression) {
-  /** Bounds the recursion. */
+  /** The length limit of an expression, which bounds the parser's recursion. */
   private static final int MAX_LENGTH = 1_024;
 
   private static final String STRING = "\\s*(`[^`]*`|\"[^\"\\\\]*\")\\s*";
@@ -104,7 +104,10 @@ public record TraefikConstraints(String expression) {
           || key.equals(LabelGroup.COMPOSE_SERVICE);
     }
 
-    /** Unlike Go's, Java's engine backtracks, and reads [:alpha:] as a list of characters. */
+    /**
+     * Compiles a label regex. It limits the input's length and rejects POSIX classes, because
+     * Java's engine, unlike Go's, backtracks and reads [:alpha:] as a list of characters.
+     */
     private static Predicate<String> regex(String key, String regex) {
       require(!regex.matches("(?s).*\\[:\\^?[a-z]+:].*"), "use ranges instead of POSIX classes");
       try {

@@ -28,7 +28,7 @@ final class TraefikContainer {
   final boolean admitsWorkers;
   final boolean ready;
 
-  /** Why parts of it have no effect. */
+  /** Why parts of the container's configuration have no effect. */
   final List<String> omissions = new ArrayList<>();
 
   /** Services with the default name, and routers with the default rule. */
@@ -107,7 +107,10 @@ final class TraefikContainer {
     names(protocol, ROUTERS).forEach(router -> completeRouter(router, services));
   }
 
-  /** Unlike in Traefik, a container that serves nothing itself needs no port. */
+  /**
+   * Whether the container needs a default service. Unlike in Traefik, a container that serves
+   * nothing itself needs no port.
+   */
   private boolean needsService(String protocol) {
     return !source.endpoint().ports().isEmpty()
         || objects.isEmpty()

@@ -23,7 +23,7 @@ final class TraefikLabels {
       Pattern.compile(
           "(?i)enable|docker\\.(network|lbswarm|allownonrunning)|weft\\.(workers|state)");
 
-  /** Traefik skips every other label. */
+  /** The labels that Traefik decodes. It skips all others. */
   private static final Pattern DECODED =
       Pattern.compile("(?is)(http|tcp|udp|tls\\.stores\\.default|enable|docker\\.|weft\\.).*");
 
@@ -96,7 +96,10 @@ final class TraefikLabels {
             () -> requireChildren(key));
   }
 
-  /** Sorting puts a section before its options. */
+  /**
+   * Sets an option, unless its section is disabled. Labels are sorted, so a section precedes its
+   * options.
+   */
   private void set(TraefikName name, String path, Object value) {
     Map<String, Object> options = objects.computeIfAbsent(name, _ -> new TreeMap<>());
     if (options.entrySet().stream()
@@ -109,7 +112,10 @@ final class TraefikLabels {
     }
   }
 
-  /** Traefik tolerates {@code headers=true} next to {@code headers.framedeny=true}. */
+  /**
+   * Rejects an unknown key unless other labels are nested under it. Traefik tolerates {@code
+   * headers=true} next to {@code headers.framedeny=true}.
+   */
   private void requireChildren(String key) {
     if (labels.subMap(key + ".", key + "/").isEmpty()) {
       throw new IllegalArgumentException(

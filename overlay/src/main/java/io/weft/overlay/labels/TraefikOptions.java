@@ -99,7 +99,7 @@ public final class TraefikOptions {
       tls.stores.*.defaultgeneratedcert resolver domain.main domain.sans:LIST
       """;
 
-  /** A plugin decodes its own settings. */
+  /** Any plugin option. It is passed on as text, since a plugin decodes its own settings. */
   private static final Option PLUGIN = new Option(TraefikType.TEXT, null);
 
   /** By lowercase key, without {@code traefik.}. */

@@ -16,7 +16,10 @@ public enum TraefikType {
   /** Turns on a section with its defaults. Any value but "true" or none turns all of it off. */
   SECTION("true or false");
 
-  /** Traefik reads the JSON as YAML, which has no surrogate escapes, and splits lists at U+2551. */
+  /**
+   * The text that Traefik decodes unchanged. Traefik reads the JSON as YAML, which has no surrogate
+   * escapes, and splits lists at U+2551.
+   */
   private static final Pattern DECODABLE =
       Pattern.compile(
           "[\\t\\n\\r -~\\xa0-\\x{d7ff}\\x{e000}-\\x{fffd}&&[^\\x{2028}\\x{2029}\\x{2551}\\x{feff}]]*");
@@ -63,7 +66,7 @@ public enum TraefikType {
     }
   }
 
-  /** Equal for parsed values that mean the same, such as 1m and 60s. */
+  /** Normalizes a parsed value, so that equivalent ones such as 1m and 60s are equal. */
   Object meaning(Object value) {
     return this == DURATION ? nanos(value.toString()) : value;
   }

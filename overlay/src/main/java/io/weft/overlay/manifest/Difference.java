@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Difference(
     ResourceId id, @Nullable Resource before, @Nullable Resource after, boolean adopts) {
-  /** False if only its owner changes. */
+  /** Whether anything other than the resource's owner changes. */
   public boolean changesContent() {
     return !Objects.equals(before, after);
   }
@@ -114,7 +114,10 @@ public record Difference(
     return pruned.values();
   }
 
-  /** A value that the cluster chose, such as an address, stays if the manifest omits it. */
+  /**
+   * The resource after an update from the manifest. A value that the cluster chose, such as an
+   * address, stays if the manifest omits it.
+   */
   private static Resource updated(Resource before, Resource wanted) {
     ResourceId id = wanted.id();
     if (before instanceof Resource.OfNetwork(CreateNetwork old, Boolean optedIn, _)

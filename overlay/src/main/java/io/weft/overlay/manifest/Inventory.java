@@ -75,7 +75,7 @@ public record Inventory(
         .toList();
   }
 
-  /** Decodes every policy. */
+  /** All resources by ID. This decodes every policy. */
   public SortedMap<ResourceId, Resource> resources() {
     SortedMap<ResourceId, Resource> all = new TreeMap<>();
     Consumer<Resource> add = resource -> all.put(resource.id(), resource);
@@ -89,7 +89,10 @@ public record Inventory(
     return all;
   }
 
-  /** Leaves out what labels, Kubernetes and {@code weft verify} maintain. */
+  /**
+   * The resources to export, without those that labels, Kubernetes and {@code weft verify}
+   * maintain.
+   */
   public List<Resource> exported() {
     return resources().values().stream().filter(resource -> !isDerived(resource)).toList();
   }

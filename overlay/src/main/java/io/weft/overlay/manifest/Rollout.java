@@ -42,8 +42,9 @@ import org.jspecify.annotations.Nullable;
 /** Turns differences into registry commands, and tries each on a copy of the registry first. */
 public final class Rollout {
   /**
-   * Policies come before what exposes endpoints, and go after it. Explicit values precede automatic
-   * ones, which could take them.
+   * The order of a rollout's commands. Policies are added before the resources that expose
+   * endpoints, and removed after them. Explicit values precede automatic ones, which could take
+   * them.
    */
   private enum Phase {
     ADOPT,
@@ -192,7 +193,10 @@ public final class Rollout {
     }
   }
 
-  /** If a later batch fails, a default deny must not be left without its exceptions. */
+  /**
+   * Orders new policies with rules before those without, so that a failed batch cannot leave a
+   * default deny without its exceptions.
+   */
   private static Phase phaseOfNew(Policy policy) {
     return policy.rules().findAny().isPresent() ? Phase.NEW_POLICY : Phase.NEW_DENIAL;
   }
@@ -261,7 +265,7 @@ public final class Rollout {
     return commands;
   }
 
-  /** Returns the command's size. */
+  /** Applies a command to the registry's copy, and returns the command's size. */
   private int tryOnCopy(ResourceId id, RegistryCommand command) {
     byte[] key =
         ByteBuffer.allocate(RegistryLimits.IDEMPOTENCY_KEY_BYTES).putLong(--trials).array();

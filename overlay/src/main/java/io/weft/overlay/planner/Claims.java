@@ -146,7 +146,7 @@ final class Claims {
     return holder;
   }
 
-  /** The fence of a valid claim. The registry's word on a block overrides its holder's. */
+  /** The fence of a valid claim. The registry's lease overrides what its holder reports. */
   private OptionalLong fence(
       HostPlan hosts, PlacedEndpoint placed, IpAddress ip, Consumer<Finding> invalid) {
     EndpointRecord endpoint = placed.endpoint();

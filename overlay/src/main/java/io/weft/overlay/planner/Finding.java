@@ -5,7 +5,7 @@ import io.weft.linux.ip.MacAddress;
 import io.weft.security.identity.NodeId;
 import java.net.InetAddress;
 
-/** Something in the inputs that does not fit, for logs and {@code weft explain}. */
+/** An inconsistency in the planner's inputs, for logs and {@code weft explain}. */
 public sealed interface Finding {
 
   /** A host claims an address of a block that the registry leases to another; it is ignored. */
@@ -26,20 +26,20 @@ public sealed interface Finding {
   record OutsideNetwork(NodeId claimant, String endpointId, IpAddress ip) implements Finding {}
 
   /**
-   * A local endpoint's network is not in the registry, for example because this host has just
-   * started and has not heard from a voter: it keeps running on what its own record says.
+   * A local endpoint's network is missing from the replica, for example just after startup. The
+   * network is then planned from the endpoint's record.
    *
-   * @param kept false when another network has its VNI by now, and it had to be left out
+   * @param kept false if the network was omitted because another one now has its VNI
    */
   record UnknownNetwork(String networkId, int vni, boolean kept) implements Finding {}
 
   /** A member has endpoints but no usable host record yet, so that no tunnel leads to it. */
   record NoTunnelAddress(NodeId peer) implements Finding {}
 
-  /** A member's tunnel address has changed: its associations are left out, it needs new ones. */
+  /** A member's tunnel address has changed, so its SAs are omitted and must be renegotiated. */
   record StaleKeys(NodeId peer) implements Finding {}
 
-  /** A host's tunnels carry less than a network needs at least; its MTU could not be lowered. */
+  /** A host's tunnel MTU is below the minimum for a network, whose MTU cannot be lowered to fit. */
   record MtuTooSmall(String networkId, int innerMtu) implements Finding {}
 
   /** Two endpoints of one network have one MAC; only the winner is reachable. */

@@ -85,7 +85,7 @@ final class HostPlan {
         });
   }
 
-  /** Null if the host's endpoints do not count. */
+  /** The route to a host; null if its endpoints are excluded from the plan. */
   @Nullable HostRoute route(NodeId id) {
     PlannedPeer peer = peers.get(id);
     if (peer == null) {

@@ -16,7 +16,10 @@ final class NetworkHosts {
   private final Map<NodeId, HostRoute> reached = new LinkedHashMap<>();
   private final TreeMap<Integer, Integer> hostsByMtu = new TreeMap<>();
 
-  /** An address has two hosts while it passes from one to another. */
+  /**
+   * The number of hosts at each tunnel address. An address has two hosts while it passes from one
+   * to another.
+   */
   private final Map<InetAddress, Integer> hostsByVtep = new LinkedHashMap<>();
 
   private FloodList floodTo = FloodList.EMPTY;
@@ -47,7 +50,7 @@ final class NetworkHosts {
     }
   }
 
-  /** Sorted by address; the same list until a host is added or removed. */
+  /** The flood list, sorted by address; the same list until a host is added or removed. */
   List<InetAddress> floodTo() {
     return floodTo;
   }

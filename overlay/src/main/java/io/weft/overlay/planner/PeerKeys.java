@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The security associations with one peer.
  *
- * <p>An association whose tunnel was taken away must never come back: the kernel would count its
- * packets from one again, which uses a nonce twice and forgets the replay window (INV-SEC-2). So a
- * tunnel stays desired for as long as there are associations, failed peer or not, and associations
- * are left out as soon as the peer's tunnel address is not the one that they were made for.
+ * <p>A removed SA must never be reinstalled: the kernel would restart its sequence numbers, which
+ * reuses nonces and resets the replay window (INV-SEC-2). A tunnel therefore stays in the plan
+ * while it has SAs, even if the peer has failed. The SAs are omitted as soon as the peer's tunnel
+ * address changes.
  *
- * @param madeFor the peer's tunnel address at the time of the exchange; null when there are none
+ * @param madeFor the peer's tunnel address at the time of the exchange; null without SAs
  */
 public record PeerKeys(
     @Nullable InetAddress madeFor,
@@ -28,7 +28,7 @@ public record PeerKeys(
     inbound = List.copyOf(inbound);
   }
 
-  /** Whether there are none. */
+  /** Whether there are no security associations. */
   public boolean isEmpty() {
     return inbound.isEmpty() && outbound == null;
   }

@@ -9,12 +9,12 @@ import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another member, as the planner needs to know it.
+ * The planner's view of another member.
  *
- * @param generation rises with each start of its process, and is about the milliseconds since 1970
- *     at that time
- * @param host its record; the last one known also while it is held failed, for as long as {@code
- *     keys} holds associations (see {@link PeerKeys}); null when none was ever seen
+ * @param generation increases with each start of its agent; roughly that start's Unix time in
+ *     milliseconds
+ * @param host its record; the last known one while it is failed, for as long as {@code keys} holds
+ *     associations (see {@link PeerKeys}); null when none was ever seen
  * @param keys the security associations between it and this host
  * @param alias the tunnel's handle, if another host has the peer's address
  * @param inherited whether the kernel may still have the previous agent's tunnel to it
@@ -45,12 +45,12 @@ public record PlannedPeer(
     return alias != null ? alias : record.vtep();
   }
 
-  /** Whether it is alive, or only suspected. */
+  /** Whether the peer is alive or suspect. */
   boolean present() {
     return state == MemberState.ALIVE || state == MemberState.SUSPECT;
   }
 
-  /** Whether frames go to its endpoints. */
+  /** Whether frames are forwarded to the peer's endpoints. */
   boolean carries() {
     return present() || (state == MemberState.FAILED && keys.outbound() != null);
   }

@@ -21,18 +21,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Membership, registry and endpoints in, the data plane's desired state out (INV-NET-2).
+ * Computes the data plane's desired state from membership, registry and endpoints (INV-NET-2).
  *
  * <ul>
- *   <li>A network is present here only while it has a local endpoint. A lease alone needs no
- *       device, and a host without an endpoint has nobody to receive what peers would flood to it.
- *   <li>Remote endpoints are those of members that are alive or suspected, and those that a failed
- *       one had, while there are keys for its tunnel: that its agent is silent does not say that
- *       its kernel carries nothing (INV-NET-4). Who has left, or was removed, takes them with it.
- *   <li>A tunnel leads to every member that is alive or suspected, whether or not it shares a
- *       network, so that keys are agreed before the first packet needs them; and to every other one
- *       for as long as there are keys (see {@link PeerKeys}). In a sparse mesh, an idle peer
- *       without keys has forwarding entries but no tunnel.
+ *   <li>A network is present only while it has a local endpoint. A lease alone needs no device, and
+ *       nothing would receive the frames that peers flood.
+ *   <li>Remote endpoints are those of alive or suspect members, and those of a failed member while
+ *       its tunnel has keys, since its kernel may still forward (INV-NET-4). The endpoints of a
+ *       member that left or was removed are dropped.
+ *   <li>Every alive or suspect member has a tunnel, even without a shared network, so that keys are
+ *       ready for the first packet. Other members have one while there are keys (see {@link
+ *       PeerKeys}). In a sparse mesh, an idle peer without keys has forwarding entries but no
+ *       tunnel.
  * </ul>
  *
  * <p>The planner is incremental. An endpoint or lease change costs as much as the addresses that it
@@ -127,8 +127,8 @@ public final class Planner {
   }
 
   /**
-   * Keeps a plan for each network with a local endpoint. One that the registry lacks runs on what
-   * the endpoints' records say, unless its VNI is another's by now (INV-NET-5).
+   * Keeps a plan for each network with a local endpoint. A network that the registry lacks is
+   * planned from its endpoints' records, unless its VNI was reassigned (INV-NET-5).
    */
   private void selectNetworks(List<Finding> findings) {
     RegistryView registry = hosts.input().registry();

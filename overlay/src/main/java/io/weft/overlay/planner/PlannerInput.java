@@ -30,7 +30,7 @@ public record PlannerInput(
     RegistryView registry,
     List<PlannedPeer> peers,
     Set<NodeId> unreachable) {
-  /** With working tunnels. */
+  /** Creates an input without unreachable peers. */
   public PlannerInput(
       NodeId self,
       InetAddress localVtep,

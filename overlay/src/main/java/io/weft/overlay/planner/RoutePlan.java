@@ -26,8 +26,8 @@ final class RoutePlan {
   private record Candidate(Advertisement route, InetAddress via, boolean usable, boolean local) {}
 
   /**
-   * A failed or unreachable host stays the last resort, since its kernel may still forward
-   * (INV-NET-4).
+   * Ranks the gateways for a subnet. A failed or unreachable host stays the last resort, since its
+   * kernel may still forward (INV-NET-4).
    */
   private static final Comparator<Candidate> BEST_FIRST =
       Comparator.comparing((Candidate c) -> !c.usable())

@@ -41,7 +41,10 @@ final class TunnelPlan {
       new TreeMap<>(AddressOrder.BY_OCTETS);
   private @Nullable List<DesiredTunnel> listed;
 
-  /** A worker chooses its own address, and must not displace another host's tunnel with it. */
+  /**
+   * Whether the peer's tunnel address is trusted. A worker chooses its own address, and must not
+   * displace another host's tunnel with it.
+   */
   private static boolean isTrusted(PlannedPeer peer) {
     return peer.scope() == null || peer.alias() != null;
   }

@@ -56,7 +56,7 @@ final class NetworkGroups {
 
   private PersistentMap<String, List<PortRange>> preserved = PersistentMap.empty();
 
-  /** A network that has left the registry keeps its last policies. */
+  /** Plans the network's policy. A network that has left the registry keeps its last policies. */
   FilterNetwork plan(
       RegistryView registry,
       PolicyIndex index,
@@ -221,7 +221,10 @@ final class NetworkGroups {
             : PublishedAccess.namedPorts(definitions, endpoint, published));
   }
 
-  /** No selector matches a gateway, whose address stands for masqueraded clients. */
+  /**
+   * The groups that an endpoint belongs to. No selector matches a gateway, whose address stands for
+   * masqueraded clients.
+   */
   private List<String> groupsOf(EndpointRecord endpoint) {
     GatewayRole gateway = endpoint.gateway();
     if (gateway != null) {

@@ -36,7 +36,10 @@ public final class PublishedAccess {
       return target(port).equals(number) && backends.matches(backend.labels());
     }
 
-    /** Only backends define this name, so a rule for it opens no other endpoint. */
+    /**
+     * The named port for this target. Only backends define it, so a rule for it opens no other
+     * endpoint.
+     */
     NamedPort name() {
       return new NamedPort(
           port.protocol(), "weft-" + port.protocol().number() + "-" + port.target());

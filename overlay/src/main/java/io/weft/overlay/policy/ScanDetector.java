@@ -10,7 +10,7 @@ public final class ScanDetector {
   /** Distinct targets that make a scan. */
   public static final int TARGETS = 20;
 
-  /** The time in which they count. A source is reported at most once in it. */
+  /** The window in which targets are counted. A source is reported at most once per window. */
   public static final Duration WINDOW = Duration.ofMinutes(1);
 
   private static final int MAX_SOURCES = 4_096;

@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Assembles one peer's endpoints from the records of its {@link EndpointWriter}. */
 public final class EndpointReader {
-  /** The hosts of a simulation would otherwise each hold a copy of every endpoint. */
+  /**
+   * Interns records, so that the hosts of a simulation do not each hold a copy of every endpoint.
+   */
   private static final Interner<EndpointRecord> RECORDS = Interners.newWeakInterner();
 
   private final Runnable malformed;
@@ -18,8 +20,8 @@ public final class EndpointReader {
   private PersistentMap<String, SortedMap<String, String>> labelSets = PersistentMap.empty();
 
   /**
-   * By the label set that they lack. They stay hidden: policy would misclassify them without
-   * labels.
+   * The records that wait for a label set, by its key. They stay hidden: policy would misclassify
+   * them without labels.
    */
   private PersistentMap<String, PersistentMap<String, byte[]>> waiting = PersistentMap.empty();
 

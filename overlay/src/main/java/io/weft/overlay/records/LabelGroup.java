@@ -33,7 +33,8 @@ public enum LabelGroup {
   }
 
   /**
-   * Traefik rejects a container whose prefix has the wrong case, so such a label must not get lost.
+   * Whether a label belongs to this group. Traefik's prefix matches in any case: Traefik rejects a
+   * container whose prefix has the wrong case, so such a label must not be lost.
    */
   public boolean has(String key) {
     return key.regionMatches(this == TRAEFIK, 0, prefix, 0, prefix.length());

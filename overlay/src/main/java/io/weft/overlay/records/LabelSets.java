@@ -32,7 +32,10 @@ final class LabelSets {
     return LabelSet.newBuilder().addAllLabels(toProto(labels)).build().toByteArray();
   }
 
-  /** The key follows from the value, so a set never changes under the endpoints that use it. */
+  /**
+   * A label set's gossip key. It derives from the content, so a set never changes under the
+   * endpoints that use it.
+   */
   static String key(byte[] encoded) {
     return KEY_PREFIX + Hashing.sha256().hashBytes(encoded).toString().substring(0, DIGEST_DIGITS);
   }

@@ -23,7 +23,10 @@ public record NetworkScope(Network network, List<IpPrefix> blocks, List<IpPrefix
 
   private static final IpPrefix LINK_LOCAL = IpPrefix.parse("fe80::/10");
 
-  /** Includes the unspecified address, with which a sender could fail others' address checks. */
+  /**
+   * The ranges excluded from approved sources. They include the unspecified address, with which a
+   * sender could fail others' address checks.
+   */
   private static final List<IpPrefix> RESERVED =
       List.of(LINK_LOCAL, IpPrefix.parse("::/16"), IpPrefix.parse("0.0.0.0/8"));
 
@@ -59,7 +62,10 @@ public record NetworkScope(Network network, List<IpPrefix> blocks, List<IpPrefix
         && hasDerivedMac(endpoint);
   }
 
-  /** An approved {@code /0} is for forwarding outside clients, and must not attract traffic. */
+  /**
+   * Whether the worker may advertise the subnet. An approved {@code /0} is for forwarding outside
+   * clients, and must not attract traffic.
+   */
   boolean mayAdvertise(IpPrefix subnet) {
     return approved.stream().anyMatch(own -> own.length() > 0 && own.contains(subnet));
   }
@@ -84,7 +90,10 @@ public record NetworkScope(Network network, List<IpPrefix> blocks, List<IpPrefix
         .flatMap(prefixes -> prefixes);
   }
 
-  /** Policies treat a gateway as these addresses, so they need approval like any other source. */
+  /**
+   * The host addresses that a gateway claims without approval. Policies treat a gateway as these
+   * addresses, so they need approval like any other source.
+   */
   Stream<IpPrefix> unapprovedNodeAddresses(EndpointRecord endpoint) {
     String label = endpoint.labels().get(NODE_ADDRESSES_LABEL);
     try {
@@ -108,7 +117,10 @@ public record NetworkScope(Network network, List<IpPrefix> blocks, List<IpPrefix
     return Stream.concat(blocks.stream(), approvedSources()).toList();
   }
 
-  /** Only an approval that lies within the network grants any of the network's own addresses. */
+  /**
+   * The source addresses that the worker's approvals allow. Only an approval that lies within the
+   * network grants any of the network's own addresses.
+   */
   private Stream<IpPrefix> approvedSources() {
     List<IpPrefix> holes = Stream.concat(subnets(), RESERVED.stream()).toList();
     return approved.stream()

@@ -20,12 +20,15 @@ public record Backend(
     boolean nearby,
     int connections) {
 
-  /** Its value of the split's label; empty if the service has no split that lists the value. */
+  /**
+   * The backend's value of the split's label; empty if the service has no split that lists the
+   * value.
+   */
   public String group(ServiceSpec spec) {
     return spec.split() == null ? "" : spec.split().groupOf(endpoint.labels()).orElse("");
   }
 
-  /** The operator's setting, or else the endpoint's label, or else 1. */
+  /** A backend's weight: the operator's setting, or else the endpoint's label, or else 1. */
   public static int weightOf(EndpointRecord endpoint, BackendSetting setting) {
     String label = endpoint.labels().get(ServiceSpec.WEIGHT_LABEL);
     if (setting.weight() != 0 || label == null) {

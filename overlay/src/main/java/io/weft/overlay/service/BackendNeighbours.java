@@ -13,7 +13,10 @@ import java.util.TreeMap;
 final class BackendNeighbours {
   private final Map<String, List<Backend>> byService = new TreeMap<>();
 
-  /** Services can share a backend, so an address stays until the last of them drops it. */
+  /**
+   * The reference count of each address. Services can share a backend, so an address stays until
+   * the last of them drops it.
+   */
   private final Map<InetAddress, Integer> references = new LinkedHashMap<>();
 
   private PersistentMap<InetAddress, MacAddress> macs = PersistentMap.empty(AddressOrder.BY_OCTETS);

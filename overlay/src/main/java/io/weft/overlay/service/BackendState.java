@@ -2,7 +2,10 @@ package io.weft.overlay.service;
 
 import java.util.Locale;
 
-/** Whether a backend can take new connections. Gossip carries the position, so only append. */
+/**
+ * Whether a backend can take new connections. Gossip carries the ordinal, so add constants only at
+ * the end.
+ */
 public enum BackendState {
   /** No check has passed yet. */
   STARTING,

@@ -12,12 +12,12 @@ import java.util.TreeMap;
  * ID.
  */
 public record HealthRecord(SortedMap<Integer, BackendState> states) {
-  /** The endpoint's ID completes the key. */
+  /** The prefix of a health record's gossip key, which the endpoint's ID follows. */
   public static final String KEY_PREFIX = "hc/";
 
   public static final HealthRecord NONE = new HealthRecord(Collections.emptySortedMap());
 
-  /** As many as fit a gossip record. */
+  /** The number of checks that fit one gossip record. */
   private static final int MAX_CHECKS = 512;
 
   private static final List<BackendState> STATES = List.of(BackendState.values());
@@ -27,8 +27,8 @@ public record HealthRecord(SortedMap<Integer, BackendState> states) {
   }
 
   /**
-   * Hosts learn of a service's new check at different times. Until they agree, a healthy backend
-   * stays so while it passes another check.
+   * The backend's state under one check. Hosts learn of a service's new check at different times.
+   * Until they agree, a healthy backend stays so while it passes another check.
    */
   public BackendState stateOf(int checkId, boolean wasHealthy) {
     return wasHealthy && !states.containsKey(checkId) && states.containsValue(BackendState.HEALTHY)

@@ -34,12 +34,18 @@ public final class Rotation {
   private static final int MIN_HASH_SLOTS = 256;
   private static final int HASH_SLOTS_PER_BACKEND = 8;
 
-  /** Bound what a burst of lasting connections can pile on one backend between two samples. */
+  /**
+   * With {@code STEADY_PER_SECOND}, limits how many long-lived connections a burst can add to one
+   * backend between two samples.
+   */
   private static final int STEADY_BURST = 8;
 
   private static final int STEADY_PER_SECOND = 100;
 
-  /** A host whose agent is down still forwards (INV-NET-4), so its backends are the last resort. */
+  /**
+   * The usable backend states, best first. A host whose agent is down still forwards (INV-NET-4),
+   * so its backends are the last resort.
+   */
   private static final List<BackendState> PREFERENCE =
       List.of(BackendState.HEALTHY, BackendState.EJECTED, BackendState.UNREACHABLE);
 
@@ -174,8 +180,8 @@ public final class Rotation {
   }
 
   /**
-   * NAT can neither change the IP version nor route ::1. A proxy hides its clients, so it takes
-   * none whose address the backends expect to see.
+   * The host ports that need a proxy, because NAT can neither change the IP version nor route ::1.
+   * A proxy hides client addresses, so a service that preserves them is proxied only on ::1.
    */
   private static List<HostPort> proxied(Service service, List<HostPort> served) {
     if (service.address6() == null && !service.balancing().preserveClient()) {

@@ -155,7 +155,10 @@ public final class ServicePlanner {
         returnPaths(network, selections.stream().map(s -> s.service().balancing()).toList()));
   }
 
-  /** Clients keep their addresses on some published ports, and on any port if they are routed. */
+  /**
+   * The return paths for replies from local backends. Clients keep their addresses on some
+   * published ports, and on any port if they are routed.
+   */
   private static Optional<ReturnPaths> returnPaths(
       NetworkEndpoints network, List<ServiceSpec> services) {
     List<PublishedAccess.Target> targets = new ArrayList<>();
@@ -204,7 +207,10 @@ public final class ServicePlanner {
             network.routers().stream().map(EndpointRecord::mac).toList()));
   }
 
-  /** A failed host's address may have passed to an endpoint that is no backend. */
+  /**
+   * Whether the backend still holds all of its addresses. A failed host's address may have passed
+   * to an endpoint that is no backend.
+   */
   private static boolean holdsItsAddresses(NetworkEndpoints network, Backend backend) {
     PlacedEndpoint placed = new PlacedEndpoint(backend.host(), backend.endpoint());
     return backend.endpoint().ips().stream()

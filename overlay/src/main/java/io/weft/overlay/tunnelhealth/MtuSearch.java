@@ -1,8 +1,11 @@
 package io.weft.overlay.tunnelhealth;
 
-/** Seeks the longest packet that passes, by bisection. */
+/** Finds the path MTU by binary search. */
 final class MtuSearch {
-  /** ESP pads to this: lengths between make no difference on the underlay. */
+  /**
+   * The search granularity. ESP pads to a multiple of it, so lengths in between are equal on the
+   * underlay.
+   */
   static final int STEP_BYTES = 4;
 
   private int passes;
@@ -19,7 +22,7 @@ final class MtuSearch {
     this.fails = fails;
   }
 
-  /** Whether {@link #passes} is the longest. */
+  /** Whether the search is complete, so that {@link #passes} is the path MTU. */
   boolean ended() {
     return fails - passes <= STEP_BYTES;
   }

@@ -3,16 +3,16 @@ package io.weft.overlay.tunnelhealth;
 import java.util.random.RandomGenerator;
 
 /**
- * How often a path is probed while all is well.
+ * The probe intervals for a healthy path.
  *
- * @param idleNanos between two probes of a tunnel that carries little
- * @param busyNanos of one that carries users' frames, between full-size probes
- * @param stretch the factor for timeouts while this host is late
+ * @param idleNanos the interval on an idle tunnel
+ * @param busyNanos the interval between full-size probes on an active tunnel
+ * @param stretch the timeout multiplier while this host is overloaded
  */
 record Pace(long idleNanos, long busyNanos, int stretch) {
   private static final long MILLI = 1_000_000L;
 
-  /** As {@link #idleNanos} in all but very large clusters. */
+  /** The value of {@link #idleNanos} before scaling for cluster size and overload. */
   static final long IDLE_NANOS = 5_000 * MILLI;
 
   static final long BUSY_NANOS = 2_000 * MILLI;
@@ -25,7 +25,10 @@ record Pace(long idleNanos, long busyNanos, int stretch) {
   /** An active tunnel gets this many probes per {@link #busyNanos}, for a quick failover. */
   static final int ACTIVE_PROBES = 4;
 
-  /** Probes also keep NAT mappings open. */
+  /**
+   * The largest factor by which overload lengthens the interval, since probes also keep NAT
+   * mappings open.
+   */
   private static final int MAX_INTERVAL_STRETCH = 3;
 
   static Pace of(int peers, int stretch) {
@@ -35,7 +38,7 @@ record Pace(long idleNanos, long busyNanos, int stretch) {
         IDLE_NANOS * scale / PEERS_AT_FULL_PACE, BUSY_NANOS * scale / PEERS_AT_FULL_PACE, stretch);
   }
 
-  /** The next interval, a little shorter or longer, so that peers do not fall into step. */
+  /** The next interval, with jitter so that peers do not synchronize. */
   long next(boolean active, RandomGenerator random) {
     long interval = active ? busyNanos / ACTIVE_PROBES : idleNanos;
     return interval * 9 / 10 + random.nextLong(interval / 5);

@@ -9,7 +9,7 @@ public interface PathEffects {
    * Sends a probe or an answer through the tunnel to a peer, as one unfragmented packet; it may be
    * lost.
    *
-   * @param packet as long as an IP packet in its place would be
+   * @param packet has the length of the IP packet that it stands for
    */
   void send(InetAddress peer, byte[] packet);
 

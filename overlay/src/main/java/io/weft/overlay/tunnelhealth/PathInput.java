@@ -14,13 +14,13 @@ public sealed interface PathInput {
     }
   }
 
-  /** A probe or an answer came out of a peer's tunnel. The array is given away. */
+  /** A probe or response arrived through a peer's tunnel. The core takes ownership of the array. */
   @SuppressWarnings("ArrayRecordComponent") // in passing: never compared, never changed
   record Packet(InetAddress from, byte[] bytes) implements PathInput {}
 
   /** A peer's tunnel has just carried more than probes. */
   record Active(InetAddress peer) implements PathInput {}
 
-  /** The deadline that the core named has come. */
+  /** The core's next deadline has been reached. */
   record Timer() implements PathInput {}
 }

@@ -8,7 +8,7 @@ public enum PathState {
   UP,
   /** Small frames pass, those of full size do not. */
   DEGRADED,
-  /** None passes. */
+  /** No frames pass. */
   DOWN;
 
   /** As in JSON: {@code connecting}, {@code up}, {@code degraded}, {@code down}. */

@@ -1,6 +1,6 @@
 package io.weft.overlay.tunnelhealth;
 
-/** A smoothed round trip (as in RFC 6298, section 2) and how long to wait for the next answer. */
+/** A smoothed round-trip time (RFC 6298, section 2), and the probe timeout derived from it. */
 final class RoundTripTime {
   private static final int SMOOTHING = 8;
   private static final int TIMEOUT_FACTOR = 4;

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A peer with a tunnel, as the control plane knows it.
  *
- * @param id who it is
+ * @param id its node ID
  * @param name its display name
  * @param address the tunnel's handle in the data plane: the peer's address, or a local alias
- * @param member what membership says of it
- * @param ready whether frames could go: keys are agreed, or none are wanted
+ * @param member its membership state
+ * @param ready whether frames can be sent: keys are negotiated, or not needed
  * @param fullBytes length of the longest IP packet that a network lets through to it
  * @param probeBytes the length to probe for: above fullBytes while a narrow path holds that down
  * @param encapsulation how frames travel; null: unencrypted VXLAN
@@ -32,7 +32,7 @@ public record WatchedPeer(
     int udpPort,
     SelectedPath path) {
 
-  /** Checks what must be there. */
+  /** Validates the required components. */
   public WatchedPeer {
     Objects.requireNonNull(address);
   }
@@ -65,7 +65,7 @@ public record WatchedPeer(
         id, name, address, member, ready, fullBytes, probeBytes, encapsulation, udpPort, next);
   }
 
-  /** Whether membership holds it alive, or only suspects it. */
+  /** Whether the peer is alive or suspect. */
   public boolean present() {
     return member == MemberState.ALIVE || member == MemberState.SUSPECT;
   }

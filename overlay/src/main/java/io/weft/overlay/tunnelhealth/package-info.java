@@ -1,7 +1,4 @@
-/**
- * Whether a tunnel really carries frames: probes that go the way of users' frames, and what their
- * answers, and the lack of them, mean.
- */
+/** Checks whether tunnels carry frames, with probes that take the same path as user traffic. */
 @NullMarked
 package io.weft.overlay.tunnelhealth;
 

@@ -5,7 +5,10 @@ public enum Budget {
   /** Messages that cost a signature, a key exchange or a snapshot. */
   COSTLY_MESSAGES(20, 200, Scale.STRETCH),
   REQUESTS(200, 2_000, Scale.STRETCH),
-  /** Each may cost a signature check. The leader sends 20 a second, and more under load. */
+  /**
+   * Batches of the registry feed. Each may cost a signature check. The leader sends 20 a second,
+   * and more under load.
+   */
   FEED_BATCHES(100, 1_000, Scale.FIXED),
   /** Signature checks of the worker's own records, whoever forwards them. */
   RECORD_SIGNATURES(250, 4_000, Scale.PRICE),
@@ -13,18 +16,21 @@ public enum Budget {
   FORGED_SIGNATURES(10, 50, Scale.PRICE),
   /** Control traffic. The burst holds the largest registry snapshot. */
   RELAYED_KIB(2_048, 81_920, Scale.FIXED),
-  /** Also kept for admins while datagrams prove no sender. */
+  /**
+   * Relayed datagrams. This limit also applies to admins while datagrams do not authenticate their
+   * sender.
+   */
   RELAYED_DATAGRAMS(2_048, 8_192, Scale.STRETCH),
   RELAYED_PROBES(500, 1_000, Scale.PRICE),
   HANDSHAKES(1, 16, Scale.PRICE),
   RELAYED_HANDSHAKES(5, 32, Scale.PRICE),
   GOSSIP_DATAGRAMS(200, 2_000, Scale.STRETCH),
-  /** Gossip on its link, and the responses. */
+  /** Gossip on the worker's link, and the responses. */
   GOSSIP_KIB(2_048, 32_768, Scale.STRETCH),
   /** Ping requests and accusations. */
   PROBES(100, 400, Scale.PRICE),
   SYNCS(2, 20, Scale.PRICE),
-  /** Changes of its own member item. */
+  /** Changes of the worker's own member item. */
   MEMBER_UPDATES(10, 100, Scale.PRICE),
   /** Responses to datagrams that prove no sender. */
   KEY_REQUESTS(200, 2_000, Scale.STRETCH),

@@ -30,7 +30,7 @@ final class Budgets {
     this.context = context;
   }
 
-  /** Rounded up, so that even the highest price leaves some progress. */
+  /** The available tokens, rounded up so that even the highest price allows some progress. */
   int available(NodeId host, Budget budget) {
     int tokens = tokens(new Key(host, budget));
     return Math.ceilDiv(tokens, price(budget, tokens));
@@ -45,7 +45,7 @@ final class Budgets {
     return true;
   }
 
-  /** For work that is already done, so the balance may become negative. */
+  /** Charges for work that is already done, so the balance may become negative. */
   void charge(NodeId host, Budget budget, int tokens) {
     if (sweepNanos <= context.now()) {
       sweepNanos = context.inMillis(SWEEP_MILLIS);

@@ -22,7 +22,8 @@ public final class PairwiseKeys {
   }
 
   /**
-   * The key may come from anyone, since an ID is its hash. Returns null if it is not the peer's.
+   * Derives the MAC shared with a peer, or returns null if the public key is not the peer's. The
+   * key may come from any source, since a node ID is its hash.
    */
   public @Nullable PairwiseMac derive(NodeId peer, byte @Nullable [] publicKey) {
     if (publicKey == null) {

@@ -78,7 +78,10 @@ public final class PeerAccess implements Controller {
     }
   }
 
-  /** Conclusive for this host, a linked peer, or a host in the replica. */
+  /**
+   * Whether the host is a worker. The result is conclusive for this host, a linked peer, or a host
+   * in the replica.
+   */
   public boolean isWorker(NodeId host) {
     CertifiedRole role = certified.get(host);
     if (role != null
@@ -88,12 +91,15 @@ public final class PeerAccess implements Controller {
     return replica.view().isWorker(host);
   }
 
-  /** False for a host whose role is not known yet. */
+  /** Whether the host is an admin; false while its role is unknown. */
   public boolean isAdmin(NodeId host) {
     return !isWorker(host) && (linked.contains(host) || replica.view().host(host).isPresent());
   }
 
-  /** Use this for an ID from gossip, where a worker can invent members. */
+  /**
+   * Whether the host is a worker, or has an unknown role in a cluster with workers. Use this for an
+   * ID from gossip, where a worker can invent members.
+   */
   public boolean mayBeWorker(NodeId host) {
     return isWorker(host) || (hasWorkers() && !isAdmin(host));
   }
@@ -103,7 +109,7 @@ public final class PeerAccess implements Controller {
     return replica.view().created() && mayBeWorker(host) && !isWorker(host);
   }
 
-  /** Hosts with current replicas agree on this. */
+  /** Whether the cluster has workers. Hosts with current replicas agree on this. */
   public boolean hasWorkers() {
     return (replica.hasWorkers() && replica.view().supports(Capability.ROLES))
         || newestWorkerIndex > replica.index();
@@ -227,7 +233,10 @@ public final class PeerAccess implements Controller {
     return payer == null ? Integer.MAX_VALUE : budgets.available(payer, Budget.RECORD_SIGNATURES);
   }
 
-  /** A forgery is charged to its sender, so that it cannot use up the owner's budget. */
+  /**
+   * Charges for signature checks. A forgery is charged to its sender, so that it cannot use up the
+   * owner's budget.
+   */
   public void signaturesChecked(@Nullable NodeId sender, NodeId owner, int count, boolean forged) {
     NodeId account = account(forged ? sender : owner);
     if (account != null) {

@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 
 /** The requests between agents. Each needs a {@link PeerRule}. */
 public enum RpcTopic {
-  /** Release 0.2 has no other topic, and no name for this one. */
+  /** The explain request. Its wire name is empty, because it is the only topic in release 0.2. */
   EXPLAIN(""),
   VERIFY("verify"),
   FLOWS("flows"),
@@ -22,7 +22,7 @@ public enum RpcTopic {
     return wireName;
   }
 
-  /** Empty for a newer peer's topic. */
+  /** The topic with this wire name; empty for one that only a newer peer knows. */
   public static Optional<RpcTopic> named(String wireName) {
     return Stream.of(values()).filter(topic -> topic.wireName.equals(wireName)).findFirst();
   }

@@ -15,7 +15,10 @@ public final class Generations {
   /** The clock orders unsaved starts while it is at most this far behind the stored generation. */
   private static final long WINDOW_MILLIS = 300_000;
 
-  /** Much slower than the clock, so that the clock catches up with the generation again. */
+  /**
+   * The wall time per generation while the stored generation is ahead. Generations then advance
+   * much more slowly than the clock, so the clock catches up.
+   */
   private static final long TICK_MILLIS = 100;
 
   private Generations() {}

@@ -19,9 +19,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The I/O that a step of {@code HostCore} requests. The {@code save} methods return only when the
- * bytes are durable (but for {@link #saveRegistry}, see there): what a step sends after them may
- * rely on it. Nothing else blocks.
+ * The I/O that a step of {@code HostCore} requests. Except for {@link #saveRegistry}, the {@code
+ * save} methods return only when the data is durable, so later messages may depend on it. Nothing
+ * else blocks.
  */
 public interface HostEffects {
 

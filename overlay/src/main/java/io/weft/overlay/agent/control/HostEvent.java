@@ -4,7 +4,7 @@ import io.weft.gossip.UserEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something worth telling the operator.
+ * An operator-visible event.
  *
  * @param type such as {@code member-failed}
  * @param subject what it happened to: a name, an id, a block

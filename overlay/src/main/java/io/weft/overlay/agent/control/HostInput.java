@@ -30,7 +30,7 @@ public interface HostInput {
   /** The first input, sent once: restores the saved state and starts looking for peers. */
   record Start(Instance instance) implements HostInput {
 
-    /** For a host that has never been moved or restored. */
+    /** Starts a host that has never been moved or restored. */
     public Start() {
       this(Instance.UNKNOWN);
     }

@@ -20,27 +20,27 @@ import org.jspecify.annotations.Nullable;
 /**
  * The configuration and restored state that a host's control plane starts with.
  *
- * @param identity who this is
+ * @param identity this host's credentials
  * @param address where datagrams and links reach this host; its IP is also where tunnels end
  * @param labels this member's labels
  * @param generation of this start: higher than that of any earlier one
- * @param gossip the knobs of gossip and links
+ * @param gossip the settings for gossip and links
  * @param gossipKeys the secrets of the gossip keyring
  * @param driver this host's data plane
  * @param alwaysUdp whether ESP goes in UDP also between two kernel hosts
  * @param espPort UDP port for ESP in UDP
- * @param espProcessors for how many processors its data plane would have associations of their own
+ * @param espProcessors the number of per-CPU SAs that its data plane offers
  * @param innerMtu bytes of the largest overlay packet that this host's tunnels carry
- * @param founding how to found the cluster, for its first host; null for all others
- * @param engineHasState whether the consensus engine can go on from disk
+ * @param founding how to bootstrap the cluster, for its first host; null for all others
+ * @param engineHasState whether the consensus engine can restart from disk
  * @param ranBefore whether an agent was started on this disk before
  * @param seeds where the configuration says to look for other members
- * @param former what {@link HostEffects#savePeers} was given last, or the command that joined
- * @param aliased what {@link HostEffects#saveAliased} was given last
- * @param registry the registry as it was last kept here, or null
- * @param local what {@link HostEffects#saveLocal} was given last
+ * @param former the peers last saved by {@link HostEffects#savePeers} or by the join command
+ * @param aliased the peers last saved by {@link HostEffects#saveAliased}
+ * @param registry the saved registry replica, or null
+ * @param local the state last saved by {@link HostEffects#saveLocal}
  * @param relay this host's part in relaying
- * @param version of this program, for whoever asks
+ * @param version the version that this agent reports
  * @param maxFeatureLevel the highest feature level that this host advertises
  */
 public record HostOptions(
@@ -139,17 +139,17 @@ public record HostOptions(
   }
 
   /**
-   * How the first host founds the cluster.
+   * The settings with which the first host bootstraps the cluster.
    *
    * @param wrappedCaKey the CA's private key, sealed to this host
-   * @param quarantineMillis how long a released block rests
+   * @param quarantineMillis how long a released block is quarantined
    */
   public record Founding(Blob wrappedCaKey, long quarantineMillis) {}
 
   /**
-   * The registry as it was kept on this host.
+   * A saved snapshot of this host's registry replica.
    *
-   * @param index the last index of the log that is in it
+   * @param index the last log index that it includes
    */
   public record SavedRegistry(long index, Blob state) {}
 }

@@ -49,12 +49,12 @@ public record Instance(
     return state == State.SUPERSEDED || state == State.ROLLED_BACK;
   }
 
-  /** After a clean shutdown. */
+  /** This instance after a clean shutdown. */
   public Instance stopped() {
     return state == State.RUNNING ? in(State.STOPPED) : this;
   }
 
-  /** Adopted on this machine only: a further copy needs its own adoption. */
+  /** This instance, adopted on the given machine only. A further copy needs its own adoption. */
   public Instance adoptedOn(Placement here) {
     return new Instance(
         new Placement(here.machine(), here.boot(), placement.address()),

@@ -22,7 +22,7 @@ public final class LoadController implements Controller {
 
   private static final int STARVED_STRETCH = 4;
 
-  /** Longer than the burst of a start. */
+  /** How long CPU starvation must last to be reported; longer than the load spike at startup. */
   private static final long REPORT_AFTER_MILLIS = 10_000;
 
   private final HostContext context;
@@ -46,7 +46,7 @@ public final class LoadController implements Controller {
     }
   }
 
-  /** Moves what peers are timing, gossip probes and Raft messages, to the front of a batch. */
+  /** Moves gossip probes and Raft messages to the front of a batch, because peers time them. */
   public static List<HostInput> urgentFirst(List<HostInput> inputs) {
     List<HostInput> ordered = new ArrayList<>();
     List<HostInput> rest = new ArrayList<>();

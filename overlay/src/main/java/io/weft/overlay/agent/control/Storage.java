@@ -82,7 +82,10 @@ public final class Storage implements Controller {
     retryNanos = nowNanos.getAsLong() + RETRY_NANOS;
   }
 
-  /** Removals first: the newer replica may no longer show why their addresses were lost. */
+  /**
+   * Retries the failed saves. Endpoint removals are written first, because the newer replica may no
+   * longer show why their addresses were lost.
+   */
   void retry() {
     if (isWritable()) {
       return;

@@ -41,7 +41,10 @@ final class LeaseAttempt {
   private final Reply<CommandResult.Answer> reply;
   private final long deadlineNanos;
 
-  /** By lease, because a holder that has gained one since is worth asking again. */
+  /**
+   * The leases whose holders were already asked. A holder that has since gained a lease is asked
+   * again.
+   */
   private final Set<Lease> tried = new LinkedHashSet<>();
 
   private final Set<String> silent = new TreeSet<>();
@@ -147,7 +150,10 @@ final class LeaseAttempt {
     return LocalAddresses.capacity(network.subnet(), range).longValueExact();
   }
 
-  /** An estimate from gossip; only the holder knows what it has allocated. */
+  /**
+   * The holder with the most free addresses. This is an estimate from gossip, since only the holder
+   * knows what it has allocated.
+   */
   private NodeId roomiest(List<Lease> leases) {
     Map<NodeId, Long> room = new TreeMap<>();
     leases.forEach(lease -> room.merge(lease.holder(), capacity(lease.block()), Long::sum));

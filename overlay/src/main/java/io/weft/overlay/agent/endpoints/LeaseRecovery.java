@@ -72,7 +72,10 @@ public final class LeaseRecovery implements Controller {
     bus.on(Signal.ReplicaConfirmed.class, _ -> dropUnleased());
   }
 
-  /** A registry that was never recovered has lost nothing, so this host's disk was outdated. */
+  /**
+   * Drops the endpoints without a lease if the registry was never recovered. It has then lost
+   * nothing, so this host's disk must have been outdated.
+   */
   private void dropUnleased() {
     RegistryView view = replica.view();
     if (view.recoveryEpoch() > 0 || !view.active(context.self)) {
@@ -165,8 +168,8 @@ public final class LeaseRecovery implements Controller {
   }
 
   /**
-   * The block may have been split since the backup. So its addresses are claimed one by one next,
-   * and the listed holder is asked to return those that it does not use.
+   * Handles a refused claim. The block may have been split since the backup. So its addresses are
+   * claimed one by one next, and the listed holder is asked to return those that it does not use.
    */
   private void notGranted(Network network, IpPrefix range) {
     if (!maySplit(network, range)) {
@@ -193,7 +196,10 @@ public final class LeaseRecovery implements Controller {
     }
   }
 
-  /** While the registry is young, no host assigns an address that gossip shows in use. */
+  /**
+   * Whether a range may be reclaimed address by address. This is safe shortly after a recovery,
+   * while no host assigns an address that gossip shows in use.
+   */
   private boolean maySplit(Network network, IpPrefix range) {
     RegistryView view = replica.view();
     return view.isRecovering()

@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Connects the endpoint lifecycle to the other parts of a {@code HostCore}. */
 public final class LocalEndpoints implements Controller, EndpointHost {
-  /** The owner stops with its engine, and will want its reserved address again after a reboot. */
+  /**
+   * Keeps an owner's reserved address leased, because the owner stops with its container engine and
+   * needs the address again after a reboot.
+   */
   public record KeepReserved(Owner owner, Reply<Boolean> reply) implements HostInput {}
 
   private final HostContext context;

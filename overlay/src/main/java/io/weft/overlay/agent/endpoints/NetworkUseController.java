@@ -73,7 +73,10 @@ public final class NetworkUseController implements Controller {
         request -> cluster.proposer().probe(() -> check(request), why -> noQuorum(request, why)));
   }
 
-  /** Clients take any other wording of this error for an unknown outcome. */
+  /**
+   * Refuses a request for lack of quorum. Keep the wording: clients treat any other as an unknown
+   * outcome.
+   */
   private static void noQuorum(RequireUnused request, Refusal cause) {
     String message = "nothing was changed: " + cause.message() + "; see 'weft status'";
     request.reply().refused(new Refusal(cause.kind(), message));
@@ -166,7 +169,10 @@ public final class NetworkUseController implements Controller {
       advance();
     }
 
-    /** A recovery may have lost leases, so any host counts until they are reclaimed. */
+    /**
+     * The hosts that may use the network. A recovery may have lost leases, so any host counts until
+     * they are reclaimed.
+     */
     private List<Host> possibleUsers(RegistryView view) {
       return view.hosts().stream()
           .filter(host -> view.active(host.id()) && !host.id().equals(cluster.context().self))

@@ -26,7 +26,10 @@ import java.util.TreeSet;
  * holds it. Holds are in memory, so a crash ends them.
  */
 public final class TemporaryNetworkController implements Controller {
-  /** Covers a creator that is alive but cannot clean up, such as after a downgrade. */
+  /**
+   * The longest lifetime of a temporary network, in case its creator is alive but cannot clean up,
+   * as after a downgrade.
+   */
   private static final long LIFETIME_MILLIS = 3_600_000;
 
   private static final long ABSENCE_MILLIS = 5_000;

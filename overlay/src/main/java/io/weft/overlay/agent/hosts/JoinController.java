@@ -60,13 +60,16 @@ public final class JoinController implements Controller {
   /** The timeout of a forwarded join. */
   static final long FORWARD_MILLIS = 20_000;
 
-  /** Also limits concurrent joins from behind one NAT. */
+  /**
+   * The limit on join links per source address, which also limits concurrent joins from behind one
+   * NAT.
+   */
   public static final int MAX_LINKS_OF_ONE_SOURCE = 8;
 
-  /** A joiner learns the other members by gossip. */
+  /** The limit on seeds in a join response. A joiner learns the other members by gossip. */
   static final int MAX_SEEDS = 32;
 
-  /** A joining host dials every seed. */
+  /** The limit on seeds in a sparse mesh. It is low because a joining host dials every seed. */
   private static final int MAX_SPARSE_SEEDS = 4;
 
   /** The maximum lifetime of an unauthenticated link. */

@@ -13,7 +13,7 @@ import io.weft.overlay.endpoint.EndpointController;
  * every voter: a release not committed by then never will be.
  */
 public final class PendingRelease {
-  /** After this, no voter still tries to commit the release. */
+  /** The time after which no voter still tries to commit the release. */
   public static final long SETTLED_MILLIS = 2 * Proposer.REQUEST_MILLIS;
 
   static final long PROBE_MILLIS = 5_000;

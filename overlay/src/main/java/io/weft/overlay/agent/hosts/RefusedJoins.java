@@ -12,7 +12,7 @@ public final class RefusedJoins {
 
   public static final long WINDOW_MILLIS = 60_000;
 
-  /** The source with the oldest last failure is evicted first. */
+  /** The limit on tracked sources. The source with the oldest last failure is evicted first. */
   public static final int MAX_SOURCES = 1024;
 
   private static final int MAX_SOURCE_CHARS = 64;

@@ -35,7 +35,10 @@ public final class RoleController implements Controller {
   private final Deque<Pending> queue = new ArrayDeque<>();
   private long checkNanos;
 
-  /** One proposal at a time, because two demotions that are each safe may not be so together. */
+  /**
+   * Whether a proposal is in flight. Only one may be, because two demotions that are each safe may
+   * be unsafe together.
+   */
   private boolean proposing;
 
   public RoleController(ClusterContext cluster) {
@@ -89,7 +92,10 @@ public final class RoleController implements Controller {
     }
   }
 
-  /** Waiting would not help, and the registry names the cause. */
+  /**
+   * Whether the registry will refuse the demotion. Waiting would then not help, and the refusal
+   * names the cause.
+   */
   private boolean willBeRefused(RegistryView view, NodeId host) {
     return !view.supports(Capability.ROLES)
         || !view.isAdmin(context.self)

@@ -31,7 +31,7 @@ public final class RotationScheduler implements Controller {
   private final HostAdminController admin;
   private final ExpiryController expiry;
 
-  /** Stands in for the registry's record at feature level 1. */
+  /** The required key rotations at feature level 1, where the registry cannot record them. */
   private RequiredKeys local = RequiredKeys.NONE;
 
   private long checkNanos = Long.MIN_VALUE;

@@ -15,10 +15,10 @@ import java.util.function.Consumer;
  */
 public final class AllocationGuard implements Controller {
 
-  /** After this, a host that reaches nobody trusts its own disk. */
+  /** How long a host that reaches no peer waits before it trusts its saved replica. */
   private static final long CATCH_UP_MILLIS = 5_000;
 
-  /** After this, a restored host that has no quorum refuses instead of waiting. */
+  /** How long a restored host waits for a quorum before it refuses allocations. */
   private static final long CONFIRM_MILLIS = 15_000;
 
   private static final int MAX_WAITING = 1024;
@@ -41,7 +41,8 @@ public final class AllocationGuard implements Controller {
   private boolean confirmationUnsaved;
 
   /**
-   * Peers can be as outdated as this host, so a quorum checks what it allocates after a restart.
+   * Whether allocations after a restart still need verification by a quorum, since peers can be as
+   * outdated as this host.
    */
   private boolean usedUnverified;
 

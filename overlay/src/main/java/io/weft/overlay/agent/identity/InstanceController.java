@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 /** Announces this host's move, stops it if it has moved again, and answers agents that start. */
 public final class InstanceController implements Controller {
 
-  /** A supervisor restarts a refused copy every few seconds. */
+  /**
+   * The minimum interval between events about a refused copy of a host, which a supervisor restarts
+   * every few seconds.
+   */
   private static final long EVENT_PAUSE_MILLIS = 60_000;
 
   private final HostContext context;

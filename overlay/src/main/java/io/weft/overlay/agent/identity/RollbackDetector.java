@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 /** Stops a restarted leader whose log lacks entries that a peer has applied (INV-RAFT-1). */
 public final class RollbackDetector implements Controller {
 
-  /** Only a start can follow a restore, so later claims are ignored. */
+  /**
+   * How long after startup a peer's claim of a rollback counts. Later claims are ignored, since a
+   * restore requires a restart.
+   */
   private static final long WINDOW_MILLIS = 600_000;
 
   private static final int MAX_TIMES = 4096;
@@ -76,7 +79,7 @@ public final class RollbackDetector implements Controller {
     times.put(replica.index(), replica.view().timeMillis());
   }
 
-  /** Whether this replica has all that the peers it has met had. */
+  /** Whether this replica has reached the log position of every peer that it has connected to. */
   boolean caughtUp() {
     return greeted && unmatched.isEmpty();
   }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Decides whether an agent may start, before it says anything in the host's name.
+ * Decides whether an agent may start, before it uses the host's identity.
  *
  * <p>No timeout can tell a moved host from a copy of a partitioned one. So a directory takes over
  * on another machine only if its agent stopped cleanly and has not run since, or if an operator
@@ -23,7 +23,7 @@ public final class StartCheck {
   /** Gives an original that was stopped for cloning the time to start again. */
   static final long GRACE_MILLIS = 10_000;
 
-  /** Peers notice a stopped agent well within this time. */
+  /** The time limit of the check. Peers notice a stopped agent well within this time. */
   static final long TIMEOUT_MILLIS = 30_000;
 
   /** The result of a round. */

@@ -177,7 +177,7 @@ public final class CaController implements Controller {
     }
   }
 
-  /** Only for an active host, and only for its own key. */
+  /** Signs a certificate request from an active host for its own key; otherwise returns null. */
   private byte @Nullable [] sign(NodeId host, byte[] request) {
     RegistryView view = replica.view();
     boolean allowed = view.caRotation().isUnderWay() ? isDue(host) : view.active(host);

@@ -207,7 +207,7 @@ public final class KeyringController implements Controller {
     return written;
   }
 
-  /** Both ends ask, so the newer keyring wins. */
+  /** Requests the peer's keyring. Both ends do so, and the newer keyring wins. */
   void linkUp(NodeId peer) {
     request(peer);
   }
@@ -260,7 +260,7 @@ public final class KeyringController implements Controller {
     return true;
   }
 
-  /** The registry has no fingerprint of the founding key. */
+  /** The secrets whose fingerprints are in the registry. That excludes the initial key. */
   private SortedMap<Integer, byte[]> verifiable(GossipKeys keys) {
     TreeMap<Integer, byte[]> secrets = new TreeMap<>(keys.secrets());
     secrets

@@ -152,7 +152,7 @@ public final class LabelIndex implements Controller {
     return context.now() < startedNanos && awaited(cluster.replica().view()::active).isPresent();
   }
 
-  /** The first such host whose records have not all arrived. */
+  /** The first matching host whose records have not all arrived. */
   public Optional<Host> awaited(Predicate<NodeId> hosts) {
     return cluster.replica().view().hosts().stream()
         .filter(host -> hosts.test(host.id()) && !host.id().equals(context.self))

@@ -24,10 +24,16 @@ import java.util.function.Consumer;
  * on the host that serves them. Until one does, they may be meant for another tool.
  */
 public final class LabelProblems implements Controller {
-  /** Covers a burst of containers, and the creation of their service. */
+  /**
+   * The delay before labels are checked. It covers a burst of containers, and the creation of their
+   * service.
+   */
   private static final long SETTLE_MILLIS = 2_000;
 
-  /** Several of Prometheus's default intervals. */
+  /**
+   * How long a discovery response's omissions are reported: several of Prometheus's default
+   * intervals.
+   */
   private static final long SERVED_MILLIS = 300_000;
 
   private static final int MAX_NAMED = 3;
@@ -66,7 +72,10 @@ public final class LabelProblems implements Controller {
     bus.on(UnattachedContainers.Listed.class, unattached::publish);
   }
 
-  /** The problem has room for only a few omissions, so each also gets an event. */
+  /**
+   * Records a discovery response's omissions. Each also gets an event, since the problem lists only
+   * a few.
+   */
   private void served(Served response) {
     DiscoveryQuery query = response.query();
     Set<Omission> omissions = new LinkedHashSet<>();
@@ -141,7 +150,7 @@ public final class LabelProblems implements Controller {
                         "correct the labels or the container; 'weft events' lists each one; see docs/guides/discovery.md")));
   }
 
-  /** Replicas share a cause, so it names one endpoint for each. */
+  /** Summarizes the omissions with one endpoint per cause, since replicas share a cause. */
   static Optional<String> summary(List<Omission> omissions) {
     Map<String, String> byCause = new LinkedHashMap<>();
     omissions.forEach(

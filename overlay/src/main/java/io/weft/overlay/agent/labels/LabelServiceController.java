@@ -29,7 +29,10 @@ public final class LabelServiceController implements Controller {
   private static final long SETTLE_MILLIS = 200;
   private static final long RETRY_MILLIS = 5_000;
 
-  /** A service keeps its address while its containers are replaced. */
+  /**
+   * The delay before an abandoned service is removed, so that it keeps its address while its
+   * containers are replaced.
+   */
   private static final long LINGER_MILLIS = 30_000;
 
   private static final int MAX_PENDING = 32;

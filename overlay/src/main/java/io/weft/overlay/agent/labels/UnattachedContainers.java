@@ -19,7 +19,7 @@ public final class UnattachedContainers {
   private static final String KEY_PREFIX = "un/";
   private static final int MAX_CHARS = 512;
 
-  /** All of this host's, for one tool. */
+  /** The names of all of this host's unattached containers, for one discovery tool. */
   public record Listed(LabelGroup tool, List<String> names) implements HostInput {}
 
   private final ClusterContext cluster;

@@ -75,7 +75,10 @@ public final class LinkController implements Controller {
     }
   }
 
-  /** Each link costs the host's budget a handshake, a sync and a key exchange. */
+  /**
+   * Whether a worker exceeds its rate limit on new links. Each link costs the host's budget a
+   * handshake, a sync and a key exchange.
+   */
   private boolean exceedsHandshakes(NodeId peer) {
     return access.isWorker(peer) && !access.allows(peer, Budget.HANDSHAKES);
   }

@@ -166,7 +166,10 @@ public final class Links {
     stepping = false;
   }
 
-  /** The core knows only direct links, so it keeps dialling while a relayed one is in use. */
+  /**
+   * Handles relayed links here, and passes other inputs to the link core. The core knows only
+   * direct links, so it keeps dialling while a relayed one is in use.
+   */
   private void apply(LinkInput input) {
     switch (input) {
       case LinkInput.Accepted a when LinkOutput.isRelayed(a.linkId()) -> {

@@ -49,10 +49,16 @@ public final class GossipController implements Controller {
   /** The restart grace period in probe intervals; about as long as a silent host's suspicion. */
   private static final int RESTART_GRACE_INTERVALS = 5;
 
-  /** A join commits before the host starts, so a current replica lacks few real members. */
+  /**
+   * The limit on unverified members. A join commits before the host starts, so a current replica
+   * lacks few real members.
+   */
   private static final int MAX_UNVERIFIED = 64;
 
-  /** A stale host may have to find the voters among all those that joined in its absence. */
+  /**
+   * The limit on unverified members without a quorum. A stale host may have to find the voters
+   * among all those that joined in its absence.
+   */
   private static final int MAX_UNVERIFIED_WITHOUT_QUORUM = 1_024;
 
   /** The least that a link message costs, which limits their number. */

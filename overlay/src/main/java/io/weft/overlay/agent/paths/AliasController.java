@@ -110,7 +110,10 @@ public final class AliasController implements Controller {
         || hosts.stream().mapToInt(this::espPort).distinct().count() > 1;
   }
 
-  /** A worker's claim to an address does not show that the other claimant is gone. */
+  /**
+   * Whether a peer is a worker. A worker's claim to an address does not show that the other
+   * claimant is gone.
+   */
   private boolean isWorker(NodeId id) {
     return !id.equals(context.self) && directory.endpoints().scope(id).isPresent();
   }

@@ -30,7 +30,7 @@ final class Candidate {
 
     private final int penaltyMillis;
 
-    /** The state that it leads to when the tunnel is off its default path. */
+    /** The path mode for this kind of candidate when the tunnel is off its default path. */
     final PathMode detour;
 
     Kind(int penaltyMillis, PathMode detour) {

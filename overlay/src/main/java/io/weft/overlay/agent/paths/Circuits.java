@@ -28,7 +28,10 @@ import java.util.stream.Stream;
 final class Circuits {
   private static final int MAX_CIRCUITS = 16_384;
 
-  /** The origin may still be using the previous hop, or older keys. */
+  /**
+   * The number of sources kept per circuit, since the origin may still be using the previous hop,
+   * or older keys.
+   */
   private static final int MAX_SOURCES = 2;
 
   private static final int MAX_SPIS = 4;
@@ -49,7 +52,8 @@ final class Circuits {
     final SequencedSet<Neighbour> sources = new LinkedHashSet<>();
 
     /**
-     * By SPI. A restarted origin cannot list its inherited SPI, so a new route does not know it.
+     * The next hop for each SPI. A restarted origin cannot list its inherited SPI, so a new route
+     * does not know it.
      */
     final SequencedMap<Integer, Neighbour> nextHops = new LinkedHashMap<>();
 
@@ -113,7 +117,10 @@ final class Circuits {
     }
   }
 
-  /** A worker pays for the frames that it sends, receives or hands to this relay. */
+  /**
+   * The rate limit for a circuit. A worker pays for the frames that it sends, receives or hands to
+   * this relay.
+   */
   private Optional<RelayEntry.Limit> limit(List<NodeId> route, Neighbour source) {
     long bytesPerSecond = context.options.relay().workerMbits() * 1_000_000L / Byte.SIZE;
     return Stream.of(source.id(), route.getFirst(), route.getLast())

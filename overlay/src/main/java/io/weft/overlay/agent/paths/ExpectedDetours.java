@@ -14,7 +14,7 @@ final class ExpectedDetours {
 
   private final HostContext context;
 
-  /** Earliest first. */
+  /** When each peer's expected detour expires, earliest first. */
   private final LinkedHashMap<NodeId, Long> expiresNanos = new LinkedHashMap<>();
 
   ExpectedDetours(HostContext context) {

@@ -40,7 +40,10 @@ public final class PathController implements Controller {
   /** How long new keys wait for a path before they try the default one. */
   private static final long KEY_HOLD_MILLIS = 4_000;
 
-  /** On a detour, the old keys may still work where the new ones would not. */
+  /**
+   * How long new keys wait for a path on a detour, where the old keys may still work and the new
+   * ones would not.
+   */
   private static final long DETOUR_KEY_HOLD_MILLIS = 60_000;
 
   private final ClusterContext cluster;
@@ -127,7 +130,10 @@ public final class PathController implements Controller {
         .ifPresentOrElse(prober -> prober.offered(offer), () -> earlyOffers.put(peer, offer));
   }
 
-  /** Takes the source of authentic gossip. A NAT leaves responses alone, so home proves nothing. */
+  /**
+   * Records the source of authenticated gossip, unless it is the advertised address. That would
+   * prove nothing, because a NAT does not translate responses.
+   */
   public void gossipFrom(NodeId peer, InetAddress source) {
     HostRecord host = cluster.directory().host(peer);
     if (host != null && !host.vtep().equals(source)) {
@@ -161,7 +167,10 @@ public final class PathController implements Controller {
     machines.forEach(PathProber::routesChanged);
   }
 
-  /** Frames under a new SA would be lost until there is a path and its relays know the SPI. */
+  /**
+   * Returns whether to hold back a peer's new outbound SA. Frames under a new SA would be lost
+   * until there is a path and its relays know the SPI.
+   */
   private boolean holdKeys(NodeId peer) {
     machines.update(peer);
     CandidateOffer early = earlyOffers.remove(peer);
@@ -269,7 +278,7 @@ public final class PathController implements Controller {
     return enabled ? plan.withRelays(circuits.entries()).withExpectedDetours(handles) : plan;
   }
 
-  /** The plan of this step has this version. */
+  /** Records the version of this step's plan. */
   public void planned(long version) {
     circuits.planned(version);
   }

@@ -8,18 +8,26 @@ import org.jspecify.annotations.Nullable;
 
 /** Debounces what tunnel probes and gossip show about the path to one peer. */
 final class PathEvidence {
-  /** Longer than the tunnel probes need to notice that a restarted agent is back. */
+  /**
+   * How long a tunnel must be silent for that to be confirmed. Tunnel probes notice a restarted
+   * agent sooner.
+   */
   private static final long SILENCE_MILLIS = 5_000;
 
-  /** Longer than a tunnel needs to come back after a partition. */
+  /**
+   * How long raw ESP must be down to count as an outage. A tunnel recovers from a partition sooner.
+   */
   private static final long ESP_OUTAGE_MILLIS = 10_000;
 
   private static final long UDP_OUTAGE_MILLIS = 30_000;
 
-  /** A peer that is moving also sends a few datagrams from another address. */
+  /**
+   * How long gossip must come from an unadvertised address to indicate a NAT. A peer that is moving
+   * also sends a few datagrams from another address.
+   */
   private static final long MIN_NAT_MILLIS = 10_000;
 
-  /** Keeps stray datagrams from adding up. */
+  /** How long evidence of a NAT stays valid, so that stray datagrams do not add up. */
   private static final long MAX_NAT_MILLIS = 600_000;
 
   private record Outage(boolean rawEsp, long deadlineNanos) {}

@@ -171,7 +171,10 @@ final class PathMachine {
     return usesRawEsp(host.udpPeers()) && !needsExplicitHop();
   }
 
-  /** Tunnel probes overrule lost UDP probes, because a firewall may pass only IP protocol 50. */
+  /**
+   * Whether the tunnel may fail over to this candidate. Tunnel probes overrule lost UDP probes,
+   * because a firewall may pass only IP protocol 50.
+   */
   boolean permitsFailoverTo(Candidate other) {
     return !isDefault()
         || host.isDoubtful(peer)
@@ -193,8 +196,9 @@ final class PathMachine {
   }
 
   /**
-   * A restarted peer forgets its detour, but this host's NAT still calls for it. After this host's
-   * own restart, a translated probe shows the same: UDP passes, but raw ESP would not (INV-NET-4).
+   * Whether this host's NAT requires a detour. A restarted peer forgets its detour, but this host's
+   * NAT still calls for it. After this host's own restart, a translated probe shows the same: UDP
+   * passes, but raw ESP would not (INV-NET-4).
    */
   private boolean needsNatMapping() {
     return prober != null
@@ -204,7 +208,7 @@ final class PathMachine {
         && !routing.behindNat(peer);
   }
 
-  /** Null while the tunnel is healthy and on its default path. */
+  /** The peer's prober; null while the tunnel is healthy and on its default path. */
   @Nullable PathProber prober() {
     return prober;
   }

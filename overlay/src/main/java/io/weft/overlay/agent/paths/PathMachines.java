@@ -314,7 +314,10 @@ final class PathMachines {
                     _ -> {}));
   }
 
-  /** Empty for a host on this side of the NAT, which sees only the private address. */
+  /**
+   * The neighbour to query for this host's public address. Empty for a host behind the same NAT,
+   * which sees only the private address.
+   */
   private Optional<Neighbour> observer(NodeId host) {
     PeerAddress home = home(host);
     Routing routing = cluster.routing();
@@ -331,7 +334,10 @@ final class PathMachines {
     expected.add(peer);
   }
 
-  /** False after a restart: an inherited SA has no known key to derive a UDP twin from. */
+  /**
+   * Whether this host can receive the peer's frames on a detour. False after a restart, since
+   * deriving a UDP-encapsulated SA needs the key, which is unknown for an inherited SA.
+   */
   boolean canAcceptDetour(NodeId peer) {
     return !tunnels.keys(peer).inbound().isEmpty();
   }

@@ -77,12 +77,12 @@ final class PathProber {
     return schedule;
   }
 
-  /** Keeps probing for this host's sake. */
+  /** Keeps probing, because this host needs a path. */
   void need() {
     neededUntilNanos = context.inMillis(LINGER_MILLIS);
   }
 
-  /** Keeps probing for the peer's sake, which is not passed back to the peer. */
+  /** Keeps probing at the peer's request, without echoing that request. */
   void requested() {
     requestedUntilNanos = context.inMillis(LINGER_MILLIS);
   }
@@ -137,7 +137,10 @@ final class PathProber {
     }
   }
 
-  /** A restarted peer must hear of a detour before it uses its new keys. */
+  /**
+   * Announces any detour on the new link, since a restarted peer must learn of it before using its
+   * new keys.
+   */
   void linkUp() {
     if (!machine.isDefault()) {
       transport.offer(peer, machine.detours(), false);
@@ -205,7 +208,7 @@ final class PathProber {
     schedule.roundSent(fine, isChallenged());
   }
 
-  /** A firewall that drops UDP may still pass IP protocol 50. */
+  /** Whether to probe raw ESP. A firewall that drops UDP may still pass IP protocol 50. */
   private boolean probesRawEsp() {
     return !path.current().isUdp()
         && machine.permitsRawEsp()

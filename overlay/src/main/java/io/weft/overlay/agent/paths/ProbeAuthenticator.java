@@ -27,7 +27,10 @@ final class ProbeAuthenticator {
   private final ClusterContext cluster;
   private final GossipKeyring keyring;
 
-  /** Never seals. It has its own replay windows, because any member can advance those of gossip. */
+  /**
+   * A keyring used only to decrypt probes. It has its own replay windows, because any member can
+   * advance those of gossip.
+   */
   private @Nullable GossipKeyring opener;
 
   ProbeAuthenticator(ClusterContext cluster, GossipKeyring keyring) {

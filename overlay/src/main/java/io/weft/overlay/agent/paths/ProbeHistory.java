@@ -90,7 +90,10 @@ final class ProbeHistory {
     return minRttNanos;
   }
 
-  /** From 0 to 1. One lost probe is ignored, since it weighs too much in so small a window. */
+  /**
+   * The loss rate, from 0 to 1. One lost probe is ignored, since it weighs too much in so small a
+   * window.
+   */
   double loss() {
     return lost <= 1 ? 0 : (lost - 1.0) / settled.size();
   }

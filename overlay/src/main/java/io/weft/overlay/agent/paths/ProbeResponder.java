@@ -58,7 +58,7 @@ final class ProbeResponder {
     }
   }
 
-  /** Empty if the route is malformed or has a loop. */
+  /** Parses a request's route; empty if it is malformed or has a loop. */
   private List<NodeId> route(ProbeRequest request) {
     List<NodeId> route = new ArrayList<>();
     for (ByteString bytes : request.getRouteList()) {

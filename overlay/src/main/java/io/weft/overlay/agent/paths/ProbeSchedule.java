@@ -18,7 +18,7 @@ final class ProbeSchedule {
   /** After about two minutes, a search slows to the keepalive rate. */
   private static final int SEARCH_ROUNDS = 75;
 
-  /** Well below the 30 s after which NATs commonly drop a UDP mapping. */
+  /** The keepalive interval, well below the 30 s after which NATs commonly drop a UDP mapping. */
   private static final long KEEPALIVE_MILLIS = 4_000;
 
   private final HostContext context;

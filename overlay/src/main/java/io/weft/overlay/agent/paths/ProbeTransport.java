@@ -55,7 +55,7 @@ final class ProbeTransport {
     return request.addRoute(ByteString.copyFrom(target.bytes()));
   }
 
-  /** The callback runs at most once, and not at all if the probe is lost. */
+  /** Sends a probe. The callback runs at most once, and not at all if the probe is lost. */
   void request(Neighbour to, ProbeRequest.Builder request, Consumer<ProbeResponse> callback) {
     while (pending.size() >= MAX_PENDING
         || (!pending.isEmpty()
@@ -121,7 +121,7 @@ final class ProbeTransport {
             RegistryMessage.newBuilder().setPath(message).build().toByteArray());
   }
 
-  /** Null unless a current member sealed the datagram (INV-SEC-4). */
+  /** Decrypts a probe; null unless a current member sealed it (INV-SEC-4). */
   @Nullable Received open(HostInput.PathProbe datagram) {
     Opened.Accepted opened = authenticator.open(datagram.bytes());
     if (opened == null
@@ -160,7 +160,7 @@ final class ProbeTransport {
         .build();
   }
 
-  /** Null unless it is a unicast address that another host could have. */
+  /** Decodes an address; null unless it is a unicast address that another host could have. */
   static @Nullable PeerAddress decode(UdpAddress encoded) {
     int length = encoded.getIp().size();
     if ((length != 4 && length != 16) || encoded.getPort() < 1 || encoded.getPort() > 0xffff) {

@@ -12,7 +12,10 @@ import java.util.function.Predicate;
  * them from moving a working tunnel to the broken default path (INV-NET-4).
  */
 final class SavedDetours {
-  /** Lets a failover finish first, and batches the peers that one fault affects. */
+  /**
+   * The delay before saving. It lets a failover finish first, and batches the peers that one fault
+   * affects.
+   */
   private static final long DELAY_MILLIS = 200;
 
   private static final long RETRY_MILLIS = 10_000;

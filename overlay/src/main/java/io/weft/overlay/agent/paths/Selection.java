@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 final class Selection {
   private static final int FAILOVER_PROBES = 3;
 
-  /** Needed to leave a lossy path, to fall back to TLS, or to replace a working path. */
+  /**
+   * The number of probes needed to leave a lossy path, to fall back to TLS, or to replace a working
+   * path.
+   */
   private static final int CAREFUL_PROBES = 8;
 
   private static final double MARGIN = 0.2;
@@ -96,7 +99,10 @@ final class Selection {
         && other.history.answersSince(current.history) >= needed;
   }
 
-  /** The margin applies in one direction only, so it never delays the return to a direct path. */
+  /**
+   * Whether a candidate's cost beats the current one's by the margin. The margin applies in one
+   * direction only, so it never delays the return to a direct path.
+   */
   private boolean isBetter(Candidate other) {
     double cost = current.costMillis();
     double margin =

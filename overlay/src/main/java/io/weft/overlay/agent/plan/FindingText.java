@@ -10,9 +10,9 @@ final class FindingText {
   private FindingText() {}
 
   /**
-   * One clause.
+   * Describes a finding in one clause.
    *
-   * @param name what people call a host
+   * @param name gives a host's display name
    */
   static String of(Finding finding, Function<NodeId, String> name) {
     return switch (finding) {

@@ -14,7 +14,10 @@ import java.util.TreeSet;
  * indirectly.
  */
 final class UnreachablePeers {
-  /** A restarting agent responds to no probes, and moving its routes would break connections. */
+  /**
+   * How long a tunnel must be down before its peer counts as unreachable. A restarting agent
+   * responds to no probes, and moving its routes would break connections.
+   */
   private static final long GRACE_NANOS = 10_000_000_000L;
 
   private Map<NodeId, Long> sinceNanos = Map.of();

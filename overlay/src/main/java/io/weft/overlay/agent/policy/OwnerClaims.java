@@ -17,15 +17,23 @@ import java.util.stream.Stream;
 
 /** The lines of a confirmation request: {@code ID LABELS}, or {@code free|gone NETWORK ADDRESS}. */
 final class OwnerClaims {
-  /** The plan has no holder. That suffices for a release, since the next owner is checked too. */
+  /**
+   * Claims that the address has no holder in the plan. That suffices for a release, since the next
+   * owner is checked too.
+   */
   private static final String FREE = "free";
 
-  /** The rules have no former owner either. An older peer refuses this, so held frames expire. */
+  /**
+   * Claims that the address is free, and that the rules have no former owner of it either. An older
+   * peer refuses this, so held frames expire.
+   */
   private static final String GONE = "gone";
 
   private OwnerClaims() {}
 
-  /** Includes a digest of the labels, which can change under one ID. */
+  /**
+   * The claim for an endpoint. It includes a digest of the labels, which can change under one ID.
+   */
   static String of(EndpointRecord endpoint) {
     return endpoint.id() + " " + new LabelSelector(endpoint.labels()).id();
   }

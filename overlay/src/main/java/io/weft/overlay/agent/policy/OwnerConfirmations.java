@@ -68,12 +68,18 @@ public final class OwnerConfirmations implements Controller {
   private static final long MIN_RETRY_MILLIS = 50;
   private static final long MAX_RETRY_MILLIS = 10_000;
 
-  /** Bounded, because a peer may have restarted unnoticed while this agent was down. */
+  /**
+   * How long the previous agent's confirmations count. This is bounded, because a peer may have
+   * restarted unnoticed while this agent was down.
+   */
   private static final long RESTORED_MILLIS = 60_000;
 
   private static final byte[] CONFIRMED = {1};
 
-  /** Confirmed, but frames that passed the peer's earlier rules may still wait for its key. */
+  /**
+   * The response that confirms the claims while frames that passed the peer's earlier rules may
+   * still wait for its key.
+   */
   private static final byte[] HOLDING = {2};
 
   private static final class Peer {
@@ -374,8 +380,9 @@ public final class OwnerConfirmations implements Controller {
   }
 
   /**
-   * Another host may have assigned a returned address, in a network that this host's plan no longer
-   * has. No peer would confirm that it is free, nor anything later in the sequence.
+   * Whether this host still leases a released address. Another host may have assigned a returned
+   * address, in a network that this host's plan no longer has. No peer would confirm that it is
+   * free, nor anything later in the sequence.
    */
   private boolean isLeasedHere(AddressRelease release) {
     return cluster

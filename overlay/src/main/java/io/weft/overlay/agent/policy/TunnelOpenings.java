@@ -16,7 +16,10 @@ import java.util.function.Predicate;
  * without remote checks, so the peer must confirm their senders, or they must expire (INV-POL-1).
  */
 final class TunnelOpenings {
-  /** The kernel driver expires frames only periodically. */
+  /**
+   * When held frames have certainly expired. It includes a margin, because the kernel driver
+   * expires them only periodically.
+   */
   private static final long EXPIRY_MILLIS = DesiredForwarding.HOLD_MILLIS + 500;
 
   private static final class Opening {
@@ -40,7 +43,10 @@ final class TunnelOpenings {
     this.tunnels = tunnels;
   }
 
-  /** The endpoints up to {@code sequence} may have sent unchecked frames. */
+  /**
+   * Starts withholding a peer's key. The endpoints up to {@code sequence} may have sent unchecked
+   * frames.
+   */
   void begin(NodeId peer, long sequence) {
     openings.put(peer, new Opening(sequence, context.planVersion()));
     tunnels.withholdFirstKey(peer);
@@ -60,7 +66,10 @@ final class TunnelOpenings {
     return opening == null ? Long.MAX_VALUE : opening.sequence;
   }
 
-  /** Held frames outlive their sender's record. */
+  /**
+   * Remembers a changed endpoint's previous record, since held frames outlive their sender's
+   * record.
+   */
   void endpointChanged(long sequence, EndpointRecord before) {
     openings.values().stream()
         .filter(opening -> sequence <= opening.sequence)
@@ -73,7 +82,10 @@ final class TunnelOpenings {
     return opening == null ? List.of() : opening.changed;
   }
 
-  /** Frames are checked from the first plan after the opening. */
+  /**
+   * Starts the expiry timers of earlier openings, since frames are checked from the first plan
+   * after an opening.
+   */
   void rulesApplied(long planVersion) {
     for (Opening opening : openings.values()) {
       if (planVersion > opening.planVersion) {

@@ -47,7 +47,7 @@ public interface ClusterQueries {
     return source().get(PlanController.class).topologyRevision();
   }
 
-  /** Also true of a linked worker that the replica does not have yet. */
+  /** Whether the host is a worker, including a linked one that the replica does not list yet. */
   default boolean isWorker(NodeId host) {
     return source().get(PeerAccess.class).isWorker(host);
   }

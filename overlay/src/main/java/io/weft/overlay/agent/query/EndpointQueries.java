@@ -44,7 +44,9 @@ public interface EndpointQueries extends ClusterQueries {
     return withOwn(source().cluster.directory().endpoints().live());
   }
 
-  /** Also the endpoints of failed members, whose kernels may still forward (INV-NET-4). */
+  /**
+   * The live endpoints and those of failed members, whose kernels may still forward (INV-NET-4).
+   */
   default SortedMap<NodeId, List<EndpointRecord>> lastKnownEndpoints() {
     return asLists(lastKnownEndpointSnapshot());
   }
@@ -73,7 +75,9 @@ public interface EndpointQueries extends ClusterQueries {
     return source().get(LocalEndpoints.class).lifecycle();
   }
 
-  /** Includes what the host's scope forbids, so it is for diagnostics only. */
+  /**
+   * A host's endpoints as it claims them, including those outside its scope. For diagnostics only.
+   */
   default Map<String, EndpointRecord> claimedEndpoints(NodeId host) {
     return source().get(ScopeController.class).claimed(host);
   }

@@ -50,7 +50,7 @@ public interface ServiceQueries extends ClusterQueries {
     return source().get(LabelIndex.class).isCatchingUp();
   }
 
-  /** The first such host whose records have not all arrived. */
+  /** The first matching host whose records have not all arrived. */
   default Optional<Host> awaitedHost(Predicate<NodeId> hosts) {
     return source().get(LabelIndex.class).awaited(hosts);
   }

@@ -55,7 +55,8 @@ public final class Forwarder implements Controller {
   }
 
   /**
-   * A datagram does not always prove its sender, so only links may carry streams.
+   * Delivers or forwards a packet. A datagram does not always prove its sender, so only links may
+   * carry streams.
    *
    * @param source a datagram's source address; null on a link
    */

@@ -42,10 +42,15 @@ public final class GossipAuthenticator {
   private static final int MAX_RECENT = 128;
   private static final long RECENT_MILLIS = 5_000;
 
-  /** The repeated datagram can overtake the key. */
+  /**
+   * How often a datagram may be resent with a tag. Once is not enough, because it can overtake the
+   * key.
+   */
   private static final int MAX_REPEATS = 2;
 
-  /** {@code proven} also holds where datagrams need no proof. */
+  /**
+   * A decrypted datagram. {@code proven} is true if its sender is authenticated, or need not be.
+   */
   public record Received(Opened opened, boolean proven) {}
 
   private final class Sent {
@@ -111,7 +116,10 @@ public final class GossipAuthenticator {
         .array();
   }
 
-  /** Only a proven datagram advances its sender's replay window. A link proves its peer. */
+  /**
+   * Decrypts a datagram. Only a proven datagram advances its sender's replay window. A link proves
+   * its peer.
+   */
   public Received open(byte[] datagram, @Nullable NodeId linkPeer) {
     boolean required = access.authenticatesGossip();
     byte[] sealed = datagram;
@@ -180,7 +188,7 @@ public final class GossipAuthenticator {
     return Arrays.mismatch(payload, magic) == magic.length;
   }
 
-  /** Part of the GCM tag. */
+  /** Identifies a datagram by its last 8 bytes, which are part of the GCM tag. */
   private static long reference(byte[] datagram) {
     return ByteBuffer.wrap(datagram).getLong(datagram.length - Long.BYTES);
   }
@@ -196,7 +204,10 @@ public final class GossipAuthenticator {
     return mac != null ? mac : learn(peer, directory.publicKey(peer));
   }
 
-  /** Anyone can invent identities, so those that nothing vouches for share a limit. */
+  /**
+   * Returns or derives the MAC shared with a peer. Unverified peers share one rate limit, since
+   * anyone can invent identities.
+   */
   private @Nullable PairwiseMac learn(NodeId peer, byte @Nullable [] key) {
     PairwiseMac mac = access.keys().get(peer);
     if (mac != null || key == null) {

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 final class HomeRelays {
   private static final int COUNT = 3;
 
-  /** Limits passes over all members. */
+  /** The minimum interval between searches for relays, each of which scans all members. */
   private static final long SEARCH_MILLIS = 3_000;
 
   private static final String PURPOSE = "home relays";
@@ -24,7 +24,10 @@ final class HomeRelays {
   private final Review review;
   private final TreeSet<NodeId> chosen = new TreeSet<>();
 
-  /** Still dialled after they fail, because nobody else can reconnect this host. */
+  /**
+   * The most recently linked relays. They are still dialled after they fail, because no other host
+   * can reconnect this one.
+   */
   private List<NodeId> lastLinked = List.of();
 
   private long nextSearchNanos = Long.MIN_VALUE;

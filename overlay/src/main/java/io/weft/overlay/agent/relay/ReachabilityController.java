@@ -23,7 +23,10 @@ import java.util.function.Consumer;
 public final class ReachabilityController implements Controller {
   private static final long PUBLISH_MILLIS = 500;
 
-  /** A false suspicion may mean that a firewall drops unsolicited packets. */
+  /**
+   * How long a false suspicion of this host is remembered. It may mean that a firewall drops
+   * unsolicited packets.
+   */
   private static final long SUSPECTED_MILLIS = 3_600_000;
 
   private final ClusterContext cluster;
@@ -135,7 +138,8 @@ public final class ReachabilityController implements Controller {
   }
 
   /**
-   * A link from behind another NAT proves this host reachable, whatever translates its own dials.
+   * Whether the peer dialled this host from behind another NAT. That proves this host reachable,
+   * even if its outbound connections are translated.
    */
   private boolean dialledFromOutside(NodeId peer) {
     ByteString nat = routing.reachability(peer).natAddress();

@@ -38,7 +38,10 @@ public final class RelayedLinks implements Controller {
   /** Time for the messages in flight when a direct link takes over. */
   private static final long LINGER_MILLIS = 2_000;
 
-  /** Per last hop, which is all that is known of a client before its handshake. */
+  /**
+   * The limit on pending handshakes per last hop, which is all that is known of a client before its
+   * handshake.
+   */
   private static final int MAX_HANDSHAKES = 32;
 
   private record Key(SourceRoute route, long id) {}
@@ -158,7 +161,9 @@ public final class RelayedLinks implements Controller {
     }
   }
 
-  /** If both ends open at once, the lower ID wins. */
+  /**
+   * Accepts an inbound relayed link, or returns null. If both ends open at once, the lower ID wins.
+   */
   private @Nullable Circuit accept(Key key) {
     NodeId peer = routing.resolve(key.route().destination());
     Long lastHop = key.route().hosts().get(1);
@@ -239,7 +244,10 @@ public final class RelayedLinks implements Controller {
     takeOver(circuit);
   }
 
-  /** The client would have aborted the handshake if the older direct link worked. */
+  /**
+   * Closes the direct link that a relayed link replaces. The client would have aborted the
+   * handshake if the older direct link worked.
+   */
   private void takeOver(Circuit circuit) {
     if (circuit.replaces >= 0
         && links.directLink(circuit.peer) == circuit.replaces

@@ -14,7 +14,7 @@ import java.security.PublicKey;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster's CA, where this host is one of those that hold its key. */
+/** The cluster's CA, on a host that holds its key. */
 public final class LocalCa {
   private final HostContext context;
   private final Directory directory;
@@ -55,7 +55,7 @@ public final class LocalCa {
     return ca;
   }
 
-  /** A CA's key, sealed to a voter; null while that one's public key is not known. */
+  /** Encrypts a CA's key for a voter; null while the voter's public key is unknown. */
   public @Nullable Blob sealed(ClusterCa shared, NodeId voter) {
     byte[] key =
         voter.equals(context.self)

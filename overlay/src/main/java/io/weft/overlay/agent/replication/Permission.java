@@ -26,7 +26,7 @@ final class Permission {
     this.access = access;
   }
 
-  /** As {@link #refusal}, and audits a worker's. */
+  /** Like {@link #refusal}, but also audits a worker's refused command. */
   @Nullable String check(NodeId from, byte[] command) {
     boolean worker = access.isWorker(from);
     // A worker that a recovery has lost would otherwise register, or still count, as an admin.

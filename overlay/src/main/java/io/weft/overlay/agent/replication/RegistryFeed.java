@@ -29,10 +29,13 @@ import java.util.TreeMap;
 public final class RegistryFeed implements Controller {
   private static final long HEARTBEAT_MILLIS = 2_500;
 
-  /** Outlasts an election, yet leaves time to ask a voter before the replica counts as stale. */
+  /**
+   * How long the feed may be silent. This outlasts an election, yet leaves time to ask a voter
+   * before the replica counts as stale.
+   */
   private static final long TIMEOUT_MILLIS = 8_000;
 
-  /** Limits the signatures that every host must verify. */
+  /** The batching interval, which limits the signatures that every host must verify. */
   private static final long BATCH_MILLIS = 50;
 
   private static final ByteString PURPOSE = ByteString.copyFromUtf8("weft registry feed ");

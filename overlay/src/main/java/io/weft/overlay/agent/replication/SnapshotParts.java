@@ -8,14 +8,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts a state that is larger than a message into parts, and puts parts together. The receiver asks
- * for each part, so that no queue on the way has to hold more than one.
+ * Splits a snapshot that exceeds the message size into parts, and reassembles them. The receiver
+ * requests each part, so that no queue holds more than one.
  */
 final class SnapshotParts {
   /** Bytes of one part. */
   static final int PART_BYTES = 1 << 20;
 
-  /** The longest state that is taken in, in bytes: as much as is read back from the disk. */
+  /** The largest accepted snapshot in bytes, which equals the limit for loading one from disk. */
   static final int MAX_STATE_BYTES = 64 << 20;
 
   /** The number of snapshots retained for peers that may still fetch their parts. */
@@ -23,14 +23,14 @@ final class SnapshotParts {
 
   private SnapshotParts() {}
 
-  /** The states that are being handed out, by index; the oldest goes first. */
+  /** Retains the snapshots that peers are fetching, by index. The oldest is evicted first. */
   static final class Sender {
     private final LinkedHashMap<Long, Kept> kept = new LinkedHashMap<>();
 
     private record Kept(ByteString bytes, ByteString proof) {}
 
     /**
-     * The first part of a state, or all of it.
+     * The first part of a snapshot, or all of it.
      *
      * @param proof the CA's signature, which each part carries; empty where none is needed
      */
@@ -50,7 +50,7 @@ final class SnapshotParts {
       return part(index, now, 0);
     }
 
-    /** A further part; empty when that state is not kept any more, or ends before. */
+    /** The part at this offset; empty if the snapshot was evicted or ends earlier. */
     Optional<StateSnapshot> further(long index, long offset) {
       Kept state = kept.get(index);
       return state == null || offset <= 0 || offset >= state.bytes.size()
@@ -76,12 +76,12 @@ final class SnapshotParts {
     private long index;
     private long totalBytes;
 
-    /** Whether a state has been begun and is not whole yet. */
+    /** Whether a snapshot is partly received. */
     boolean isUnderWay() {
       return totalBytes > 0;
     }
 
-    /** The index of the state that is under way. */
+    /** The log index of the snapshot being received. */
     long index() {
       return index;
     }

@@ -96,7 +96,10 @@ public final class StateHashCheck {
     return divergedEpoch == replica.view().recoveryEpoch();
   }
 
-  /** Replicas legitimately differ until the last part of a restored state is applied. */
+  /**
+   * Whether this replica's hash can be compared with the leader's. Replicas legitimately differ
+   * until the last part of a restored state is applied.
+   */
   private boolean isComparable() {
     return replica.view().created()
         && replica.view().recoveryEpoch() == RecoveryEpoch.of(replica.index());

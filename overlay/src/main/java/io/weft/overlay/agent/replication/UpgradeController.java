@@ -67,7 +67,10 @@ public final class UpgradeController implements Controller {
     }
   }
 
-  /** Only a link tells a host's level. While some are known to be outdated, theirs are enough. */
+  /**
+   * Opens links to the active hosts, since only a link reveals a host's feature level. While some
+   * are known to be outdated, links to those suffice.
+   */
   private void demandLinks(RegistryView view) {
     List<NodeId> peers =
         view.hosts().stream()

@@ -82,7 +82,7 @@ public final class Voters {
     return status;
   }
 
-  /** Whether the engine here takes commands: it is a voter and has joined. */
+  /** Whether the local Raft engine has joined as a voter, and so accepts commands. */
   public boolean engineServes() {
     return switch (status.role()) {
       case FOLLOWER, CANDIDATE, LEADER -> true;
@@ -179,9 +179,8 @@ public final class Voters {
   }
 
   /**
-   * A reachable voter of a later recovery epoch than this host knows of, by what it says; null when
-   * there is none. By turns: one may say so that is not, or that has not got the CA's key to prove
-   * it.
+   * A reachable voter that advertises a later recovery epoch than this host's, or null. Candidates
+   * are tried in turn, since one may be wrong, or lack the CA key to prove its epoch.
    */
   @Nullable NodeId ofLaterEpoch(int turn) {
     long known = RecoveryEpoch.of(replica.index());
@@ -197,8 +196,8 @@ public final class Voters {
   }
 
   /**
-   * Other admins that say they are voters and have not left. One of an earlier recovery epoch votes
-   * on nothing that counts.
+   * The other admins that advertise being voters and have not left. Voters of an earlier recovery
+   * epoch do not count.
    */
   public SortedMap<NodeId, HostRecord> voterHosts() {
     TreeMap<NodeId, HostRecord> found = new TreeMap<>();
@@ -212,7 +211,10 @@ public final class Voters {
     return found;
   }
 
-  /** A stale replica may have missed a voter's join or promotion, which its certificate shows. */
+  /**
+   * Dials one host that claims to be a voter but is not known to be an admin. A stale replica may
+   * have missed a voter's join or promotion, which its certificate shows.
+   */
   void dialClaimedVoter(int turn) {
     List<NodeId> claimants = claimedVoters.keySet().stream().filter(access::mayBeWorker).toList();
     if (!claimants.isEmpty()) {
@@ -220,7 +222,7 @@ public final class Voters {
     }
   }
 
-  /** The voters as this host knows them, by id, with their part. */
+  /** The known voters and their Raft roles, by ID. */
   public SortedMap<NodeId, String> roles() {
     TreeMap<NodeId, String> roles = new TreeMap<>();
     voterHosts().forEach((id, host) -> roles.put(id, host.registryRole()));

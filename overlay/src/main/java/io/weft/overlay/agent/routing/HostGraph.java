@@ -35,7 +35,10 @@ final class HostGraph {
   private final Map<Long, Vertex> vertices = new LinkedHashMap<>();
   private final Set<NodeId> reporters = new TreeSet<>();
 
-  /** Failed gateways stay here, so that an outage does not lift confinement. */
+  /**
+   * The gateways of each region. Failed ones stay listed, so that an outage does not lift
+   * confinement.
+   */
   private final TreeMap<String, TreeSet<NodeId>> gateways = new TreeMap<>();
 
   @Nullable Vertex get(long prefix) {

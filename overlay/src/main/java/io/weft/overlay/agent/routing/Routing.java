@@ -31,7 +31,10 @@ public final class Routing {
   public static final String REGION_LABEL = WorkerScope.REGION_LABEL;
   public static final String ZONE_LABEL = "zone";
 
-  /** Set to {@code true}, it confines the outside traffic of the host's region to such hosts. */
+  /**
+   * The host label that marks a region's gateways when {@code true}. Traffic that leaves the region
+   * is then confined to them.
+   */
   public static final String GATEWAY_LABEL = WorkerScope.GATEWAY_LABEL;
 
   /** A search considers at most this many relays, whatever the cluster's size. */
@@ -40,7 +43,9 @@ public final class Routing {
   private static final int MAX_CACHED = 256;
   private static final int MAX_DISCOVERED = 2;
 
-  /** Round-trip times change without an event. */
+  /**
+   * How long routes are cached. They must expire, because round-trip times change without an event.
+   */
   private static final long CACHE_MILLIS = 30_000;
 
   /** How long after the first link a neighbour without a region may just lack its labels. */

@@ -57,7 +57,7 @@ public final class AbsenceController implements Controller {
     return change instanceof RegistryChange.HostIs(var host) && host.grant().isEphemeral();
   }
 
-  /** 0 unless this host leads. */
+  /** The current Raft term if this host leads; otherwise 0. */
   private long leadingTerm() {
     EngineStatus status = cluster.voters().status();
     return status.role() == EngineStatus.Role.LEADER ? status.term() : 0;

@@ -35,7 +35,7 @@ public final class ScopeController implements Controller {
   private final GossipCore gossip;
   private final EndpointController local;
 
-  /** Filled on first use; empty for an admin. */
+  /** Each host's scope, computed on first use; empty for an admin. */
   private final Map<NodeId, Optional<WorkerScope>> scopes = new LinkedHashMap<>();
 
   /** The hosts that the replica lacks, or lists with an older role than their certificate has. */

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class HealthController implements Controller {
   private static final long RETIRE_MILLIS = 10_000;
 
-  /** An endpoint that is still attached by then returns to service. */
+  /** The time after which a retired endpoint that is still attached returns to service. */
   private static final long DETACH_MILLIS = 5_000;
 
   /** A backend's state has changed, or its checks must be selected again. */

@@ -144,7 +144,10 @@ final class ServiceChanges {
     }
   }
 
-  /** Gateways count too, as the return paths of services that preserve the client's address. */
+  /**
+   * Records a change of an address's holder. Gateways count too, as the return paths of services
+   * that preserve the client's address.
+   */
   private void holderChanged(@Nullable PlacedEndpoint holder) {
     if (holder != null) {
       gatewayChanged |= holder.endpoint().gateway() != null;

@@ -72,7 +72,10 @@ public final class ServiceController implements Controller {
   private final Selections selections = new Selections();
   private final ServiceChanges changes;
 
-  /** Gossip hides the records of a failed host, whose backends are still the last resort. */
+  /**
+   * The peers' last health records. They are cached because gossip hides the records of a failed
+   * host, whose backends are still the last resort.
+   */
   private final Map<RecordKey, HealthRecord> remoteHealth = new LinkedHashMap<>();
 
   /** By service, the endpoints that their hosts last reported as healthy. */
@@ -170,7 +173,10 @@ public final class ServiceController implements Controller {
     }
   }
 
-  /** A peer without a tunnel counts as reachable: in a large cluster, traffic opens one. */
+  /**
+   * Records which tunnels are down. A peer without a tunnel counts as reachable: in a large
+   * cluster, traffic opens one.
+   */
   private void measured(List<PathStatus> paths) {
     Set<NodeId> down = new TreeSet<>();
     paths.stream()

@@ -13,7 +13,7 @@ public sealed interface ServiceInput extends HostInput {
   /** A probe has ended; the failure is null if it passed. */
   record Probed(ProbeOrder order, @Nullable String failure) implements ServiceInput {}
 
-  /** Docker's opinion of all its running containers, by Docker's endpoint ID. */
+  /** The health of all running containers as Docker reports it, by Docker's endpoint ID. */
   record EngineHealth(Map<String, BackendState> states) implements ServiceInput {}
 
   /** The kernel's latest view of this host's connections. */

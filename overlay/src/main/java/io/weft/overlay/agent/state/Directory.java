@@ -32,7 +32,7 @@ public final class Directory {
   /** The record key of a member's public key, a DER SubjectPublicKeyInfo. */
   public static final String PUBLIC_KEY = "pk";
 
-  /** Shared by the hosts of a simulation. */
+  /** Interns host records, so that the hosts of a simulation share them. */
   private static final Interner<HostRecord> HOSTS = Interners.newWeakInterner();
 
   private final GossipCore gossip;
@@ -137,7 +137,10 @@ public final class Directory {
     return addresses;
   }
 
-  /** Uses the member's address, since its host record may be from an earlier generation. */
+  /**
+   * Whether the member has this address in gossip. Its host record is not used, since that may be
+   * from an earlier generation.
+   */
   public boolean isAt(NodeId id, InetAddress address) {
     return gossip.member(id).filter(member -> member.address().ip().equals(address)).isPresent();
   }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * remote voter, and retains recent entries for watchers.
  */
 public final class RegistryReplica {
-  /** A watcher that lags further gets a snapshot. */
+  /** The number of entries retained for watchers. A watcher that lags further gets a snapshot. */
   public static final int MAX_KEPT_ENTRIES = 256;
 
   /**

@@ -36,7 +36,7 @@ public final class RemoteEndpoints {
     scopes = source;
   }
 
-  /** Empty for an admin. */
+  /** A worker's scope; empty for an admin. */
   public Optional<WorkerScope> scope(NodeId host) {
     return scopes.apply(host);
   }
@@ -79,7 +79,9 @@ public final class RemoteEndpoints {
     return live;
   }
 
-  /** Also those of failed members, whose kernels may still forward (INV-NET-4). */
+  /**
+   * The live endpoints and those of failed members, whose kernels may still forward (INV-NET-4).
+   */
   public ClusterEndpoints known() {
     return known;
   }

@@ -13,13 +13,19 @@ import java.util.stream.Stream;
  * relation is symmetric, one ring already connects all hosts, and a join changes few links.
  */
 final class Rings {
-  /** Sorting by region first keeps each region connected by itself, with few links between them. */
+  /**
+   * A position on a ring. Sorting by region first keeps each region connected by itself, with few
+   * links between them.
+   */
   private record Position(String region, long hash, NodeId id) {
     boolean precedes(Position other) {
       return region.equals(other.region) ? hash < other.hash : region.compareTo(other.region) < 0;
     }
 
-    /** Clockwise; the arc from a position to itself is the whole ring. */
+    /**
+     * Whether this position is on the clockwise arc between two others. The arc from a position to
+     * itself is the whole ring.
+     */
     boolean isBetween(Position from, Position to) {
       return from.precedes(to)
           ? from.precedes(this) && precedes(to)
@@ -81,7 +87,10 @@ final class Rings {
     }
   }
 
-  /** An ID is a hash, so different bits of it give independent orders. */
+  /**
+   * A member's position on one ring. An ID is a hash, so different bits of it give independent
+   * orders.
+   */
   private static Position position(Member member, int ring) {
     return new Position(
         region(member),

@@ -75,10 +75,15 @@ public final class Topology implements Controller {
   /** The peers that have changed since the neighbours were chosen. */
   private final Set<NodeId> changed = new TreeSet<>();
 
-  /** This host and its neighbours as they were then; empty if all members must be visited again. */
+  /**
+   * This host and its neighbours as of the last selection; empty if all members must be visited
+   * again.
+   */
   private List<Member> chosen = List.of();
 
-  /** Both counts are current only until {@link #isLarge}. */
+  /**
+   * The number of members. It and {@code registered} are kept current only until {@link #isLarge}.
+   */
   private long members;
 
   private long registered;
@@ -121,7 +126,7 @@ public final class Topology implements Controller {
     return sparse && !exceeds(context.options.topology().fullMeshLimit());
   }
 
-  /** Empty in a small cluster. */
+  /** This host's ring neighbours; empty in a small cluster. */
   public Set<NodeId> neighbours() {
     return Collections.unmodifiableSet(kept.getOrDefault(NEIGHBOURS, Collections.emptySortedSet()));
   }

@@ -13,7 +13,7 @@ final class DrainingKeys {
 
   private record Draining(PeerKeys keys, long untilNanos) {}
 
-  /** Earliest first. */
+  /** The draining keys by peer, earliest expiry first. */
   private final LinkedHashMap<NodeId, Draining> draining = new LinkedHashMap<>();
 
   void add(NodeId peer, PeerKeys keys, long untilNanos) {

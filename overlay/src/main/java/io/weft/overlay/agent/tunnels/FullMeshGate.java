@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * their first frames find the tunnels ready.
  */
 public final class FullMeshGate implements Controller {
-  /** An unreachable peer must not block attaching. */
+  /** The longest wait for the tunnels, so that an unreachable peer cannot block attaches. */
   private static final long MAX_WAIT_MILLIS = 10_000;
 
   private static final long POLL_MILLIS = 100;

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * uses it (INV-SEC-3).
  */
 final class HeldMessages {
-  /** Older messages are dropped; the key exchange repeats them. */
+  /** The limit on held messages. Older messages are dropped; the key exchange repeats them. */
   private static final int MAX_HELD = 1024;
 
   /** Stands for a version that is not known yet: plans without new keys take versions too. */

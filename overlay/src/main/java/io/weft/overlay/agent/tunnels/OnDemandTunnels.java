@@ -145,7 +145,10 @@ public final class OnDemandTunnels implements Controller {
     return idleNanos.getOrDefault(peer, Long.MIN_VALUE) <= context.now();
   }
 
-  /** Services and routes take a closed tunnel for a working one, so a live peer's stays wanted. */
+  /**
+   * Whether the peer is usable, so that its tunnel must stay wanted. Services and routes treat a
+   * closed tunnel as working.
+   */
   private boolean isAwaited(NodeId peer) {
     return directory.member(peer).filter(directory.grace()::isUsable).isPresent();
   }

@@ -157,7 +157,7 @@ public final class TakeoverController implements Controller {
     }
   }
 
-  /** A first run inherits nothing, so no peer's plan depends on the takeover. */
+  /** Requests a new plan. A first run inherits nothing, so it need not reread every peer. */
   private void replan() {
     if (context.options.ranBefore()) {
       context.planIsStale();

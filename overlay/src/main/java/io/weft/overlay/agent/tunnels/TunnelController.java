@@ -55,7 +55,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     /** Whether the key core was told of the peer's link. */
     boolean up;
 
-    /** By SPI, the newest last. */
+    /** The inbound SAs by SPI, newest last. */
     final Map<Integer, SecurityAssociation> inbound = new LinkedHashMap<>();
 
     @Nullable SecurityAssociation outbound;
@@ -87,7 +87,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
   /** Peers that have no tunnel because another has their address. */
   private final TreeSet<NodeId> displaced = new TreeSet<>();
 
-  /** Addresses of the peers whose associations the data plane has yet to put to work. */
+  /** The addresses of the peers whose SAs the data plane has yet to activate. */
   private Set<InetAddress> keysPending = Set.of();
 
   private final Set<NodeId> withheld = new TreeSet<>();
@@ -129,7 +129,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     bus.onChannel(Channel.TUNNEL, this::message);
   }
 
-  /** Brings the key core in line with what links and host records say of a peer now. */
+  /** Updates the key core from a peer's current link state and host record. */
   void refresh(NodeId peer) {
     HostRecord host = directory.host(peer);
     boolean clear = isClear(host);
@@ -211,7 +211,7 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     return host != null && (isClear(host) || onDemand || keys(peer).outbound() != null);
   }
 
-  /** The peer has left, or is forgotten, or moved: its keys are of no use any more. */
+  /** Discards the keys of a peer that has left, was forgotten or has moved. */
   void gone(NodeId peer) {
     if (draining.remove(peer)) {
       context.peerChanged(peer);
@@ -312,7 +312,9 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
     return new TunnelRotation(core.rotations() + 1, replaced, List.copyOf(unlinked));
   }
 
-  /** No key outlives the epoch of the registry in which it was agreed on. */
+  /**
+   * Rekeys all tunnels when the registry's tunnel epoch changes, so that no key outlives its epoch.
+   */
   void follow(long tunnelEpoch) {
     if (tunnelEpoch != epoch) {
       epoch = tunnelEpoch;
@@ -350,12 +352,12 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
             : new PeerKeys(tunnel.madeFor, List.copyOf(tunnel.inbound.values()), tunnel.outbound));
   }
 
-  /** The plan of this step was made, as this version (or it was the same as the one before). */
+  /** Records the version of this step's plan, which may equal the previous one. */
   public void planned(long version) {
     held.planned(version);
   }
 
-  /** The data plane has applied a plan, but for associations with the peers at these addresses. */
+  /** The data plane has applied a plan, except for the SAs of the peers at these addresses. */
   void applied(long version, Set<InetAddress> pending) {
     if (version >= held.appliedVersion()) {
       keysPending = pending;

@@ -103,7 +103,10 @@ public final class MtuController implements Controller {
     limits = next;
   }
 
-  /** Older hosts would lower their bridges but not their endpoints, and so drop local traffic. */
+  /**
+   * Whether the cluster's feature level forbids MTU changes. Older hosts would lower their bridges
+   * but not their endpoints, and so drop local traffic.
+   */
   private boolean isFixed() {
     return !cluster.replica().view().supports(Capability.DYNAMIC_MTU);
   }

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 
 /** Counts, for voter selection, the admins that cannot connect to each host. */
 final class BrokenPaths {
-  /** A shorter outage moves no voter. */
+  /** How long a path must stay broken before it affects voter selection. */
   private static final long STABLE_MILLIS = 30_000;
 
   private final HostContext context;
@@ -57,12 +57,18 @@ final class BrokenPaths {
     }
   }
 
-  /** A worker could report, or cause, a broken path to each voter that it wants replaced. */
+  /**
+   * Whether a host's broken paths count. A worker's do not, since it could report or cause one to
+   * each voter that it wants replaced.
+   */
   private boolean counts(NodeId host) {
     return !access.mayBeWorker(host);
   }
 
-  /** A host behind NAT ranks last. */
+  /**
+   * The number of admins that cannot connect to the host; the maximum value behind NAT, so that it
+   * ranks last.
+   */
   int unreachableFrom(NodeId host) {
     return routing.behindNat(host) && !routing.reachability(host).natUnconfirmed()
         ? Integer.MAX_VALUE

@@ -41,7 +41,8 @@ final class CaKeyDistributor {
   }
 
   /**
-   * If so, any key holder distributes the CA key; otherwise joins through this leader would fail.
+   * Whether the leader lacks the CA key. If so, any key holder distributes the CA key; otherwise
+   * joins through this leader would fail.
    */
   private boolean leaderHasNoKey() {
     return voters.engineFollows()
@@ -52,7 +53,10 @@ final class CaKeyDistributor {
             .isPresent();
   }
 
-  /** A host that was selected but never came to vote can be the key's only holder. */
+  /**
+   * Whether this host has the CA key and no selected voter does. A host that was selected but never
+   * came to vote can be the key's only holder.
+   */
   boolean votersNeedOwnKey() {
     RegistryView view = replica.view();
     return view.wrappedCaKey(context.self).isPresent()

@@ -10,10 +10,13 @@ import io.weft.overlay.agent.state.RegistryReplica;
  * wrong guess could lose quorum, so the proof is a write committed without it (INV-MEM-5).
  */
 final class DemotionDetector {
-  /** Silence from a connected leader before the probe write. */
+  /** How long a connected leader may be silent before this voter probes it with a write. */
   static final long PROBE_MILLIS = 10_000;
 
-  /** Silence before the verdict; longer than a dead link can appear up. */
+  /**
+   * How long the leader must be silent before this voter counts as removed; longer than a dead link
+   * can appear up.
+   */
   static final long CONFIRM_MILLIS = 20_000;
 
   /** A longer gap between checks is a local pause, and restarts the measurement. */

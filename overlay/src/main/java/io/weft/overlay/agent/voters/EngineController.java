@@ -91,7 +91,10 @@ public final class EngineController implements Controller {
   private long leaderSeenNanos;
   private final Backoff retry = new Backoff(RETRY_MILLIS, MAX_RETRY_MILLIS);
 
-  /** A host that neither votes nor is to vote needs no timer for its checks. */
+  /**
+   * Whether this host is neither a current nor a selected voter, and so needs no timer for its
+   * checks.
+   */
   private boolean bystander;
 
   private boolean idle;
@@ -171,7 +174,10 @@ public final class EngineController implements Controller {
             .allMatch(id -> voters.votes(id) && (id.equals(context.self) || present(id)));
   }
 
-  /** To Raft this is a crash, and the later restart an ordinary one (INV-RAFT-1). */
+  /**
+   * Schedules a restart of the engine after a disk error. To Raft this is a crash, and the later
+   * restart an ordinary one (INV-RAFT-1).
+   */
   private void diskFailed(String cause) {
     voters.logFailure(cause);
     running = null;

@@ -11,7 +11,10 @@ import java.util.function.Consumer;
 
 /** Reports live hosts that were chosen as voters and do not vote. */
 final class PendingVoters {
-  /** Not scaled by the election timeout: a slow promotion also leaves the registry exposed. */
+  /**
+   * The time allowed for each promotion. It does not scale with the election timeout, since a slow
+   * promotion also leaves the registry exposed.
+   */
   private static final long GRACE_MILLIS = 10_000;
 
   private final ClusterContext cluster;

@@ -96,7 +96,10 @@ public final class VoterController implements Controller {
         .map(Host::id);
   }
 
-  /** A failed standby keeps its place for as long as a failed voter would. */
+  /**
+   * Whether the cluster has a standby. A failed standby keeps its place for as long as a failed
+   * voter would.
+   */
   private boolean hasStandby(RegistryView view) {
     return view.standby()
         .flatMap(view::host)
