@@ -65,7 +65,7 @@ public final class AuditLog implements AutoCloseable {
     public static final Link START = new Link(0, "0".repeat(64));
   }
 
-  /** The file does not end as its writer left it. */
+  /** The log's last line is not an entry, or entries are missing from its end. */
   public static final class DamagedException extends IOException {
     private static final long serialVersionUID = 1;
 

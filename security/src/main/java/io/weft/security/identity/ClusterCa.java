@@ -47,7 +47,7 @@ public final class ClusterCa {
   /** Lifetime of a node certificate, capped by the CA's expiry. */
   public static final Duration NODE_VALIDITY = Duration.ofDays(1827);
 
-  /** Allows for hosts whose clock is behind. */
+  /** How far a certificate's validity is backdated, for hosts whose clock is behind. */
   public static final Duration BACKDATING = Duration.ofHours(1);
 
   static final String SIGNATURE_ALGORITHM = "SHA256withECDSA";
@@ -166,7 +166,7 @@ public final class ClusterCa {
     return cluster;
   }
 
-  /** Exposed only for key wrapping. */
+  /** The CA's private key, exposed only for key wrapping. */
   public PrivateKey privateKey() {
     return privateKey;
   }

@@ -22,7 +22,9 @@ public record GossipKeys(SortedMap<Integer, byte[]> secrets, int sealEpoch, long
   /** Length in bytes of a secret. */
   public static final int SECRET_BYTES = 32;
 
-  /** The active epoch, the previous or next one, and a spare. */
+  /**
+   * The maximum number of accepted epochs: the active one, the previous or next one, and a spare.
+   */
   public static final int MAX_EPOCHS = 3;
 
   /**

@@ -27,7 +27,10 @@ public final class ClusterSecret {
 
   private static final byte[] SALT = "weft cluster secret 1".getBytes(StandardCharsets.US_ASCII);
 
-  /** There is no rotation: a different secret is a different cluster. */
+  /**
+   * The only gossip key epoch. There is no rotation, since a different secret is a different
+   * cluster.
+   */
   private static final int EPOCH = 0;
 
   private final String cluster;

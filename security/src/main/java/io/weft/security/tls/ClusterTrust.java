@@ -28,7 +28,7 @@ final class ClusterTrust extends X509ExtendedTrustManager {
   /** Clock skew allowed in validity checks. */
   static final Duration CLOCK_TOLERANCE = Duration.ofHours(1);
 
-  /** The node's certificate, and the CA's if the peer sends it. */
+  /** The longest accepted chain: the node's certificate, and the CA's if the peer sends it. */
   private static final int MAX_CHAIN = 2;
 
   private final List<String> caFingerprints;

@@ -17,10 +17,10 @@ final class HybridSslContext extends SslContext {
   /** X25519 and ML-KEM-768 together (draft-ietf-tls-ecdhe-mlkem), group 0x11EC. */
   static final String HYBRID = "X25519MLKEM768";
 
-  /** P-256 is required because the certificates use it. */
+  /** The supported TLS groups. P-256 is required because the certificates use it. */
   private static final String[] GROUPS = {HYBRID, "x25519", "secp256r1"};
 
-  /** Sent with the first flight, so that the hybrid costs no second round trip. */
+  /** The key shares in the ClientHello, so that hybrid key exchange needs no second round trip. */
   private static final String[] EARLY_KEY_SHARES = {HYBRID};
 
   private static final List<String> SUITES =

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "node";
 
-  /** Bouncy Castle appends the curve in TLS 1.3. */
+  /** The accepted key type names. In TLS 1.3, Bouncy Castle appends the curve to the name. */
   private static final List<String> KEY_TYPES = List.of("EC", "EC/secp256r1");
 
   private final NodeIdentity identity;

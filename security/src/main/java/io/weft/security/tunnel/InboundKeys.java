@@ -10,7 +10,9 @@ import java.util.List;
  * one, the older ones drain and are removed. Newer, unconfirmed ones stay.
  */
 final class InboundKeys {
-  /** Reached only if links repeatedly break during an exchange. */
+  /**
+   * The limit on a peer's inbound SAs, reached only if links repeatedly break during an exchange.
+   */
   static final int MAX = 8;
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -48,8 +50,8 @@ final class InboundKeys {
   }
 
   /**
-   * Prefers a draining SA, then the newest that is probably unused, and only then one that the peer
-   * may be using.
+   * The SA to evict. Prefers a draining SA, then the newest that is probably unused, and only then
+   * one that the peer may be using.
    */
   private Inbound evictionCandidate() {
     Inbound draining = null;

@@ -17,7 +17,7 @@ final class RekeySchedule {
   private boolean urgent;
   private boolean coolingDown;
 
-  /** {@link Long#MAX_VALUE} while the rekey is in progress. */
+  /** When the next rekey is due; {@link Long#MAX_VALUE} while one is in progress. */
   long dueNanos() {
     return dueNanos;
   }

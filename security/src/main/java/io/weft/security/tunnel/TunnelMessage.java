@@ -12,7 +12,7 @@ import java.util.Optional;
  * a CPU count (1) before the share.
  */
 sealed interface TunnelMessage {
-  /** Longer messages are dropped unread. */
+  /** The size limit of a message. Longer messages are dropped unread. */
   int MAX_BYTES = 4096;
 
   byte VERSION = 3;
