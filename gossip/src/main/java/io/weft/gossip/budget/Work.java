@@ -16,7 +16,7 @@ public enum Work {
 
   final int tokens;
 
-  /** The share of the budget that it must leave to more important work. */
+  /** The share of the budget that this kind of work must leave for more important work. */
   final int reservePercent;
 
   Work(int tokens, int reservePercent) {

@@ -10,20 +10,29 @@ public final class WorkBudget {
   private static final int BURST = 4_000;
   private static final long NANOS_PER_TOKEN = 500_000;
 
-  /** Still leaves a handshake every few seconds, so that a starved host makes progress. */
+  /**
+   * The highest cost factor. It still allows a handshake every few seconds, so that a starved host
+   * makes progress.
+   */
   private static final int MAX_PRICE = 128;
 
   private static final double WINDOW_NANOS = 5e9;
 
-  /** Added to the time run, or a few short waits would make an idle host seem starved. */
+  /**
+   * Added to the measured run time; otherwise a few short waits would make an idle host seem
+   * starved.
+   */
   private static final double BASE_RUN_NANOS = WINDOW_NANOS / 100;
 
-  /** The configured timeouts already allow for a host that waits this much longer than it runs. */
+  /** The ratio of CPU wait time to run time that the configured timeouts already allow for. */
   private static final double TOLERATED_WAIT = 2;
 
   private final TokenBucket bucket = new TokenBucket(BURST, NANOS_PER_TOKEN);
 
-  /** Unreachable peers are redialled without end, so that may take only half of the income. */
+  /**
+   * Limits redials to half of the budget's refill rate, since unreachable peers are redialled
+   * indefinitely.
+   */
   private final TokenBucket redials = new TokenBucket(BURST / 4, 2 * NANOS_PER_TOKEN);
 
   private long sampledNanos = Long.MIN_VALUE / 2;
@@ -90,7 +99,10 @@ public final class WorkBudget {
     return true;
   }
 
-  /** Pays for work that cannot wait. The debt is bounded, so that it ends with its cause. */
+  /**
+   * Charges the budget for work that cannot wait. The overdraft is bounded, so that the budget
+   * recovers soon after the load ends.
+   */
   public void charge(long nowNanos, Work work, int count) {
     long price = (long) count * work.tokens * price();
     bucket.charge(nowNanos, Math.min(price, bucket.tokens(nowNanos) + (long) BURST));

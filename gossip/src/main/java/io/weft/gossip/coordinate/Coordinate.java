@@ -155,7 +155,7 @@ public final class Coordinate {
     return bits;
   }
 
-  /** Also false for NaN. */
+  /** Whether a component of a coordinate is in range; false for NaN. */
   private static boolean within(double millis) {
     return Math.abs(millis) <= MAX_MILLIS;
   }

@@ -260,9 +260,9 @@ final class Broadcasts {
   }
 
   /**
-   * Rejects future generations, or one forged item would silence the owner permanently. Rejects
-   * past ones if the owner has no deduplication state, since they may have been delivered before it
-   * was forgotten.
+   * Whether to accept an item of this generation. Future generations are rejected, or one forged
+   * item would silence the owner permanently. Past ones are rejected if the owner has no
+   * deduplication state, since their items may have been delivered before the owner was forgotten.
    *
    * @param owner the owner's ID prefix
    */
@@ -364,7 +364,7 @@ final class Broadcasts {
     return all;
   }
 
-  /** Returns those not yet received. */
+  /** Returns the items in a peer's list that this node has not received. */
   List<Body.Holdings.Held> missing(List<Body.Holdings.Held> others) {
     List<Body.Holdings.Held> missing = new ArrayList<>();
     for (Body.Holdings.Held held : others) {

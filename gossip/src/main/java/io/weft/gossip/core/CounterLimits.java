@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
  * value received, which an attacker could ratchet up until new members reject it.
  */
 final class CounterLimits {
-  /** Generations approximate wall-clock milliseconds; this is 139 years after this node's start. */
+  /**
+   * How far a second-hand generation may exceed this node's initial one: 139 years, since
+   * generations approximate wall-clock milliseconds.
+   */
   static final long MAX_GENERATION_LEAD = 1L << 42;
 
   /**
@@ -17,16 +20,19 @@ final class CounterLimits {
    */
   static final long MAX_UNSIGNED = MAX_GENERATION_LEAD;
 
-  /** Far above what a peer accepts while it still trusts, and far below the wire format's limit. */
+  /**
+   * The highest unsigned generation accepted in a claim about this node. It is far above what a
+   * trusting peer accepts, and far below the wire format's limit.
+   */
   private static final long MAX_OUTBID = 1L << 50;
 
   /** An increase this small over the known generation is always accepted. */
   private static final long MAX_GENERATION_STEP = 1L << 10;
 
-  /** One missed refutation per second for 18 hours. */
+  /** The largest plausible incarnation jump: one missed refutation per second for 18 hours. */
   static final long MAX_INCARNATION_STEP = 1L << 16;
 
-  /** A thousand writes a second for 35 years. */
+  /** The largest plausible version jump: a thousand writes a second for 35 years. */
   static final long MAX_VERSION_STEP = 1L << 40;
 
   /**

@@ -5,7 +5,10 @@ package io.weft.gossip.core;
  * Older numbers count as seen.
  */
 final class DedupWindow {
-  /** Exceeds the per-owner retention, so it covers every item still circulating. */
+  /**
+   * The window's size. It exceeds the per-owner retention, so it covers every item still
+   * circulating.
+   */
   static final int WIDTH = 256;
 
   private final long[] seen = new long[WIDTH / Long.SIZE];

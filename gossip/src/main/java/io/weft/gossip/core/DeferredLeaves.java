@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * disputes} them. They are retried because a true report can arrive before the host's own evidence.
  */
 final class DeferredLeaves {
-  /** Anti-entropy repeats a report that is confirmed later than this. */
+  /** How long a disputed report is held. If it is confirmed later, anti-entropy repeats it. */
   private static final long HOLD_MILLIS = 10_000;
 
   private record Report(MemberItem item, NodeId sender, long untilNanos) {}

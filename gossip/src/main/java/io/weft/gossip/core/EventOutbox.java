@@ -15,7 +15,9 @@ import java.util.TreeMap;
  * retries whatever the pacing withholds.
  */
 final class EventOutbox {
-  /** Per response or offer; a socket's default buffer holds several such bursts. */
+  /**
+   * The message limit per response or offer. A socket's default buffer holds several such bursts.
+   */
   private static final int MAX_MESSAGES = 16;
 
   // Upper bounds on encoding overhead.
@@ -28,7 +30,7 @@ final class EventOutbox {
   private static final int TOKENS_PER_SECOND = 80;
   private static final int BURST_TOKENS = 200;
 
-  /** Batches leave tokens for requests and acknowledgements. */
+  /** The rate-limit tokens that event batches must leave for requests and acknowledgements. */
   private static final int RESERVED_TOKENS = 2 * MAX_MESSAGES;
 
   private final Members members;

@@ -142,7 +142,10 @@ final class EventStore {
     }
   }
 
-  /** Other members' traffic must not evict local events that may be unacknowledged. */
+  /**
+   * The number of a stream's events that may be evicted. Other members' traffic must not evict
+   * local events that may be unacknowledged.
+   */
   private int evictable(EventReplica stream) {
     boolean own = stream.owner.equals(members.self().id());
     return stream.size() - (own ? SendWindow.MAX_UNACKNOWLEDGED + EVICTION_BATCH : 0);
@@ -168,7 +171,10 @@ final class EventStore {
     streams.values().removeIf(TreeMap::isEmpty);
   }
 
-  /** Waits twice as long as peers offer a stream, or it would return as a false gap. */
+  /**
+   * Whether a stream can be forgotten. It is kept twice as long as peers offer it; otherwise a late
+   * offer would be reported as a gap.
+   */
   private boolean isObsolete(Step step, EventReplica stream) {
     if (stream.changedNanos > step.in(-2 * UserItem.MAX_AGE_MILLIS)) {
       return false;

@@ -37,7 +37,10 @@ final class EventSync {
   private long nextFullOfferNanos = Long.MIN_VALUE;
   private long memberChanges;
 
-  /** Until then, a member that has returned may still have to learn of a gap. */
+  /**
+   * Offers continue until this time after a membership change, since a returning member may still
+   * have to learn of a gap.
+   */
   private long settledNanos = Long.MIN_VALUE;
 
   EventSync(

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * RefutationPolicy} and {@link FlapDamper} decide.
  */
 final class LocalMember {
-  /** Distrusted claims start this many generations at once, and then one a second. */
+  /**
+   * The burst of new generations that distrusted claims may cause. After it, the limit is one a
+   * second.
+   */
   static final int OUTBID_BURST = 8;
 
   private final IdTable<MemberEntry> table;
@@ -110,7 +113,10 @@ final class LocalMember {
     return step.out().isRestricted(sender) || (accuser != null && step.out().isRestricted(accuser));
   }
 
-  /** An honest peer holds on to its claim until this node overrides it, so none can be ignored. */
+  /**
+   * Whether a claim about this node needs a refutation and is within the rate limit. No such claim
+   * can be ignored permanently, because an honest peer keeps it until this node overrides it.
+   */
   private boolean withinLimit(Step step, MemberItem claim) {
     boolean current = claim.sameStatement(self);
     boolean obsolete =
@@ -156,7 +162,10 @@ final class LocalMember {
     startGeneration(step, next, "peers knew a later generation of this node; advanced past it");
   }
 
-  /** Each generation signs all records again, so a flood of claims could stall this thread. */
+  /**
+   * Whether the rate limit allows a new generation. Each one signs all records again, so a flood of
+   * claims could stall this thread.
+   */
   private boolean mayOutbid(Step step) {
     return burstFullNanos - step.nowNanos() < OUTBID_BURST * Step.NANOS_PER_SECOND;
   }

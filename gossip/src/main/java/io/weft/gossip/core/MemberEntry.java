@@ -32,7 +32,7 @@ final class MemberEntry {
 
   long heardNanos = NEVER;
 
-  /** When the latest suspicion began during which its port was open. */
+  /** The start of the latest suspicion during which the member's port was open. */
   long stalledNanos = NEVER;
 
   // The RTT's moving average and last two samples.
@@ -51,7 +51,9 @@ final class MemberEntry {
   boolean linkOnly;
   byte contraryAcks;
 
-  /** Whether it has acknowledged this node's current item, so messages can omit it. */
+  /**
+   * Whether the member has acknowledged this node's current item, so messages can omit that item.
+   */
   boolean introduced;
 
   /** Whether it is queued in the current probe round. */

@@ -34,16 +34,19 @@ import org.jspecify.annotations.Nullable;
  * snapshot.
  */
 final class OwnerRecords {
-  /** Includes tombstones. */
+  /** The record limit per owner, including tombstones. */
   static final int MAX_RECORDS = 16_384;
 
   /**
-   * Far above {@link OwnerQuota}, because a replica that is catching up holds both old and new
-   * values.
+   * The size limit per replica. It is far above {@link OwnerQuota}, because a replica that is
+   * catching up holds both old and new values.
    */
   static final int MAX_HELD_BYTES = 64 * OwnerQuota.MAX_BYTES;
 
-  /** About a minute of pulls. */
+  /**
+   * The number of fruitless pulls, about a minute's worth, after which an advertised head is
+   * discarded.
+   */
   private static final int MAX_FAILED_PULLS = 100;
 
   /** Tombstones evicted at once when full, to amortize the scan. */

@@ -48,7 +48,7 @@ final class Probe {
   /** Whether the target's host has refused a connection since the ping. */
   boolean refused;
 
-  /** A late ack still gives an RTT sample. */
+  /** Whether the probe has timed out. It is kept because a late ack still gives an RTT sample. */
   boolean timedOut;
 
   /** Maintained by {@link OpenProbes}. */

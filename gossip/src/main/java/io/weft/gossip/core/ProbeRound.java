@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /** Selects probe targets in shuffled round-robin order (SWIM, section 4.3). */
 final class ProbeRound {
   /**
-   * Smaller rounds keep a fixed order, since shuffling can nearly double the gap between probes.
+   * Rounds of up to this many members keep a fixed order, since shuffling can nearly double the gap
+   * between probes.
    */
   private static final int SMALL = 3;
 

@@ -164,7 +164,10 @@ final class Prober {
     }
   }
 
-  /** A slow or frozen process keeps its port open, so it never takes this shortcut. */
+  /**
+   * Starts a short suspicion if the probe shows that its target has exited. A slow or frozen
+   * process keeps its port open, so it keeps the normal timeout.
+   */
   private void checkExit(Step step, Probe probe) {
     MemberEntry entry = members.get(probe.target);
     if (probe.showsExit()
@@ -222,7 +225,10 @@ final class Prober {
     return schedule.budget.tryStart(step.nowNanos(), Work.PROBE, probes);
   }
 
-  /** A late host's misses are no sign of packet loss, and must not stop it from refuting. */
+  /**
+   * Counts a missed ack for flap damping, unless this host is starved of CPU. Such misses are no
+   * sign of packet loss, and must not stop it from refuting.
+   */
   private void countMiss(Step step) {
     if (!schedule.budget.isLate()) {
       damper.onMissedAck(step.nowNanos());
@@ -260,7 +266,10 @@ final class Prober {
     }
   }
 
-  /** The ping carries the accusation, since the accuser may have no path to get a refutation. */
+  /**
+   * Probes the members that restricted peers suspect. The ping carries the accusation, since the
+   * accuser may have no path on which to receive a refutation.
+   */
   private void probeReported(Step step) {
     for (MemberItem item = hints.nextReport(); item != null; item = hints.nextReport()) {
       MemberEntry entry = members.get(item.id());
@@ -274,7 +283,10 @@ final class Prober {
     }
   }
 
-  /** Every member may probe a reported one, so only a few announce the result. */
+  /**
+   * Whether to announce a probe's result. Every member may probe a suspect that a restricted peer
+   * reported, so only a random few announce it.
+   */
   private boolean announces(Probe probe) {
     return probe.reason != Probe.Reason.REPORTED
         || random.nextInt(members.clusterSize()) < OBSERVERS;
@@ -300,7 +312,10 @@ final class Prober {
     }
   }
 
-  /** A kernel accepts connections for a process that gets no CPU time, but not for a dead one. */
+  /**
+   * Checks the TCP ports of suspects that are slow to refute. A kernel accepts connections for a
+   * process that gets no CPU time, but not for a dead one.
+   */
   private void checkPorts(Step step) {
     if (schedule.suspicionNanos == Long.MAX_VALUE) {
       return;

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class RestrictedClaims {
   /**
-   * Time for a starting node to meet the live members, before it takes a peer's word for the rest.
+   * Time for a starting node to contact the live members, before it accepts a restricted peer's
+   * claims about the rest.
    */
   private static final long STARTUP_MILLIS = 10_000;
 
@@ -72,7 +73,10 @@ final class RestrictedClaims {
         && (claim.attestation() == null || signatures.isAttested(step, route, claim));
   }
 
-  /** The sender is one more witness once this node's own probe has failed. This is not gossiped. */
+  /**
+   * Counts the sender as another accuser, if this node's own probe of the suspect has also failed.
+   * The confirmation is not gossiped.
+   */
   private void confirm(Step step, MemberEntry entry, MemberItem claim, NodeId sender) {
     Suspicion suspicion = entry.suspicion();
     if (suspicion != null

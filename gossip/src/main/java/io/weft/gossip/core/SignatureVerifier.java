@@ -20,7 +20,7 @@ final class SignatureVerifier {
   /** The sustained rate: a quarter to half of a CPU core. */
   static final int PER_SECOND = 1_000;
 
-  /** A full burst takes at most about 0.1 s. */
+  /** The largest burst of signature checks, which takes at most about 0.1 s. */
   static final int BURST = 256;
 
   private static final long NANOS_PER_TOKEN = 1_000_000_000L / PER_SECOND;

@@ -147,7 +147,10 @@ final class Suspicion implements FailureState {
     return exit ? deadlineNanos : Math.max(deadlineNanos, postponedNanos);
   }
 
-  /** The deadline on a late host. Load cannot close a port, so an exit gets no extra time. */
+  /**
+   * The deadline when this host is starved of CPU. Load cannot close a port, so a suspect that
+   * appears to have exited gets no extra time.
+   */
   long stretchedNanos(int stretch) {
     return exit ? deadlineNanos : startNanos + (deadlineNanos - startNanos) * stretch;
   }

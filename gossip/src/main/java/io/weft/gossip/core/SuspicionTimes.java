@@ -61,12 +61,18 @@ final class SuspicionTimes {
     return intervals(EXIT_INTERVALS);
   }
 
-  /** Most suspects refute within this time, which saves checking their ports. */
+  /**
+   * The delay before a suspect's port is checked. Most suspects refute sooner, which saves the
+   * check.
+   */
   long portCheckNanos() {
     return intervals(1);
   }
 
-  /** For a suspect whose port is open: the longest ordinary timeout of a small cluster. */
+  /**
+   * The grace period for a suspect whose port is open: the longest ordinary suspicion timeout of a
+   * small cluster.
+   */
   long graceNanos() {
     return intervals((double) config.suspicionMultiplier() * config.suspicionMaxMultiplier());
   }

@@ -46,7 +46,10 @@ final class SyncThrottle {
     return peer.present();
   }
 
-  /** Only responses over links are limited, since they can hold the whole table. */
+  /**
+   * Responds to a peer's hashes. Only responses over links are rate-limited, since they can hold
+   * the whole table.
+   */
   void onSummary(Step step, Route route, MemberEntry peer, Body.Summary summary) {
     if (route instanceof Route.Datagram || responses.tryAcquire(step)) {
       sync.onSummary(step, peer, summary);

@@ -153,7 +153,9 @@ final class MemberLoop implements TransportListener {
     return backlog.dropped();
   }
 
-  /** Runs as a task, so that an error here also releases the waiting callers. */
+  /**
+   * Computes the next deadline as a task, so that an error here also releases the waiting callers.
+   */
   private long nextDeadlineNanos() {
     long[] next = new long[1];
     run((c, now) -> next[0] = Math.min(c.nextDeadlineNanos(), seeds.nextDeadlineNanos()));

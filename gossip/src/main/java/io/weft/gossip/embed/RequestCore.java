@@ -29,10 +29,10 @@ final class RequestCore {
   /** Limits the open requests to one peer, and those from one link. */
   static final int MAX_OPEN = 4_096;
 
-  /** Limits the payloads of the same requests. */
+  /** Limits the total payload of the open requests to one peer, and of those from one link. */
   static final long MAX_OPEN_BYTES = 64L * 1024 * 1024;
 
-  /** Limits what waits for one link's window, requests and responses together. */
+  /** Limits the requests and responses that are queued for one link's flow-control window. */
   static final long MAX_QUEUED_BYTES = 2 * MAX_OPEN_BYTES;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -63,7 +63,10 @@ final class RequestCore {
 
   record Failure(Reason reason, boolean mayHaveBeenDelivered, String detail) implements Outcome {}
 
-  /** Either leads to {@link #respond}, or returns false if it is overloaded. */
+  /**
+   * Starts handling a request, and later calls {@link #respond}. Returns false instead if it is
+   * overloaded.
+   */
   interface Handler {
     boolean start(Request request, Inbound inbound);
   }

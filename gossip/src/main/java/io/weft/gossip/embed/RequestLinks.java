@@ -27,7 +27,10 @@ final class RequestLinks implements RequestCore.Effects {
   /** The link on which a member reaches itself. The transport's IDs are positive. */
   private static final long LOOPBACK = 0;
 
-  /** Far above the failure detector's sequence numbers. */
+  /**
+   * The sequence number of the ping that detects older releases, far above those of the failure
+   * detector.
+   */
   private static final long PROBE_SEQUENCE = 1L << 62;
 
   private final GossipCodec codec = new GossipCodec(1);

@@ -23,7 +23,10 @@ final class RequestStream {
   static final int CHUNK_BYTES = 32 * 1024;
   static final int WINDOW_BYTES = 512 * 1024;
 
-  /** Less credit than this waits for a frame with parts. */
+  /**
+   * The least flow-control credit that is sent in a frame of its own. Less is piggybacked on the
+   * next data frame.
+   */
   private static final int CREDIT_BYTES = WINDOW_BYTES / 4;
 
   /** Makes empty messages count towards the limits. */

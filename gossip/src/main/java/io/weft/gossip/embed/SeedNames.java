@@ -19,7 +19,10 @@ final class SeedNames {
   private static final Logger LOG = LoggerFactory.getLogger(SeedNames.class);
   private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** As many as the cores hold; later names displace earlier ones. */
+  /**
+   * The limit on seed names, which matches the cores' limit on seeds. Later names displace earlier
+   * ones.
+   */
   private static final int MAX_NAMES = 64;
 
   private final MemberRuntime runtime;
@@ -101,7 +104,10 @@ final class SeedNames {
     }
   }
 
-  /** A name keeps its last addresses through a DNS outage. */
+  /**
+   * Applies a lookup's result. An empty one is ignored, so that a name keeps its addresses through
+   * a DNS outage.
+   */
   private void resolved(MemberCore core, long nowNanos, String name, List<PeerAddress> found) {
     resolving.remove(name);
     List<PeerAddress> old = addresses.get(name);

@@ -2,7 +2,10 @@ package io.weft.gossip.embed;
 
 import java.util.concurrent.TimeUnit;
 
-/** Shutdown code often runs on an interrupted thread, and its calls must still take effect. */
+/**
+ * Waits without being interrupted. Shutdown code often runs on an interrupted thread, and its calls
+ * must still take effect.
+ */
 final class Uninterruptibly {
   interface Wait {
     boolean await(long timeout, TimeUnit unit) throws InterruptedException;

@@ -31,7 +31,7 @@ public final class LinkCore {
 
   static final long DUPLICATE_LINGER_MILLIS = 1_000;
 
-  /** Long enough for the peer to close its duplicate first. */
+  /** How long a standby link stays open: long enough for the peer to close its duplicate first. */
   static final long STANDBY_LINGER_MILLIS = 5_000;
 
   /** A link that lasts this long resets the backoff. */
@@ -377,7 +377,10 @@ public final class LinkCore {
     }
   }
 
-  /** Also checks where the link leads, because a peer can advertise another host's address. */
+  /**
+   * Whether a wanted peer at this address has a link. The link's remote IP must match too, because
+   * a peer can advertise another host's address.
+   */
   private boolean isLinkedAt(PeerAddress address) {
     return open.entrySet().stream()
         .filter(link -> link.getValue().remote().equals(address.ip()))
@@ -385,7 +388,10 @@ public final class LinkCore {
         .anyMatch(target -> target != null && target.address.equals(address));
   }
 
-  /** A starting host learns its seeds' identities by gossip while it is still dialling them. */
+  /**
+   * Whether the first dial to a seed at the target's address is in progress. A starting host learns
+   * its seeds' identities by gossip while it is still dialling them.
+   */
   private boolean awaitsSeedDial(Target target) {
     Target seed = seeds.get(target.address);
     return seed != null && seed.dialId >= 0 && seed.failures == 0;

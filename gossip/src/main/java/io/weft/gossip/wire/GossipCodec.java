@@ -235,7 +235,10 @@ public final class GossipCodec {
         b -> FromProto.delta(io.weft.gossip.wire.proto.OwnerDelta.parseFrom(b), this::intern));
   }
 
-  /** Nodes that share a codec then share their copies of a record. */
+  /**
+   * Returns the cached equal record, so that nodes that share a codec also share one instance of
+   * it.
+   */
   private RecordItem intern(RecordItem read) {
     byte[] value = read.value();
     if (value == null || value.length > MAX_CACHED_BYTES) {

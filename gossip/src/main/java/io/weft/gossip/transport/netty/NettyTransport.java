@@ -65,7 +65,10 @@ public final class NettyTransport implements Transport {
   /** Limits concurrent inbound handshakes, which are unauthenticated. */
   static final int MAX_HANDSHAKES = 64;
 
-  /** Does not slow a mass reconnect, since each member has its own address. */
+  /**
+   * Limits concurrent inbound handshakes per source. This does not slow a mass reconnect, since
+   * each member has its own address.
+   */
   static final int MAX_HANDSHAKES_PER_SOURCE = 16;
 
   /**
@@ -236,7 +239,10 @@ public final class NettyTransport implements Transport {
     pipeline(channel, serverTls.newHandler(channel.alloc()), handler);
   }
 
-  /** Also used by {@link JoinClient}, which would time out without keepalives. */
+  /**
+   * Sets up a link's Netty pipeline. Also used by {@link JoinClient}, which would time out without
+   * keepalives.
+   */
   static void pipeline(NioSocketChannel channel, SslHandler tls, LinkHandler handler) {
     tls.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT_MILLIS);
     channel
@@ -300,7 +306,10 @@ public final class NettyTransport implements Transport {
         .connect(to.socketAddress(), new InetSocketAddress(local.ip(), 0));
   }
 
-  /** Uses the type, because the system's message depends on the locale. */
+  /**
+   * Describes a failed dial by the exception's type, because the system's message depends on the
+   * locale.
+   */
   private static String dialError(Throwable error) {
     return error instanceof ConnectException && !(error instanceof ConnectTimeoutException)
         ? TransportListener.REFUSED
