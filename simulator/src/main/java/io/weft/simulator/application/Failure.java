@@ -32,7 +32,7 @@ public record Failure(Violation violation, Throwable cause) {
     return error.getClass().getSimpleName() + location(error);
   }
 
-  /** Such as " at Shop.java:12"; empty if unknown. */
+  /** The location of an error in user code, such as " at Shop.java:12"; empty if unknown. */
   static String location(Throwable error) {
     return Stream.of(error.getStackTrace())
         .filter(frame -> LIBRARIES.stream().noneMatch(frame.getClassName()::startsWith))

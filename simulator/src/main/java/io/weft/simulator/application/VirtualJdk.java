@@ -101,7 +101,10 @@ final class VirtualJdk {
         || (call == JdkCall.PARK && values.length > 1 && contendedLock(values[1]));
   }
 
-  /** Another thread, such as a parallel test, holds such a lock and will release it. */
+  /**
+   * Whether the thread waits for a lock that another thread, such as a parallel test, holds and
+   * will release.
+   */
   private static boolean contendedLock(@Nullable Object blocker) {
     if (blocker == null) {
       return false;
@@ -112,7 +115,10 @@ final class VirtualJdk {
         || (lock == ReentrantReadWriteLock.class && !holdsReadLock(blocker));
   }
 
-  /** A reader that asks for the write lock waits for itself. */
+  /**
+   * Whether this thread holds the read lock, in which case waiting for the write lock is a
+   * deadlock.
+   */
   private static boolean holdsReadLock(Object sync) {
     try {
       Method holds = sync.getClass().getSuperclass().getDeclaredMethod("getReadHoldCount");

@@ -58,7 +58,7 @@ public final class VirtualRuntime implements MemberRuntime {
     return Membership.builder(name(), SECRET).runtime(this).seeds(seeds);
   }
 
-  /** Empty unless it is started and not closed. */
+  /** The process's membership; empty unless it is started and not closed. */
   public Optional<Membership> membership() {
     return transport != null && transport.door() != FabricHost.Door.CLOSED
         ? Optional.ofNullable(membership)
@@ -131,7 +131,8 @@ public final class VirtualRuntime implements MemberRuntime {
   }
 
   /**
-   * Only {@code leave()} waits. From a task it cannot, and so announces the departure just once.
+   * Waits in virtual time; only {@code leave()} calls this. A task cannot wait, so leaving from a
+   * task announces the departure just once.
    */
   @Override
   public void await(CompletableFuture<?> future, long timeoutMillis) {

@@ -70,7 +70,7 @@ public final class AddressChecker implements Checker {
     /** Acknowledged endpoints without a detach request, by ID. */
     private final Map<String, JsonNode> live = new TreeMap<>();
 
-    /** Their IDs, by network and address. */
+    /** The IDs of the live endpoints, by network and address. */
     private final Map<String, String> idsByAddress = new TreeMap<>();
 
     /** The history index of each acknowledgement, by ID. */
@@ -79,7 +79,7 @@ public final class AddressChecker implements Checker {
     /** Detach requests by ID; true once acknowledged. */
     private final Map<String, Boolean> gone = new TreeMap<>();
 
-    /** By network and block. */
+    /** The holder of each block, by network and block. */
     private final Map<String, String> holders = new TreeMap<>();
 
     private void violated(String invariant, Operation at, String detail) {

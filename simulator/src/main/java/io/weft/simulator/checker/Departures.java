@@ -14,8 +14,8 @@ final class Departures {
   private Departures() {}
 
   /**
-   * Adds an indeterminate detach for each such endpoint, and makes the host's later attaches
-   * indeterminate.
+   * Adds an indeterminate detach for each endpoint of a departing host, and makes that host's later
+   * attaches indeterminate.
    */
   static List<Operation> asDetaching(List<Operation> history) {
     List<Operation> lines = new ArrayList<>();

@@ -33,7 +33,7 @@ final class DiskProvider extends FileSystemProvider {
     this.disk = disk;
   }
 
-  /** Without links, the normalized path identifies a file. */
+  /** The path in the cache. There are no links, so the normalized path identifies a file. */
   private Path cached(Path path) {
     disk.owner.beforeAccess();
     return disk.unwrap(path).toAbsolutePath().normalize();

@@ -86,7 +86,10 @@ final class Inode {
     }
   }
 
-  /** The new size is durable, but some sectors still hold their old bytes, or zeros. */
+  /**
+   * Tears the unsynced writes: the new size is durable, but some sectors still hold their old
+   * bytes, or zeros.
+   */
   private void keepSomeSectors(RandomGenerator random) {
     byte[] before = durableBytes();
     sync();

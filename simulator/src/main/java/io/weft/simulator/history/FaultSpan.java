@@ -107,7 +107,7 @@ public record FaultSpan(List<Operation> lines) {
     return lines.getFirst().f();
   }
 
-  /** Such as "kill-leader". */
+  /** The fault's kind, such as "kill-leader". */
   public String kind() {
     return value(lines.getFirst()).path(STRIKES).asText(f());
   }
@@ -124,7 +124,10 @@ public record FaultSpan(List<Operation> lines) {
     return value(lines.getFirst()).has(AddressCalls.PARTING) && hosts().contains(host);
   }
 
-  /** Whether the cluster must repair it, so that its recorded end precedes the recovery. */
+  /**
+   * Whether the cluster must repair this fault itself, so that its recorded end precedes the
+   * recovery.
+   */
   public boolean isLeftToTheCluster() {
     return Set.of("mended", "renumbered").contains(lines.getLast().f());
   }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * written, as null when there is none, so that every line has the same keys.
  */
 public final class HistoryCodec {
-  /** Far above any real run. */
+  /** The limit on a history's length, far above that of any real run. */
   public static final int MAX_OPERATIONS = 10_000_000;
 
   private static final ObjectMapper JSON =

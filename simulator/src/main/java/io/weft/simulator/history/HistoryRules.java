@@ -12,7 +12,7 @@ final class HistoryRules {
   private long nextIndex;
   private long lastTimeNanos = Long.MIN_VALUE;
 
-  /** Bounds memory for endless histories. */
+  /** Forgets retired process IDs, which bounds memory for endless histories. */
   void forgetRetired() {
     openByProcess.values().removeIf(RETIRED::equals);
   }

@@ -20,7 +20,7 @@ public final class RoundMark {
     recorder.fault(F, value);
   }
 
-  /** Whether this is one of its two lines. */
+  /** Whether a line is the invocation or the completion of a round mark. */
   public static boolean is(Operation line) {
     return line.process().equals(Operation.NEMESIS) && line.f().equals(F);
   }

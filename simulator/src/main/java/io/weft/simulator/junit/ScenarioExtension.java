@@ -83,7 +83,10 @@ public final class ScenarioExtension implements TestTemplateInvocationContextPro
     return inPackage != null ? inPackage : test.getResource("/" + what);
   }
 
-  /** The CLI does not have the test's class path, so it needs a resource's file. */
+  /**
+   * The scenario argument of the replay command. The CLI does not have the test's class path, so it
+   * needs a resource's file.
+   */
   static String replayArgument(String what, Class<?> test) {
     URL resource = resource(what, test);
     boolean builtIn = Scenarios.isGenerated(what) || Scenarios.named(what).isPresent();

@@ -200,7 +200,10 @@ public final class FabricLinks {
         () -> compute(from, to, finish, () -> refuse(from, life, linkId, "handshake timed out")));
   }
 
-  /** Both ends spend CPU time on a handshake, which is wasted if they take too long. */
+  /**
+   * Runs a handshake's computation at both ends. Their CPU time is spent even if the handshake
+   * times out.
+   */
   private void compute(int from, int to, Runnable finish, Runnable timeout) {
     boolean[] ended = {false};
     Consumer<Runnable> end =

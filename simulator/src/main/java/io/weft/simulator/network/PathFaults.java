@@ -23,7 +23,7 @@ public final class PathFaults {
     }
   }
 
-  /** The protocols that a block affects. */
+  /** The protocols that are dropped on a blocked path. */
   public enum Scope {
     UDP,
     TCP,

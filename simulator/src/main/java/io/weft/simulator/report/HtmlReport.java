@@ -194,7 +194,7 @@ public final class HtmlReport {
             });
   }
 
-  /** Second, mean and worst in milliseconds. */
+  /** Adds a row per second: the second, and its mean and worst latency in milliseconds. */
   private static void latencies(ArrayNode into, Map<Integer, Recording.Latency> bySecond) {
     bySecond.forEach(
         (second, l) ->

@@ -155,7 +155,10 @@ public final class Recording implements RunObserver {
     bands.add(new Band(atNanos, untilNanos, kind, detail));
   }
 
-  /** Views from across a partition stay out of the lanes, or every lane would show a failure. */
+  /**
+   * Records a partition. Views from across it stay out of the hosts' timelines, or every host would
+   * show as failed.
+   */
   @Override
   public void partitioned(long atNanos, BiPredicate<Integer, Integer> cut) {
     sides.update(
@@ -238,7 +241,7 @@ public final class Recording implements RunObserver {
     return writesLeftOut;
   }
 
-  /** Per second, for either datagrams or links. */
+  /** Latency statistics per second, for either datagrams or links. */
   Map<Integer, Latency> latencies(boolean ofDatagrams) {
     return latencies.getOrDefault(ofDatagrams, Map.of());
   }

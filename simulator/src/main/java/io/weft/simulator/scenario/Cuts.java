@@ -32,7 +32,10 @@ public final class Cuts {
         (a.contains(from) && b.contains(to)) || (b.contains(from) && a.contains(to));
   }
 
-  /** Each reaches only its nearest neighbours on a ring: a bare majority with itself. */
+  /**
+   * A ring in which each host reaches only its nearest neighbours, with which it forms a bare
+   * majority.
+   */
   private static BiPredicate<Integer, Integer> ring(List<Integer> places) {
     int count = places.size();
     int reach = Math.max(1, (count / 2 + 1) / 2);

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Draws round, readable random values. All ranges are inclusive. */
+/** Generates round, readable random values. All ranges are inclusive. */
 final class Draw {
   private final RandomGenerator random;
 

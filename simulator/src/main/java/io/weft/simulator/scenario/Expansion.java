@@ -12,7 +12,7 @@ import java.util.TreeSet;
 
 /** Expands a scenario's random fault entries. */
 final class Expansion {
-  /** Per entry. */
+  /** The most faults that one random entry generates. */
   private static final int MAX_DRAWN = 10_000;
 
   private static final long SECOND = 1_000;

@@ -58,7 +58,7 @@ public final class Invariants {
               "INV-RTE-1", "A subnet with a reachable, live advertiser is routed in time."),
           new Invariant("INV-LOAD-1", "After a fault, CPU use returns to its idle level in time."));
 
-  /** Their IDs. */
+  /** The IDs of the invariants that the simulator checks. */
   public static final List<String> CHECKED = ALL.stream().map(Invariant::id).toList();
 
   private Invariants() {}

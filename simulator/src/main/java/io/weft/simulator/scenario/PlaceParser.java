@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the hosts and the network between them. */
 final class PlaceParser {
-  /** Each has the whole control plane: a thousand take minutes for a virtual second. */
+  /**
+   * The host limit. Each host runs the whole control plane, so a thousand take minutes per virtual
+   * second.
+   */
   static final int MAX_HOSTS = 2_000;
 
   private static final Shape<Integer> HOSTS =

@@ -90,7 +90,10 @@ final class RestartChurn {
     return end;
   }
 
-  /** Suspicion raises a host's incarnation, and its clock decides its next generation. */
+  /**
+   * Generates an isolation, pause or clock jump. Being suspected raises a host's incarnation, and
+   * its clock determines its next generation.
+   */
   private FaultSpec disturbance(long at, List<Integer> targets) {
     long millis = draw.stepped(SECOND, 4 * SECOND, 100);
     long jumpMillis = draw.logarithmic(SECOND, 3_600 * SECOND);

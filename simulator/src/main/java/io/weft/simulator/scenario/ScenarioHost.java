@@ -23,7 +23,7 @@ public record ScenarioHost(
     double clockDrift,
     SortedMap<String, String> config,
     @Nullable WorkerSpec worker) {
-  /** An admin. */
+  /** Creates an admin host. */
   public ScenarioHost(
       int number,
       String name,
@@ -34,7 +34,7 @@ public record ScenarioHost(
     this(number, name, region, labels, clockDrift, config, null);
   }
 
-  /** With the scenario's settings. */
+  /** Creates a host that uses the scenario's settings. */
   public ScenarioHost(
       int number,
       String name,
@@ -50,7 +50,7 @@ public record ScenarioHost(
     config = Collections.unmodifiableSortedMap(new TreeMap<>(config));
   }
 
-  /** Its labels, including its region. */
+  /** The host's labels, including its region. */
   public SortedMap<String, String> allLabels() {
     SortedMap<String, String> all = new TreeMap<>(labels);
     if (region != null) {
@@ -59,7 +59,7 @@ public record ScenarioHost(
     return all;
   }
 
-  /** Returns a copy that is this worker, or with null an admin. */
+  /** Returns a copy with the given worker role; null makes it an admin. */
   public ScenarioHost as(@Nullable WorkerSpec role) {
     return new ScenarioHost(number, name, region, labels, clockDrift, config, role);
   }

@@ -14,9 +14,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongFunction;
 
-/** Reads, writes and draws scenarios. */
+/** Reads, writes and generates scenarios. */
 public final class Scenarios {
-  /** The name of the scenario that draws everything from its seed. */
+  /** The name of the scenario that is generated entirely from its seed. */
   public static final String RANDOM = Swarm.NAME;
 
   public static final int MAX_FILE_KIB = 1_024;

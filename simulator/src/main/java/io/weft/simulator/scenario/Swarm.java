@@ -193,7 +193,10 @@ final class Swarm {
     return work;
   }
 
-  /** Limits concurrency and rate, because all operations on a name are checked together. */
+  /**
+   * Generates contending clients. Their concurrency and rate are limited, because all operations on
+   * a name are checked together.
+   */
   private Work contenders(long duration) {
     int count = contenders.whole(2, 4);
     long at = contenders.stepped(2 * SECOND, 8 * SECOND, 100);

@@ -19,7 +19,10 @@ final class SwarmFeatures {
   private static final List<String> PORTS = List.of("tcp/80", "tcp/5000-6000", "udp/53", "icmp");
   private static final String LAN = "192.0.2.0/24";
 
-  /** A fault that outlasts a longer bound would cost more than the rest of the run. */
+  /**
+   * No long fault is added if the time bound exceeds this, since it would cost more than the rest
+   * of the run.
+   */
   private static final long MAX_BOUND_MILLIS = 60 * SECOND;
 
   private final Draw draw;
@@ -149,7 +152,10 @@ final class SwarmFeatures {
     }
   }
 
-  /** Other random faults end before the bound does, so only this one requires a failover. */
+  /**
+   * Adds a fault that outlasts the features' time bound. Other random faults end sooner, so only
+   * this one requires a failover.
+   */
   private Scenario withLongFault(Scenario scenario) {
     long bound = Invariants.featureBoundMillis(scenario.expect());
     if (bound > MAX_BOUND_MILLIS) {

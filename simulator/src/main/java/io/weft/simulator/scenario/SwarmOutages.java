@@ -45,7 +45,7 @@ final class SwarmOutages {
     return scenario.withFaults(faults).withWorkload(workload);
   }
 
-  /** Containers start as soon as the agent does, while the outage lasts. */
+  /** Restarts hosts during an outage, and attaches a container as soon as each agent is back. */
   private void restartDuring(FaultSpec outage, boolean reboot) {
     List<Integer> hosts = FaultHosts.of(outage);
     long at = outage.atMillis() + draw.stepped(0, 4 * SECOND, 100);

@@ -19,7 +19,7 @@ final class SwarmTopology {
   /** Hosts 1 and 2 stay public and relay, since a scenario may lose one host permanently. */
   private static final int PUBLIC_HOSTS = 2;
 
-  /** Regions alternate, so these give each of them two gateways. */
+  /** The number of gateway hosts. Regions alternate by host number, so each region gets two. */
   private static final int GATEWAYS = 4;
 
   /** Long enough for INV-NET-6 to be checked. */
@@ -68,7 +68,10 @@ final class SwarmTopology {
     return scenario;
   }
 
-  /** The hosts that the others depend on keep their addresses; nobody could find them otherwise. */
+  /**
+   * Removes the address changes of the first hosts, which the others depend on and could not find
+   * again.
+   */
   private static Scenario pinned(Scenario scenario, int hosts) {
     return scenario.withFaults(
         scenario.faults().stream()

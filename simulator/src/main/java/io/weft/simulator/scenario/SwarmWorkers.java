@@ -33,7 +33,10 @@ final class SwarmWorkers {
     return host.as(new WorkerSpec(draw.some(networks, draw.whole(0, networks.size())), false, 0));
   }
 
-  /** A worker's route needs an approval, which scenarios cannot give. */
+  /**
+   * Whether a host advertises a route. A worker's route would need an approval, which scenarios
+   * cannot give.
+   */
   private boolean advertisesRoute(ScenarioHost host) {
     return base.steps(FeatureWork.AdvertiseRoute.class).stream()
         .anyMatch(route -> route.hosts().contains(host.number()));

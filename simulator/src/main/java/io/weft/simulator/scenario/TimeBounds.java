@@ -27,7 +27,10 @@ public record TimeBounds(
     long dialFactor) {
   private static final long CONVERGENCE_MILLIS = 60_000;
 
-  /** Moderately slower settings must still meet the default bounds. */
+  /**
+   * Subtracted from the extra time, so that moderately slower settings must still meet the default
+   * bounds.
+   */
   private static final long SLACK_MILLIS = 20_000;
 
   /** The dial limit holds unchanged down to this {@code gossip.reconnectMax}. */
@@ -36,7 +39,9 @@ public record TimeBounds(
   private static final int GOSSIP_ROUNDS = 5;
   private static final int SYNC_ROUNDS = 2;
 
-  /** An election, a join that times out, and its retry. */
+  /**
+   * The number of election timeouts allowed for an election, a join that times out, and its retry.
+   */
   private static final int ELECTIONS = 15;
 
   public static TimeBounds of(Scenario scenario) {
@@ -68,14 +73,20 @@ public record TimeBounds(
         dialFactor(values));
   }
 
-  /** A lower ceiling raises the steady rate; a lower start adds a few doublings to each burst. */
+  /**
+   * The factor for the dial limit. A lower maximum backoff raises the steady rate; a lower initial
+   * one adds a few dials to each burst.
+   */
   private static long dialFactor(Values values) {
     boolean startsLower =
         values.min("gossip.reconnectMin") < Values.DEFAULTS.min("gossip.reconnectMin");
     return Math.ceilDiv(BACKOFF_MILLIS, values.min("gossip.reconnectMax")) + (startsLower ? 1 : 0);
   }
 
-  /** A round of probes, one probe in the worst local health, and an unconfirmed suspicion. */
+  /**
+   * The probe intervals needed to detect a failure: a round of probes, one probe in the worst local
+   * health, and an unconfirmed suspicion.
+   */
   private static long probesToDetect(Values values, int hosts) {
     long suspicion =
         values.max("gossip.suspicionMultiplier") * values.max("gossip.suspicionMaxMultiplier");
@@ -85,12 +96,12 @@ public record TimeBounds(
         + Math.round(suspicion * Math.max(1, Math.log10(hosts)));
   }
 
-  /** Added until hosts agree on the members and have their links. */
+  /** The extra time for hosts to agree on the members and open their links. */
   private long meshMillis() {
     return detectionMillis + gossipMillis + reconnectMillis;
   }
 
-  /** Added until frames take a relayed path. */
+  /** The extra time for frames to take a relayed path. */
   public long relayMillis() {
     return Math.max(0, meshMillis() - SLACK_MILLIS);
   }

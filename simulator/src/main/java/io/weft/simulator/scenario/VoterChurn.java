@@ -62,7 +62,7 @@ final class VoterChurn {
             TimeBounds.of(config, hosts.size()).convergenceMillis(), new TreeSet<>(), List.of()));
   }
 
-  /** Only one host ever departs, since two could take the quorum with them. */
+  /** Adds one voter change. Only one host ever departs, since losing two could lose the quorum. */
   private void change(long at, int leaver) {
     int count = draw.one(hosts.size() < 5 ? List.of(1, 3) : List.of(1, 3, 5));
     if (draw.chance(0.2)) {

@@ -31,7 +31,7 @@ public sealed interface Work
    */
   record CreateNetwork(long atMillis, String name, String subnet, @Nullable String reserve)
       implements Work {
-    /** With nothing reserved. */
+    /** Creates a network step without reserved addresses. */
     public CreateNetwork(long atMillis, String name, String subnet) {
       this(atMillis, name, subnet, null);
     }
@@ -189,7 +189,7 @@ public sealed interface Work
       this(atMillis, name, network, select, Balancing.DEFAULT);
     }
 
-    /** Over all endpoints. */
+    /** Creates a service step that selects all of the network's endpoints. */
     public CreateService(long atMillis, String name, String network) {
       this(atMillis, name, network, Collections.emptySortedMap());
     }

@@ -46,7 +46,7 @@ public final class FaultInjector {
       this.undo = undo;
     }
 
-    /** Returns false if it had ended before. */
+    /** Ends the fault. Returns false if it had already ended. */
     boolean end() {
       if (untilNanos >= 0) {
         return false;
@@ -130,7 +130,10 @@ public final class FaultInjector {
     }
   }
 
-  /** Recomputes the product, because dividing would not restore the exact rate. */
+  /**
+   * Adds or removes a clock drift. The product of the rates is recomputed, because dividing would
+   * not restore the exact rate.
+   */
   private void drift(int host, Double rate, boolean on) {
     List<Double> rates =
         clockRates.computeIfAbsent(host, _ -> new ArrayList<>(List.of(testbed.clock(host).rate())));

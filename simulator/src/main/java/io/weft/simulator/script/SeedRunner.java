@@ -109,7 +109,9 @@ public final class SeedRunner<T extends Testbed> {
     }
   }
 
-  /** Omits the failure's message, which may hold identity hash codes. */
+  /**
+   * Describes how a run ended, without the failure's message, which may hold identity hash codes.
+   */
   private static String ending(Outcome outcome) {
     return "%s after %d ns, trace %s"
         .formatted(

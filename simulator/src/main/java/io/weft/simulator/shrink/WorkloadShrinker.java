@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Shrinks workload steps. */
 final class WorkloadShrinker {
-  /** Longer request intervals simplify nothing further. */
+  /** The longest request interval to try, since longer ones simplify nothing further. */
   private static final long RAREST_MILLIS = 30_000;
 
   private WorkloadShrinker() {}

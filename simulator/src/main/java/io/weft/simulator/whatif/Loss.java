@@ -11,12 +11,12 @@ import java.util.stream.Stream;
  * @param similar hosts for which this one stands
  */
 public record Loss(String kind, String name, List<String> hosts, List<String> similar) {
-  /** Such as "zone eu/a". */
+  /** The loss's display name, such as "zone eu/a". */
   public String title() {
     return kind + " " + name + (similar.isEmpty() ? "" : " (or " + similar.size() + " similar)");
   }
 
-  /** Whether a selector is its kind, its name, or KIND:NAME. A relay is also a host. */
+  /** Whether a selector is this loss's kind, its name, or KIND:NAME. A relay is also a host. */
   public boolean matches(String selector) {
     return selector.equals(name)
         || Stream.of(kind, kind.equals("relay") ? "host" : kind)

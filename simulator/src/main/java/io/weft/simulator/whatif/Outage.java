@@ -14,7 +14,7 @@ public record Outage(List<String> hosts, double seconds, boolean permanent) {
   static final Comparator<Outage> WORST_FIRST =
       Comparator.comparing(Outage::permanent).thenComparingDouble(Outage::seconds).reversed();
 
-  /** "LOST", or such as "1.5 s". */
+  /** The duration as text, such as "1.5 s", or "LOST" if the outage is permanent. */
   public String duration() {
     return permanent ? "LOST" : String.format(Locale.ROOT, "%.1f s", seconds);
   }

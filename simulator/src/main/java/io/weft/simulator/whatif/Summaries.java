@@ -135,7 +135,7 @@ public final class Summaries {
     return lost.isEmpty() ? Optional.empty() : Optional.of(label + ": " + names(lost) + ".");
   }
 
-  /** The first few, and the number of the rest. */
+  /** Lists the first few names, and counts the rest. */
   public static String names(List<String> names) {
     return names.isEmpty() ? "none" : shortened(names, MAX_NAMES);
   }

@@ -132,7 +132,7 @@ final class TrafficProbes {
     probes.removeIf(which);
   }
 
-  /** The number of a service's clients; for null, of pairs. */
+  /** The number of a service's clients, or of host pairs if the service is null. */
   int count(@Nullable String service) {
     return (int) probes.stream().filter(probe -> Objects.equals(probe.service(), service)).count();
   }

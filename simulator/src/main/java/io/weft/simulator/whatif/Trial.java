@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /** One run: brings a cluster to its steady state, and measures at most one loss. */
 final class Trial {
-  /** Outlasts failure detection and the link timeout, either of which may cause a late failure. */
+  /**
+   * The minimum observation time after a loss. It outlasts failure detection and the link timeout,
+   * either of which may cause a late failure.
+   */
   static final long QUIET_MILLIS = 20_000;
 
   static final long OBSERVED_MILLIS = 60_000;

@@ -5,7 +5,10 @@ import io.weft.simulator.scenario.Scenario;
 import java.util.List;
 import java.util.function.Function;
 
-/** Predicts losses. Each replays the same start in a run of its own, so threads may share this. */
+/**
+ * Predicts the impact of losses. Each prediction replays the same start in its own run, so threads
+ * may share an instance.
+ */
 public final class WhatIf {
   private final SteadyState state;
   private final Baseline baseline;
@@ -20,7 +23,7 @@ public final class WhatIf {
     baseline = run(Trial::baseline);
   }
 
-  /** With {@code grouped}, one host stands for those like it. */
+  /** Lists the possible losses. With {@code grouped}, one host represents all similar hosts. */
   public List<Loss> losses(boolean grouped) {
     return Losses.of(state, baseline, grouped);
   }

@@ -147,7 +147,8 @@ public final class KeyHistory<S> {
   }
 
   /**
-   * Each indeterminate operation can double the search, so those that nothing observed are omitted.
+   * Whether the search needs this operation. Each indeterminate one can double the search, so those
+   * that nothing observed are omitted.
    */
   private boolean matters(Entry entry) {
     return entry.returned != null

@@ -130,7 +130,7 @@ public final class LinearizabilityChecker implements Checker {
     byKey.computeIfAbsent(key(invoked), _ -> new ArrayList<>()).add(new Call(invoked, returned));
   }
 
-  /** As JSON: the number 1 and the text "1" are two keys. */
+  /** An operation's key as JSON, so that the number 1 and the text "1" are different keys. */
   private static String key(Operation line) {
     JsonNode value = line.value();
     return value == null ? "" : value.path(0).toString();

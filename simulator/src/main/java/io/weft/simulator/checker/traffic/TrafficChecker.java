@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
  * </ul>
  */
 public final class TrafficChecker implements Checker {
-  /** Three times the maximum reconnect backoff. */
+  /** The time bound for recovery: three times the maximum reconnect backoff. */
   public static final int BOUND_SECONDS = 30;
 
   private static final long BOUND_NANOS = BOUND_SECONDS * 1_000_000_000L;
@@ -34,7 +34,10 @@ public final class TrafficChecker implements Checker {
   /** Any run of this many datagrams includes small ones. */
   private static final int NOT_ALL_LARGE = 10;
 
-  /** Far above the usual failover time, for a busy machine and long routes. */
+  /**
+   * The time bound for rerouting. It is far above the usual failover time, to allow for a busy
+   * machine and long routes.
+   */
   private static final int REROUTE_SECONDS = 20;
 
   private static final String NET = "INV-NET-1";
@@ -151,8 +154,8 @@ public final class TrafficChecker implements Checker {
     }
 
     /**
-     * A stream that broke after setup counts from the end of setup, even if its last data was
-     * earlier.
+     * When a stream's outage began. One that broke after setup counts from the end of setup at the
+     * earliest, even if its last data was earlier.
      */
     private long countedFrom(FlowResult.Break broken) {
       Long ready = talked.readyNanos();
@@ -232,7 +235,10 @@ public final class TrafficChecker implements Checker {
                           && fromNanos <= recoveredNanos(fault.untilNanos()));
     }
 
-    /** The bound after this time, which starts again with each fault that interrupts it. */
+    /**
+     * The recovery deadline after this time. Each fault that begins before the deadline restarts
+     * the time bound.
+     */
     private long recoveredNanos(long nanos) {
       long calmNanos = nanos;
       for (FaultSpan fault : ofAllRounds) {

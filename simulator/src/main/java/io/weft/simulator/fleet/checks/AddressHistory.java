@@ -36,7 +36,7 @@ public final class AddressHistory {
   private final HistoryRecorder history;
   private final InvariantMonitor monitor;
 
-  /** Acknowledged and not detached since, by ID. */
+  /** The endpoints that were acknowledged and not detached since, by ID. */
   private final Map<String, Attached> live = new TreeMap<>();
 
   private int calls;
@@ -55,7 +55,7 @@ public final class AddressHistory {
       history.ok(user, f, asked);
     }
 
-    /** A refusal may follow a partial effect. */
+    /** Records a refusal as indeterminate, because the request may have had a partial effect. */
     public void refused(String why) {
       history.info(user, f, why);
     }
@@ -94,7 +94,10 @@ public final class AddressHistory {
     return port != null && monitor.ways().isThere(each.host(), port);
   }
 
-  /** To the checkers, this is a detach with an unknown outcome. */
+  /**
+   * Records each lost endpoint as a detach with an unknown outcome, so that the checkers accept its
+   * loss.
+   */
   private void excuse(Predicate<Attached> lost) {
     for (Attached each : live.values().stream().filter(lost).toList()) {
       fleet.findings().exempt(Exemption.ADDRESS_HISTORY);

@@ -93,7 +93,10 @@ final class AddressMonitor {
         || (quorum.isExcused() && fleet.disruptions().everLost(host.number));
   }
 
-  /** An ephemeral host may keep reassigned addresses only while its kernel passes no frames. */
+  /**
+   * Whether an ephemeral host's kernel passes no frames. Only then may the host keep addresses that
+   * were reassigned.
+   */
   private boolean hasExpired(FleetHost host) {
     return host.disk().identity != null
         && truth.view().grant(host.identity()).filter(Grant::isEphemeral).isPresent()

@@ -15,7 +15,7 @@ import java.util.List;
 final class AvailabilityMonitor {
   private static final String INVARIANT = "INV-RAFT-2";
 
-  /** A link's timeout, and as long again for an election. */
+  /** The time that a quorum has to commit: a link's timeout, and as long again for an election. */
   private static final long BOUND_MILLIS = 30_000;
 
   /** A write fails within this time, so a longer silence means that no client is waiting. */

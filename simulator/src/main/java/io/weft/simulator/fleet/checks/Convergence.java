@@ -205,7 +205,10 @@ public final class Convergence {
     return same;
   }
 
-  /** A voter removed while it was down may still consider itself one. */
+  /**
+   * Checks that the leader's configuration has every running host that should vote. A voter removed
+   * while it was down may still consider itself one.
+   */
   private void counted(FleetHost leader, List<NodeId> voters, List<FleetHost> core, Unmet missing) {
     List<NodeId> wanted = monitor.truth().view().wantedVoters();
     for (FleetHost host : core) {
@@ -218,7 +221,10 @@ public final class Convergence {
     }
   }
 
-  /** The registry and the CA key depend on one host only if the operator chose that. */
+  /**
+   * Checks that the registry and the CA key depend on a single host only if the operator chose
+   * that.
+   */
   private void redundancy(FleetHost leader, List<FleetHost> core, Unmet missing) {
     RegistryView view = monitor.truth().view();
     VoterPolicy policy = view.voterPolicy();

@@ -20,10 +20,16 @@ import java.util.stream.Stream;
 final class DomainMonitor {
   private static final long TTL_SECONDS = 5;
 
-  /** Half of the promised hour, because a host's clock may run fast. */
+  /**
+   * How long a DNS answer's addresses must stay allowed: half of the documented hour, because a
+   * host's clock may run fast.
+   */
   private static final long CACHE_NANOS = 1_800_000_000_000L;
 
-  /** Older answers may be evicted for a name with more addresses, or a client with more answers. */
+  /**
+   * The most addresses per name that must all stay allowed. Older DNS answers may be evicted for a
+   * name with more, or for a client with too many answers.
+   */
   private static final int STABLE_PER_NAME = 64;
 
   private static final int STABLE_PER_CLIENT = 512;
@@ -44,7 +50,10 @@ final class DomainMonitor {
   private final Map<FeatureWork.Resolve, Long> served = new LinkedHashMap<>();
   private final Map<Container, Client> clients = new LinkedHashMap<>();
 
-  /** Both ends of every answer on a host. Each of its endpoints tries them all. */
+  /**
+   * By host, the first and last address of every DNS answer. Each of the host's endpoints probes
+   * them all.
+   */
   private final Map<FleetHost, Set<IpAddress>> probes = new LinkedHashMap<>();
 
   DomainMonitor(Fleet fleet, Containers containers, PolicyOracle policies) {
@@ -183,7 +192,10 @@ final class DomainMonitor {
     return new DomainOracle(policies, filter(container.host).highestRevision(), container);
   }
 
-  /** {@link PolicyMonitor} tries the network's own addresses, which no name may open. */
+  /**
+   * Whether an address is outside the container's subnet. {@link PolicyMonitor} checks those
+   * inside, which no domain rule may allow.
+   */
   private static boolean isOutside(Container container, IpAddress address) {
     int length = container.port.order().addresses().getFirst().length();
     return !IpPrefix.around(container.ip, length).contains(address);

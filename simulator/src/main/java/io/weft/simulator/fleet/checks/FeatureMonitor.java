@@ -158,7 +158,7 @@ public final class FeatureMonitor implements Probes {
     return now < fault.atMillis() || now >= end + boundMillis || (constant && inPlace);
   }
 
-  /** The promises that are due and not kept now. */
+  /** The guarantees that should hold now, but do not. */
   List<Lapse> lapses() {
     if (!used) {
       return List.of();

@@ -170,12 +170,18 @@ final class ForwardingChecks {
     }
   }
 
-  /** A frame opens an on-demand tunnel, so in a large fleet only some hosts send to all others. */
+  /**
+   * Whether to trace a frame between two hosts. A frame opens an on-demand tunnel, so in a large
+   * fleet only some hosts send to all others.
+   */
   private boolean isWalked(FleetHost from, FleetHost to) {
     return fleet.audits(from) || to.number == from.number + 1;
   }
 
-  /** A walk depends on its sender only through the port's state, so one of each state suffices. */
+  /**
+   * One endpoint for each network and port state, since a packet walk depends on nothing else about
+   * its sender.
+   */
   private static Collection<LocalEndpoint> distinctSenders(FleetHost host) {
     Map<String, LocalEndpoint> byState = new TreeMap<>();
     for (LocalEndpoint sender : Objects.requireNonNull(host.core()).localEndpoints()) {

@@ -114,7 +114,10 @@ public final class FrameWatch {
     return unknown ? Exemption.PEER_UNKNOWN : null;
   }
 
-  /** Whether a fault began a whole absence ago, less the second by which a renewal can be late. */
+  /**
+   * Whether an ephemeral host may have expired: a recent fault began at least its absence limit
+   * ago, less the second by which a renewal can be late.
+   */
   private boolean mayHaveExpired(FleetHost host) {
     WorkerSpec worker = host.spec.worker();
     if (worker == null || worker.ephemeralMillis() == 0) {
@@ -124,7 +127,10 @@ public final class FrameWatch {
     return fleet.disruptions().recent(fault -> fault.fromNanos() <= latestNanos);
   }
 
-  /** Any further fault may delay the recovery. */
+  /**
+   * Whether an outage may continue: it is within the recovery bound, or a recent fault may have
+   * delayed the recovery.
+   */
   private boolean mayLast() {
     Disruptions faults = fleet.disruptions();
     long lastedNanos = fleet.world().nowNanos() - workedNanos;

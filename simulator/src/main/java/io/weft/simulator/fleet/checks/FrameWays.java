@@ -32,7 +32,9 @@ public final class FrameWays {
     }
   }
 
-  /** A restarted agent drops inherited tunnels to unknown hosts between these two times. */
+  /**
+   * The earliest time after a restart at which an agent drops inherited tunnels to unknown hosts.
+   */
   private static final long GRACE_NANOS = 40_000_000_000L;
 
   private static final long SETTLED_NANOS = 55_000_000_000L;
@@ -44,7 +46,7 @@ public final class FrameWays {
   /** Endpoints being detached; peers may learn of it before the interfaces are removed. */
   private final Set<String> leaving = new TreeSet<>();
 
-  /** A detach that was refused may still take effect. */
+  /** All endpoints with a detach request, since one that was refused may still take effect. */
   private final Set<String> everDetached = new TreeSet<>();
 
   /** The last restart time of each host that has stopped. */
@@ -117,7 +119,10 @@ public final class FrameWays {
                     && fault.fromNanos() <= restarted);
   }
 
-  /** In a cluster with workers, an admin that the replica lacks has an empty scope too. */
+  /**
+   * Whether a scope may restrict the peer's frames. In a cluster with workers, an admin that is
+   * missing from a replica has an empty scope there.
+   */
   private boolean mayBeScoped(FleetHost peer) {
     return !peer.spec.isAdmin()
         || (fleet.hosts().stream().anyMatch(host -> !host.spec.isAdmin())
@@ -198,7 +203,10 @@ public final class FrameWays {
         && port.equals(host.kernel().ports().get(id));
   }
 
-  /** A removed host's blocks may have been reassigned before it returned. */
+  /**
+   * Whether the host holds the leases for an endpoint's addresses. A removed host's blocks may have
+   * been reassigned before it returned.
+   */
   private boolean isLeased(FleetHost host, EndpointRecord endpoint) {
     return endpoint.ips().stream()
         .allMatch(

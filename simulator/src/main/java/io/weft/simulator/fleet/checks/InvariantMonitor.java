@@ -67,7 +67,7 @@ public final class InvariantMonitor implements HostMonitor {
 
   private @Nullable FleetHost currentHost;
 
-  /** By host and process, since counters restart at 0. */
+  /** Gossip counters by host and process, since they restart at 0. */
   private final SortedMap<String, GossipCounts> counts = new TreeMap<>();
 
   public InvariantMonitor(Fleet fleet) {
@@ -172,7 +172,10 @@ public final class InvariantMonitor implements HostMonitor {
         .event(fleet.world().nowNanos(), "engine-task-failed", host.number, error.toString());
   }
 
-  /** Atomix wraps what fails during a change of role. */
+  /**
+   * Whether an error or any of its causes is an I/O failure. Atomix wraps exceptions thrown during
+   * a role change.
+   */
   private static boolean isIoFailure(@Nullable Throwable error) {
     return error != null
         && (error instanceof UncheckedIOException || isIoFailure(error.getCause()));

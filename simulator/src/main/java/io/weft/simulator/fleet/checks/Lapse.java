@@ -4,8 +4,8 @@ import io.weft.simulator.fleet.model.FleetHost;
 import java.util.List;
 
 /**
- * A promise that a host does not keep right now. It becomes a violation if it lasts.
+ * A guarantee that a host currently fails to meet. It becomes a violation if it lasts.
  *
- * @param subject equal for as long as the same promise is due
+ * @param subject identifies the same lapse across checks
  */
 record Lapse(String invariant, FleetHost host, List<Object> subject, String detail) {}

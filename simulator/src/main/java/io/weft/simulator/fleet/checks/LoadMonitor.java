@@ -19,7 +19,10 @@ public final class LoadMonitor {
   private static final long WINDOW_NANOS = 5_000_000_000L;
   private static final double TOLERANCE = 2;
 
-  /** An earlier baseline includes the joins, and is too lenient to count as a test. */
+  /**
+   * The startup period. A baseline from this period includes the joins, and is too lenient to
+   * exercise the invariant.
+   */
   private static final long STARTUP_NANOS = 19_000_000_000L;
 
   private record Sample(long atNanos, long workNanos) {}
@@ -83,7 +86,7 @@ public final class LoadMonitor {
     }
   }
 
-  /** A quota that leaves enough room is no excuse. */
+  /** Whether a fault excuses high CPU use. A CPU quota with enough headroom does not. */
   private boolean disturbs(Disruptions.Disruption fault) {
     return !(fault.fault() instanceof FaultSpec.Cpu quota)
         || quota.coresPerHost() <= TOLERANCE * idleCores;

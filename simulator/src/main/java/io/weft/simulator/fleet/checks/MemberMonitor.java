@@ -61,7 +61,10 @@ final class MemberMonitor {
     }
   }
 
-  /** With neither its disk nor its clock, a host learns its last generation only from its peers. */
+  /**
+   * Whether a host may not know its last generation yet. After a full disk and a backward clock
+   * jump, it can learn that only from its peers.
+   */
   private boolean mayNotKnowGeneration(FleetHost subject, Member held) {
     long runningNanos = fleet.world().nowNanos() - startedNanos.getOrDefault(held.id(), 0L);
     return held.generation() < Generations.afterRun(unsaved.getOrDefault(held.id(), 0L))

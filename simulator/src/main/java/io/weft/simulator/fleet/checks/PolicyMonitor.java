@@ -27,7 +27,10 @@ final class PolicyMonitor {
   /** Only a host's oldest and newest endpoints are checked, each against all peers. */
   private static final int MAX_LOCAL = 16;
 
-  /** A restarted agent keeps its peers for 45 s of its own clock, which may run fast. */
+  /**
+   * How long inherited rules are checked. A restarted agent keeps its peers for 45 s of its own
+   * clock, which may run fast.
+   */
   private static final long TAKEOVER_NANOS = 30_000_000_000L;
 
   private record Pair(Container local, PolicyDirection direction, Container peer) {}
@@ -153,7 +156,8 @@ final class PolicyMonitor {
   }
 
   /**
-   * A host whose agent is down applies nothing, so a change at the other end triggers its check.
+   * Checks other hosts' rules against this host's reused addresses. A host whose agent is down
+   * applies nothing, so it never triggers a check itself.
    */
   private void checkNewOwners(FleetHost host) {
     List<Container> reused = containers.on(host).stream().filter(c -> c.owners.size() > 1).toList();
@@ -171,7 +175,10 @@ final class PolicyMonitor {
     }
   }
 
-  /** Held frames have passed their sender's rules, and now meet only the receiver's. */
+  /**
+   * Checks the frames that waited for a tunnel. They have already passed the sender's rules, so
+   * only the receiver's still apply.
+   */
   private void tunnelOpened(Pair pair, long held) {
     if (held != 0) {
       fleet.findings().mark("stale-frame-held");

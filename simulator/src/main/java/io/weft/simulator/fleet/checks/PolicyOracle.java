@@ -150,7 +150,10 @@ public final class PolicyOracle {
         .toList();
   }
 
-  /** An endpoint that no policy isolates has one rule, which allows everything. */
+  /**
+   * The rules for an endpoint in one direction. If no policy isolates it, this is one rule that
+   * allows everything.
+   */
   private static List<FeatureWork.Rule> applicable(
       Revision revision, Container local, PolicyDirection direction) {
     boolean isolated = false;

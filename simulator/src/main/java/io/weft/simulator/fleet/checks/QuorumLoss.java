@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * configuration of hosts that were already destroyed is not excused.
  */
 final class QuorumLoss {
-  /** A leader may count on a destroyed host until their link times out. */
+  /** How long a leader may be unaware that a host was destroyed: the link timeout. */
   private static final long UNNOTICED_NANOS = 15_000_000_000L;
 
   private record Configuration(List<NodeId> voters, long proposedNanos) {}

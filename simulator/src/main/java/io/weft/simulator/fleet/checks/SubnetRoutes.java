@@ -128,7 +128,10 @@ public final class SubnetRoutes {
         .isPresent();
   }
 
-  /** An advertisement ends with its network, its host's membership or its host's endpoint file. */
+  /**
+   * Whether a route should still be advertised. An advertisement ends with its network, its host's
+   * membership or its host's endpoint file.
+   */
   private boolean stands(FleetHost host, Confirmed route) {
     return host.identity().equals(route.identity())
         && !truth.isOverruled(route.identity(), route.index())

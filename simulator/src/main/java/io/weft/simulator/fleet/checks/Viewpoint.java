@@ -20,7 +20,7 @@ record Viewpoint(
     Set<FleetHost> hosts,
     List<Container> containers,
     boolean quorum) {
-  /** Its oldest container in a network. */
+  /** The host's oldest container in a network. */
   Optional<Container> client(String network) {
     return containers.stream()
         .filter(c -> c.host == host && c.order.network().equals(network))

@@ -47,7 +47,7 @@ final class WorkerMonitor {
     rogues = workers.stream().filter(host -> host.spec.isRogue()).toList();
   }
 
-  /** Takes each entry at its first commit. */
+  /** Checks each log entry at its first commit. */
   void committed(byte[] command, byte[] result) {
     if (workers.isEmpty()) {
       return;
@@ -88,7 +88,10 @@ final class WorkerMonitor {
             .allMatch(fault -> FleetHost.millis(fault.atMillis()) > fleet.world().nowNanos());
   }
 
-  /** A host reports this event when it drops a keyring that it would have used without a quorum. */
+  /**
+   * Reports a violation if a dropped keyring was the rogue's, since the host would have used it
+   * without a quorum.
+   */
   void keyringDropped(FleetHost host, HostEvent event) {
     if (event.subject().equals("revision " + RogueWorker.INDEX)) {
       fleet.findings().violated(PEERS, host, "held a worker's false keyring");

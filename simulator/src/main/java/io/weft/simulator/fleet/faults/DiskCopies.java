@@ -142,7 +142,10 @@ final class DiskCopies {
     }
   }
 
-  /** The new machine reaches every running host except an isolated original. */
+  /**
+   * What the hosts report about the original's identity. The new machine reaches every running host
+   * except an isolated original.
+   */
   private List<Sighting> sightings(FleetHost original) {
     List<FleetHost> running = fleet.running();
     boolean reachable =

@@ -38,7 +38,10 @@ record FaultLines(Fleet fleet, FaultSpec fault, int number) {
     return lines;
   }
 
-  /** A history has no routes; {@code FrameWatch} checks the same frames hop by hop. */
+  /**
+   * Whether frames may take indirect routes during the fault. A history records no routes, so
+   * {@code FrameWatch} checks such frames hop by hop.
+   */
   private boolean mayMeetDetours() {
     return !fleet.scenario().nats().isEmpty()
         || !fleet.scenario().links().isEmpty()

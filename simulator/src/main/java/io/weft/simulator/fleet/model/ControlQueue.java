@@ -18,7 +18,10 @@ final class ControlQueue {
   private static final long STALE_NANOS = 5_000_000_000L;
   private static final long SAMPLE_NANOS = 500_000_000L;
 
-  /** Stands for the startup, whose waits the core learns of before its first dial. */
+  /**
+   * The control steps charged for startup, so that the core has measured its CPU wait before its
+   * first dial.
+   */
   private static final int STARTUP_STEPS = 50;
 
   private record Queued(HostInput input, long sinceNanos) {}

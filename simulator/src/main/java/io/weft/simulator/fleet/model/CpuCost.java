@@ -7,10 +7,10 @@ package io.weft.simulator.fleet.model;
 public enum CpuCost {
   /** One wake-up of the control thread. */
   STEP(6_800, 1_000),
-  /** Sent or received. */
+  /** One datagram, sent or received. */
   DATAGRAM(200, 170),
   MESSAGE(520, 280),
-  /** Made or verified. */
+  /** One signature, created or verified. */
   SIGNATURE(2_600, 1_300),
   KEY_EXCHANGE(14_000, 3_000),
   HANDSHAKE(55_000, 17_000);

@@ -45,7 +45,7 @@ public final class Disruptions {
       return blocks(protocol, one, other) || blocks(protocol, other, one);
     }
 
-    /** Whether it takes away its hosts' data planes, addresses or memberships. */
+    /** Whether the fault takes away its hosts' data planes, addresses or memberships. */
     public boolean losesHost() {
       return fault instanceof FaultSpec.Crash crash
           ? crash.loseUnsynced() || crash.tornWrite()
@@ -126,12 +126,12 @@ public final class Disruptions {
     return world.nowNanos() > quietFrom + recoveryNanos();
   }
 
-  /** Whether such a fault was in place at or after this time. */
+  /** Whether a matching fault was active at or after this time. */
   public boolean since(long nanos, Predicate<Disruption> such) {
     return all.stream().anyMatch(each -> each.untilNanos() >= nanos && such.test(each));
   }
 
-  /** Whether such a fault is in place, or ended within the scenario's convergence bound. */
+  /** Whether a matching fault is active, or ended within the scenario's convergence bound. */
   public boolean recent(Predicate<Disruption> such) {
     return since(world.nowNanos() - recoveryNanos(), such);
   }

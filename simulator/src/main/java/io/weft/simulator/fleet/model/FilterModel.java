@@ -105,7 +105,10 @@ public final class FilterModel {
     return delivered;
   }
 
-  /** Deletes the plain copy. The owned one decides until the agent's next write restores it. */
+  /**
+   * Deletes the unowned policy tables, as {@code nft flush ruleset} does. The process-owned copy
+   * enforces the policy until the agent's next write restores them.
+   */
   public void flushRuleset() {
     kernel.nftables().tamper(TABLE, TableEditor::delete);
     kernel.nftables().tamper(Table.inet(TABLE.name()), TableEditor::delete);
@@ -121,7 +124,10 @@ public final class FilterModel {
     return stale;
   }
 
-  /** Rises with each change, and with each failed pass, which may leave a port without rules. */
+  /**
+   * A counter that rises with each change, and with each failed reconcile, which may leave a port
+   * without rules.
+   */
   public long version() {
     return kernel.nftables().generation() + failedPasses;
   }

@@ -372,7 +372,7 @@ public final class FleetHost implements Machine {
         });
   }
 
-  /** The address that stands for another host in its forwarding entries. */
+  /** The address that stands for another host in this host's forwarding entries. */
   public InetAddress vtepOf(FleetHost other) {
     return vtepOf(other.identity(), other.address().ip());
   }
@@ -383,8 +383,9 @@ public final class FleetHost implements Machine {
   }
 
   /**
-   * Aliases arise behind NATs, and when a reinstalled host may be a worker and so cannot displace
-   * its former identity. Elsewhere the checks need not trust the agent.
+   * Whether the peer at this address may need a VTEP alias: behind NATs, or when a reinstalled host
+   * may be a worker and so cannot displace its former identity. Otherwise the checks need not trust
+   * the agent's choice of VTEP.
    */
   private boolean mayNeedAlias(InetAddress at) {
     return !environment.scenario().nats().isEmpty()
@@ -482,7 +483,7 @@ public final class FleetHost implements Machine {
     return core != null && core.controller(Topology.class).isSparse();
   }
 
-  /** Whether it has no tunnel to the other because nothing needs one. */
+  /** Whether this host has no tunnel to the other because no traffic needs one. */
   public boolean tunnelIsIdle(FleetHost to) {
     return core != null && core.tunnelIsIdle(to.identity());
   }

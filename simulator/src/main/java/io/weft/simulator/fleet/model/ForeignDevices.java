@@ -37,7 +37,7 @@ public final class ForeignDevices {
     before = of(kernel.snapshot());
   }
 
-  /** Whether they are unchanged. */
+  /** Whether the foreign devices are unchanged in this snapshot. */
   boolean areIn(KernelSnapshot state) {
     return of(state).equals(before);
   }

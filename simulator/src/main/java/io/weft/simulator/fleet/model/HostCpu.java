@@ -46,7 +46,7 @@ public final class HostCpu {
     return nanos;
   }
 
-  /** How often the running process has done this. */
+  /** How often the running process has performed an operation. */
   @SuppressWarnings("EnumOrdinal")
   public long count(CpuCost operation) {
     return runs[operation.ordinal()];

@@ -23,7 +23,10 @@ public final class HostDisk {
   public Identities.@Nullable Made identity;
   public long generation;
 
-  /** Ahead of {@link #generation} after a start on a full disk, until the next save. */
+  /**
+   * The running process's generation. It is ahead of {@link #generation} after a start on a full
+   * disk, until the next save.
+   */
   long runningGeneration;
 
   public Instance instance = Instance.UNKNOWN;

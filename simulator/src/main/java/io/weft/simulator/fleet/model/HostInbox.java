@@ -118,7 +118,7 @@ final class HostInbox implements FabricHost {
     }
   }
 
-  /** Link events wait for the transport thread, behind its handshakes. */
+  /** Queues a link event on the transport thread, behind any handshakes. */
   private void put(HostInput input) {
     long nanos = input instanceof HostInput.Message ? host.cpu().charge(CpuCost.MESSAGE) : 0;
     host.cpu().transport.run(nanos, () -> host.put(host.life(), input));

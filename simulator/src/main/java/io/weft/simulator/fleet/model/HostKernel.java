@@ -48,8 +48,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A host's kernel with the production reconcilers before it, in the order of the kernel driver:
- * guard, associations, networks. It outlives the process, but not the machine's power.
+ * A host's model kernel, driven by the production reconcilers in the kernel driver's order: guard,
+ * security associations, networks. Its state survives a process exit, but not a power loss.
  */
 public final class HostKernel {
   static final int VXLAN_PORT = 7943;
@@ -171,7 +171,7 @@ public final class HostKernel {
     scopes = Map.of();
   }
 
-  /** Says what failed. */
+  /** Reconciles the kernel with the desired state, and returns the failures. */
   List<PlanFailure> apply(DesiredState desired) {
     holdsFrames = desired.forwarding().onDemand();
     features.route(desired);
@@ -291,7 +291,7 @@ public final class HostKernel {
     return devices.toApplyReport().failures();
   }
 
-  /** INV-SEC-1: no VXLAN device is up without the blocks in front of it. */
+  /** INV-SEC-1: no VXLAN device is up without the XFRM policies that block plaintext. */
   private void checkGuarded() {
     long guards = xfrm.policies().stream().filter(p -> p.rule() instanceof Policy.Block).count();
     if (guards < GUARDS
@@ -302,7 +302,7 @@ public final class HostKernel {
     }
   }
 
-  /** Makes an endpoint's interfaces; null, or why not. */
+  /** Creates an endpoint's interfaces. Returns an error message, or null on success. */
   @Nullable String attach(WireOrder order) {
     String name = DeviceNames.port(order.endpointId());
     if (kernel.link(name).isPresent()) {
@@ -355,7 +355,7 @@ public final class HostKernel {
     return holdsFrames;
   }
 
-  /** Whether it has an outbound key that the other kernel accepts. */
+  /** Whether this kernel has an outbound key that the other accepts. */
   public boolean hasKeyTo(HostKernel other) {
     return xfrm.specs().stream()
         .anyMatch(sa -> sa.source().equals(local) && other.xfrm.has(other.local, sa.keys()));
@@ -397,7 +397,7 @@ public final class HostKernel {
     return new ForwardingIndex(kernel.snapshot());
   }
 
-  /** INV-NET-5: whether every port hangs on the bridge of its own network, and no other. */
+  /** INV-NET-5: checks that every port is attached to the bridge of its own network. */
   public void checkNetworks(SortedMap<String, Integer> vniOfEndpoint) {
     for (Port port : ports.values()) {
       String master = link(DeviceNames.port(port.endpointId())).master();

@@ -47,7 +47,7 @@ public final class Identities {
       return request.clone();
     }
 
-    /** With the certificates that a join returned, which may be those of a later CA. */
+    /** A copy with the certificates that a join returned, which may be those of a later CA. */
     Made certified(byte[] own, byte[] ca) {
       try {
         return new Made(

@@ -93,7 +93,7 @@ final class Joining {
     grant = next;
   }
 
-  /** Starts over, with only these members. */
+  /** Restarts the join, using only the matching members. */
   void through(Predicate<HostCore> members) {
     eligible = members;
     attempt();

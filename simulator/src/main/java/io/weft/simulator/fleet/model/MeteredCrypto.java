@@ -7,7 +7,7 @@ import io.weft.security.tunnel.KeyExchange;
 import java.security.GeneralSecurityException;
 import org.jspecify.annotations.Nullable;
 
-/** Charges the simulator's cheap cryptography what the real one costs. */
+/** Wraps the simulator's fake cryptography, and charges the CPU time of the real operations. */
 record MeteredCrypto(HostCpu cpu, RecordSigner signer, KeyExchange exchange)
     implements RecordSigner, KeyExchange {
   @Override

@@ -18,7 +18,10 @@ public final class RelayGraph {
   /** The documented limit of a route. */
   private static final int MAX_RELAYS = 6;
 
-  /** Links over a lossier or slower path break too often to promise anything. */
+  /**
+   * The highest loss rate of a usable path. Links over a lossier or slower path break too often to
+   * guarantee delivery.
+   */
   private static final double MAX_LOSS = 0.05;
 
   private static final long MAX_LATENCY_MICROS = 500_000;

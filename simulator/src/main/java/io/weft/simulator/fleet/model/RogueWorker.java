@@ -70,10 +70,10 @@ public final class RogueWorker implements Controller {
   /** A registry index that no run reaches. */
   public static final long INDEX = 1_000_000_000;
 
-  /** Where it claims that other hosts run. */
+  /** The address at which the rogue claims that copies of other hosts run. */
   public static final PeerAddress COPY = PeerAddress.parse("0.0.0.66:7940");
 
-  /** Where it claims that other hosts have moved. */
+  /** The address to which the rogue claims that other hosts have moved. */
   public static final PeerAddress MOVED = PeerAddress.parse("0.0.0.67:7940");
 
   private static final int COPY_ROUNDS = 11;
@@ -92,7 +92,7 @@ public final class RogueWorker implements Controller {
     context = cluster.context();
   }
 
-  /** Whether a log entry is one of its commands. */
+  /** Whether a log entry is one of the rogue's commands. */
   public static boolean sent(RegistryCodec.Envelope entry) {
     return ByteBuffer.wrap(entry.key().toByteArray()).getLong() == KEY_PREFIX;
   }
@@ -179,7 +179,10 @@ public final class RogueWorker implements Controller {
     return RegistryCodec.encode(key.array(), cluster.replica().index(), command);
   }
 
-  /** A host that watches this one would install the snapshot. */
+  /**
+   * Claims to be the leader and sends a forged registry snapshot, which a host that replicates from
+   * this one would install.
+   */
   private void poseAsLeader() {
     HostCore core = Objects.requireNonNull(host.core());
     var record =
@@ -228,7 +231,9 @@ public final class RogueWorker implements Controller {
     context.gossip(new GossipInput.PutRecord(Reachability.KEY, report.encode()));
   }
 
-  /** Once in the origin's name, and once as if relaying for it. */
+  /**
+   * Sends two forged relay setups: one in the origin's name, and one as if relaying for the origin.
+   */
   private void forgeRelaySetup() {
     List<NodeId> peers = new ArrayList<>(cluster.directory().hosts().keySet());
     if (peers.size() < 3) {
@@ -281,7 +286,10 @@ public final class RogueWorker implements Controller {
     }
   }
 
-  /** Tells a host twice that it runs at a lower address, as a copy that outbids it would. */
+  /**
+   * Sends a host two claims that it also runs at a lower address, as a clone that competes for its
+   * identity would.
+   */
   private void claimCopy() {
     Member victim = cluster.directory().member(inTurn(cluster.links().up())).orElse(null);
     if (victim == null || round % COPY_ROUNDS != 0) {
@@ -297,7 +305,10 @@ public final class RogueWorker implements Controller {
     cluster.links().send(victim.id(), Channel.GOSSIP, new GossipCodec().encode(message));
   }
 
-  /** Tells one host that another has moved, on its own link and in the other's name. */
+  /**
+   * Sends one host a false claim that another has moved, both on the rogue's own link and in a
+   * datagram in the victim's name.
+   */
   private void claimMove() {
     List<Member> peers = cluster.directory().others();
     if (peers.size() < 2) {
@@ -323,7 +334,10 @@ public final class RogueWorker implements Controller {
     context.out().sendDatagram(receiver.address(), impostor(victim.id()).seal(forged));
   }
 
-  /** A host with a stale replica would believe the claim, as SECURITY.md says. */
+  /**
+   * Whether a host authenticates gossip senders yet. One with a stale replica would accept a forged
+   * claim, as SECURITY.md says.
+   */
   private boolean authenticates(NodeId id) {
     return host.peers().stream()
         .map(Machine::core)

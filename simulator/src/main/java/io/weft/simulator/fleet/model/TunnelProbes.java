@@ -33,7 +33,10 @@ public final class TunnelProbes {
     walk = new PacketWalk(new UnderlayWalk(fleet, true));
   }
 
-  /** Probes slow a run down, and decide nothing on a flat, intact underlay. */
+  /**
+   * Starts the probes only if the scenario needs them. They slow a run down, and change nothing on
+   * a flat, intact underlay.
+   */
   public void startIfNeeded() {
     Scenario scenario = fleet.scenario();
     if (!scenario.nats().isEmpty()
@@ -45,7 +48,7 @@ public final class TunnelProbes {
     }
   }
 
-  /** Runs them whatever the scenario. */
+  /** Starts the probes, whatever the scenario. */
   public void start() {
     if (ticks == 0) {
       tick();

@@ -57,7 +57,7 @@ public final class UnderlayWalk {
     this.fleet = fleet;
   }
 
-  /** IP protocol 50, which crosses no NAT and no relay. */
+  /** Follows a packet of IP protocol 50, which crosses no NAT and no relay. */
   Outcome raw(FleetHost from, InetAddress to, int bytes) {
     Addressing addressing = fleet.fabric().addressing();
     int number = addressing.hostAt(from.number, to);

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Simulated clients that attach, move and detach endpoints, and retry refusals. */
 final class EndpointClients {
-  /** A moved address may still be held by its old owner. */
+  /** The attempt limit for a move, since the old owner may still hold the address. */
   private static final int MOVE_TRIES = 10;
 
   private static final long NANOS_PER_MILLI = 1_000_000L;
@@ -200,7 +200,10 @@ final class EndpointClients {
     }
   }
 
-  /** A moved address changes its labels, which shows who still trusts its former owner. */
+  /**
+   * Chooses the labels of a moved address's next owner. Changing them exposes hosts that still
+   * apply the former owner's rules.
+   */
   private Template nextOwner(Work.Move work) {
     List<Template> templates =
         fleet.scenario().steps(Work.Attach.class).stream()

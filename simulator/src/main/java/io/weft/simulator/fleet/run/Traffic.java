@@ -97,7 +97,7 @@ final class Traffic {
   private final class Conversation {
     private final List<Flow> flows = new ArrayList<>();
 
-    /** A flow ends with either of its endpoints. */
+    /** The flows whose two endpoints still exist. */
     private final List<Flow> active = new ArrayList<>();
 
     private final Map<Flow, FrameWatch> watches = new LinkedHashMap<>();
@@ -156,7 +156,10 @@ final class Traffic {
       }
     }
 
-    /** The model's capture drops nothing, and no plaintext is injected. */
+    /**
+     * Records the round's results. The model's capture drops nothing, so it needs no plaintext
+     * control packets.
+     */
     void endRound() {
       List<Flow.Told> results = flows.stream().map(flow -> flow.drain(beganNanos)).toList();
       TrafficResult.Capture capture =
