@@ -27,11 +27,11 @@ public final class Agents {
   private final Cluster cluster;
   private final String name;
 
-  /** The PIDs of the agents that were started last, as their hosts know them. */
+  /** The PID of each host's latest agent, in that host's PID namespace. */
   private final SortedMap<String, String> pids = new TreeMap<>();
 
   /**
-   * Agents that do not run yet.
+   * Prepares the agents without starting them.
    *
    * @param name the name of the cluster that they will form
    */
@@ -41,7 +41,8 @@ public final class Agents {
   }
 
   /**
-   * Makes the first host the first node, joins all others by a token, and starts every agent.
+   * Bootstraps the cluster on the first host, joins the others with a token, and starts every
+   * agent.
    *
    * @throws ClusterException when a command fails, or not every agent sees all alive in time
    */
@@ -90,9 +91,9 @@ public final class Agents {
   }
 
   /**
-   * Starts a host's agent, and waits until it answers.
+   * Starts a host's agent, and waits until it responds.
    *
-   * @throws ClusterException when it ends, or does not answer in time
+   * @throws ClusterException if it exits, or does not respond in time
    */
   public void start(String host) {
     String pid =
@@ -121,7 +122,7 @@ public final class Agents {
     cluster.exec(host, "kill", "-" + signal, pid(host)).outputOrThrow("kill -" + signal);
   }
 
-  /** The process id of the agent that was started last, as its host knows it. */
+  /** The PID of a host's latest agent, in that host's PID namespace. */
   public String pid(String host) {
     String pid = pids.get(host);
     if (pid == null) {
@@ -178,9 +179,9 @@ public final class Agents {
   }
 
   /**
-   * Waits until something holds; a failing command counts as not yet.
+   * Waits for a condition. A failing command counts as false.
    *
-   * @throws ClusterException when it does not hold in time; with the ends of the agents' logs
+   * @throws ClusterException on timeout, with the last lines of the agents' logs
    */
   public void await(String what, long limitMillis, BooleanSupplier holds) {
     long deadlineNanos = System.nanoTime() + limitMillis * 1_000_000;
@@ -200,7 +201,7 @@ public final class Agents {
         "timed out after " + limitMillis + " ms waiting until " + what + last + "\n" + logs());
   }
 
-  /** The ends of all agents' logs. */
+  /** The last lines of all agents' logs. */
   public String logs() {
     StringBuilder all = new StringBuilder();
     for (String host : cluster.hosts()) {

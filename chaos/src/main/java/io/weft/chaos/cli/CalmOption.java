@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 
 /** {@code --calm}, of a run and of a matrix. */
 final class CalmOption {
-  /** A round is kept in memory until it is checked. */
+  /** The longest calm period, limited because a round is kept in memory until it is checked. */
   private static final Duration LONGEST = Duration.ofHours(1);
 
   @Option(

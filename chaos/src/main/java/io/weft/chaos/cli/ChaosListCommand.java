@@ -30,7 +30,7 @@ final class ChaosListCommand implements Callable<Integer> {
     }
   }
 
-  /** All. */
+  /** The command's output. */
   record Lists(List<Entry> workloads, List<Entry> nemeses) {}
 
   @Override

@@ -102,7 +102,7 @@ final class ChaosMatrixCommand implements Callable<Integer> {
   @Option(names = "--dir", required = true, paramLabel = "DIR", description = "Output directory.")
   private Path directory = Path.of("");
 
-  /** One workload with one aim. */
+  /** One workload with one fault and target. */
   private record Cell(Workload workload, TargetedNemesis aim) {}
 
   @Override
@@ -176,7 +176,10 @@ final class ChaosMatrixCommand implements Callable<Integer> {
     private @Nullable Testbed stage;
     private ClusterSpec built = ClusterSpec.PLAIN;
 
-    /** Uses only what this cell needs, and not another cell's build or driver. */
+    /**
+     * Returns a cluster with exactly these features, so that a cell never inherits another's build
+     * or driver.
+     */
     Testbed now(ClusterSpec needed) {
       if (!needed.equals(built)) {
         end();

@@ -14,7 +14,7 @@ final class Exit {
 
   private Exit() {}
 
-  /** An unknown or empty result is not a pass. */
+  /** Combines outcomes into the worst one. An empty list is unknown, not a pass. */
   static Verdict.Outcome together(List<Verdict.Outcome> outcomes) {
     if (outcomes.contains(Verdict.Outcome.INVALID)) {
       return Verdict.Outcome.INVALID;

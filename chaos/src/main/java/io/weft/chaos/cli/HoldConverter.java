@@ -11,7 +11,7 @@ final class HoldConverter implements ITypeConverter<Hold> {
       "Fault duration, or a range to pick from at random (the first round uses the maximum);"
           + " default: 1s..30s, or for 'members' up to 10s per host plus 5s.";
 
-  /** A round is kept in memory until it is checked. */
+  /** The longest hold time, limited because a round is kept in memory until it is checked. */
   private static final long MOST_MILLIS = 3_600_000;
 
   @Override

@@ -49,7 +49,10 @@ record MatrixDirectory(Path directory) {
     }
   }
 
-  /** The runs of these plans; of several processes, one at a time makes what is missing. */
+  /**
+   * Opens or creates the runs for these plans, under a lock because several processes may share the
+   * matrix.
+   */
   List<RunDirectory> begin(List<RunPlan> plans) throws IOException {
     check();
     Files.createDirectories(directory);

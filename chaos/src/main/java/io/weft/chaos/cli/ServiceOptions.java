@@ -20,7 +20,7 @@ final class ServiceOptions {
   /** The backend name in the plan of a run on a live cluster. */
   static final String BACKEND = "service";
 
-  /** Set aside for benchmarks: RFC 2544, appendix C.2.2. */
+  /** The default subnet, which is reserved for benchmarks (RFC 2544, appendix C.2.2). */
   private static final String SUBNET = "198.18.0.0/16";
 
   private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
@@ -92,7 +92,7 @@ final class ServiceOptions {
     return new Access.Commands(stop, start);
   }
 
-  /** The nemesis unless another is named. */
+  /** The default nemesis: a rolling restart if agents may be stopped, otherwise none. */
   static String nemesis(Access access) {
     return access.commands() == null ? "none" : "roll";
   }

@@ -72,7 +72,10 @@ final class Testbed implements AutoCloseable {
     cluster.close();
   }
 
-  /** The process is exiting, so errors from the removed cluster are not reported. */
+  /**
+   * After Ctrl-C, blocks until the process exits, so that errors from the removed cluster are not
+   * reported.
+   */
   private void awaitEnd() {
     while (interrupted) {
       try {

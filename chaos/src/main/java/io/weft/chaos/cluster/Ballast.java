@@ -9,14 +9,17 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A file that takes all free blocks of a host's own file system.
+ * A file that uses all free blocks of a host's dedicated file system.
  *
- * @param disk where that is mounted
+ * @param disk the file system's mount point
  */
 public record Ballast(Path disk) {
   private static final int BLOCK_BYTES = 4096;
 
-  /** More than ext4 keeps back from fallocate(2) on a lab's disk. */
+  /**
+   * The most blocks to append after fallocate(2): more than ext4 withholds from that call on a
+   * lab's disk.
+   */
   private static final int MOST_BLOCKS = 16_384;
 
   /** Java reports ENOSPC only as the C library's message. */
@@ -25,8 +28,8 @@ public record Ballast(Path disk) {
   /**
    * Creates or removes the ballast file.
    *
-   * @throws ClusterException when the directory is no file system of its own, room does not come
-   *     back, or a write fails for another reason
+   * @throws ClusterException if the directory is not a separate file system, the space is not
+   *     freed, or a write fails for a reason other than ENOSPC
    */
   public void set(boolean full) {
     Path file = disk.resolve("ballast");
@@ -54,7 +57,8 @@ public record Ballast(Path disk) {
   /**
    * Fills any remaining space, and returns whether writing one more block then fails.
    *
-   * @throws ClusterException when a write fails for another reason: a broken disk is no full one
+   * @throws ClusterException if a write fails for a reason other than ENOSPC, since a broken disk
+   *     must not count as full
    */
   public boolean leavesNoRoom() {
     Path file = disk.resolve("ballast");
@@ -84,7 +88,7 @@ public record Ballast(Path disk) {
     return message.endsWith(NO_SPACE) || message.endsWith(noSpaceInThisLocale());
   }
 
-  /** The message may be localized, so get it from a write to full(4). */
+  /** The ENOSPC message, taken from a write to full(4) because it may be localized. */
   private static String noSpaceInThisLocale() {
     try {
       Files.write(Path.of("/dev/full"), new byte[1], StandardOpenOption.WRITE);

@@ -20,7 +20,7 @@ public interface Cluster extends AutoCloseable {
   String networkNamespace(String host);
 
   /**
-   * Runs a command on a host to its end.
+   * Runs a command on a host, and waits for it to exit.
    *
    * @throws ClusterException when it cannot be run at all
    */

@@ -4,12 +4,12 @@ package io.weft.chaos.cluster;
 public final class ClusterException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** With a message that says what failed. */
+  /** Creates an exception whose message says what failed. */
   public ClusterException(String message) {
     super(message);
   }
 
-  /** With a message that says what failed, and why. */
+  /** Creates an exception with a message and the underlying cause. */
   public ClusterException(String message, Throwable cause) {
     super(message, cause);
   }

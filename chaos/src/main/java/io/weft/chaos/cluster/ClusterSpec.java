@@ -31,11 +31,11 @@ public record ClusterSpec(Set<Part> parts, @Nullable Path otherBuild) {
     DISKS("--disks", "all agents share the machine's disk", "root", "loop devices", "e2fsprogs"),
     /** Fenced blocks are free again within a round. */
     SHORT_QUARANTINE("--quarantine=10s", "fenced blocks are quarantined for longer than a round"),
-    /** Associations and policies stand in the kernel. */
+    /** The kernel driver, which keeps IPsec associations and policies in the kernel. */
     KERNEL_DRIVER("--driver=kernel", "the driver cannot be chosen", "a kernel with ESP"),
     /** Every host but the first is behind a NAT. */
     NATS(null, "there are no NATs"),
-    /** Agents can call iptables: any lab's can. */
+    /** Agents can run iptables, as they can in any lab. */
     IPTABLES(null, "agents have no iptables", "iptables");
 
     private final @Nullable String labOption;
@@ -105,7 +105,7 @@ public record ClusterSpec(Set<Part> parts, @Nullable Path otherBuild) {
   }
 
   /**
-   * Refuses what containers do not have.
+   * Rejects the optional features, which the container backend does not support.
    *
    * @throws ApiException of kind USAGE, unless this is plain
    */

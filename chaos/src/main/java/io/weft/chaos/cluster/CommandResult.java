@@ -17,7 +17,7 @@ public record CommandResult(int exitCode, String output, String errors) {
    * The output of a command that must succeed.
    *
    * @param what the command's purpose, for the error
-   * @throws ClusterException when it did not end with 0
+   * @throws ClusterException if it did not exit 0
    */
   public String outputOrThrow(String what) {
     if (!ok()) {

@@ -37,7 +37,7 @@ public final class ContainerCluster implements Cluster {
 
   private final Network network;
 
-  /** Directories of a host that lie on this machine, by their path in the host. */
+  /** Each host's shared local directories, by their paths in its container. */
   private final Function<String, Map<String, Path>> shared;
 
   private final Map<String, GenericContainer<?>> containers = new LinkedHashMap<>();
@@ -49,7 +49,8 @@ public final class ContainerCluster implements Cluster {
   }
 
   /**
-   * Starts hosts named h1 to hN, with no agent running. They go with this process at the latest.
+   * Starts hosts named h1 to hN, with no agent running. They are removed at the latest when this
+   * process exits.
    *
    * @param image an image that the engine already has
    * @param count from 1 to {@value #MAX_HOSTS}

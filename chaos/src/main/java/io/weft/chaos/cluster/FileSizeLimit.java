@@ -8,8 +8,8 @@ import java.util.List;
 /**
  * Makes a process's writes fail as on a full disk, using RLIMIT_FSIZE.
  *
- * @param pid its ID where the command runs
- * @param inside the prefix that runs a command there
+ * @param pid the process's ID in its own PID namespace
+ * @param inside the prefix that runs a command in that namespace
  */
 public record FileSizeLimit(String pid, List<String> inside) {
   /** Copies the list. */
@@ -20,7 +20,7 @@ public record FileSizeLimit(String pid, List<String> inside) {
   /**
    * Imposes or lifts the file size limit.
    *
-   * @throws ApiException when the process is not there, or prlimit(1) is not
+   * @throws ApiException if the process has exited, or prlimit(1) is missing
    */
   public void set(boolean full) {
     List<String> command = new ArrayList<>(inside);

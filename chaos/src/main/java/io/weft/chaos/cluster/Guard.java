@@ -21,9 +21,9 @@ public final class Guard implements AutoCloseable {
   }
 
   /**
-   * Has a program of the class path run when this process has ended.
+   * Starts a guard that runs a Java program after this process exits.
    *
-   * @param main its class
+   * @param main the program's main class, on this process's class path
    */
   @SuppressWarnings("StartProcessWithoutWait")
   public static Guard runs(Class<?> main, String... arguments) {

@@ -29,7 +29,8 @@ public record HostNetwork(String path) {
   }
 
   /**
-   * Whether packets from there reach an address, and answers come back; no agent need be alive.
+   * Whether packets from this namespace reach an address and get a response. No agent needs to be
+   * running.
    *
    * @param protocol "udp" or "tcp"
    */

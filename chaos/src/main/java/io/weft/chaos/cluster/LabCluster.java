@@ -348,7 +348,7 @@ public final class LabCluster implements LiveCluster {
     return network(from).reaches(address(to), protocol);
   }
 
-  /** The command listens until its thread is interrupted. */
+  /** Captures packets with {@code weft lab wire}, which runs until its thread is interrupted. */
   @Override
   public Wire listen(String text) {
     AtomicReference<@Nullable JsonNode> heard = new AtomicReference<>();

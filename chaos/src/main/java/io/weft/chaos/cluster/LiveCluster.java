@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * effect is verified, or throws {@link io.weft.node.api.ApiException}.
  */
 public interface LiveCluster extends AutoCloseable {
-  /** How a host's agent is doing. */
+  /** The state of an agent's process. */
   enum State {
     RUNNING,
     FROZEN,
@@ -31,12 +31,12 @@ public interface LiveCluster extends AutoCloseable {
   /** The socket of a host's agent. */
   Path socket(String host);
 
-  /** Asks a host's agent. */
+  /** Returns an API client for a host's agent. */
   default ApiClient client(String host) {
     return new ApiClient(socket(host));
   }
 
-  /** The networks that are the run's own. */
+  /** The networks that the run may create and remove. */
   default Sandbox sandbox() {
     return Sandbox.ALL;
   }
@@ -54,7 +54,7 @@ public interface LiveCluster extends AutoCloseable {
     return most;
   }
 
-  /** How each host's agent is doing, in the hosts' order. */
+  /** The state of each host's agent, in host order. */
   List<State> states();
 
   /** Filters the hosts to those whose agents are running or frozen. */
@@ -94,10 +94,10 @@ public interface LiveCluster extends AutoCloseable {
   /** Sends SIGSTOP to these agents. */
   void freeze(List<String> hosts);
 
-  /** Lets frozen agents go on. */
+  /** Sends SIGCONT to these agents. */
   void thaw(List<String> hosts);
 
-  /** Gives these hosts other addresses; their agents are left to notice. */
+  /** Changes these hosts' addresses without notifying their agents. */
   void renumber(List<String> hosts);
 
   /** Offsets the wall clocks of these hosts' agents. It takes effect within two seconds. */
@@ -143,7 +143,7 @@ public interface LiveCluster extends AutoCloseable {
   /** Exhausts or restores the disk space of a host's agent. */
   void fillDisk(String host, boolean full);
 
-  /** Ends these agents at once, and has their disks lose all that was not synced. */
+  /** Kills these agents, and discards the unsynced writes on their disks. */
   void cutPower(List<String> hosts);
 
   /** Blocks all writes to these hosts' disks for the given time, and returns afterwards. */
@@ -187,18 +187,18 @@ public interface LiveCluster extends AutoCloseable {
    * Lets only hosts that share a group reach each other.
    *
    * @param groups may overlap; at least two
-   * @param oneWay lose only what the first group sends to the others
-   * @param only lose only this: "udp" or "tcp"; null for all
+   * @param oneWay drop only the packets from the first group to the others
+   * @param only the protocol to drop, "udp" or "tcp"; null for all
    */
   void partition(List<List<String>> groups, boolean oneWay, @Nullable String only);
 
-  /** Loses a share of what a host sends, and of what it is sent. */
+  /** Drops a percentage of a host's packets, in both directions. */
   void lose(String host, int percent);
 
-  /** Lifts every partition; losses go on. */
+  /** Heals every partition, but leaves packet loss in place. */
   void healCuts();
 
-  /** Lifts every partition and every loss. */
+  /** Heals every partition, and ends all packet loss. */
   void heal();
 
   /**
@@ -220,7 +220,7 @@ public interface LiveCluster extends AutoCloseable {
 
   /** A packet capture on the underlay. */
   interface Wire {
-    /** Ends it. */
+    /** Stops the capture and returns its counts. */
     Heard end();
   }
 
@@ -233,7 +233,7 @@ public interface LiveCluster extends AutoCloseable {
   /** Starts searching the underlay for a plaintext marker. */
   Wire listen(String text);
 
-  /** Adds what the agents wrote since the last time to a directory, one file a host. */
+  /** Appends the agents' new log output to one file per host in a directory. */
   void keepLogs(Path directory) throws IOException;
 
   /** Removes the cluster. Safe to call twice. */

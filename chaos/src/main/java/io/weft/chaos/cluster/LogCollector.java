@@ -14,7 +14,7 @@ import java.util.Map;
 public final class LogCollector {
   private final Map<Path, Long> kept = new HashMap<>();
 
-  /** Adds what is new in a log, if there is one, to its copy. */
+  /** Appends a log's new output to its copy. Does nothing if the log does not exist. */
   public void keep(Path log, Path copy) throws IOException {
     if (!Files.exists(log)) {
       return;

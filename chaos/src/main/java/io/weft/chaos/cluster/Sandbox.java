@@ -15,17 +15,17 @@ public record Sandbox(String prefix, String range) {
 
   private static final int SUBNET_BITS = 8;
 
-  /** Whether a network of this name is the run's. */
+  /** Whether a network of this name belongs to the run. */
   public boolean owns(String network) {
     return network.startsWith(prefix);
   }
 
-  /** A name of the run's own. */
+  /** A network name with the sandbox's prefix. */
   public String name(String rest) {
     return prefix + rest;
   }
 
-  /** One of the range's 256 equal parts, as CIDR; after the last comes the first again. */
+  /** One of the range's 256 equal subnets, as a CIDR. The index wraps around. */
   public String subnet(int index) {
     String[] parts = range.split("/", 2);
     int length = Integer.parseInt(parts[1]) + SUBNET_BITS;

@@ -12,7 +12,7 @@ import org.testcontainers.DockerClientFactory;
 
 /** Removes the containers, the networks and the directory of a run whose process is gone. */
 public final class Sweeper {
-  /** The label on all that a run makes; its value is the run's name. */
+  /** The label on every Docker resource that a run creates. Its value is the run's name. */
   public static final String LABEL = "io.weft.chaos";
 
   private Sweeper() {}

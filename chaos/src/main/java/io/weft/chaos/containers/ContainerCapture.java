@@ -21,9 +21,9 @@ final class ContainerCapture implements LiveCluster.Wire {
   private final List<FrameTap> taps = new ArrayList<>();
 
   /**
-   * Begins to listen.
+   * Starts the capture.
    *
-   * @param devices by a container's network namespace, the number of the device that leads out
+   * @param devices the index of each container's outbound interface, by its network namespace
    */
   ContainerCapture(String text, Map<String, Integer> devices) {
     sought = text.getBytes(StandardCharsets.UTF_8);

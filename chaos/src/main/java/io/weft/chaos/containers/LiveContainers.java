@@ -158,7 +158,8 @@ public final class LiveContainers implements LiveCluster {
   }
 
   /**
-   * The namespace of a process that does nothing else; the host's agent has it in its own /proc.
+   * Creates a namespace that a sleeping process keeps alive. The host's agent finds it in the
+   * container's /proc.
    */
   @Override
   public Namespace newNamespace(String host) {
@@ -177,7 +178,10 @@ public final class LiveContainers implements LiveCluster {
     return new Namespace(there, seenFromHere(host, there));
   }
 
-  /** A path inside of a container: its first process has the container's files as its root. */
+  /**
+   * Translates a path in a container to a local one, through /proc/PID/root of the container's
+   * first process.
+   */
   private Path seenFromHere(String host, Path there) {
     return Path.of(network(host).path()).resolve("../../root" + there).normalize();
   }

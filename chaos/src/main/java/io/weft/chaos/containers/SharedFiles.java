@@ -30,7 +30,7 @@ record SharedFiles(Path folder) {
     }
   }
 
-  /** A host's directories here, by their paths in its container. */
+  /** A host's local directories, by their paths in its container. */
   Map<String, Path> of(String host) {
     try {
       return Map.of(
@@ -54,7 +54,7 @@ record SharedFiles(Path folder) {
     return folder.resolve(host).resolve(LOGS).resolve(LOG);
   }
 
-  /** The end of each log, a line each: else nobody would learn why an agent did not start. */
+  /** The last line of each agent's log, to explain why an agent did not start. */
   String lastWords() {
     StringBuilder words = new StringBuilder();
     try (Stream<Path> hosts = Files.list(folder)) {

@@ -35,7 +35,10 @@ public final class AgentImage {
     return withClassArchive(image);
   }
 
-  /** Otherwise every host would create its own. The engine caches the result. */
+  /**
+   * Adds the JVM's class archive to an image; otherwise every host would create its own. The engine
+   * caches the result.
+   */
   private String withClassArchive(String image) {
     try {
       Path context = Files.createTempDirectory(scratch, "image");

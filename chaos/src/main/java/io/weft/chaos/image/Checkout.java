@@ -40,7 +40,7 @@ public final class Checkout {
     }
   }
 
-  /** Whether the launcher has built: only then are the libraries at hand. */
+  /** Whether the launcher has built this checkout, so that its jars are available. */
   public boolean built() {
     return Files.isDirectory(root.resolve("target/dist/lib"));
   }

@@ -69,7 +69,7 @@ record ClockNemesis(boolean strobes) implements HostsNemesis {
       return FaultAction.on("clock-right", hosts);
     }
 
-    /** No host relies on another's wall clock. */
+    /** Returns true, because no host relies on another's wall clock. */
     @Override
     public boolean leavesMajority() {
       return true;

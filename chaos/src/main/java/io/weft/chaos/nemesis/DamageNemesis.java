@@ -84,7 +84,10 @@ record DamageNemesis(FileDamage damage) implements Nemesis {
       cluster.kill(hosts);
     }
 
-    /** Corrupt the file only now, when no write can replace it. */
+    /**
+     * Corrupts the files. This waits until the agents have stopped, so that no write can undo the
+     * damage.
+     */
     @Override
     public void prove() {
       try {
@@ -102,7 +105,9 @@ record DamageNemesis(FileDamage damage) implements Nemesis {
       cluster.start(hosts);
     }
 
-    /** No other voter may be lost until these have rejoined. */
+    /**
+     * Waits until the damaged hosts are voters again, since no other voter may be lost before then.
+     */
     @Override
     public void awaitRecovery() {
       for (String host : hosts) {

@@ -40,8 +40,8 @@ enum DiskExhaustion {
   },
 
   /**
-   * The file system is full: what has its blocks already can be written, and nothing else. That
-   * outlives the agent, so it is lifted first: other faults may need to write there.
+   * Fills the file system, so that only allocated blocks can be written. This outlives the agent,
+   * so it is lifted first: other faults may need to write there.
    */
   BALLAST(
       "enospc",

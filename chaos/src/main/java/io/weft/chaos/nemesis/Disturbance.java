@@ -42,8 +42,8 @@ public interface Disturbance {
   /**
    * Heals the fault, and returns after verifying that it is gone.
    *
-   * @throws io.weft.node.api.ApiException when an agent does not do its part: a violation
-   * @throws io.weft.chaos.cluster.ClusterException when the run cannot do its own: an error
+   * @throws io.weft.node.api.ApiException if an agent fails, which is a violation
+   * @throws io.weft.chaos.cluster.ClusterException on a harness error
    */
   void lift();
 

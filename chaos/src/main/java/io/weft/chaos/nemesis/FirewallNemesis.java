@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Gives hosts a firewall that forwards nothing, as Docker does, and flushes it once Weft has put
- * its rule in; the {@code kernel} driver's guard goes with it (docs/internals/data-plane.md).
+ * Gives hosts a firewall that drops forwarded packets, as Docker does, and flushes it once Weft has
+ * added its rule. The flush also removes the {@code kernel} driver's guard
+ * (docs/internals/data-plane.md).
  */
 final class FirewallNemesis implements HostsNemesis {
   private static final String SEES_BRIDGES =

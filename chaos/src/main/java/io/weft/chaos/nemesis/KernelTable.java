@@ -85,7 +85,7 @@ enum KernelTable {
     return cluster.run(host, "all=$(" + list + "); true" + checks);
   }
 
-  /** Texts that the list must hold. */
+  /** The strings that the table's listing must contain. */
   private Stream<String> needed(LiveCluster cluster, String host) {
     return switch (this) {
       case SABOTAGE -> devices(cluster.client(host));
@@ -107,7 +107,7 @@ enum KernelTable {
         .flatMap(network -> names.stream().map(name -> name.formatted(network.vni())));
   }
 
-  /** Others' endpoints in the networks in which this host has some. */
+  /** Other hosts' endpoints in the networks where this host has an endpoint. */
   private static Stream<EndpointView> remote(ApiClient agent) {
     String self = agent.status().node();
     List<EndpointView> all = agent.endpoints().endpoints();

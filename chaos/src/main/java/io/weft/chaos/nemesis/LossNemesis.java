@@ -12,7 +12,7 @@ final class LossNemesis implements HostsNemesis {
   private static final int LEAST_PERCENT = 10;
   private static final int MOST_PERCENT = 40;
 
-  /** Enough that at least one datagram is almost certainly lost. */
+  /** The number of probe bursts: enough that at least one datagram is almost certainly lost. */
   private static final int BURSTS = 10;
 
   private static final int LISTEN_MILLIS = 500;

@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 
 /** Lowers some hosts' path MTU to the minimum. */
 final class MtuNemesis implements HostsNemesis {
-  /** The least that IPv6 may count on (RFC 8200, section 5). */
+  /** The minimum MTU of IPv6 (RFC 8200, section 5). */
   private static final int NARROW = 1_280;
 
   private static final String UNDERLAY = "eth0";
@@ -62,7 +62,7 @@ final class MtuNemesis implements HostsNemesis {
       return FaultAction.on("mtu-wide", hosts);
     }
 
-    /** Raft messages are small. */
+    /** Returns true, because Raft messages are small enough to pass. */
     @Override
     public boolean leavesMajority() {
       return true;

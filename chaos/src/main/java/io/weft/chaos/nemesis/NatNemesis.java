@@ -66,7 +66,7 @@ final class NatNemesis implements Nemesis {
       }
     }
 
-    /** The old addresses do not come back. */
+    /** Does nothing: the NATs keep their new addresses. */
     @Override
     public void lift() {}
 

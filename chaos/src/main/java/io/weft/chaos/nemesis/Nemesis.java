@@ -46,7 +46,7 @@ public interface Nemesis {
 
   /** The injection order of concurrent faults. They are removed in reverse. */
   enum Turn {
-    /** Its verification needs an intact network. */
+    /** The fault's verification needs an intact network. */
     WIRES,
     /** The fault needs all agents to run. */
     AGENTS,
@@ -56,7 +56,7 @@ public interface Nemesis {
     ANY,
     /** The fault uses up the disk space that injecting and removing others needs. */
     ROOM,
-    /** The fault must be lifted before any other can see what became of an agent. */
+    /** The fault must be lifted before other faults can observe an agent's state. */
     LAST
   }
 
@@ -65,7 +65,7 @@ public interface Nemesis {
     return Turn.ANY;
   }
 
-  /** Whether two of its faults can be in place at a time. */
+  /** Whether two faults of this kind can be active at once. */
   default boolean stacks() {
     return turn() == Turn.ANY;
   }

@@ -13,7 +13,10 @@ import java.util.random.RandomGenerator;
  * Drops, duplicates, delays and reorders some hosts' packets with netem (docs/internals/chaos.md).
  */
 final class NetemNemesis implements HostsNemesis {
-  /** Most bursts show each effect, so its absence from this many is significant. */
+  /**
+   * The probe burst limit. Most bursts show each effect, so its absence from this many is
+   * significant.
+   */
   private static final int BURSTS = 20;
 
   private static final int SLACK_MILLIS = 300;

@@ -166,7 +166,10 @@ final class PartitionNemesis implements Nemesis {
     return new Cut(cluster, Victims.voters(cluster), "partition-ring", groups, Loss.ALL);
   }
 
-  /** Hosts beyond the longest chain share its last position. */
+  /**
+   * A chain in which each host reaches only its neighbours. Hosts beyond the maximum length share
+   * the last position.
+   */
   private static Disturbance chain(LiveCluster cluster) {
     List<String> hosts = cluster.hosts();
     int last = Math.min(MAX_CHAIN, hosts.size()) - 2;

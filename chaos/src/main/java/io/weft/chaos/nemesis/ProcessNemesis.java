@@ -17,17 +17,19 @@ import java.util.stream.Stream;
 final class ProcessNemesis implements HostsNemesis {
   private static final int STORM_KILLS = 3;
 
-  /** How. */
+  /** The ways to stop an agent. */
   private enum Blow {
-    /** SIGKILL, and another start. */
+    /** SIGKILL, then a restart. */
     KILL("kill -9", true),
-    /** SIGTERM, and another start. */
+    /** SIGTERM, then a restart. */
     STOP("graceful shutdown", true),
-    /** SIGKILL again and again, each time that it has just answered, and another start. */
+    /**
+     * Repeated SIGKILL, each time as soon as the restarted agent responds, then a final restart.
+     */
     STORM("kill -9, repeated twice as soon as the agent responds,", true),
-    /** SIGKILL of the encryptor, of which its agent has to end, and another start of both. */
+    /** SIGKILL of the encryptor, which must make its agent exit, then a restart of both. */
     WRECK("kill -9 of the encryptor, which must stop the agent,", true),
-    /** SIGKILL, the disk loses what was not synced, and another start. */
+    /** SIGKILL with the loss of unsynced writes, then a restart. */
     POWERCUT("power cut, losing unsynced writes,", true),
     /** SIGSTOP, and SIGCONT. */
     PAUSE("freeze", false);

@@ -7,9 +7,9 @@ final class Reconvergence {
   private Reconvergence() {}
 
   /**
-   * Waits for it.
+   * Waits until all hosts see each other alive.
    *
-   * @param since the fault after which they do
+   * @param since the preceding fault, for the error message
    */
   static void await(LiveCluster cluster, String since) {
     Retry.until(

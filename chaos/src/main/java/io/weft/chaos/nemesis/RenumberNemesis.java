@@ -84,7 +84,7 @@ final class RenumberNemesis implements HostsNemesis {
       return cluster.run(host, "ip -o address | grep -Fw " + address);
     }
 
-    /** The new address answers, whoever has it. */
+    /** Checks that each new address is reachable from a host that kept its own. */
     private void expectPaths() {
       String other =
           cluster.hosts().stream().filter(host -> !hosts.contains(host)).findFirst().orElseThrow();

@@ -17,9 +17,9 @@ import org.apache.commons.io.FileUtils;
 record ReplaceNemesis(Parting parting) implements HostsNemesis {
   /** How the hosts leave the cluster. */
   enum Parting {
-    /** By {@code weft leave --purge}: the cluster is smaller while it holds. */
+    /** The hosts run {@code weft leave --purge}, so the cluster is smaller during the fault. */
     LEAVE("replace", "leave permanently"),
-    /** By SIGKILL, with all that they kept: they count as voters until they are removed. */
+    /** The hosts are killed and their disks wiped. They count as voters until they are removed. */
     WIPE("wipe", "crash and lose their disks, are removed by an operator,");
 
     private final String nemesis;

@@ -31,9 +31,10 @@ final class RollingNemesis implements HostsNemesis {
   }
 
   /**
-   * The first host is away while the fault holds, the others have their turn when it is lifted.
+   * Stops the first host for the fault's duration, and restarts the others in turn when it is
+   * lifted.
    *
-   * @param gone those whose agents had ended before their turn
+   * @param gone the hosts whose agents had exited before their turn
    */
   private record Upgrade(
       LiveCluster cluster, List<String> hosts, List<String> voters, List<String> gone)

@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
 
 /** Delays, reorders, duplicates or replays some hosts' packets. */
 record ShimNemesis(Impairment impairment) implements HostsNemesis {
-  /** Load may spoil one burst, but not this many. */
+  /** The probe burst limit. Machine load may distort one burst, but not this many. */
   private static final int BURSTS = 10;
 
   /** The delay that other shims may add. It grows with each burst, to allow for a backlog. */

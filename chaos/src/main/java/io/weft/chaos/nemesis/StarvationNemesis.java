@@ -139,7 +139,9 @@ final class StarvationNemesis implements HostsNemesis {
       }
     }
 
-    /** {@link Survivors} decides whether an exit was legitimate. */
+    /**
+     * Whether a process is still running. {@link Survivors} decides whether an exit was legitimate.
+     */
     private static boolean runs(Path process) {
       return Files.exists(process.resolve("exe"));
     }

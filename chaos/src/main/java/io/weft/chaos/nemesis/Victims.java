@@ -65,7 +65,7 @@ enum Victims {
     return mixed.subList(0, count).stream().sorted().toList();
   }
 
-  /** The host that leads the registry; waits while nobody does. */
+  /** The registry's leader. Waits until there is one. */
   static String leader(LiveCluster cluster) {
     long deadlineNanos = System.nanoTime() + LEADER_LIMIT_SECONDS * 1_000_000_000L;
     while (true) {

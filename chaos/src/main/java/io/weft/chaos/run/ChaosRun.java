@@ -77,10 +77,10 @@ public final class ChaosRun {
   }
 
   /**
-   * Does the rounds that are left.
+   * Runs the remaining rounds.
    *
    * @param untilNanos no round begins after this, by {@link System#nanoTime}
-   * @param told each round's result
+   * @param told receives each round's result
    */
   public void run(long untilNanos, Consumer<RoundResult> told) throws IOException {
     Files.createDirectories(folder.part(part));
@@ -306,7 +306,10 @@ public final class ChaosRun {
     return new FaultAction(act.f(), value.put(key, fault.kind()));
   }
 
-  /** A failed action may still have taken effect, fully or partly. */
+  /**
+   * Runs a fault action and records it in the history. A failed action may still have taken effect,
+   * fully or partly.
+   */
   static void record(HistoryRecorder recorder, FaultAction act, Runnable doing) {
     recorder.invoke(Operation.NEMESIS, act.f(), act.value());
     try {

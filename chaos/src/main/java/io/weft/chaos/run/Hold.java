@@ -13,7 +13,10 @@ public record Hold(long leastMillis, long mostMillis) {
     return new Hold(1_000, workload.holdMillis(hosts));
   }
 
-  /** The first round holds for the longest time, so that even a run of one has seen that. */
+  /**
+   * Chooses a round's hold time. The first round gets the maximum, so that even a single round
+   * tests it.
+   */
   long draw(int round, RandomGenerator random) {
     return round == 1 ? mostMillis : random.nextLong(leastMillis, mostMillis + 1);
   }

@@ -70,7 +70,7 @@ public record RoundResult(
     return Verdict.of("round", violations, gaps, 1).outcome();
   }
 
-  /** Whether nothing is broken. */
+  /** Whether no invariant was violated. */
   public boolean holds() {
     return violations.isEmpty();
   }

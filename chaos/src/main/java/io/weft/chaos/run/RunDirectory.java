@@ -26,16 +26,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a run is kept, written round by round, so that what ends it early loses one round at most:
+ * A run's files. They are written after each round, so an interruption loses at most one round.
  *
  * <pre>
  * run.json              the plan
- * rounds.jsonl          a line a round, over all parts
- * report.html           the same for people
- * commands.log          what an operator's commands printed, of a cluster in service
- * part-N/history.jsonl  what was asked and told, and the faults
- * part-N/error.txt      what kept a round from being done, if anything did
- * part-N/HOST.log       what the agents wrote
+ * rounds.jsonl          one line per round, across all parts
+ * report.html           the HTML report
+ * commands.log          the output of the operator's commands on a live cluster
+ * part-N/history.jsonl  client operations and faults
+ * part-N/error.txt      the harness error that prevented a round, if any
+ * part-N/HOST.log       the agents' logs
  * </pre>
  */
 public final class RunDirectory {
@@ -54,9 +54,9 @@ public final class RunDirectory {
   }
 
   /**
-   * A new one.
+   * Creates the directory of a new run.
    *
-   * @throws ApiException of kind USAGE when something is there already
+   * @throws ApiException of kind USAGE if the path is already in use
    */
   public static RunDirectory create(Path path, RunPlan plan) throws IOException {
     if (Files.exists(path)) {
@@ -93,7 +93,7 @@ public final class RunDirectory {
     return path;
   }
 
-  /** Where what an operator's commands print is kept. */
+  /** The log of the operator's stop and start commands. */
   public Path commandsLog() {
     return path.resolve("commands.log");
   }
@@ -169,7 +169,7 @@ public final class RunDirectory {
     return RunSummary.of(path.toString(), plan(), rounds(), errors());
   }
 
-  /** By part, what kept a round from being done. */
+  /** The harness errors that prevented a round, by part. */
   SortedMap<Integer, String> errors() throws IOException {
     SortedMap<Integer, String> errors = new TreeMap<>();
     for (int part = parts(); part > 0; part--) {
@@ -185,7 +185,7 @@ public final class RunDirectory {
     append(part(part).resolve(ERROR), what + "\n");
   }
 
-  /** Adds a part that did nothing, as its cluster did not come up. */
+  /** Records a part whose cluster failed to start. */
   public void addFailedStart(String why) throws IOException {
     Files.createDirectories(part(parts() + 1));
     addError(parts(), why);
@@ -206,7 +206,8 @@ public final class RunDirectory {
   }
 
   /**
-   * The history of a part, a round at a time; that of an older run in one piece.
+   * Reads a part's history one round at a time, or all at once for an older run without round
+   * marks.
    *
    * @throws ApiException of kind USAGE when it is malformed
    */
@@ -234,20 +235,20 @@ public final class RunDirectory {
     }
   }
 
-  /** Whether the last round that {@link #histories} gives may lack its end. */
+  /** Whether the last round from {@link #histories} may be truncated. */
   boolean isCutOff(int part) throws IOException {
     Path file = part(part).resolve(HISTORY);
     return Files.exists(file) && HistoryCodec.endsInHalfALine(file);
   }
 
-  /** Adds what happened in a round. */
+  /** Appends a round's operations to the part's history. */
   void add(int part, List<Operation> happened) throws IOException {
     StringBuilder lines = new StringBuilder();
     happened.forEach(operation -> lines.append(HistoryCodec.format(operation)).append('\n'));
     append(part(part).resolve(HISTORY), lines.toString());
   }
 
-  /** Adds the line that says that a round counts, once its history is kept. */
+  /** Appends a round's result, which marks it as complete. Save its history first. */
   void add(RoundResult round) throws IOException {
     Path file = path.resolve(ROUNDS);
     try (FileChannel channel =
@@ -264,8 +265,8 @@ public final class RunDirectory {
   }
 
   /**
-   * One synced write, so that a kill leaves no partial line and a power loss no round without its
-   * history.
+   * Appends text in one synced write, so that a kill leaves no partial line, and a power loss
+   * leaves no round without its history.
    */
   private static void append(Path file, String text) throws IOException {
     ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
@@ -278,7 +279,7 @@ public final class RunDirectory {
     }
   }
 
-  /** Draws the page that shows the run so far. */
+  /** Writes the HTML report of the run so far. */
   public void draw() throws IOException {
     Page.REPORT.write(path, RunPage.of(this));
   }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /**
  * The data for a run's HTML report.
  *
- * @param seed as text: a script's numbers are too short for it
+ * @param seed as text, because JavaScript numbers cannot hold 64 bits
  * @param files by name, the last lines of the history and of each log
  */
 record RunPage(

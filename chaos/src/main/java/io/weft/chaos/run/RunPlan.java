@@ -29,7 +29,7 @@ public record RunPlan(
   /** The maximum number of rounds, used for runs that should end at their time limit. */
   public static final int MAX_ROUNDS = 1_000_000;
 
-  /** The file of an older run has no hold. */
+  /** Supplies the default hold time, which the plans of older runs lack. */
   public RunPlan {
     hold = Objects.requireNonNullElse(hold, Hold.SHORT);
   }
@@ -60,7 +60,7 @@ public record RunPlan(
         backend, workload, nemesis, hosts, rounds, rate, seed, hold, calmMillis, service);
   }
 
-  /** The command that does the same again. */
+  /** The command that repeats the run. */
   public String command() {
     return "weft chaos run %s --workload %s --nemesis %s%s --rounds %d --rate %s --hold %s%s --seed %d"
         .formatted(

@@ -46,7 +46,7 @@ public record RunSummary(
     String report,
     String command) {
 
-  /** The figure that counts the parts which ended in an error of the run. */
+  /** The metric that counts the parts that ended in a harness error. */
   public static final String ERRORS = "errors";
 
   /** Milliseconds without an acknowledged write. */

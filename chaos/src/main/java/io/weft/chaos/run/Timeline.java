@@ -23,13 +23,18 @@ final class Timeline {
   /** The maximum number of time steps. A longer run uses longer steps. */
   private static final int MOST_STEPS = 20_000;
 
-  /** Latencies up to this to the power of n milliseconds are in bin n; bins can be added up. */
+  /**
+   * The base of the latency histogram: bin n holds latencies up to this to the power of n
+   * milliseconds. Fixed bins let histograms be merged.
+   */
   private static final double BIN_RATIO = 1.1;
 
-  /** A lane of which nothing was seen for longer is left blank. */
+  /** A longer gap between observations is left blank in the plot. */
   private static final double BLANK_SECONDS = 2.5;
 
-  /** Clients carry their round's number, also in runs that do not mark their rounds. */
+  /**
+   * Extracts the round number from a client's ID, which also works for runs without round marks.
+   */
   private static final Pattern ROUND = Pattern.compile("[a-z]+-(\\d+)");
 
   /** An interval in one state. */
@@ -80,7 +85,7 @@ final class Timeline {
     parts.add(end);
   }
 
-  /** Takes in the next rounds of the part. */
+  /** Adds the next rounds of the current part. */
   void add(List<Operation> history) {
     Map<String, Long> asked = new HashMap<>();
     for (Operation line : history) {
@@ -151,7 +156,10 @@ final class Timeline {
     }
   }
 
-  /** A state lasts until the next observation, unless that comes too late. */
+  /**
+   * Adds an observation to a timeline. The previous state lasts until then, unless the gap is too
+   * long.
+   */
   private static void extend(List<Span> lane, Span next, double blankSeconds) {
     if (lane.isEmpty() || next.from() - lane.getLast().until() > blankSeconds) {
       lane.add(next);

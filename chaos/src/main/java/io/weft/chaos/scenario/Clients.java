@@ -26,7 +26,7 @@ import java.util.concurrent.Executors;
 
 /** Runs a scenario's workload through the agents' API, retrying what a fault makes fail. */
 final class Clients implements AutoCloseable {
-  /** Every pair of talking hosts takes a thread and four sockets. */
+  /** The most hosts that exchange traffic, since each pair takes a thread and four sockets. */
   private static final int MAX_TALKERS = 8;
 
   private static final int RETRY_MILLIS = 1_000;
@@ -43,7 +43,10 @@ final class Clients implements AutoCloseable {
   private final ExecutorService threads =
       Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().factory());
 
-  /** A place's first endpoint has a namespace to itself, carries the traffic, and never churns. */
+  /**
+   * The first endpoint of each host and network. It has its own namespace, carries the traffic, and
+   * is exempt from churn.
+   */
   private final Map<Place, Conversation.Party> talkers = new ConcurrentHashMap<>();
 
   private final Map<String, Namespace> sharedNamespaces = new ConcurrentHashMap<>();

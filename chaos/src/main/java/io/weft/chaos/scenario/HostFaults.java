@@ -117,7 +117,10 @@ final class HostFaults {
     restart(List.of(host));
   }
 
-  /** A member that cannot start is a violation, but other faults may rightly prevent a join. */
+  /**
+   * Starts or joins the hosts that are down. A member that cannot start is a violation, but other
+   * faults may legitimately prevent a join.
+   */
   private void restart(List<String> hosts) {
     List<String> dead = cluster.in(hosts, Set.of(LiveCluster.State.DEAD));
     List<String> members =
@@ -130,7 +133,10 @@ final class HostFaults {
     dead.forEach(stopped::remove);
   }
 
-  /** The lab writes one flattened key per line. */
+  /**
+   * Overrides settings in a host's configuration file, in which the lab writes one dotted key per
+   * line.
+   */
   private void configure(String host, Map<String, String> settings) {
     Path file = cluster.socket(host).resolveSibling("weft.yaml");
     try {

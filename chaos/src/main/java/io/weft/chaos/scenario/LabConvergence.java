@@ -66,7 +66,10 @@ final class LabConvergence {
     }
   }
 
-  /** Loss is left to the simulator and the {@code traffic} workload, which know what excuses it. */
+  /**
+   * Checks for duplicated and corrupted data. Loss is left to the simulator and the {@code traffic}
+   * workload, which know which faults excuse it.
+   */
   void checkTraffic() {
     for (FlowResult talk : clients.talks()) {
       require(talk.duplicates() == 0, "INV-SEC-2", talk.pair() + ": datagrams were duplicated")

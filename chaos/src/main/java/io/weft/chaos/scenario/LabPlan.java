@@ -93,7 +93,10 @@ public record LabPlan(Scenario scenario, List<Comparison.Omission> omissions) {
         : null;
   }
 
-  /** A lab has one partition at a time, and a host one packet queue of each kind. */
+  /**
+   * Whether a lab cannot apply two faults at once. It has one partition at a time, and one packet
+   * queue of each kind per host.
+   */
   private static boolean conflict(FaultSpec a, FaultSpec b) {
     if (a.kind().cuts() && b.kind().cuts()) {
       return NetworkFaults.isOneWay(a)

@@ -117,7 +117,7 @@ final class MembershipTimeline {
     return ended == null || !last.getValue() ? null : Math.max(0, last.getKey() - ended) / 1e9;
   }
 
-  /** The end of the scenario cuts a fault short. */
+  /** When a fault ends, which is at the latest when the scenario does. */
   long endMillis(FaultSpec fault) {
     return Math.min(scenario.endMillis(), scenario.endMillis(fault));
   }

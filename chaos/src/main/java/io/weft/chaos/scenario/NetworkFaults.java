@@ -84,7 +84,10 @@ final class NetworkFaults {
     }
   }
 
-  /** Any symmetric cut is a partition into its connected pairs and its isolated hosts. */
+  /**
+   * Expresses a symmetric cut as partition groups: one for each connected pair and each isolated
+   * host.
+   */
   private List<List<String>> groups(BiPredicate<Integer, Integer> cut) {
     List<List<String>> groups = new ArrayList<>();
     for (int host : lab.numbers()) {

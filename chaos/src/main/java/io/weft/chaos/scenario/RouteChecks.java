@@ -8,15 +8,22 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * INV-NET-6 on real agents: during a lasting fault, the pairs that the simulator routed must talk.
+ * INV-NET-6 on real agents: during a lasting fault, the host pairs that the simulator found a route
+ * for must exchange traffic.
  */
 final class RouteChecks {
-  /** A shorter test proves nothing, as when the lab is behind its schedule. */
+  /**
+   * The minimum duration of a check. A shorter one proves nothing and is skipped, as when the lab
+   * is behind schedule.
+   */
   private static final long MIN_MILLIS = 8_000;
 
   private static final long MAX_MILLIS = 15_000;
 
-  /** The simulator checks once a second while the topology stays the same. */
+  /**
+   * A longer gap between the simulator's checks starts a new window. It checks once a second while
+   * the topology stays the same.
+   */
   private static final long MAX_GAP_MILLIS = 2_000;
 
   private static final class Window {
@@ -44,7 +51,10 @@ final class RouteChecks {
     }
   }
 
-  /** After the last fault, {@link LabConvergence} takes over. */
+  /**
+   * Schedules the checks that end before the last fault does. {@link LabConvergence} covers the
+   * time after it.
+   */
   void addTo(FaultSchedule schedule, ScenarioLab lab, Clients clients, RunClock clock) {
     for (Window window : windows) {
       long until = Math.min(window.untilMillis, window.fromMillis + MAX_MILLIS);

@@ -158,7 +158,10 @@ public final class ScenarioRun {
     }
   }
 
-  /** A frozen agent blocks the request and so keeps its last view, as in the simulator. */
+  /**
+   * Polls a host's membership view until interrupted. A frozen agent blocks the request and so
+   * keeps its last view, as in the simulator.
+   */
   private void observe(ScenarioLab lab, int host, RunClock clock) {
     ApiClient client = lab.cluster().client(lab.name(host));
     while (!Thread.currentThread().isInterrupted()) {

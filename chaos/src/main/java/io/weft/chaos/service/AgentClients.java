@@ -102,7 +102,7 @@ public final class AgentClients {
     return hosts().stream().mapToLong(host -> ask(host).status().commitIndex()).max().orElse(0);
   }
 
-  /** Whether a host's agent is there, though it may refuse. */
+  /** Whether a host's agent responds, even with an error. */
   boolean answers(String host) {
     try {
       var _ = ask(host).status();

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Removes the networks that a run has made in a cluster in service, and no other. */
+/** Removes the networks that a run created in a live cluster, and no others. */
 public final class Leftovers {
   /** The time allowed for a write that was in flight when the run ended. */
   private static final int LATE_MILLIS = 1_000;

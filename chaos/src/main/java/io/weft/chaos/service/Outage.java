@@ -21,8 +21,8 @@ final class Outage {
   private static final int LIMIT_MINUTES = 10;
 
   /**
-   * After a stop, a start that fails is tried for a minute more. Signals are caught, not ignored:
-   * an agent that a command starts would inherit that.
+   * Runs the stop and start commands. After a stop, a failed start is retried for a minute. Signals
+   * are trapped instead of ignored, because a started agent would inherit ignored signals.
    */
   private static final String SCRIPT =
       """
@@ -67,7 +67,7 @@ final class Outage {
   }
 
   /**
-   * Waits for the command that stops.
+   * Waits for the stop command to finish.
    *
    * @throws ClusterException when it fails
    */

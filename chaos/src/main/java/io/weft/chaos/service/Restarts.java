@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * failure. A {@link StuckException} is a violation, and a {@link ClusterException} a harness error.
  */
 final class Restarts {
-  /** As long as weft.service gives an agent to end. */
+  /** The time allowed for an agent to exit, the same as in weft.service. */
   private static final int GOODBYE_SECONDS = 20;
 
   private final Access.Commands commands;
@@ -37,9 +37,9 @@ final class Restarts {
   private boolean over;
 
   /**
-   * Tries the command that starts on each host: nothing is stopped that could not be started.
+   * Tests the start command on each host, so that no agent is stopped that could not be restarted.
    *
-   * @param nobody a network's name that is the run's own, and never made
+   * @param nobody a network name in the run's sandbox that is never created
    */
   Restarts(
       Access.Commands commands,
@@ -56,7 +56,7 @@ final class Restarts {
     reached.hosts().forEach(host -> Outage.rehearsal(commands, host, log).end());
   }
 
-  /** Whether a host's agent is gone by our doing. */
+  /** Whether a host's agent is down because this run stopped it. */
   boolean isAway(String host) {
     return host.equals(away) && !reached.answers(host);
   }
@@ -127,7 +127,7 @@ final class Restarts {
     return begun;
   }
 
-  /** Returns when the agent that was stopped, if one was, answers again. */
+  /** Starts the stopped agent, if any, and waits until it responds. */
   synchronized void start() {
     Outage open = outage;
     if (open == null) {
@@ -149,7 +149,7 @@ final class Restarts {
     }
   }
 
-  /** Starts what is stopped, and stops nothing from now on. */
+  /** Starts the stopped agent, if any, and prevents further stops. */
   synchronized void finish() {
     over = true;
     try {

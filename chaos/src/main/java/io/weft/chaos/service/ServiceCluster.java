@@ -47,13 +47,13 @@ public final class ServiceCluster extends ProtectedHosts {
   }
 
   /**
-   * Sees that a run can be done, and undone.
+   * Prepares a run on a live cluster, and checks that its changes can be made and undone.
    *
    * @param reached the agents behind the sockets of {@code access}
-   * @param seed the run's, after which its networks are named
-   * @param log gets what the operator's commands print
-   * @param tell is told in a line of each stop and start, and of what was undone or could not be
-   * @throws ApiException or {@link ClusterException} when not
+   * @param seed the run's seed, which names its networks
+   * @param log receives the output of the operator's commands
+   * @param tell receives a line for each stop, start and cleanup result
+   * @throws ApiException or {@link ClusterException} if a check fails
    */
   public static ServiceCluster enter(
       Access access, AgentClients reached, long seed, Path log, Consumer<String> tell) {
@@ -93,8 +93,8 @@ public final class ServiceCluster extends ProtectedHosts {
   }
 
   /**
-   * A forwarded socket accepts calls while its agent is down. Their unknown outcomes would
-   * overwhelm the linearizability checker.
+   * Returns a host's client, or throws while the run has its agent stopped. A forwarded socket
+   * would accept the calls, and their unknown outcomes would overwhelm the linearizability checker.
    */
   @Override
   public ApiClient client(String host) {

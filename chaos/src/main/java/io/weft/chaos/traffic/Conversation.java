@@ -70,8 +70,8 @@ public final class Conversation implements AutoCloseable {
   }
 
   /**
-   * Reno is always available. BBR takes a segment delayed by a fault for the path's bandwidth, and
-   * stalls long after the heal (docs/internals/chaos.md).
+   * Selects Reno congestion control, which is always available. BBR infers a low bandwidth from a
+   * segment that a fault delayed, and stalls long after the heal (docs/internals/chaos.md).
    */
   private static void takePlainTcp() {
     try {

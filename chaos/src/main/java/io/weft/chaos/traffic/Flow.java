@@ -61,7 +61,7 @@ final class Flow implements Closeable {
     in.bind(null).configureBlocking(false);
   }
 
-  /** Takes the datagrams that have come and sends one; never waits. */
+  /** Receives the pending datagrams and sends one, without blocking. */
   void exchange() {
     try {
       while (in.receive(received.clear()) != null) {
@@ -76,7 +76,7 @@ final class Flow implements Closeable {
     }
   }
 
-  /** One stream, until it breaks or the thread is interrupted. */
+  /** Runs one TCP stream until it breaks or the thread is interrupted. */
   void stream(Pace pace) throws InterruptedException {
     try (ServerSocketChannel server = to.namespace().call(ServerSocketChannel::open);
         SocketChannel writer = from.namespace().call(SocketChannel::open)) {

@@ -23,7 +23,7 @@ final class Ledger {
 
   private static final long HELD_BACK_NANOS = FlowResult.SLOT_NANOS / 2;
 
-  /** Checksum, number and time; the mark follows. */
+  /** The size of a datagram's header: checksum, sequence number and time. The marker follows. */
   private static final int HEAD_BYTES = 16;
 
   private static final class Slot {
@@ -56,7 +56,7 @@ final class Ledger {
     this.beganNanos = clockNanos.getAsLong();
   }
 
-  /** The next datagram, which counts as sent; none while too many are under way. */
+  /** Returns the next datagram and counts it as sent; empty while too many are in flight. */
   synchronized Optional<ByteBuffer> next() {
     long now = clockNanos.getAsLong();
     if (numbers - seen.length() >= MOST_UNDER_WAY && now - sentNanos < HELD_BACK_NANOS) {
@@ -112,7 +112,7 @@ final class Ledger {
         new FlowResult.Break(Math.max(beganNanos, streamedNanos), clockNanos.getAsLong(), why));
   }
 
-  /** Whether a datagram has arrived that was sent after this time, and some of the stream. */
+  /** Whether both stream data and a newly sent datagram have arrived since this time. */
   synchronized boolean carriedSince(long nanos) {
     return newestArrivedNanos > nanos && streamedNanos > nanos;
   }

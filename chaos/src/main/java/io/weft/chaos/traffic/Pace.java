@@ -1,11 +1,11 @@
 package io.weft.chaos.traffic;
 
 /**
- * How much each endpoint sends to each other one.
+ * The traffic rate between each pair of endpoints.
  *
- * @param datagramMillis between two datagrams
- * @param blockBytes of a stream that are under way at a time
- * @param blockMillis between the arrival of a block and the next
+ * @param datagramMillis the interval between datagrams
+ * @param blockBytes the stream bytes in flight at a time
+ * @param blockMillis the pause between a block's arrival and the next block
  */
 public record Pace(int datagramMillis, int blockBytes, int blockMillis) {
   /** A low rate that suffices to show which paths work. */
@@ -14,6 +14,6 @@ public record Pace(int datagramMillis, int blockBytes, int blockMillis) {
   /** Dense enough that a brief outage loses packets. */
   public static final Pace DENSE = new Pace(10, 8_192, 250);
 
-  /** Streams without a pause: all that the machine carries. */
+  /** Streams without a pause, as fast as the machine allows. */
   public static final Pace FULL = new Pace(20, 131_072, 0);
 }

@@ -48,7 +48,7 @@ public final class Prober implements AutoCloseable {
   private final Set<Long> inFlight = ConcurrentHashMap.newKeySet();
   private final AtomicLong ids = new AtomicLong();
 
-  /** Responds to probes until it or this is closed. */
+  /** Starts a responder, which runs until it or this prober is closed. */
   public Responder listen(Path namespace, int port) {
     Responder responder = in(namespace, () -> new Responder(port));
     responders.add(responder);
@@ -66,7 +66,7 @@ public final class Prober implements AutoCloseable {
     }
   }
 
-  /** Has a datagram echoed. */
+  /** Sends a datagram and waits for its echo. */
   public Result echo(Path namespace, InetSocketAddress to) {
     long id = ids.incrementAndGet();
     byte[] request = ByteBuffer.allocate(Long.BYTES).putLong(id).array();
@@ -120,7 +120,10 @@ public final class Prober implements AutoCloseable {
     }
   }
 
-  /** Throws unchecked, so that the lack of a socket never looks like a denied flow. */
+  /**
+   * Opens a socket in a namespace. A failure is an unchecked exception, so that it never looks like
+   * a denied flow.
+   */
   private <T> T in(Path namespace, Callable<T> open) {
     return namespaces.computeIfAbsent(namespace, NetworkNamespace::open).call(open);
   }

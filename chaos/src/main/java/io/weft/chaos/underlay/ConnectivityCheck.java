@@ -24,9 +24,9 @@ public final class ConnectivityCheck {
   private static final int MOST_WAVES = 100;
 
   /**
-   * From one host to another.
+   * A directed path between two hosts.
    *
-   * @param tcp a connection, which needs the way back too; else a datagram, which does not
+   * @param tcp true for a TCP connection, which also needs the return path; false for a datagram
    */
   public record Way(String from, String to, boolean tcp) {
     @Override
@@ -90,7 +90,7 @@ public final class ConnectivityCheck {
     }
   }
 
-  /** Tries each way that is not known to be open. */
+  /** Probes each path that is not yet known to be open. */
   private void wave() throws IOException {
     Map<Way, SocketChannel> calls = new HashMap<>();
     for (Way way : ways.stream().filter(one -> !open.contains(one)).toList()) {

@@ -6,11 +6,14 @@ import java.util.List;
 public enum Impairment {
   /** Delays all incoming packets by the same time. */
   DELAY("PREROUTING"),
-  /** Some of what comes to the host is late, by up to the time, and the rest overtakes it. */
+  /** Delays some incoming packets by up to the shim's delay, so that others overtake them. */
   REORDER("INPUT"),
-  /** Some of what the host sends is sent once more, within the time. */
+  /** Resends some outgoing packets within the shim's delay. */
   DUPLICATE("OUTPUT"),
-  /** Each datagram that the host sends is sent again after the time, and again in the end. */
+  /**
+   * Resends each outgoing datagram after the shim's delay, and the oldest again when the shim
+   * closes.
+   */
   REPLAY("POSTROUTING");
 
   /**
@@ -24,14 +27,17 @@ public enum Impairment {
   }
 
   /**
-   * Whether it applies at the sender. Duplicates do, so that they meet every fault on the path;
-   * delays there would fill the sender's socket buffer.
+   * Whether this impairment copies packets, and so applies at the sender. Copies then meet every
+   * fault on the path, whereas delays there would fill the sender's socket buffer.
    */
   public boolean copies() {
     return this == DUPLICATE || this == REPLAY;
   }
 
-  /** The packets that it concerns, for iptables; of IPsec's only the encrypted form. */
+  /**
+   * The iptables chain and match for the affected packets. IPsec traffic matches only in its
+   * encrypted form.
+   */
   String match() {
     return chain
         + (this == REPLAY ? " ! -p tcp" : "")
@@ -39,7 +45,7 @@ public enum Impairment {
         + " --pol none";
   }
 
-  /** The number of its queue. */
+  /** This impairment's NFQUEUE number. */
   int queue() {
     return List.of(values()).indexOf(this);
   }

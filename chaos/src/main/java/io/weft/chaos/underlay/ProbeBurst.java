@@ -52,7 +52,7 @@ public record ProbeBurst(List<Arrival> arrivals) {
     }
   }
 
-  /** Whether it shows the effects of a shim with this impairment and time. */
+  /** Whether this burst shows the effects of a shim with this impairment and delay. */
   public boolean shows(Impairment impairment, int millis) {
     List<Integer> firsts = arrivals.stream().map(Arrival::number).distinct().toList();
     return switch (impairment) {

@@ -41,7 +41,7 @@ final class ProbeSockets implements AutoCloseable {
     }
   }
 
-  /** The numbers that have come since the last time, in their order. */
+  /** The numbers received since the last call, in order of arrival. */
   List<Integer> received() throws IOException {
     List<Integer> numbers = new ArrayList<>();
     ByteBuffer buffer = ByteBuffer.allocate(Integer.BYTES);
@@ -51,7 +51,7 @@ final class ProbeSockets implements AutoCloseable {
     return numbers;
   }
 
-  /** Begins a connection; it is closed with this. */
+  /** Starts a TCP connection, which is closed together with these sockets. */
   SocketChannel call(ProbeSockets to) throws IOException {
     SocketChannel call = namespace.call(() -> SocketChannel.open());
     calls.add(call);
@@ -60,7 +60,7 @@ final class ProbeSockets implements AutoCloseable {
     return call;
   }
 
-  /** Gives packets some time. */
+  /** Sleeps briefly, so that packets in flight can arrive. */
   static void linger() {
     LockSupport.parkNanos(2_000_000);
   }

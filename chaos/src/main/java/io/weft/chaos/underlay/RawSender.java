@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
  * Sends whole IPv4 packets as they are, from the network namespace that it was made in (raw(7)).
  */
 final class RawSender implements AutoCloseable {
-  /** The firewall's mark on what it sends: a copy is not copied again. */
+  /** The firewall mark on sent packets, which keeps a copy from being copied again. */
   static final int MARK = 0xc4a05;
 
   private static final int IPPROTO_RAW = 255;

@@ -38,7 +38,10 @@ public final class Shim implements AutoCloseable {
   /** This many of the oldest packets are replayed at the end. */
   private static final int MOST_KEPT = 1_000;
 
-  /** More than come in a turn, to catch up; not all, as packets are held until the next turn. */
+  /**
+   * The most due packets sent per loop iteration. It exceeds the arrival rate so that a backlog
+   * drains, but is limited because new packets wait for the next iteration.
+   */
   private static final int DUE_A_TURN = 4;
 
   private static final int IDLE_MILLIS = 50;
@@ -185,7 +188,7 @@ public final class Shim implements AutoCloseable {
     }
   }
 
-  /** Takes no more packets, and returns when all that it has are on their way. */
+  /** Stops queueing packets, and returns once all held packets are released. */
   @Override
   public void close() {
     ending = true;

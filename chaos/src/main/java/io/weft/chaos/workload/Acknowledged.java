@@ -3,7 +3,7 @@ package io.weft.chaos.workload;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** When writes were asked for and acknowledged, by {@link System#nanoTime}. */
+/** The request and acknowledgement times of writes, by {@link System#nanoTime}. */
 public final class Acknowledged {
   private record Write(long askedNanos, long toldNanos) {}
 
@@ -25,7 +25,7 @@ public final class Acknowledged {
         .min();
   }
 
-  /** The longest time between two moments in which no write was acknowledged, in nanoseconds. */
+  /** The longest time without an acknowledged write within an interval, in nanoseconds. */
   public long longestSilence(long fromNanos, long untilNanos) {
     long longest = 0;
     long last = fromNanos;

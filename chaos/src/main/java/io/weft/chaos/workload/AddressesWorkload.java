@@ -32,14 +32,14 @@ import java.util.random.RandomGenerator;
 
 /**
  * Clients attach and detach endpoints on all hosts, in a network whose blocks are so small that
- * hosts go on leasing new ones. No address and no block may be given twice, and after the heal all
- * hosts must give addresses again, and show all that was acknowledged.
+ * hosts keep leasing new ones. No address or block may be assigned twice. After the heal, all hosts
+ * must assign addresses again and list every acknowledged endpoint.
  */
 final class AddressesWorkload implements Workload {
   private static final int HOST_BLOCK = 30;
   private static final int BLOCK_ADDRESSES = 1 << (32 - HOST_BLOCK);
 
-  /** Endpoints that clients give a host at most. */
+  /** The most endpoints that clients attach to one host. */
   private static final int MOST = 10;
 
   /** One in this many requests is a no-op registry write. */
@@ -99,10 +99,10 @@ final class AddressesWorkload implements Workload {
     private final Client reader;
     private final RoundNetwork network;
 
-    /** Acknowledged and not to be detached yet: ids by host. */
+    /** The IDs of acknowledged endpoints without a detach request, by host. */
     private final Map<String, Queue<String>> live = new TreeMap<>();
 
-    /** Acknowledged as detached. */
+    /** The IDs of endpoints whose detach was acknowledged. */
     private final Set<String> gone = ConcurrentHashMap.newKeySet();
 
     Round(LiveCluster cluster, HistoryRecorder recorder, int number) {
@@ -185,7 +185,10 @@ final class AddressesWorkload implements Workload {
           .put("host", endpoint.host());
     }
 
-    /** Which of its endpoints it must still have is for the checkers to say. */
+    /**
+     * Stops tracking a rejoined host's endpoints. The checkers decide which ones it must still
+     * have.
+     */
     @Override
     public void cameBack(String host) {
       live.put(host, new ConcurrentLinkedQueue<>());
@@ -227,7 +230,10 @@ final class AddressesWorkload implements Workload {
       calls.insistOnLeases(reader, host);
     }
 
-    /** Gossip also spreads endpoints whose attach had an unknown outcome. */
+    /**
+     * Waits until all hosts list the same endpoints, including any whose attach had an unknown
+     * outcome.
+     */
     private void agree() {
       Retry.until(
           "all hosts show the same endpoints (INV-SYN-1)",

@@ -18,9 +18,9 @@ public final class Client {
   private int lives;
 
   /**
-   * A client.
+   * Creates a client.
    *
-   * @param name what its ids in the history begin with; nobody else's
+   * @param name the unique prefix of its process IDs in the history
    */
   Client(HistoryRecorder recorder, Acknowledged acknowledged, String name) {
     this.recorder = recorder;
@@ -63,7 +63,10 @@ public final class Client {
     }
   }
 
-  /** Classifies by the user-facing error; an unrecognized one means an unknown outcome. */
+  /**
+   * Whether an error proves that the request had no effect. An unrecognized error means an unknown
+   * outcome.
+   */
   private static boolean surelyNotDone(ApiException e) {
     return switch (e.kind()) {
       case USAGE, NOT_FOUND_OR_FALSE, NOT_PERMITTED -> true;

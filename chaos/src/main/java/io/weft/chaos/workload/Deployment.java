@@ -42,7 +42,7 @@ final class Deployment {
   /** A client on a reserved address. */
   static final String TENANT = "tenant";
 
-  /** Takes over that address on another host, and is no client. */
+  /** The endpoint that takes over the tenant's address on another host. It is not a client. */
   static final String HEIR = "heir";
 
   static final int STEADY_PORT = 7001;

@@ -29,7 +29,10 @@ final class FeaturesRound implements Workload.Round {
   private static final int PROBE_MILLIS = 500;
   private static final long LATEST_CHANGE_NANOS = 4_000_000_000L;
 
-  /** Longer than a probe's timeout, and enough for it to try each backend over both protocols. */
+  /**
+   * The observation time: longer than a probe's timeout, and enough to try each backend over both
+   * protocols.
+   */
   private static final int OBSERVE_MILLIS = 5_000;
 
   private final LiveCluster cluster;

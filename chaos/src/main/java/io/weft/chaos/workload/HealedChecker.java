@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /** INV-MEM-5: after recovery, every host sees every other alive. */
 final class HealedChecker implements Checker {
-  /** The operation that reads what is left of a round's faults: nothing. */
+  /** The operation that reads a host's membership view after the heal. */
   static final String HEALED = "members-after-heal";
 
   private static final String ALIVE = "alive";

@@ -16,12 +16,15 @@ import io.weft.simulator.history.AddressCalls;
 import io.weft.simulator.history.OperationType;
 import org.jspecify.annotations.Nullable;
 
-/** Making and removing networks, as {@link NetworkNames} has them in a history. */
+/** Creates and removes networks, and records the calls in the format of {@link NetworkNames}. */
 final class NetworkCalls {
   /** A name that no network ever has. */
   private static final String NOBODY = "nobody";
 
-  /** A round's history is in memory, and a cluster in service may have 100,000: a sample. */
+  /**
+   * The most leases recorded from networks outside the sandbox. A live cluster may have 100,000,
+   * and a round's history is kept in memory.
+   */
   private static final int MOST_FOREIGN_LEASES = 200;
 
   private final LiveCluster cluster;

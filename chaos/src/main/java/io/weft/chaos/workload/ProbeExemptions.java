@@ -24,7 +24,7 @@ final class ProbeExemptions {
   private static final long FAILOVER_NANOS = 20 * SECOND;
   private static final long RECOVERY_NANOS = TrafficChecker.BOUND_SECONDS * SECOND;
 
-  /** Leaves room to add a bound. */
+  /** A time that is never reached. A bound can be added to it without overflow. */
   private static final long NEVER = Long.MAX_VALUE / 2;
 
   enum Reason {
@@ -40,7 +40,7 @@ final class ProbeExemptions {
     }
   }
 
-  /** Exempts the probes that overlap it. */
+  /** An interval that exempts the probes that overlap it. */
   record Window(Reason reason, long fromNanos, long untilNanos) {}
 
   private record Change(String host, long beganNanos, long doneNanos) {}

@@ -16,7 +16,10 @@ record Probed(Expectation expected, List<Sample> samples) {
 
   @JsonFormat(shape = JsonFormat.Shape.ARRAY)
   record Sample(long fromNanos, long untilNanos, Prober.Result result) {
-    /** A probe counts for its whole timeout, so that failing slowly earns it no exemption. */
+    /**
+     * When the probe counts as ended: no earlier than its timeout, so that a slow failure earns no
+     * extra exemption.
+     */
     long endNanos() {
       return Math.max(untilNanos, fromNanos + Prober.TIMEOUT_MILLIS * 1_000_000L);
     }

@@ -16,7 +16,7 @@ import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
-/** Dense traffic, while host after host gives its tunnels new keys: INV-SEC-3. */
+/** INV-SEC-3: dense traffic while the hosts rotate their tunnel keys in turn. */
 final class RotationWorkload implements Workload {
   private static final String ROTATE = "rotate-keys";
 

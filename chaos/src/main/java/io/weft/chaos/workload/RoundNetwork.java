@@ -19,10 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The network that a round's endpoints are in, and the namespaces that they live in. */
 final class RoundNetwork {
-  /** Each gets a new subnet, since removed ones are quarantined and runs may share a cluster. */
+  /**
+   * Counts the networks, so that each gets a new subnet. Removed subnets are quarantined, and runs
+   * may share a cluster.
+   */
   private static final AtomicInteger MADE = new AtomicInteger();
 
-  /** By cluster, then by host and role. Rounds reuse them. */
+  /** The namespaces by cluster, then by host and role. Rounds reuse them. */
   private static final Map<LiveCluster, Map<String, Namespace>> PLACES =
       Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -100,7 +103,7 @@ final class RoundNetwork {
         .attach(new AttachRequest(name(), place(host).there().toString(), null, null, null, null));
   }
 
-  /** All its endpoints that a host shows. */
+  /** All of this network's endpoints that a host lists. */
   List<EndpointView> shownBy(String host) {
     return cluster.client(host).endpoints().endpoints().stream()
         .filter(endpoint -> endpoint.network().equals(name()))

@@ -8,8 +8,8 @@ import io.weft.simulator.history.Operation;
 import java.util.List;
 
 /**
- * Set-full treats each host's last read as final. That is wrong in a round that ended before the
- * final reads, where updates may have been in flight.
+ * Applies the set-full check only to rounds that reached their final reads. Set-full treats each
+ * host's last read as final, which is wrong while updates may be in flight.
  */
 final class SettledSetChecker implements Checker {
   private final Checker setFull = new SetFullChecker();

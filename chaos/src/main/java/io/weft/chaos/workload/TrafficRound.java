@@ -26,7 +26,7 @@ final class TrafficRound implements Workload.Round {
   /** The minimum duration of traffic after recovery, during which nothing may be lost. */
   private static final int CALM_MILLIS = 1_500;
 
-  /** Where a round is cut short, what was sent within this time may still be under way. */
+  /** If a round ends early, packets sent within this time of its end may still be in flight. */
   private static final long UNDER_WAY_NANOS = 5_000_000_000L;
 
   private final LiveCluster cluster;
@@ -98,7 +98,7 @@ final class TrafficRound implements Workload.Round {
         });
   }
 
-  /** Waits until all reach all again; from then on no fault explains a loss. */
+  /** Waits until all endpoints reach each other again. After that, no fault excuses a loss. */
   private void steady() {
     if (steadyNanos == null) {
       steadyNanos = allReach("after the heal", recorder.nowNanos());
@@ -160,8 +160,8 @@ final class TrafficRound implements Workload.Round {
   }
 
   /**
-   * Sends the mark past the tunnels to another agent, which throws it away. It stands behind all
-   * that an ICMP error would quote (RFC 1812, 4.3.2.3), so that it is on the wires once.
+   * Sends the marker in plaintext to another agent, which discards it. Padding puts it beyond what
+   * an ICMP error quotes (RFC 1812, 4.3.2.3), so that the capture sees it only once.
    */
   private boolean sendInClear(String host) {
     try {

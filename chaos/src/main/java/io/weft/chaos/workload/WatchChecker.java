@@ -48,7 +48,7 @@ final class WatchChecker implements Checker {
   private static final String CHANGES = "changes";
   private static final String RESET = "reset";
 
-  /** Kinds that do harm, to all hosts if so aimed, and end no agent. */
+  /** The disruptive fault kinds that can target all hosts without terminating any agent. */
   private static final Pattern SPARES_AGENTS = Pattern.compile("(pause|loss|mtu|netem)(-.*)?");
 
   /**
@@ -63,7 +63,7 @@ final class WatchChecker implements Checker {
     return "watch";
   }
 
-  /** An answer as the history has it. */
+  /** A watch response as it is recorded in the history. */
   static JsonNode value(String host, long after, RegistryChangesView changes) {
     ObjectNode value = JsonNodeFactory.instance.objectNode();
     value.put(HOST, host).put(AFTER, after).put(UP_TO, changes.index());
@@ -141,7 +141,10 @@ final class WatchChecker implements Checker {
     return !struck.isEmpty() && struck.size() >= RoundMark.hosts(history);
   }
 
-  /** Whether no entry between these two is known from resets only, as after a restart of all. */
+  /**
+   * Whether watchers received every entry in this index range individually, and not only through a
+   * reset, as after a restart of all hosts.
+   */
   private static boolean toldOneByOne(List<Told> all, long after, long upTo) {
     long reached = after;
     for (Told told : all.stream().sorted(Comparator.comparingLong(Told::after)).toList()) {
@@ -150,7 +153,10 @@ final class WatchChecker implements Checker {
     return reached >= upTo;
   }
 
-  /** Watchers would also agree if none received anything. */
+  /**
+   * Reports the acknowledged writes that no watcher received. Agreement alone would also hold if no
+   * watcher received anything.
+   */
   private static void untold(
       List<Operation> history, String changes, List<Verdict.Violation> violations) {
     for (Operation write : history) {

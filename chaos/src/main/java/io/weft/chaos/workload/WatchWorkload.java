@@ -60,10 +60,10 @@ final class WatchWorkload implements Workload {
     private final Workload.Round writing;
     private final Client last;
 
-    /** Up to which index each has seen everything. */
+    /** The index up to which each watcher has received every change. */
     private final Map<Client, Long> seen = new ConcurrentHashMap<>();
 
-    /** By host: one of its clients writes, the others follow. */
+    /** The writing client of each host. Its other clients watch. */
     private final Map<String, Client> writers = new ConcurrentHashMap<>();
 
     /** The registry's index before the round's first write. */
@@ -118,7 +118,7 @@ final class WatchWorkload implements Workload {
           () -> follow(last, WatchChecker.CATCH_UP, host, after) == OperationType.OK);
     }
 
-    /** A new watcher finally reads from each host. */
+    /** Finishes the writes, then reads the round's changes from each host with a new watcher. */
     @Override
     public void settle() {
       writing.settle();

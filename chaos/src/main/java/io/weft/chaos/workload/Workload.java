@@ -20,7 +20,7 @@ public interface Workload {
   /** A one-line description. */
   String description();
 
-  /** Whether hosts have endpoints while it lasts. */
+  /** Whether this workload attaches endpoints. */
   boolean hasEndpoints();
 
   /** Whether it saturates the CPU, so that a matrix includes it only on request. */
@@ -44,10 +44,13 @@ public interface Workload {
     return new TreeMap<>();
   }
 
-  /** Begins a round with objects of its own: no fault is in place, all agents run. */
+  /**
+   * Begins a round, which creates its own resources. No fault is active, and all agents are
+   * running.
+   */
   Round begin(LiveCluster cluster, HistoryRecorder recorder, int number);
 
-  /** The work of one round. Closed in any case; what it has begun must not outlive it. */
+  /** The work of one round. It is always closed, and must then stop everything that it started. */
   interface Round extends AutoCloseable {
     /**
      * Sends one request and returns its outcome. Called concurrently, with one client per thread.
@@ -60,7 +63,9 @@ public interface Workload {
     /** Before {@link #settle}: this host had left or was removed, and is a member again. */
     default void cameBack(String host) {}
 
-    /** Before {@link #settle}: lets so much time pass, in which nothing may go wrong any more. */
+    /**
+     * Waits for the given time before {@link #settle}. No failure is excused during this period.
+     */
     default void calm(long millis) {
       Pause.millis(millis);
     }

@@ -74,7 +74,7 @@ final class CrowdReport implements CrowdObserver {
     recording.message(atNanos, from, to, RunObserver.DATAGRAMS, bytes);
   }
 
-  /** One HTML file. */
+  /** Renders the report as a self-contained HTML page. */
   String html(CrowdTrial.Outcome outcome, String command) {
     healBy(CrowdTrial.STRIKES_NANOS + plan.nanos());
     TreeMap<String, Double> rates = new TreeMap<>();

@@ -10,7 +10,8 @@ final class OutFile {
   private OutFile() {}
 
   /**
-   * Fails before long work, not after it; nothing is written yet.
+   * Checks that the file can be written, so that a command fails before its long work. Writes
+   * nothing.
    *
    * @throws ApiException when no file can be written there
    */

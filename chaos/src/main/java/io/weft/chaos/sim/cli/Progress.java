@@ -35,10 +35,10 @@ final class Progress {
   }
 
   /**
-   * Shows where the work is, now and then.
+   * Updates the progress line, at a limited rate.
    *
-   * @param of how much there is, or 0 when nobody knows
-   * @param mostNanos after which time it ends at the latest; Long.MAX_VALUE for never
+   * @param of the total amount of work; 0 if unknown
+   * @param mostNanos the time limit; Long.MAX_VALUE for none
    */
   synchronized void at(long done, long of, long mostNanos, String more) {
     long now = System.nanoTime();

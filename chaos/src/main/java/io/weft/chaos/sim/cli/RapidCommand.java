@@ -33,7 +33,7 @@ final class RapidCommand implements Callable<Integer> {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
   private static final double HIGH = 0.99;
 
-  /** Memory per pair of members, which limits parallel runs. */
+  /** The member limit, since memory grows with the number of member pairs. */
   private static final int MAX_MEMBERS = 5_000;
 
   /** The longest run, limited because bytes are counted per member and second. */

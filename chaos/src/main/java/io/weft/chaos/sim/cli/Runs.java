@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a scenario; a run that breaks off counts as a violation of its own kind. */
+/** Runs a scenario, and reports an aborted run as a separate kind of violation. */
 public final class Runs {
   /** The name reported in place of an invariant when the run itself failed. */
   static final String BROKE_OFF = "RUN";

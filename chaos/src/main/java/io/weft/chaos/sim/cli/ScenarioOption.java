@@ -40,7 +40,7 @@ public final class ScenarioOption {
    * @param fixed null for a generated scenario
    */
   public record Source(String shown, @Nullable Scenario fixed) {
-    /** The seed when nobody gives one. */
+    /** The seed to use if the command line has none. */
     public long defaultSeed() {
       return fixed == null ? 1 : fixed.seed();
     }
@@ -50,12 +50,12 @@ public final class ScenarioOption {
       return fixed == null ? Scenarios.generate(shown, seed) : Scenarios.concrete(fixed, seed);
     }
 
-    /** Whether the seed decides about the scenario itself too. */
+    /** Whether the scenario itself depends on the seed. */
     boolean drawn() {
       return fixed == null || !Scenarios.concrete(fixed, 0).faults().equals(fixed.faults());
     }
 
-    /** The command that runs it again. */
+    /** The command that replays this scenario with a seed. */
     String replay(long seed) {
       return "weft sim run " + shown + " --seed " + seed;
     }

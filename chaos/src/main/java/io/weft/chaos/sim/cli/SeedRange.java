@@ -11,7 +11,7 @@ import picocli.CommandLine.TypeConversionException;
  * @param first at most {@code last}
  */
 record SeedRange(long first, long last) {
-  /** How many. */
+  /** The number of seeds. */
   long count() {
     return last - first + 1;
   }

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Writes what is seen of a run, one JSON object a line; {@code time} in virtual nanoseconds. */
+/** Writes a run's events as JSON Lines, with {@code time} in virtual nanoseconds. */
 final class TraceFile implements RunObserver, AutoCloseable {
   private final JsonGenerator out;
   private long index;

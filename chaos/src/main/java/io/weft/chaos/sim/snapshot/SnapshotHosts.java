@@ -56,7 +56,10 @@ final class SnapshotHosts {
     }
   }
 
-  /** Hosts and regions share a namespace in a scenario, while real names may repeat. */
+  /**
+   * Returns an unused name. Hosts and regions share a namespace in a scenario, while real names may
+   * repeat.
+   */
   static String unique(String wanted, String prefix, Set<String> taken) {
     String name =
         Scenarios.isName(wanted)
@@ -69,7 +72,7 @@ final class SnapshotHosts {
     return name;
   }
 
-  /** Leaves room for a suffix within 63 characters. */
+  /** Truncates a name to leave room for a suffix within 63 characters. */
   private static String stem(String name) {
     return name.substring(0, Math.min(name.length(), 58));
   }
@@ -90,7 +93,7 @@ final class SnapshotHosts {
     return Objects.requireNonNull(byId.get(host.id()));
   }
 
-  /** Ascending, without hosts that have left. */
+  /** The scenario's numbers for these hosts in ascending order, omitting hosts that have left. */
   List<Integer> numbers(Stream<String> ids) {
     return ids.map(byId::get)
         .filter(Objects::nonNull)

@@ -89,7 +89,9 @@ final class SnapshotWorkload {
         .isPresent();
   }
 
-  /** A named address counts as a service with one backend. */
+  /**
+   * The hosts of a service's usable backends. A named address counts as a service with one backend.
+   */
   private static Stream<String> backendHosts(ServiceView service) {
     List<BackendView> backends = service.backends();
     return backends == null
