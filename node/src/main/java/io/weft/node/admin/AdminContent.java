@@ -12,7 +12,7 @@ public interface AdminContent {
   /** Why the agent is not ready; empty if it is. */
   Optional<String> notReady();
 
-  /** In the Prometheus text format. */
+  /** The metrics in the Prometheus text format. */
   String metrics();
 
   /** The dashboard's data, with the endpoints that match a search. */

@@ -36,7 +36,10 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final String CONTENT_POLICY =
       "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-  /** Stops DNS rebinding. Any port passes, because an SSH tunnel may use its own. */
+  /**
+   * The local values of the Host header, which is checked to stop DNS rebinding. Any port passes,
+   * because an SSH tunnel may use its own.
+   */
   private static final Pattern LOCAL_HOST =
       Pattern.compile("(?i)(localhost\\.?|127(\\.\\d{1,3}){3}|\\[::1])(:\\d{1,5})?");
 

@@ -45,7 +45,7 @@ public final class AdminServer implements AutoCloseable {
   private static final int MAX_BODY_BYTES = 4096;
   private static final int CONNECTION_SECONDS = 30;
 
-  /** Remote clients must not exhaust the agent's file descriptors. */
+  /** The connection limit, so that remote clients cannot exhaust the agent's file descriptors. */
   private static final int MAX_CONNECTIONS = 128;
 
   private final EventLoopGroup loop = EventLoops.create("weft-admin", 1, true);
@@ -155,7 +155,10 @@ public final class AdminServer implements AutoCloseable {
     var _ = localRequests.schedule(attempt, retry.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** A socket with SO_REUSEADDR that never listens is not in a server's way. */
+  /**
+   * Whether the port is free. The test socket has SO_REUSEADDR and never listens, so it does not
+   * keep a server from binding.
+   */
   private static boolean canBind(InetAddress address, int port) {
     try (Socket probe = new Socket()) {
       probe.setReuseAddress(true);

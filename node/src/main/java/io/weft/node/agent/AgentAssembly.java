@@ -380,7 +380,10 @@ final class AgentAssembly {
     process.failed(cause);
   }
 
-  /** No handshake with the peer succeeds from now on; a host that is shut out itself ends. */
+  /**
+   * Rejects all further handshakes with a revoked peer, or stops the agent if this host was
+   * revoked.
+   */
   private void shutOut(NodeId peer, NodeId self) {
     if (peer.equals(self)) {
       process.finish(End.REVOKED);

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out what the core wants: on the network, in the engine, in the kernel, on the disk. */
+/** Performs the core's effects on the network, the Raft engine, the kernel and the disk. */
 final class AgentEffects implements HostEffects {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
 
@@ -258,7 +258,10 @@ final class AgentEffects implements HostEffects {
     }
   }
 
-  /** Once, however often the disk refuses it: each time the handshakes under way fail. */
+  /**
+   * Passes changed certificates to the transport. It does so only once, even if saving them is
+   * retried, because each switch fails the handshakes in progress.
+   */
   private void use(NodeIdentity identity) {
     List<Object> shown = List.of(identity.certificate(), Optional.ofNullable(identity.otherCa()));
     if (!shown.equals(inUse)) {

@@ -114,7 +114,10 @@ public final class AgentMain implements AgentLauncher {
     return AgentProcess.start(settings, List.of());
   }
 
-  /** A network that has just changed may do so again: what ran before is not given up for that. */
+  /**
+   * Starts the agent. A refused restart is retried, because a network that has just changed may
+   * change again.
+   */
   private AgentProcess start(EffectiveConfig settings, OnlineRecovery recovery, boolean again)
       throws InterruptedException {
     for (int left = again ? STARTS : 1; ; left--) {
@@ -134,6 +137,6 @@ public final class AgentMain implements AgentLauncher {
   private static final long AGAIN_MILLIS = 2_000;
   private static final long LINGER_MILLIS = 300;
 
-  /** Files 0600, directories 0700. */
+  /** The umask that gives files mode 0600 and directories 0700. */
   private static final int OWNER_ONLY = 0077;
 }

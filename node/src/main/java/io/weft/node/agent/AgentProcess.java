@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class AgentProcess implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
 
-  /** How the process comes to its end. */
+  /** The reasons why the agent stops. */
   enum End {
     STOPPED,
     LEFT,
@@ -35,7 +35,7 @@ final class AgentProcess implements AutoCloseable {
     SUPERSEDED,
     ROLLED_BACK,
 
-    /** The host has another address: what was open is closed and opened there. */
+    /** The host's address has changed, so the agent is closed and reopened on the new one. */
     MOVED,
     /** The agent is closed for a recovery of the registry, and opened again. */
     RECOVERING,
@@ -113,10 +113,7 @@ final class AgentProcess implements AutoCloseable {
     return identity;
   }
 
-  /**
-   * The host has left, or was shut out: none of its interfaces, devices and keys is of use any
-   * more.
-   */
+  /** Removes the host's interfaces, devices and keys after it has left or was revoked. */
   void clearKernel() {
     kernelCleaner.run();
   }
@@ -151,7 +148,7 @@ final class AgentProcess implements AutoCloseable {
   }
 
   /**
-   * Waits until the agent has left its cluster, was shut out or failed, or {@link #close} is
+   * Waits until the agent has left its cluster, was revoked or has failed, or {@link #close} is
    * called.
    */
   End await() throws InterruptedException {

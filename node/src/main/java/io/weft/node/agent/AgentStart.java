@@ -85,8 +85,8 @@ public final class AgentStart {
   /**
    * The options of this start's core.
    *
-   * @throws ApiException when this host has left its cluster or was shut out of it, or the
-   *     underlay's MTU is too small
+   * @throws ApiException when this host has left its cluster or was revoked, or the underlay's MTU
+   *     is too small
    */
   HostOptions options(
       Underlay underlay,
@@ -186,7 +186,10 @@ public final class AgentStart {
     };
   }
 
-  /** An endpoint whose interfaces went (with its container, or a reboot) is no more. */
+  /**
+   * Loads the local state without the endpoints whose interfaces have vanished with their container
+   * or in a reboot.
+   */
   LocalState stillAttached(PortWiring wiring) throws IOException {
     LocalState state = files.loadLocal();
     List<LocalEndpoint> kept = state.endpoints();
@@ -225,7 +228,7 @@ public final class AgentStart {
         "this host %s: remove %s and join again with a token".formatted(how, settings.dataDir()));
   }
 
-  /** The registry as it was kept here, and what is in it. */
+  /** The saved registry replica and its decoded state. */
   private record Copy(SavedRegistry saved, RegistryState state) {}
 
   /** Loads the saved registry replica. A damaged one is fetched from the voters again. */

@@ -36,7 +36,10 @@ final class IdentityCheck {
   private static final int PEERS_PER_ROUND = 4;
   private static final long QUERY_MILLIS = 4_000;
 
-  /** The whole cluster may have been off past expiry. */
+  /**
+   * A peer check that accepts any member, since the whole cluster may have been off until its
+   * certificates expired.
+   */
   private static final PeerCheck ANY_MEMBER =
       new PeerCheck() {
         @Override
@@ -53,7 +56,7 @@ final class IdentityCheck {
   private IdentityCheck() {}
 
   /**
-   * Changes nothing on disk.
+   * Checks that this data directory may act as the host. Changes nothing on disk.
    *
    * @param offline whether the host does not have its address yet
    * @return the record to save for this start
@@ -114,7 +117,7 @@ final class IdentityCheck {
     }
   }
 
-  /** The responses that arrive in time. */
+  /** Queries the peers, and returns the responses that arrive in time. */
   private static List<Sighting> query(NodeIdentity identity, List<PeerAddress> peers)
       throws InterruptedException {
     SslContext tls = TlsContexts.anonymous(identity, ANY_MEMBER);

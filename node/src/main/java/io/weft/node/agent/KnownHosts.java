@@ -19,7 +19,7 @@ final class KnownHosts implements PeerCheck {
     revoked.add(id);
   }
 
-  /** Called between steps. */
+  /** Copies the host IDs from the registry. Called between steps of the core. */
   void update(ReplicaQueries core) {
     if (index != core.registryIndex()) {
       index = core.registryIndex();

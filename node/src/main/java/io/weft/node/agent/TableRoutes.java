@@ -35,7 +35,10 @@ final class TableRoutes {
         () -> Listings.endpoints(current(endpoints.listEndpoints()), names.get()::of));
   }
 
-  /** A stale list needs a warning on standard error, which only the full command prints. */
+  /**
+   * Returns the endpoints, or throws if the list is stale. That needs a warning on standard error,
+   * which only the full command prints.
+   */
   private static List<EndpointView> current(EndpointsView view) {
     if (view.stale()) {
       throw new ApiException(ErrorKind.REFUSED, "no contact with a registry quorum");

@@ -25,7 +25,10 @@ import java.util.List;
  * last one, which is the same state as losing the address while running.
  */
 record UnderlayStart(Underlay underlay, LastUnderlay link, boolean offline) {
-  /** Refuses a missing address that this host has not run on, since that is likely a mistake. */
+  /**
+   * Chooses the address to start on. Refuses a missing address that this host has not run on, since
+   * that is likely a mistake.
+   */
   static UnderlayStart choose(WeftConfig settings, List<PeerAddress> peers) {
     LastUnderlay last = LastUnderlay.load(settings.dataDir());
     boolean detected = settings.advertise().isEmpty() && settings.bind().isEmpty();
@@ -39,7 +42,10 @@ record UnderlayStart(Underlay underlay, LastUnderlay link, boolean offline) {
         underlay, new LastUnderlay(local, deviceOf(local), underlay.linkMtu()), false);
   }
 
-  /** Another interface or address family may be up first, and peers would not find it. */
+  /**
+   * Detects the address, but keeps the last one if the result has the wrong interface or family.
+   * Such an address may come up first, and peers could not reach it.
+   */
   private static Underlay detect(WeftConfig settings, List<PeerAddress> peers, LastUnderlay last) {
     Underlay former = new Underlay(last.address(), last.address());
     try {
@@ -60,7 +66,10 @@ record UnderlayStart(Underlay underlay, LastUnderlay link, boolean offline) {
     return AddressOwner.of(address).map(LinkState::name).orElse("");
   }
 
-  /** An IPv6 address on a link without carrier is present but tentative. */
+  /**
+   * Whether the address is ready for use. An IPv6 address on a link without carrier is present but
+   * tentative.
+   */
   private static boolean isUsable(InetAddress address) {
     try (var _ = new DatagramSocket(0, address)) {
       return AddressOwner.of(address).isPresent();

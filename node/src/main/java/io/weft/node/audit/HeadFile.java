@@ -25,7 +25,7 @@ final class HeadFile {
     file = files.directory().resolve(HostFiles.AUDIT_HEAD);
   }
 
-  /** A power cut may tear the file, so an invalid one counts as none. */
+  /** Loads the chain's head. A power cut may tear the file, so an invalid one counts as missing. */
   Link load() {
     try {
       String text = new String(SecretFiles.read(file), StandardCharsets.US_ASCII);

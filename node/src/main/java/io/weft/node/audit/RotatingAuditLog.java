@@ -38,7 +38,7 @@ public final class RotatingAuditLog implements AutoCloseable {
   private Map<String, Object> inode = Map.of();
   private long size;
 
-  /** Opens nothing before the first write. */
+  /** Creates a log that opens no file before the first write. */
   public RotatingAuditLog(HostFiles files) {
     this(files, MAX_BYTES);
   }

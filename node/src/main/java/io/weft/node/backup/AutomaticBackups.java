@@ -44,7 +44,10 @@ public final class AutomaticBackups implements AutoCloseable {
           Instant.now().truncatedTo(ChronoUnit.SECONDS));
     }
 
-    /** A change of CA invalidates earlier backups, so it does not wait for the interval. */
+    /**
+     * Whether another backup is due. A change of CA invalidates earlier backups, so it does not
+     * wait for the interval.
+     */
     boolean isDueAfter(Position last) {
       return !caFingerprint.equals(last.caFingerprint)
           || (last.rotating && !rotating)

@@ -89,7 +89,7 @@ public final class Backup {
   }
 
   /**
-   * Writes it to a new file that only its owner can read; on the disk when this returns.
+   * Writes the backup to a new file that only its owner can read, and syncs it.
    *
    * @throws FileAlreadyExistsException when there is a file of that name: none is overwritten
    */

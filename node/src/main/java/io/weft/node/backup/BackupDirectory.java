@@ -20,7 +20,7 @@ final class BackupDirectory {
   static final int KEPT_RECENT = 12;
   static final int KEPT_DAYS = 7;
 
-  /** A backup must not take the space that the agent needs for its state. */
+  /** The disk space that a backup must leave free for the agent's state. */
   private static final long RESERVE_MIB = 16;
 
   private record Stored(long number, String day, Path file) {}
@@ -55,7 +55,7 @@ final class BackupDirectory {
     }
   }
 
-  /** Deletes old backups only after the new one is durable. */
+  /** Adds a backup, and deletes old ones only after it is durable. */
   void add(Backup backup) throws IOException {
     byte[] content = backup.encode();
     checkRoomFor(content.length);

@@ -58,7 +58,9 @@ import org.jspecify.annotations.Nullable;
 public final class HostBootstrap implements Bootstrap {
   private static final long JOIN_TIMEOUT_MILLIS = 30_000;
 
-  /** Retrying after a lost link is safe: a token counts each host once. */
+  /**
+   * The limit on join attempts. Retrying after a lost link is safe: a token counts each host once.
+   */
   private static final int JOIN_TRIES = 3;
 
   @Override

@@ -22,7 +22,10 @@ final class LogReplay {
     this.logs = logs;
   }
 
-  /** If the log is unreadable, warns and returns the replica unchanged. */
+  /**
+   * Replays the log onto the replica. If the log is unreadable, warns and returns the replica
+   * unchanged.
+   */
   SavedRegistry onto(SavedRegistry copy) {
     try {
       RegistryState state = RegistryState.restore(copy.state().toByteArray());

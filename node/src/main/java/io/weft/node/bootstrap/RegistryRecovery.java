@@ -240,7 +240,10 @@ public final class RegistryRecovery {
     }
   }
 
-  /** A new CA disconnects every other host, so it is only a last resort. */
+  /**
+   * Throws if this host has the CA key. A new CA disconnects every other host, so it is only a last
+   * resort.
+   */
   static void checkKeyIsLost(Optional<Blob> caKey, NodeIdentity identity) {
     if (decrypts(caKey, identity)) {
       throw new ApiException(
@@ -352,7 +355,10 @@ public final class RegistryRecovery {
     files.forgetWrappedCaKey();
   }
 
-  /** Other hosts follow only a recovery epoch signed with the CA key. */
+  /**
+   * Throws unless this host can decrypt the CA key. Other hosts follow only a recovery epoch signed
+   * with the CA key.
+   */
   private static void checkDecrypts(Blob caKey, NodeIdentity identity) {
     try {
       CaCustody.unwrap(caKey.toByteArray(), identity);

@@ -121,7 +121,7 @@ public final class UpCommand implements Callable<Integer> {
     return supervisor instanceof Foreground agent ? agent.awaitExit() : ExitCodes.DONE;
   }
 
-  /** Bad input must not leave a new cluster behind. */
+  /** Validates the arguments first, so that bad input does not leave a new cluster behind. */
   private void validate() {
     if (seeds.isEmpty() && token.isGiven()) {
       throw new ApiException(

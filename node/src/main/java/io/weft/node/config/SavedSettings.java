@@ -17,7 +17,10 @@ public final class SavedSettings {
 
   private SavedSettings() {}
 
-  /** Without an identity beside it, the file is left over from an earlier host and is ignored. */
+  /**
+   * Reads the saved values. Without an identity beside it, the file is left over from an earlier
+   * host and is ignored.
+   */
   static Optional<ConfigLoader.Source> read(Path dataDir) {
     Path file = dataDir.resolve(HostFiles.SAVED_SETTINGS);
     return Files.exists(file) && new HostFiles(dataDir).initialised()

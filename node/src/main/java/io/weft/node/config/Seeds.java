@@ -48,7 +48,7 @@ public record Seeds(List<PeerAddress> configured, List<KnownPeer> former) {
     return new Seeds(usual.isEmpty() ? configured : usual, former);
   }
 
-  /** The configured ones first. */
+  /** All addresses, with the configured seeds first. */
   public List<PeerAddress> addresses() {
     return Stream.concat(configured.stream(), former.stream().map(KnownPeer::address)).toList();
   }

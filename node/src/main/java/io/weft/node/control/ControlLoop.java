@@ -25,16 +25,16 @@ import org.slf4j.LoggerFactory;
  * beyond the {@link DatagramBacklog} are dropped (gossip expects loss); everything else waits.
  */
 public final class ControlLoop implements AutoCloseable {
-  /** How much may wait for the core. */
+  /** The capacity of the core's input queue. */
   static final int MAX_QUEUED = 65_536;
 
-  /** How many inputs that wait are taken in one step. */
+  /** The most queued inputs that one step processes. */
   static final int MAX_TOGETHER = 256;
 
   private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** By then, the sender of a datagram has retried or given up. */
+  /** The age at which a queued datagram is dropped. By then, its sender has retried or given up. */
   private static final long STALE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private sealed interface Work {
@@ -114,7 +114,7 @@ public final class ControlLoop implements AutoCloseable {
     return answer;
   }
 
-  /** Does something between two steps that is only for the thread that makes them. */
+  /** Runs a task on the control thread, between two steps. */
   @SuppressWarnings("FutureReturnValueIgnored") // nobody waits for it
   public void run(Runnable work) {
     read(
@@ -180,7 +180,9 @@ public final class ControlLoop implements AutoCloseable {
     }
   }
 
-  /** Runs this work, with the inputs that wait right behind it; a timer for null. */
+  /**
+   * Runs this work in one batch with the inputs queued right behind it. Null stands for a timer.
+   */
   private void run(@Nullable Work first, long nowNanos) {
     List<HostInput> inputs = new ArrayList<>();
     Work next = first;

@@ -35,10 +35,13 @@ import java.util.function.Function;
 public final class CoreClient {
   private static final long READ_SECONDS = 10;
 
-  /** Any longer, and the API client would give up before it learns the cause. */
+  /**
+   * The largest factor by which a timeout grows. With more, the API client would give up before it
+   * learns the cause.
+   */
   private static final int MAX_STRETCH = 4;
 
-  /** An election is over by then. */
+  /** The timeout of a quorum confirmation, long enough for an election to finish. */
   private static final long CONFIRM_SECONDS = 3;
 
   private final ControlLoop loop;
@@ -130,7 +133,7 @@ public final class CoreClient {
     loop.put(input);
   }
 
-  /** Gives the core an input whose answer comes later. */
+  /** Queues an input, and returns its future response. */
   public <T> CompletableFuture<T> ask(Function<Reply<T>, HostInput> input) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     loop.put(input.apply(completing(answer)));
@@ -167,7 +170,9 @@ public final class CoreClient {
             true, Math.max(CONFIRM_SECONDS, replica(CoreClient::freshnessOf).ageSeconds()));
   }
 
-  /** An unknown network may just have been created on another host. */
+  /**
+   * Updates the replica if it lacks this network, which may just have been created on another host.
+   */
   public void catchUp(String network) {
     if (registry(registry -> registry.network(network).isEmpty())) {
       var _ = confirm();
@@ -198,12 +203,12 @@ public final class CoreClient {
     }
   }
 
-  /** Has the registry decide. */
+  /** Submits a command to the registry. */
   public CompletableFuture<CommandResult.Answer> submit(RegistryCommand command) {
     return ask(answer -> new HostInput.Submit(command, answer));
   }
 
-  /** An answer that completes this: with what was done, or with the refusal as the API has it. */
+  /** A reply that completes the future with the result, or with the refusal as an API error. */
   private static <T> Reply<T> completing(CompletableFuture<T> future) {
     return new Reply<>() {
       @Override

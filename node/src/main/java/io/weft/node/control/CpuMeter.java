@@ -31,7 +31,10 @@ final class CpuMeter {
     lateNanos += pauses.count(dueNanos, nowNanos);
   }
 
-  /** An input's delay includes that of the thread that queued it, so it is only an upper bound. */
+  /**
+   * Records how long an input was queued. This includes any delay of the thread that queued it, so
+   * it is only an upper bound.
+   */
   void inputWaited(long queuedNanos, long nowNanos) {
     inputNanos += pauses.count(queuedNanos, nowNanos);
   }

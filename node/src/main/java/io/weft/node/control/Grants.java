@@ -57,7 +57,7 @@ public final class Grants {
         Objects.requireNonNullElse(absence, base.ephemeralMillis()));
   }
 
-  /** Null for an admin. */
+  /** A grant's limits in their API form; null for an admin. */
   public static @Nullable WorkerLimits limits(Grant grant) {
     Scope scope = grant.scope();
     return grant.isWorker()
@@ -71,7 +71,7 @@ public final class Grants {
         : null;
   }
 
-  /** Null for a host that the registry does not list. */
+  /** A host's role; null if the registry does not list the host. */
   public static @Nullable String role(RegistryView registry, NodeId id) {
     return registry.grant(id).map(grant -> grant.role().label()).orElse(null);
   }

@@ -11,13 +11,13 @@ import io.weft.security.identity.CertifiedRole;
 import io.weft.security.identity.NodeId;
 import java.util.function.Consumer;
 
-/** Turns what the transport and the consensus engine say into inputs of the control loop. */
+/** Turns callbacks from the transport and the consensus engine into inputs of the control loop. */
 public final class Inbox implements TransportListener, ConsensusListener {
   private final Consumer<String> engineFailed;
   private volatile Consumer<HostInput> loop = input -> {};
 
   /**
-   * An inbox that leads nowhere yet.
+   * Creates an inbox that discards inputs until it is opened.
    *
    * @param engineFailed receives the reason why the consensus engine has stopped permanently
    */
@@ -25,7 +25,9 @@ public final class Inbox implements TransportListener, ConsensusListener {
     this.engineFailed = engineFailed;
   }
 
-  /** From now on inputs go here; what came before was lost, as before a start. */
+  /**
+   * Starts delivering inputs to the target. Earlier ones are lost, as if the agent had not started.
+   */
   public void open(Consumer<HostInput> target) {
     loop = target;
   }

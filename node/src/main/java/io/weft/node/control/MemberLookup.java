@@ -7,7 +7,7 @@ import io.weft.overlay.agent.membership.NameConflicts;
 import io.weft.security.identity.NodeId;
 import java.util.List;
 
-/** Which of the members a user means. */
+/** Resolves a user's host argument against the gossip members. */
 public final class MemberLookup {
   private MemberLookup() {}
 

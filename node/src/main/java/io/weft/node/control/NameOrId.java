@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Which one of several a user means by an identity, the beginning of one, or a name. */
+/** Resolves a user's argument as an ID, an ID prefix or a name. */
 final class NameOrId {
   /** The shortest accepted ID prefix, long enough to avoid accidental matches. */
   private static final int MIN_PREFIX = 8;
@@ -17,12 +17,12 @@ final class NameOrId {
   private NameOrId() {}
 
   /**
-   * The only one whose identity begins so; when there is none, the only one that is called so.
+   * Finds the only item with this ID prefix or, if there is none, the only one with this name.
    *
-   * @param called whether it has this name
-   * @param none what is said first when there is no such one
-   * @param several what several are, in plural
-   * @throws ApiException of kind NOT_FOUND_OR_FALSE or USAGE when that is none or several
+   * @param called whether an item has the name
+   * @param none the start of the error message if nothing matches
+   * @param several the plural noun for the items
+   * @throws ApiException of kind NOT_FOUND_OR_FALSE or USAGE if none or several match
    */
   static <T> T find(
       String text,

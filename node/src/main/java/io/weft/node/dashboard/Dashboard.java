@@ -49,7 +49,10 @@ public record Dashboard(
   private static final int MAX_SERVICES = 100;
   private static final int MAX_DNS_SETS = 100;
 
-  /** Every tunnel rekeys regularly, which would crowd out all other events. */
+  /**
+   * The event type that the dashboard hides. Every tunnel rekeys regularly, which would crowd out
+   * all other events.
+   */
   private static final String ROUTINE_EVENT = "key-rotated";
 
   public DashboardState state(String search) {
@@ -101,7 +104,7 @@ public record Dashboard(
         all.size(), all.stream().limit(MAX_SERVICES).map(Dashboard::redacted).toList());
   }
 
-  /** A health check's path may come from a label, and hold a token. */
+  /** Redacts a service's health check, whose path may come from a label and hold a token. */
   private static ServiceView redacted(ServiceView service) {
     ObjectNode json = Json.convert(service, ObjectNode.class);
     json.withObject("/balancer")
@@ -120,7 +123,7 @@ public record Dashboard(
         all.size(), all.stream().limit(MAX_DNS_SETS).map(Dashboard::dnsRow).toList());
   }
 
-  /** A TXT value may hold a token. */
+  /** Builds a redacted row for a record set, since a TXT value may hold a token. */
   private static DnsRecordView dnsRow(DnsRecordSet set) {
     return DnsResource.view(
         set.type() == DnsRecordSet.Type.TXT ? set.withValues(List.of("(hidden)")) : set);

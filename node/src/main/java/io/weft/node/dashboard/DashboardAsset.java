@@ -15,7 +15,7 @@ public record DashboardAsset(String type, String text) {
       Map.of(
           "html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
 
-  /** Empty if there is no such file. */
+  /** Loads an asset; empty if there is no such file. */
   public static Optional<DashboardAsset> load(String name) throws IOException {
     Matcher parts = NAME.matcher(name);
     String type = parts.matches() ? TYPES.get(parts.group(1)) : null;

@@ -65,7 +65,10 @@ record EndpointSearch(
     return new DashboardState.Endpoints(total, matched, first.stream().sorted(ORDER).toList());
   }
 
-  /** Uses the redacted labels, so that a search cannot probe a hidden value. */
+  /**
+   * The text that a search matches. Uses the redacted labels, so that a search cannot probe a
+   * hidden value.
+   */
   private static String searchable(EndpointRow row, EndpointRecord endpoint) {
     return Stream.of(
             List.of(row.name(), row.network(), row.host()),

@@ -35,7 +35,7 @@ public final class FlowPanel {
     return resource;
   }
 
-  /** Null until the first collection ends. */
+  /** The latest flows; null until the first collection ends. */
   synchronized DashboardState.@Nullable Flows get() {
     if (refresh == null
         || (!refresh.isAlive() && System.nanoTime() - refreshedNanos > REFRESH_NANOS)) {

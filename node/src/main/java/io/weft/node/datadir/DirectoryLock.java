@@ -29,7 +29,10 @@ public final class DirectoryLock implements AutoCloseable {
     return new DirectoryLock(lock(openForWriting(dataDir), false, dataDir));
   }
 
-  /** A read-only file system allows only a shared lock, which is upgraded once it is writable. */
+  /**
+   * Takes the lock. A read-only file system allows only a shared lock, which is upgraded once it is
+   * writable.
+   */
   public static DirectoryLock takeEvenIfReadOnly(Path dataDir, PendingWrites pending)
       throws IOException {
     Path file = dataDir.resolve(FILE);

@@ -40,7 +40,9 @@ final class EndpointJournal {
   private static final Pattern HEADER = Pattern.compile("\\{\"synced\": *([0-9]{1,10})}\n");
   private static final int HEADER_BYTES = header(0).length;
 
-  /** Well below what the agent is willing to read. */
+  /**
+   * The size at which the journal is compacted, well below the largest file that the agent reads.
+   */
   private static final int MAX_BYTES = 16 << 20;
 
   /** Compacting at a multiple of the state's size keeps the amortized cost of a save constant. */

@@ -18,7 +18,10 @@ final class Fingerprints {
 
   private Fingerprints() {}
 
-  /** The directory must be locked: the lock file is never rewritten, so its inode is stable. */
+  /**
+   * Fingerprints a data directory. The directory must be locked: the lock file is never rewritten,
+   * so its inode is stable.
+   */
   static Placement of(Path dataDir, @Nullable PeerAddress address) throws IOException {
     Map<String, Object> file =
         Files.readAttributes(dataDir.resolve(DirectoryLock.FILE), "unix:ino,dev,creationTime");
@@ -32,7 +35,10 @@ final class Fingerprints {
         address);
   }
 
-  /** A disk image carries the machine ID along, but none of these. */
+  /**
+   * Identifies the machine by its firmware IDs, or else by its permanent MAC addresses. Unlike the
+   * machine ID, these are not copied with a disk image.
+   */
   private static String hardware() throws IOException {
     String firmware =
         read(Path.of("/sys/class/dmi/id/product_uuid"))

@@ -58,7 +58,10 @@ public final class HostFiles {
 
   public static final String DISCOVERY_TOKEN = "discovery-token";
 
-  /** State grows with the host's endpoints and the cluster's networks, beyond a secret's bound. */
+  /**
+   * The size limit of state files. They grow with the host's endpoints and the cluster's networks,
+   * so the limit for secrets is too low.
+   */
   static final long MAX_STATE_BYTES = 64L << 20;
 
   private static final long MAX_PEERS_BYTES = 1L << 20;
@@ -280,7 +283,10 @@ public final class HostFiles {
     boolean _ = directory.toFile().delete();
   }
 
-  /** An operator may keep other backups in the same directory, or link it to another disk. */
+  /**
+   * Deletes only the automatic backups. An operator may keep other backups in the same directory,
+   * or link it to another disk.
+   */
   private void purgeBackups() throws IOException {
     if (!Files.isDirectory(backups(), LinkOption.NOFOLLOW_LINKS)) {
       return;
@@ -296,7 +302,10 @@ public final class HostFiles {
     boolean _ = backups().toFile().delete();
   }
 
-  /** Called once the key is in the registry, so that it cannot bootstrap a second cluster. */
+  /**
+   * Deletes the sealed CA key once it is in the registry, so that it cannot bootstrap a second
+   * cluster.
+   */
   public void forgetWrappedCaKey() throws IOException {
     Files.deleteIfExists(wrappedCaKey());
   }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record LastUnderlay(InetAddress address, String device, int mtu) {
   static final String NAME = "underlay";
 
-  /** Null if the file is missing or damaged. */
+  /** Loads the record; null if the file is missing or damaged. */
   public static @Nullable LastUnderlay load(Path dataDir) {
     try {
       List<String> lines = Files.readAllLines(dataDir.resolve(NAME));

@@ -329,7 +329,7 @@ final class LocalStateFile {
         node.path("port").asInt());
   }
 
-  /** Ignores whitespace, so the file may be reformatted. */
+  /** Computes a checksum that ignores whitespace, so that the file may be reformatted. */
   static long checksum(JsonNode content) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(JSON.writeValueAsBytes(content));
     return Integer.toUnsignedLong(StateFiles.checksum(bytes));

@@ -31,7 +31,10 @@ public final class PeerIdFile {
     return new PeerIdFile(dataDir.resolve(DETOURED));
   }
 
-  /** A damaged file reads as empty, which at worst interrupts tunnels until they have new keys. */
+  /**
+   * Loads the peer IDs. A damaged file reads as empty, which at worst interrupts tunnels until they
+   * have new keys.
+   */
   public List<NodeId> load() {
     try {
       return Files.exists(file)

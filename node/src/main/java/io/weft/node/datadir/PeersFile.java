@@ -35,7 +35,7 @@ final class PeersFile {
   }
 
   /**
-   * Also reads older formats without a checksum or IDs.
+   * Parses the peers, also from older formats without a checksum or IDs.
    *
    * @throws IOException if the data is corrupt
    */

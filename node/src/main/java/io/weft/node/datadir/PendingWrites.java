@@ -57,7 +57,10 @@ public final class PendingWrites {
     return failed.isEmpty();
   }
 
-  /** Names the directory, since the file is often a temporary one with a random name. */
+  /**
+   * Describes a failed write. It names the directory, since the file is often a temporary one with
+   * a random name.
+   */
   public String describe(IOException e) {
     String reason = e instanceof FileSystemException file ? file.getReason() : e.getMessage();
     return "cannot write to %s: %s"

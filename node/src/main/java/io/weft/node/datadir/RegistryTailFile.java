@@ -28,7 +28,7 @@ final class RegistryTailFile {
     this.file = file;
   }
 
-  /** The entries must extend those last saved for the same snapshot. */
+  /** Saves the log entries, which must extend those last saved for the same snapshot. */
   synchronized void save(long index, byte[] entries) throws IOException {
     boolean appends = savedIndex == index && file.toFile().length() == HEADER_BYTES + savedBytes;
     savedIndex = UNKNOWN; // in case this write fails

@@ -48,7 +48,10 @@ public final class ReplicaFiles {
     }
   }
 
-  /** Both files go: without its tail, the snapshot would undo changes such as revocations. */
+  /**
+   * Sets both files aside. Without its log entries, the snapshot would undo changes such as
+   * revocations.
+   */
   public void setAside() {
     DamagedFiles.setAside(snapshot);
     if (!Files.exists(snapshot)) {
@@ -69,7 +72,9 @@ public final class ReplicaFiles {
     savedSnapshotIndex = index;
   }
 
-  /** Also writes the base, if its own write failed or was superseded. */
+  /**
+   * Saves the log entries. Also writes their snapshot, if its own write failed or was superseded.
+   */
   public void saveTail(RegistryTail tail) throws IOException {
     long index = tail.base().index();
     if (savedSnapshotIndex != index || !Files.exists(snapshot)) {

@@ -8,7 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** Permits through the kernel worker, which learns of policies and endpoints after the resolver. */
+/**
+ * Grants access to resolved addresses through the kernel worker, which learns of policies and
+ * endpoints later than the resolver.
+ */
 public record AgentPermits(DomainAccess access) implements Permits {
   private static final Executor SHORTLY =
       CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);

@@ -130,7 +130,7 @@ public final class DataPlaneWorker implements AutoCloseable {
     urgent = task;
   }
 
-  /** Thread-safe. */
+  /** Wakes the worker. Thread-safe. */
   public void wake() {
     wakeups.release();
   }
@@ -208,7 +208,8 @@ public final class DataPlaneWorker implements AutoCloseable {
   }
 
   /**
-   * A cleanup that was overtaken may hold the interface's name, so a failure is retried after them.
+   * Attaches an endpoint ahead of the queued cleanups. One of those may have to free the
+   * interface's name, so a failure is retried after them.
    */
   private void attach(WireOrder order, int overtaken) {
     String error = null;

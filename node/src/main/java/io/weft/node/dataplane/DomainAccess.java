@@ -23,7 +23,7 @@ public final class DomainAccess {
   private static final int MAX_BATCH = 256;
   private static final long REPORT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** No client waits for a dormant grant, so many share one write. */
+  /** Delays the write of dormant grants. No client waits for them, so many can share one write. */
   private static final Executor AFTER_BATCHING =
       CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 

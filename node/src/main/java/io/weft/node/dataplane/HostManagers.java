@@ -73,7 +73,7 @@ public final class HostManagers implements AutoCloseable {
     new PortFilters(kernel).shut(port);
   }
 
-  /** For the worker's thread. */
+  /** Lowers the MTU of an endpoint's default route. For the worker's thread. */
   public void limitRoute(RouteLimit limit) {
     limit.apply(kernel);
   }

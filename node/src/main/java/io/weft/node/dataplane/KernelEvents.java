@@ -14,7 +14,10 @@ import java.util.function.Consumer;
 
 /** Reports changes in the calling thread's network namespace, by the scope that finds them. */
 public final class KernelEvents implements AutoCloseable {
-  /** Notifications come in bursts, mostly from Weft's own changes. */
+  /**
+   * The delay that batches notifications. Notifications come in bursts, mostly from Weft's own
+   * changes.
+   */
   private static final long DEBOUNCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final List<NetlinkWatch> watches = new ArrayList<>();

@@ -60,7 +60,10 @@ public final class LinkCarrier implements TransportListener {
     newestLink.put(peer.toString(), linkId);
   }
 
-  /** Two hosts that dial each other briefly have two links, and may close either. */
+  /**
+   * Forgets a link, and falls back to the peer's newest remaining one. Two hosts that dial each
+   * other briefly have two links, and may close either.
+   */
   private synchronized void remove(long linkId) {
     String node = nodeByLink.remove(linkId);
     if (node != null) {

@@ -11,8 +11,8 @@ final class PassSchedule {
   static final long DRIFT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * The longest time, for sysctls, kernel modules and iptables-legacy, which change without a
-   * notification.
+   * The longest time between drift checks, for sysctls, kernel modules and iptables-legacy, which
+   * change without a notification.
    */
   static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(15);
 

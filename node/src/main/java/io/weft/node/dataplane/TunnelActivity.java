@@ -9,7 +9,10 @@ import java.util.TreeSet;
 
 /** Finds the tunnels that carry more than probes, from counters alone. */
 final class TunnelActivity {
-  /** A tunnel and the probe socket count a probe at different moments; the median hides that. */
+  /**
+   * A tunnel's last three counts. The tunnel and the probe socket count a probe at different
+   * moments, and the median hides that.
+   */
   private record Samples(long oldest, long middle, long newest) {
     long median() {
       return Math.clamp(newest, Math.min(oldest, middle), Math.max(oldest, middle));

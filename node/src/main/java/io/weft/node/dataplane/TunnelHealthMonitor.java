@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that probes the tunnels: it steps a {@link PathCore} with what comes out of them. It
- * is not the control thread, whose work would be measured with each round trip.
+ * The thread that probes the tunnels and feeds the responses to a {@link PathCore}. It is separate
+ * from the control thread, whose work would inflate each round-trip time.
  */
 public final class TunnelHealthMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TunnelHealthMonitor.class);
@@ -36,7 +36,10 @@ public final class TunnelHealthMonitor implements AutoCloseable {
   private static final long IDLE_REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long BUSY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** Listing the peers is too costly for every step of the control plane. */
+  /**
+   * The minimum time between listings of the peers, which are too costly for every step of the
+   * control plane.
+   */
   private static final long LIST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final ProbeLink link;

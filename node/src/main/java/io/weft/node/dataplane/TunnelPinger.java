@@ -48,14 +48,14 @@ public final class TunnelPinger {
     }
   }
 
-  /** Runs on the monitor's thread. */
+  /** Sends the queued probes. Runs on the monitor's thread. */
   void flush() {
     for (Runnable send = unsent.poll(); send != null; send = unsent.poll()) {
       send.run();
     }
   }
 
-  /** Runs on the monitor's thread. */
+  /** Matches a received packet to a pending probe. Runs on the monitor's thread. */
   void received(byte[] bytes) {
     ProbePacket packet = ProbePacket.read(bytes);
     Echo echo = packet != null && packet.answer() ? pending.get(packet.number()) : null;

@@ -19,7 +19,10 @@ import java.util.stream.Collectors;
  * runs. Not thread-safe.
  */
 final class AddedHosts {
-  /** Repeating also retries a failure, and keeps the addresses from being evicted. */
+  /**
+   * How often the added hosts are permitted again. Repeating also retries a failure, and keeps the
+   * addresses from being evicted.
+   */
   static final Duration RENEWAL = Duration.ofSeconds(10);
 
   private static final int TTL_SECONDS = 3_600;

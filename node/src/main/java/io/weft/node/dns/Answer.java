@@ -52,7 +52,7 @@ public record Answer(
     return new Answer(List.of(), kept, ttlSeconds, Map.of());
   }
 
-  /** Null if the response is malformed, or has another question. */
+  /** Parses a response; null if it is malformed or has another question. */
   static @Nullable Answer parse(Query query, ByteBuf response) {
     ByteBuf in = response.slice();
     try {

@@ -112,7 +112,10 @@ final class AnswerVerifier {
     }
   }
 
-  /** Keeps the names of containers from being sent upstream. */
+  /**
+   * Whether the answer is for an outside name. This keeps the names of containers from being sent
+   * upstream.
+   */
   private static boolean isOutside(Responder.Scope scope, Query query, Answer answer) {
     return !isEmpty(answer)
         && query.hostName().contains(".")

@@ -16,7 +16,7 @@ import java.util.Optional;
 final class Clients {
   private final PolicyIndex policies;
 
-  /** Decoding policies is slow, and replicas have the same ones. */
+  /** A cache of decoded rules. Decoding policies is slow, and replicas have the same ones. */
   private final Map<Selection, Optional<EgressRules>> decoded = new HashMap<>();
 
   private record Selection(String network, List<String> groups) {}

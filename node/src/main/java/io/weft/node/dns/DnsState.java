@@ -30,7 +30,7 @@ public record DnsState(
   public static final DnsState UNUSED =
       new DnsState(PersistentMap.empty(), List.of(), ClusterEndpoints.NONE);
 
-  /** Without services or a region. */
+  /** Creates a state without services or a region. */
   public DnsState(
       PersistentMap<String, Client> clients, List<Network> networks, ClusterEndpoints endpoints) {
     this(clients, networks, endpoints, Preferences.NONE, List.of());
@@ -59,7 +59,7 @@ public record DnsState(
       boolean dns,
       boolean docker,
       @Nullable Egress egress) {
-    /** Without an egress policy. */
+    /** Creates a client without an egress policy. */
     public Client(String netns, String networkId, MacAddress mac, boolean dns, boolean docker) {
       this(mac.toString(), netns, networkId, mac, dns, docker, null);
     }

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param zone the container's Weft networks
  */
 record DockerUpstreams(EngineSandbox sandbox, Zone zone, List<InetAddress> hostServers) {
-  /** Without domain rules, Docker keeps the servers that it can reach. */
+  /**
+   * The servers of a container without domain rules. Docker's resolver still queries those that it
+   * can reach.
+   */
   List<Upstream> filtered(EgressRules rules) {
     boolean otherRoute =
         sandbox.attachments().stream()
@@ -70,8 +73,8 @@ record DockerUpstreams(EngineSandbox sandbox, Zone zone, List<InetAddress> hostS
   }
 
   /**
-   * {@link EngineGuard} protects the answers that arrive over a Weft network, except from
-   * NET_ADMIN.
+   * Whether the container could forge this server's answers. {@link EngineGuard} protects the
+   * answers that arrive over a Weft network, except from NET_ADMIN.
    */
   boolean isForgeable(InetAddress server) {
     return isItself(server) || (sandbox.netAdmin() && zone.contains(server));

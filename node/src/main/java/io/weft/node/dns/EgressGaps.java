@@ -185,7 +185,10 @@ final class EgressGaps implements AutoCloseable {
     }
   }
 
-  /** Tunnels, bridges and their ports serve nested workloads, which leave by another interface. */
+  /**
+   * Whether an interface leads out of the namespace. Tunnels, bridges and their ports serve nested
+   * workloads, which leave by another interface.
+   */
   private static boolean leadsOut(LinkState link) {
     boolean physical = link.kind().isEmpty() && link.index() > 1;
     return link.up() && (physical || (link.peer() != null && link.master() == null));
@@ -201,7 +204,10 @@ final class EgressGaps implements AutoCloseable {
             || "docker_gwbridge".equals(outer.master()));
   }
 
-  /** podman tells no plugin which servers it gave a container. */
+  /**
+   * Whether a podman container uses another DNS server first. This reads its resolv.conf, since
+   * podman tells no plugin which servers it chose.
+   */
   private static boolean hasOtherResolver(Owner owner) {
     return owner.isPlugin()
         && Stream.of("overlay", "btrfs", "zfs", "vfs")

@@ -16,7 +16,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class EngineGuard {
   /**
-   * Where Weft's resolver listens meanwhile. Docker's ports change, so its whole address is closed.
+   * Where Weft's resolver listens while the guard is installed. Docker's ports change, so its whole
+   * address is closed.
    */
   static final InetAddress LISTENER = InetAddress.ofLiteral("127.0.0.13");
 
@@ -24,7 +25,7 @@ final class EngineGuard {
   private static final int LOOPBACK = 1;
   private static final int BEFORE_REASSEMBLY = -450;
 
-  /** A previous resolver may still be closing. */
+  /** Numbers the owned tables, because a previous resolver may still be closing its own. */
   private static final AtomicInteger COPIES = new AtomicInteger();
 
   private EngineGuard() {}

@@ -10,7 +10,10 @@ import java.util.List;
 
 /** Reads a response of Docker's resolver. */
 final class EngineResponse {
-  /** Only the TTL distinguishes Docker's own records from those that it relays. */
+  /**
+   * The TTL of Docker's container records. Only the TTL distinguishes Docker's own records from
+   * those that it relays.
+   */
   private static final int CONTAINER_TTL_SECONDS = 600;
 
   private EngineResponse() {}

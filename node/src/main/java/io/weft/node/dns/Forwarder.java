@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class Forwarder {
   private static final int FAILOVER_SECONDS = 2;
 
-  /** Docker's resolver needs time for its own failover. */
+  /** The timeout for the last server. Docker's resolver needs time for its own failover. */
   private static final int LAST_SERVER_SECONDS = 10;
 
   private final DnsLoop loop;

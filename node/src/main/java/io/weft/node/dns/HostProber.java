@@ -26,7 +26,7 @@ public final class HostProber {
 
   private HostProber() {}
 
-  /** Returns at once; a timeout is not reported. */
+  /** Starts a probe and returns at once. A timeout is not reported. */
   public static void start(HostProbe probe, Consumer<HostInput> inputs) {
     Thread.startVirtualThread(
         () -> {

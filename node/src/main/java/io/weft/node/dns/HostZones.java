@@ -41,7 +41,7 @@ final class HostZones implements AutoCloseable {
     this.listen = listen;
   }
 
-  /** Does not block. */
+  /** Sets the exposed networks without blocking. */
   void update(List<DnsState.Exposed> next) {
     if (!next.equals(wanted)) {
       wanted = next;

@@ -38,7 +38,10 @@ import java.util.concurrent.ConcurrentHashMap;
 final class Interception implements AutoCloseable {
   private static final int BEFORE_CONNTRACK = -300;
 
-  /** A nested engine or kube-proxy may translate the address to a server of its own. */
+  /**
+   * A priority after other DNAT rules, since a nested engine or kube-proxy may translate the
+   * address to a server of its own.
+   */
   private static final int AFTER_OTHER_DNAT = -90;
 
   private static final int PORT = Resolver.ADDRESS.getPort();

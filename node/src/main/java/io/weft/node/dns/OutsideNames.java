@@ -59,7 +59,10 @@ final class OutsideNames {
     waiting = loop.forwardQuota();
   }
 
-  /** {@code local} says that the zone has the name, with records of other types. */
+  /**
+   * Resolves an outside name. {@code local} says that the zone has the name, with records of other
+   * types.
+   */
   void resolve(Request request, Scope scope, List<Upstream> servers, boolean local) {
     Query query = request.query();
     if (scope.isAuthoritative()) {
@@ -108,7 +111,10 @@ final class OutsideNames {
     }
   }
 
-  /** An exposed resolver does not know its clients' rules, so they may not even choose the type. */
+  /**
+   * Resolves a CNAME target for an exposed network. That resolver does not know its clients' rules,
+   * so it forwards only A and AAAA queries.
+   */
   private void resolveTarget(Request request, List<Upstream> servers) {
     QueryType type = request.query().type();
     if (type == QueryType.A || type == QueryType.AAAA) {

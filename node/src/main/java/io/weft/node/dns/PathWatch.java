@@ -24,7 +24,7 @@ final class PathWatch implements AutoCloseable {
     this.removed = removed;
   }
 
-  /** Returns false if the path can vanish silently, as /proc/PID/ns/net does. */
+  /** Watches a path. Returns false if it can vanish silently, as /proc/PID/ns/net does. */
   boolean add(String netns) {
     Path path = Path.of(netns);
     Path directory = path.getParent();

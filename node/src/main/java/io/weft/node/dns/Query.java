@@ -49,7 +49,10 @@ final class Query {
     this.status = decode(Unpooled.wrappedBuffer(message));
   }
 
-  /** Returns null for a message that must get no response: a runt, or itself a response. */
+  /**
+   * Parses a query. Returns null for a message that must get no response: a runt, or itself a
+   * response.
+   */
   static @Nullable Query parse(ByteBuf in) {
     if (in.readableBytes() < HEADER_BYTES
         || (in.getUnsignedShort(in.readerIndex() + 2) & FLAG_RESPONSE) != 0) {
@@ -97,7 +100,10 @@ final class Query {
     questionEnd = in.readerIndex();
   }
 
-  /** OPT is the first record of an ordinary query. Others, such as TSIG, are left to upstream. */
+  /**
+   * Decodes the OPT record, which comes first in an ordinary query. Other records, such as TSIG,
+   * are left to the upstream server.
+   */
   private DnsResponseCode decodeEdns(ByteBuf in, boolean onlyRecord) throws Exception {
     // The root name, then the type.
     if (in.getUnsignedMedium(in.readerIndex()) != DnsRecordType.OPT.intValue()) {

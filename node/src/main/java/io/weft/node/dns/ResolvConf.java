@@ -22,12 +22,12 @@ public final class ResolvConf {
 
   private ResolvConf() {}
 
-  /** Skips invalid and surplus entries, as libc and Docker do. */
+  /** Parses server addresses, skipping invalid and surplus entries as libc and Docker do. */
   public static List<InetAddress> servers(Stream<String> entries) {
     return entries.flatMap(ResolvConf::parse).limit(MAX_SERVERS).toList();
   }
 
-  /** An unreadable file has no servers. */
+  /** Reads a file's name servers; none if it is unreadable. */
   static List<InetAddress> nameservers(Path file) {
     try (InputStream in = Files.newInputStream(file)) {
       String text = new String(in.readNBytes(MAX_BYTES), StandardCharsets.ISO_8859_1);

@@ -92,7 +92,10 @@ final class Resolver implements AutoCloseable {
     return QueryRedirect.installOnHost(exposed.link(), listen(local).udp());
   }
 
-  /** Like Docker, leaves port 53 free for a DNS server in the container. */
+  /**
+   * Listens on ephemeral ports and redirects queries there. As in Docker, this leaves port 53 free
+   * for a DNS server in the container.
+   */
   private Optional<LinuxNftables> serveEndpoint(Engine engine) {
     boolean guarded = engine == Engine.GUARDED;
     if (guarded && !loop.isStandby()) {
@@ -120,7 +123,10 @@ final class Resolver implements AutoCloseable {
 
   private record Bound(InetSocketAddress udp, InetSocketAddress tcp, List<Channel> sockets) {}
 
-  /** Does not wait for the event loop: the kernel queues queries once the sockets are bound. */
+  /**
+   * Binds the sockets without waiting for the event loop, since the kernel queues the queries
+   * meanwhile.
+   */
   private Bound listen(InetSocketAddress local) {
     boolean dualStack = local.getAddress().isAnyLocalAddress();
     NioDatagramChannel udp =

@@ -108,7 +108,7 @@ final class Responder {
     }
   }
 
-  /** Stub resolvers do not follow a CNAME record, so the response must have the whole chain. */
+  /** Follows a CNAME record. Stub resolvers do not, so the response must have the whole chain. */
   private void chase(Request request, Lookup.Alias alias) {
     if (request.aliases().size() == MAX_ALIASES || !request.query().isOrdinary()) {
       stats.record(DnsStats.Result.SERVFAIL);
@@ -184,7 +184,10 @@ final class Responder {
         });
   }
 
-  /** Only Docker knows the names of the containers that it starts before it serves its API. */
+  /**
+   * Combines the zone's records with the response of Docker's resolver. Only Docker knows the names
+   * of the containers that it starts before it serves its API.
+   */
   private void combine(Request request, Zone zone, List<ZoneRecord> records, ByteBuf fromEngine) {
     Query query = request.query();
     List<InetAddress> containers = EngineResponse.containerAddresses(query, fromEngine);

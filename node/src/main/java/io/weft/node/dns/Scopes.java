@@ -39,7 +39,10 @@ final class Scopes {
   private volatile List<InetAddress> hostServers = List.of();
   private volatile Map<String, EngineSandbox> sandboxes = Map.of();
 
-  /** Cleared after each change, so that an idle resolver pins no old zone. */
+  /**
+   * The derived scopes. The cache is cleared after each change, so that an idle resolver pins no
+   * old zone.
+   */
   private volatile Map<Supplier<Scope>, Scope> cache = new HashMap<>();
 
   // Guarded by this.
@@ -64,7 +67,10 @@ final class Scopes {
     serversExpireNanos = System.nanoTime();
   }
 
-  /** Queries drive this, as in libc, so an idle host reads nothing. */
+  /**
+   * Rereads the host's resolv.conf once the cached servers expire. Queries trigger this, as in
+   * libc, so an idle host reads nothing.
+   */
   private void refreshServers() {
     long now = System.nanoTime();
     if (now - serversExpireNanos >= 0) {

@@ -19,8 +19,8 @@ final class SystemdResolved {
   private SystemdResolved() {}
 
   /**
-   * The bus must listen in this network namespace. Otherwise, as in a lab, the link's index would
-   * mean another link to systemd-resolved.
+   * Whether systemd-resolved is available. The bus must listen in this network namespace.
+   * Otherwise, as in a lab, the link's index would mean another link to systemd-resolved.
    */
   static boolean isPresent() throws IOException {
     if (!Files.isDirectory(Path.of("/run/systemd/resolve"))) {
@@ -32,7 +32,10 @@ final class SystemdResolved {
     }
   }
 
-  /** Changes nothing if the link has the server, which is set last. */
+  /**
+   * Routes a domain to a link's server. Changes nothing if the link already has the server, which
+   * is set last.
+   */
   static void route(String link, String domain, String server) throws IOException {
     if (!resolvectl("dns", link).endsWith(" " + server)) {
       resolvectl("domain", link, "~" + domain);

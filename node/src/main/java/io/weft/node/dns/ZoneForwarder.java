@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class ZoneForwarder {
   private static final int STAGGER_MILLIS = 400;
 
-  /** glibc, musl and Go wait 5 s. */
+  /** The timeout of an exchange, below the 5 s that glibc, musl and Go wait. */
   private static final int TIMEOUT_MILLIS = 3_000;
 
   private static final int ATTEMPTS_PER_SERVER = 2;

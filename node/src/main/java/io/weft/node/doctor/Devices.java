@@ -62,7 +62,7 @@ final class Devices {
     }
   }
 
-  /** Probes in a temporary namespace. */
+  /** Checks VXLAN support in a temporary namespace. */
   private Check vxlan() {
     try (NetworkNamespace scratch = NetworkNamespace.createPrivate();
         LinuxKernel kernel = LinuxKernel.open(scratch)) {
@@ -96,7 +96,9 @@ final class Devices {
     }
   }
 
-  /** Does not load the module, since that affects the host's other bridges. */
+  /**
+   * Checks for br_netfilter without loading it, since that would affect the host's other bridges.
+   */
   private static Check services() {
     if (BrNetfilterModule.isLoaded()) {
       return Check.ok("services", "br_netfilter is loaded");
@@ -125,7 +127,7 @@ final class Devices {
     }
   }
 
-  /** A starting agent adopts leftover devices. */
+  /** Warns of the devices that a stopped agent has left. A starting agent adopts them. */
   private static Check present(boolean agentRuns) {
     try (LinuxKernel kernel = LinuxKernel.open()) {
       long own =

@@ -68,7 +68,7 @@ public final class Doctor {
     return Diagnosis.of(checks);
   }
 
-  /** The route to these decides which address the agent uses. */
+  /** The known peers. The route to them decides which address the agent uses. */
   private static List<PeerAddress> knownPeers(WeftConfig config) {
     try {
       return new HostFiles(config.dataDir()).loadPeers().stream().map(KnownPeer::address).toList();

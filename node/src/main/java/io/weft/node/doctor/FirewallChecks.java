@@ -53,7 +53,10 @@ final class FirewallChecks {
             .orElse("lo");
   }
 
-  /** A warning at worst, since a host with closed ports still works through its own connections. */
+  /**
+   * Checks that the firewall admits Weft's ports. The result is at worst a warning, since a host
+   * with closed ports still works through its outbound connections.
+   */
   Check ports(WeftConfig config, List<IpAddress> peers, boolean kernelDriver) {
     int gossip = config.gossip().port();
     int esp = config.esp().port();
@@ -174,7 +177,10 @@ final class FirewallChecks {
     return link == null || BridgeHooks.areEnabled(link, ipv6);
   }
 
-  /** Empty unless this host routes for endpoints. The operator may mean to restrict that. */
+  /**
+   * Checks the traffic that this host routes for endpoints; empty if it routes none. The operator
+   * may mean to restrict that traffic.
+   */
   List<Check> outbound() {
     List<InterfaceAddress> gateways =
         Stream.concat(

@@ -61,7 +61,10 @@ final class HostServices {
                 + String.join(" ", missing));
   }
 
-  /** The running agent compares the limit with its endpoints and reports a shortfall. */
+  /**
+   * Reports the neighbour tables' limits and overflows. The running agent compares the limit with
+   * its endpoints and reports a shortfall.
+   */
   static Check neighbourTables() {
     List<NeighbourTable> tables = NeighbourTable.read();
     String detail =

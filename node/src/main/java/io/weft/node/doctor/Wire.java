@@ -16,7 +16,10 @@ final class Wire {
   /** The IPv6 minimum (RFC 8200, section 5). */
   private static final int SMALLEST_INNER_MTU = 1_280;
 
-  /** Reverse path filtering; the greater of all's and the link's counts (ip-sysctl.rst). */
+  /**
+   * Strict reverse path filtering. The kernel uses the greater of the link's value and that of
+   * "all" (ip-sysctl.rst).
+   */
   private static final String STRICT = "1";
 
   private static final String LOOSE = "2";

@@ -86,7 +86,7 @@ public final class AuditTrail implements AutoCloseable {
   /** A caller that finds the queue full drains it. */
   private static final int QUEUE_CAPACITY = 4_096;
 
-  /** Bounds the work that each attempt wastes on a full disk. */
+  /** The most events per write, which bounds the work that each attempt wastes on a full disk. */
   private static final int BATCH = 256;
 
   private final RotatingAuditLog log;
@@ -130,7 +130,10 @@ public final class AuditTrail implements AutoCloseable {
     LOG.error("event=audit-not-written type={} cause=\"{}\"", type, e.getMessage());
   }
 
-  /** Events stay queued until they are in the file, so they outlast a full disk. */
+  /**
+   * Writes the queued events. They stay queued until they are in the file, so they outlast a full
+   * disk.
+   */
   private synchronized void drain() throws IOException {
     while (!waiting.isEmpty()) {
       List<HostEvent> batch = waiting.stream().limit(BATCH).toList();

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 public final class EventLog implements EventSource {
   static final int MAX_KEPT = 4096;
 
-  /** Prevents user events from evicting all others. */
+  /** The limit on retained user events, so that they cannot evict all others. */
   static final int MAX_OF_USERS = 1024;
 
   private final Deque<EventView> kept = new ArrayDeque<>();

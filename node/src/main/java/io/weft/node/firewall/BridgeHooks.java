@@ -47,7 +47,7 @@ public final class BridgeHooks {
         .findFirst();
   }
 
-  /** The agent puts its own rule at the head of iptables' FORWARD chain. */
+  /** Whether the agent's own rule, at the head of iptables' FORWARD chain, overrides this drop. */
   public static boolean isOverridden(Drop drop) {
     return drop.rule().matches("ip6?tables\\S* -[AP] .*");
   }

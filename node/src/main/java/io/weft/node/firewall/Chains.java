@@ -64,7 +64,10 @@ final class Chains {
       return drops;
     }
 
-    /** The kernel refuses loops between chains. */
+    /**
+     * Evaluates a chain and caches the result. The recursion ends, because the kernel refuses loops
+     * between chains.
+     */
     private Exits visit(String chain) {
       Exits exits = visited.get(chain);
       if (exits == null) {

@@ -92,7 +92,10 @@ public final class HostFirewall {
     }
   }
 
-  /** Only iptables can decode its extensions. False if it is missing, or nft wrote the table. */
+  /**
+   * Reads a table through iptables, which alone can decode its extensions. Returns false if
+   * iptables is missing, or nft wrote the table.
+   */
   private boolean readIptables(String family, String table) {
     try {
       List<String> lines = run(family + "tables-nft-save", "-t", table);

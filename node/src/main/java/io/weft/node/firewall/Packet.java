@@ -29,7 +29,7 @@ public record Packet(
     return new Packet(out, in, destination, source, protocol, port, sourcePort, true);
   }
 
-  /** Whether it passes between two ports of one bridge. */
+  /** Whether the packet passes between two ports of one bridge. */
   boolean bridged() {
     return in.equals(out);
   }

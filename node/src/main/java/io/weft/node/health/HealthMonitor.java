@@ -83,7 +83,7 @@ public final class HealthMonitor implements AutoCloseable {
             this::logChanges, PERIOD_SECONDS, PERIOD_SECONDS, TimeUnit.SECONDS);
   }
 
-  /** Not for the control thread, which it waits for. */
+  /** Checks the agent's health. It waits for the control thread, so do not call it there. */
   public Health check() {
     return check(calls.replica(HealthMonitor::inspect));
   }

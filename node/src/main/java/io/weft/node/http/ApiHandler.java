@@ -156,7 +156,7 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     return response;
   }
 
-  /** The codec omits the body of a response to HEAD. */
+  /** Sends a response. The codec omits the body of a response to HEAD. */
   private void send(
       ChannelHandlerContext ctx, boolean keepAlive, DefaultFullHttpResponse response) {
     try {

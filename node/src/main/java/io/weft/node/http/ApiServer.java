@@ -33,7 +33,7 @@ import java.util.function.Function;
 public final class ApiServer implements AutoCloseable {
   public static final int MAX_BODY_BYTES = 1 << 20;
 
-  /** Further connections are closed. */
+  /** The connection limit. Further connections are closed. */
   public static final int MAX_CONNECTIONS = 256;
 
   /** The send buffer limit per client. */

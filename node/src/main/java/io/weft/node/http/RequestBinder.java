@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class RequestBinder {
   private record Field(String name, Method accessor, boolean nullable) {}
 
-  /** Reflection builds new accessors on each call. */
+  /** Caches each type's fields, because reflection builds new accessors on each call. */
   private static final ClassValue<List<Field>> FIELDS =
       new ClassValue<>() {
         @Override

@@ -38,7 +38,7 @@ public record Enrollment(
     boolean skipChecks,
     Duration joinTimeout) {
 
-  /** Returns false if the host already is a member. */
+  /** Enrolls the host, or returns false if it already is a member. */
   boolean ensure(HostConfig config, Consumer<String> notes)
       throws IOException, InterruptedException {
     JoinToken parsed = token == null ? null : parse(token);
@@ -63,7 +63,10 @@ public record Enrollment(
     return true;
   }
 
-  /** Provisioning runs once, and the seed may be restarting just then. */
+  /**
+   * Joins, retrying while the cluster is unreachable. Provisioning runs only once, and the seed may
+   * be restarting just then.
+   */
   private void join(HostConfig config, String secret, Consumer<String> notes)
       throws IOException, InterruptedException {
     Deadline deadline = Deadline.after(joinTimeout);
@@ -93,7 +96,8 @@ public record Enrollment(
   }
 
   /**
-   * The token may have expired since the first run, and the CA that it pins may have been rotated.
+   * Throws if the token is for another cluster. The token may have expired since the first run, and
+   * the CA that it pins may have been rotated.
    */
   private static void requireSameCluster(HostConfig config, JoinToken token) throws IOException {
     Path joinedCa = config.files().directory().resolve(HostFiles.JOINED_CA);
@@ -108,7 +112,9 @@ public record Enrollment(
     }
   }
 
-  /** Lets the same command line succeed after a CA rotation. */
+  /**
+   * Saves the token's CA fingerprint, so that the same command line succeeds after a CA rotation.
+   */
   void rememberCa(HostFiles files) throws IOException {
     if (token != null) {
       SecretFiles.write(

@@ -11,7 +11,7 @@ public final class Foreground implements Supervisor {
   private final CompletableFuture<Integer> exit = new CompletableFuture<>();
   private boolean started;
 
-  /** Starts nothing yet. */
+  /** Creates a supervisor without starting the agent. */
   public Foreground(AgentLauncher launcher) {
     this.launcher = launcher;
   }

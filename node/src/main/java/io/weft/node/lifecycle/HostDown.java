@@ -142,7 +142,10 @@ public final class HostDown {
     }
   }
 
-  /** Devices, keys and the drivers' helper processes outlive the agent (INV-NET-4). */
+  /**
+   * Removes the devices, keys and helper processes of the drivers, which outlive the agent
+   * (INV-NET-4).
+   */
   private static void removeTunnels(HostConfig config) {
     WeftConfig settings = config.settings();
     try {

@@ -30,7 +30,10 @@ import java.util.stream.Collectors;
 public final class HostRestart {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
-  /** Reached only if endpoints or hosts went away during the restart. */
+  /**
+   * How long to wait for the new agent to know all names. It expires only if endpoints or hosts
+   * went away during the restart.
+   */
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(45);
 
   /** The time for queries in flight to end, and for the agent to apply what its API shows. */
@@ -111,7 +114,10 @@ public final class HostRestart {
     }
   }
 
-  /** A broken agent must still be restartable. */
+  /**
+   * Reads the running agent's DNS state. A failure is only a warning, because a broken agent must
+   * still be restartable.
+   */
   private DnsState readState() {
     try {
       var saved = config.files().replica().load();
@@ -134,7 +140,10 @@ public final class HostRestart {
     }
   }
 
-  /** A starting agent may be too busy to respond, which must not end the standby. */
+  /**
+   * Waits for the new agent, with retries. It may be too busy to respond, which must not end the
+   * standby resolver.
+   */
   private void awaitStart(Supervisor supervisor) throws IOException, InterruptedException {
     Deadline deadline = Deadline.after(START_TIMEOUT);
     while (true) {

@@ -155,7 +155,7 @@ public final class HostUp {
         started ? supervisor.log() : null);
   }
 
-  /** A worker's scope may exclude the usual one. */
+  /** The default network or, if a worker's scope excludes it, the first network in that scope. */
   private String defaultNetwork(StatusView status) {
     if (!"worker".equals(status.role())) {
       return DEFAULT_NETWORK;
@@ -215,7 +215,10 @@ public final class HostUp {
     return new ApiException(e.kind(), e.line() + "; the previous settings are restored", e);
   }
 
-  /** The agent runs without its admin port, but a change to one that does not work is refused. */
+  /**
+   * Warns if the admin port is unavailable, since the agent runs without it. A change to a port
+   * that does not work is refused.
+   */
   private void checkAdminPort(StatusView status, boolean restarted) {
     boolean requested =
         config.flags().containsKey("admin.port") || config.flags().containsKey("admin.bind");
@@ -237,8 +240,9 @@ public final class HostUp {
   }
 
   /**
-   * A new member needs a quorum. A returning one does not: after all hosts were down, the first to
-   * come up would wait for hosts that a script starts only afterwards.
+   * Waits until the agent is ready. A new member needs a quorum. A returning one does not: after
+   * all hosts were down, the first to come up would wait for hosts that a script starts only
+   * afterwards.
    */
   private StatusView awaitReady(boolean enrolled, Duration timeout)
       throws IOException, InterruptedException {
@@ -313,7 +317,7 @@ public final class HostUp {
     return existing.isEmpty();
   }
 
-  /** With a block, even the host's first container starts without a quorum. */
+  /** Leases an address block, so that even the host's first container starts without a quorum. */
   private void leaseBlock(String network) {
     try {
       agent.createLease(new LeaseRequest(network));

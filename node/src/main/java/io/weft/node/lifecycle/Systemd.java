@@ -35,7 +35,10 @@ public final class Systemd implements Supervisor {
     this.notes = notes;
   }
 
-  /** False in another network namespace, such as a lab's: the unit would run outside it. */
+  /**
+   * Whether systemd manages this host. False in another network namespace, such as a lab's: the
+   * unit would run outside it.
+   */
   public static boolean managesThisHost() {
     try {
       return Files.isDirectory(Path.of("/run/systemd/system"))
@@ -103,7 +106,8 @@ public final class Systemd implements Supervisor {
   }
 
   /**
-   * A root service must not run from a checkout or a download directory, so those are installed.
+   * Installs the unit. A root service must not run from a checkout or a download directory, so such
+   * a build is installed in /usr/local.
    */
   private void installUnit() throws IOException, InterruptedException {
     Path home = Path.of(System.getProperty("weft.home", "/usr/bin"));
@@ -220,12 +224,12 @@ public final class Systemd implements Supervisor {
     return DirectoryLock.holder(files.directory()).filter(agent -> agent.pid() == pid).isPresent();
   }
 
-  /** The unit's agent, or 0. */
+  /** The PID of the unit's agent, or 0. */
   static long mainPid() throws IOException, InterruptedException {
     return Long.parseLong(property("MainPID"));
   }
 
-  /** Returns once the new agent is ready. */
+  /** Restarts the unit, and returns once the new agent is ready. */
   static void restart() throws IOException, InterruptedException {
     Exec.checked("systemctl", "daemon-reload");
     Exec _ = Exec.run("systemctl", "reset-failed", UNIT);
@@ -241,7 +245,7 @@ public final class Systemd implements Supervisor {
     return true;
   }
 
-  /** Also keeps the unit from starting at boot. Returns whether it was running. */
+  /** Stops the unit and keeps it from starting at boot. Returns whether it was running. */
   static boolean disable() throws IOException, InterruptedException {
     boolean running = stop();
     if (property("UnitFileState").equals("enabled")) {

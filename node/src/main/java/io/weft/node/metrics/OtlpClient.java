@@ -31,7 +31,10 @@ import javax.net.ssl.TrustManagerFactory;
 record OtlpClient(OtlpSettings settings) {
   private static final int MAX_RESPONSE_BYTES = 64 * 1024;
 
-  /** Returns the cause of a failure. It omits the response's body, which may quote credentials. */
+  /**
+   * Posts the metrics, and returns the cause of any failure. The cause omits the response's body,
+   * which may quote credentials.
+   */
   Optional<String> send(byte[] metrics) {
     try {
       HttpResponse<byte[]> response = exchange(request(metrics));

@@ -7,7 +7,10 @@ import java.util.TreeMap;
 
 /** Exports the kernel's drop counters. A policy's series ends with the policy. */
 public final class PolicyMetrics {
-  /** With more policies, a series starts with its first denial. */
+  /**
+   * The most policies that get a series before any denial. With more, a series starts with its
+   * first denial.
+   */
   private static final int MAX_IDLE_SERIES = 1_024;
 
   private final CounterFamily denied;

@@ -185,7 +185,7 @@ public final class TunnelMetrics {
     }
   }
 
-  /** One look at the data plane serves all lines of a page. */
+  /** Reads the tunnels' statistics once for all series of a scrape. */
   private List<TunnelStats> read() {
     Read read = last;
     if (System.nanoTime() - read.atNanos() >= FRESH_NANOS) {

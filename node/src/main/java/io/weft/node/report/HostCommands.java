@@ -12,7 +12,9 @@ final class HostCommands {
   private static final int TIMEOUT_SECONDS = 10;
   private static final int MAX_BYTES = 4 << 20;
 
-  /** By file name. Never add {@code ip xfrm state}: it prints the tunnel keys. */
+  /**
+   * The commands, by output file name. Never add {@code ip xfrm state}: it prints the tunnel keys.
+   */
   static final Map<String, String> ALL =
       Map.of(
           "kernel", "uname -a",
@@ -28,7 +30,7 @@ final class HostCommands {
 
   private HostCommands() {}
 
-  /** Its output and errors, cut off at a time limit and a size limit. */
+  /** Runs a command and returns its output and errors, cut off at a time limit and a size limit. */
   static String run(String command) throws IOException {
     Process process = new ProcessBuilder(command.split(" ", -1)).redirectErrorStream(true).start();
     CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS)

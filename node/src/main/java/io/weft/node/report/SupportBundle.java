@@ -67,7 +67,7 @@ public final class SupportBundle {
 
   private SupportBundle() {}
 
-  /** Works with a stopped agent or an invalid configuration too. */
+  /** Collects a bundle, even with a stopped agent or an invalid configuration. */
   public static SupportBundle collect(
       ApiClient client, @Nullable Path configFile, SortedMap<String, String> overrides) {
     SupportBundle bundle = new SupportBundle();
@@ -113,7 +113,7 @@ public final class SupportBundle {
     return agent;
   }
 
-  /** Without systemd, this is the only record of a crash. */
+  /** Adds the agent's log file. Without systemd, it is the only record of a crash. */
   private void addLog(Path log) throws IOException {
     if (Files.isRegularFile(log)) {
       try (InputStream in = Files.newInputStream(log)) {

@@ -4,6 +4,6 @@ import io.weft.overlay.endpoint.Metadata;
 
 /** Supplies a pod's name, aliases and labels before its interface exists. */
 public interface PodHook {
-  /** May block. An exception makes the runtime try again later. */
+  /** Returns a pod's metadata. May block. An exception makes the runtime try again later. */
   Metadata describe(String namespace, String name, String uid);
 }

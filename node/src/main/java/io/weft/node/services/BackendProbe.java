@@ -27,13 +27,16 @@ public final class BackendProbe {
 
   private BackendProbe() {}
 
-  /** Returns at once; the result follows within the check's timeout. */
+  /** Starts a check and returns at once. The result follows within the check's timeout. */
   public static void start(ProbeOrder order, Consumer<HostInput> inputs) {
     Thread.startVirtualThread(
         () -> inputs.accept(new ServiceInput.Probed(order, failureOf(order))));
   }
 
-  /** The namespace is not kept open, since that would keep a dead container's interfaces alive. */
+  /**
+   * Runs a check and returns its failure, if any. The namespace is not kept open, since that would
+   * keep a dead container's interfaces alive.
+   */
   private static @Nullable String failureOf(ProbeOrder order) {
     try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(order.netns()))) {
       namespace.call(
@@ -74,7 +77,10 @@ public final class BackendProbe {
         new InetSocketAddress(order.address(), port), (int) order.check().timeoutMillis());
   }
 
-  /** The JDK's HTTP clients pool connections and threads, which would cross namespaces. */
+  /**
+   * Sends an HTTP GET on a plain socket. The JDK's HTTP clients pool connections and threads, which
+   * would cross namespaces.
+   */
   private static void get(ProbeOrder order, Probe.Http http) throws IOException {
     long deadline =
         System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(order.check().timeoutMillis());
@@ -98,7 +104,7 @@ public final class BackendProbe {
     }
   }
 
-  /** Also reads a short body, so that the server logs no reset. */
+  /** Reads the status line, and also a short body so that the server logs no reset. */
   private static String readStatusLine(Socket socket, long deadlineNanos) throws IOException {
     byte[] response = new byte[16 * 1_024];
     int length = 0;

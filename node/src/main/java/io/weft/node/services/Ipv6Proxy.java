@@ -157,7 +157,10 @@ public final class Ipv6Proxy implements Manager, AutoCloseable {
     }
   }
 
-  /** A container's IPv6 clients often go through docker-proxy, which a redirect would bypass. */
+  /**
+   * Whether an IPv6 server already listens on the port. A container's IPv6 clients often go through
+   * docker-proxy, which a redirect would bypass.
+   */
   private boolean isTaken(ProxyFlows.Port port) {
     return servers.computeIfAbsent(port.protocol(), SocketTable::ipv6Listeners).stream()
         .anyMatch(server -> server.port() == port.number() && server.covers(port.ip()));
@@ -177,7 +180,10 @@ public final class Ipv6Proxy implements Manager, AutoCloseable {
             .formatted(service, port.ip(), port.number(), cause));
   }
 
-  /** The end of duplicate address detection causes another pass. */
+  /**
+   * Whether the address cannot be bound yet. The end of duplicate address detection causes another
+   * pass.
+   */
   private static boolean isTentative(IpAddress address) {
     try (var _ = new DatagramSocket(0, address.toInetAddress())) {
       return false;
@@ -186,7 +192,10 @@ public final class Ipv6Proxy implements Manager, AutoCloseable {
     }
   }
 
-  /** Its thread starts on first use, and inherits the caller's network namespace. */
+  /**
+   * The proxy's event loop. Its thread starts on first use, and inherits the caller's network
+   * namespace.
+   */
   private EventLoop loop() {
     if (loop == null) {
       loop =

@@ -33,7 +33,7 @@ final class ProxyFlows {
 
   private final Set<Flow> tcp = new HashSet<>();
 
-  /** Least recently used first. */
+  /** The UDP flows, least recently used first. */
   private final SequencedMap<Key, Flow> udp = new LinkedHashMap<>();
 
   private final int limit;

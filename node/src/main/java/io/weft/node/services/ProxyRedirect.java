@@ -35,7 +35,10 @@ final class ProxyRedirect implements AutoCloseable {
   private final TableReconciler table = new TableReconciler(nftables, TABLE, true);
   private CompletableFuture<Void> purge = CompletableFuture.allOf();
 
-  /** A purge reads it later, on another thread. */
+  /**
+   * The proxy's port for each published port. A conntrack purge reads this later, on another
+   * thread.
+   */
   private volatile Map<Port, Integer> targets = Map.of();
 
   ProxyRedirect(Kernel host) {
@@ -83,7 +86,10 @@ final class ProxyRedirect implements AutoCloseable {
         .toPorts(number, number);
   }
 
-  /** A busy UDP flow never expires, so it would stay with the previous agent's port. */
+  /**
+   * Deletes these ports' stale UDP conntrack entries. A busy UDP flow never expires, so it would
+   * stay with the previous agent's port.
+   */
   private CompletableFuture<Void> purgeUdp(Set<Port> affected) {
     if (affected.stream().noneMatch(port -> port.protocol() == Protocol.UDP)) {
       return CompletableFuture.allOf();

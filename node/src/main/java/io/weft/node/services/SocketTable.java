@@ -175,7 +175,10 @@ public final class SocketTable {
         PortRange.Protocol.TCP.number(), inbound ? remote : local, inbound ? local : remote);
   }
 
-  /** The kernel prints 32-bit words in host order. A mapped address becomes IPv4. */
+  /**
+   * Parses an address from /proc. The kernel prints 32-bit words in host order. A mapped address
+   * becomes IPv4.
+   */
   private static InetAddress address(String hex) {
     ByteBuffer bytes = ByteBuffer.allocate(hex.length() / 2).order(ByteOrder.nativeOrder());
     bytes.asIntBuffer().put(ByteBuffer.wrap(HexFormat.of().parseHex(hex)).asIntBuffer());

@@ -68,8 +68,8 @@ final class TcpProxy extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Until both directions have ended, a close is a reset, so that a cut stream never looks
-   * complete.
+   * Sets a proxied socket's options. Until both directions have ended, a close is a reset, so that
+   * a cut stream never looks complete.
    */
   private static void configure(SocketChannel channel) {
     channel

@@ -63,7 +63,7 @@ final class UdpProxy extends SimpleChannelInboundHandler<DatagramPacket> {
             });
   }
 
-  /** At most one datagram waits outside the socket's own buffer. */
+  /** Configures an upstream socket, for which at most one datagram waits outside its own buffer. */
   private static Bootstrap socket(EventLoop loop) {
     return new Bootstrap()
         .group(loop)

@@ -42,7 +42,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/** An agent's parts at work, on loopback and without privileges. */
+/** Exercises an agent's components, on loopback and without privileges. */
 final class AgentWarmUp {
   private static final long TIMEOUT_SECONDS = 10;
   private static final int STEPS = 50;
@@ -84,7 +84,7 @@ final class AgentWarmUp {
     var _ = offer.complete(exchange.answer(offer.share(), transcript).share(), transcript);
   }
 
-  /** A link from the host to itself: TLS from both its ends. */
+  /** Opens a link from the host to itself, which exercises both ends of TLS. */
   private static void links(NodeIdentity identity) throws InterruptedException {
     PeerAddress any = new PeerAddress(InetAddress.getLoopbackAddress(), 0);
     CountDownLatch up = new CountDownLatch(2);

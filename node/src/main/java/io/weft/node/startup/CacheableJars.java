@@ -44,7 +44,10 @@ public final class CacheableJars {
     }
   }
 
-  /** Signatures stay on Oracle's JDK, which takes ciphers from no other provider. */
+  /**
+   * Whether a jar needs a cacheable copy. Signatures stay on Oracle's JDK, which accepts ciphers
+   * only from signed providers.
+   */
   public static boolean isToBeCopied(Path jar) throws IOException {
     return isJava5(jar)
         || (!System.getProperty("java.vendor").startsWith("Oracle") && isSigned(jar));
@@ -54,7 +57,7 @@ public final class CacheableJars {
     return jar.getFileName().toString().startsWith("picocli-");
   }
 
-  /** Whether it holds a signature, good or not. */
+  /** Whether the jar has a signature, valid or not. */
   static boolean isSigned(Path jar) throws IOException {
     try (JarFile file = new JarFile(jar.toFile(), false)) {
       return file.stream().anyMatch(entry -> SIGNATURE.matcher(entry.getName()).matches());
@@ -62,9 +65,9 @@ public final class CacheableJars {
   }
 
   /**
-   * Writes the copy, whole or not at all.
+   * Writes the copy atomically.
    *
-   * @throws SecurityException when something in the jar is not as it was signed
+   * @throws SecurityException if an entry does not match the jar's signature
    */
   public static void copy(Path jar, Path copy) throws IOException {
     Path unfinished = copy.resolveSibling(copy.getFileName() + ".new");

@@ -23,7 +23,10 @@ import org.slf4j.LoggerFactory;
 public final class AddressTask implements HostTask {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
 
-  /** A restarting network service removes addresses briefly. */
+  /**
+   * How many runs the address may be missing. A restarting network service removes addresses
+   * briefly.
+   */
   private static final int GRACE_RUNS = 3;
 
   private final InetAddress local;
@@ -73,7 +76,10 @@ public final class AddressTask implements HostTask {
     return missingRuns > 0;
   }
 
-  /** Without a route to go by, another interface's address is no replacement. */
+  /**
+   * The host's new address, if any. Without a route to a peer, only an address of the same
+   * interface counts.
+   */
   private Optional<InetAddress> replacement() {
     try {
       List<PeerAddress> current = peers.get();

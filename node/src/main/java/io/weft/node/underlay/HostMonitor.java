@@ -25,7 +25,7 @@ public final class HostMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HostMonitor.class);
   private static final long PAUSE_MILLIS = 1_000;
 
-  /** Counters change without a notification. */
+  /** The longest time between runs, since counters change without a notification. */
   private static final long IDLE_SECONDS = 15;
 
   private final CoreClient core;

@@ -17,7 +17,7 @@ public final class SeedResolver implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(SeedResolver.class);
 
-  /** The JVM caches each answer for 30 s. */
+  /** The time between lookups. The JVM caches each answer for 30 s. */
   private static final long INTERVAL_MILLIS = 5_000;
 
   private final WeftConfig settings;

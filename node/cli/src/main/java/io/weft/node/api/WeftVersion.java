@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 public final class WeftVersion {
   private WeftVersion() {}
 
-  /** For example "0.1.0". */
+  /** The release version, such as "0.1.0". */
   public static String current() {
     return read("version.txt");
   }

@@ -13,16 +13,22 @@ public final class OldGeneration {
   /** The serial collector's pool name; other collectors need no help. */
   private static final String POOL = "Tenured Gen";
 
-  /** Short commands are over by then, and an agent has started. */
+  /** The delay before the first poll. Short commands are over by then, and an agent has started. */
   private static final Duration INITIAL_DELAY = Duration.ofMinutes(1);
 
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
   private static final long MIN_GROWTH_BYTES = 16L << 20;
 
-  /** The pause grows with the live size, and must stay well below the election timeout. */
+  /**
+   * The live size below which the heap is also collected periodically. The GC pause grows with the
+   * live size, and must stay well below the election timeout.
+   */
   private static final long SMALL_BYTES = 40L << 20;
 
-  /** Five minutes, in which a small heap accumulates little garbage. */
+  /**
+   * The polls between collections of a small heap: five minutes, in which it accumulates little
+   * garbage.
+   */
   private static final int MAX_POLLS_WHILE_SMALL = 30;
 
   private final MemoryPoolMXBean pool;
@@ -34,7 +40,7 @@ public final class OldGeneration {
     this.keptBytes = usedBytes();
   }
 
-  /** Empty unless this process uses the serial collector. */
+  /** This process's old generation; empty unless it uses the serial collector. */
   static Optional<OldGeneration> ofThisProcess() {
     return ManagementFactory.getMemoryPoolMXBeans().stream()
         .filter(pool -> pool.getName().equals(POOL))

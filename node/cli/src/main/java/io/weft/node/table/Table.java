@@ -22,7 +22,7 @@ public final class Table {
     this.headers = List.of(headers);
   }
 
-  /** The text without what would steer a terminal. */
+  /** Sanitizes text so that it contains no terminal control characters. */
   public static String printable(String text) {
     return CONTROL.matcher(text).replaceAll("?");
   }

@@ -96,7 +96,10 @@ public final class DiscoveryResource {
     return Optional.of(targets.groups());
   }
 
-  /** On an error, both tools keep their last result, which is better than a partial one. */
+  /**
+   * Lists the labelled endpoints, or throws if the list could be incomplete. On an error,
+   * Prometheus and Traefik keep their last result, which is better than a partial one.
+   */
   private static List<Labelled> labelled(ServiceQueries core, LabelGroup tool) {
     if (!core.registry().created() || core.isCatchingUp()) {
       throw new ApiException(

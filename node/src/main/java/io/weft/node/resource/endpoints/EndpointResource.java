@@ -253,7 +253,10 @@ public final class EndpointResource {
         .collect(Collectors.toSet());
   }
 
-  /** Replies complete on the control thread, which must not wait for its own query. */
+  /**
+   * Builds an endpoint's view on another thread. Replies complete on the control thread, which must
+   * not wait for its own query.
+   */
   private CompletableFuture<EndpointView> view(LocalEndpoint endpoint) {
     return CompletableFuture.supplyAsync(
         () -> calls.registry(view -> EndpointViews.view(endpoint, view, options.identity().id())),

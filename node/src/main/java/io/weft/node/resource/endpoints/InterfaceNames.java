@@ -16,7 +16,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** Which name a new interface in a namespace may have. */
+/** Chooses the names of new interfaces in a namespace. */
 final class InterfaceNames {
   /** A name that was chosen for an interface that is not there yet. */
   private record Claim(Object namespace, String name) {}
@@ -24,8 +24,8 @@ final class InterfaceNames {
   private final Set<Claim> claims = ConcurrentHashMap.newKeySet();
 
   /**
-   * Has an interface made under a {@link #free} name, which nobody else is given until that has
-   * ended.
+   * Creates an interface under a {@link #free} name, which stays reserved until the creation has
+   * finished.
    */
   <T> CompletableFuture<T> claim(
       String netns, String prefix, Set<String> taken, Function<String, CompletableFuture<T>> make) {
@@ -38,7 +38,7 @@ final class InterfaceNames {
     }
   }
 
-  /** Without a lock: to look into a namespace may hang, for as long as its path does. */
+  /** Reserves a free name. It takes no lock, because opening the namespace's path may hang. */
   private Claim claim(String netns, String prefix, Set<String> taken) {
     Object namespace = identity(netns);
     Set<String> passed = new HashSet<>(taken);
@@ -65,8 +65,8 @@ final class InterfaceNames {
   }
 
   /**
-   * The first of prefix0, prefix1, ... that nobody has. One namespace has many paths, so what is
-   * known by path is not enough: the namespace itself is asked.
+   * The first unused name of prefix0, prefix1 and so on. A namespace can have many paths, so the
+   * names known for one path are not enough, and its interfaces are listed too.
    *
    * @param taken names known to be taken, such as those of interfaces that are being made
    */

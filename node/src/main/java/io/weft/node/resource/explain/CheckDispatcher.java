@@ -98,7 +98,10 @@ final class CheckDispatcher {
         AGENT.failed(PeerAccess.needsAdmin(action), "run 'weft explain' on an admin"));
   }
 
-  /** A worker may examine its own tunnels, and the endpoints of its networks. */
+  /**
+   * Whether a peer may request this check. A worker may examine its own tunnels, and the endpoints
+   * of its networks.
+   */
   private static boolean permits(EndpointQueries core, NodeId peer, CheckRequest request) {
     if (!core.isWorker(peer)) {
       return true;

@@ -73,7 +73,7 @@ public final class DnsProbe {
         failure(name, "its lookup returned " + result, "check the host's DNS servers", topology));
   }
 
-  /** The name may also be that of an endpoint, misspelled. */
+  /** Reports a failed lookup and suggests a similar name, since it may be a misspelled endpoint. */
   static StepView failure(String name, String cause, String remedy, Topology topology) {
     return step(name)
         .failed(
@@ -87,7 +87,7 @@ public final class DnsProbe {
     return new Expectation("resolve", "'" + name + "' is an endpoint, or a domain with an address");
   }
 
-  /** Uses TCP, so that no response is truncated. */
+  /** Sends a query over TCP, so that the response is not truncated. */
   private static ByteBuf exchange(ByteBuffer query) throws IOException {
     try (Socket socket = new Socket()) {
       socket.connect(RESOLVER, TIMEOUT_MILLIS);

@@ -119,7 +119,7 @@ final class KernelChecks {
     }
   }
 
-  /** The bridge must also send the MAC to the VXLAN device or to one of its TAP ports. */
+  /** Checks that the bridge also sends the MAC to the VXLAN device or to one of its TAP ports. */
   private static StepView bridged(Expectation fdb, FdbEntry entry, KernelState state) {
     return state.bridgeFdb().stream()
         .filter(
@@ -138,7 +138,10 @@ final class KernelChecks {
         .orElseGet(() -> fdb.failed("no entry in the bridge", REPAIR_HINT));
   }
 
-  /** Only traffic that leaves its network is routed by the host; the overlay is bridged. */
+  /**
+   * Checks that the host forwards the endpoint's traffic. Only traffic that leaves its network is
+   * routed by the host; the overlay is bridged.
+   */
   static StepView forwarding(NetworkNamespace namespace, EndpointRecord endpoint, IpAddress to) {
     var step =
         new Expectation(

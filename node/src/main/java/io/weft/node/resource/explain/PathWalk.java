@@ -81,7 +81,10 @@ final class PathWalk {
     return source != null && destination != null && endpoints(source, destination, ipv6);
   }
 
-  /** A container has an endpoint per network; the one that counts shares the other side's. */
+  /**
+   * Prefers the candidates that share a network with the other side, since a container has an
+   * endpoint on each of its networks.
+   */
   private static List<Target> inNetworkOf(List<Target> others, List<Target> candidates) {
     Set<String> networks = others.stream().map(Target::networkId).collect(Collectors.toSet());
     List<Target> shared =
@@ -157,7 +160,7 @@ final class PathWalk {
     return results.stream().anyMatch(step -> step.name().equals(name) && !step.ok());
   }
 
-  /** A host stands for its own endpoint on the other side's network. */
+  /** Resolves a host to its own endpoint on the other side's network. */
   @Nullable Target onNetwork(Target target, String networkId) {
     if (target.endpoint() != null) {
       return target;

@@ -31,7 +31,9 @@ record ServiceWalk(
     Service service,
     List<Backend> backends,
     List<StepView> steps) {
-  /** Further backends get only the policy check, which needs no request. */
+  /**
+   * The most backends to probe. Further backends get only the policy check, which needs no request.
+   */
   private static final int MAX_PROBED = 8;
 
   boolean run(String from, String to, Destinations known, PortRange port) {
@@ -141,8 +143,8 @@ record ServiceWalk(
   }
 
   /**
-   * Another host may prefer another region, so all healthy backends count for its clients. A client
-   * always reaches itself.
+   * The backends that this client's connections may reach. Another host may prefer another region,
+   * so all healthy backends count for its clients. A client always reaches itself.
    */
   private List<Target> candidates(Target client, List<Backend> active) {
     Set<String> ids =

@@ -125,7 +125,10 @@ record SocketChecks(String place, IpAddress address, PortRange port) {
                 + (others.isEmpty() ? "" : ", or use an open port: " + others)));
   }
 
-  /** An IPv6 wildcard socket takes IPv4 too by default; the probe shows if it does not. */
+  /**
+   * Whether a socket bound to this address accepts the traffic. An IPv6 wildcard socket takes IPv4
+   * too by default; the probe shows if it does not.
+   */
   private boolean covers(IpAddress bound) {
     return bound.equals(address)
         || (bound.toInetAddress().isAnyLocalAddress() && (bound.isIpv6() || !address.isIpv6()));
@@ -147,7 +150,10 @@ record SocketChecks(String place, IpAddress address, PortRange port) {
     return sockets;
   }
 
-  /** The kernel prints an address as 32-bit words in host byte order. */
+  /**
+   * Parses a socket address from /proc. The kernel prints an address as 32-bit words in host byte
+   * order.
+   */
   private static InetSocketAddress parse(String text) {
     String[] parts = text.split(":", 2);
     ByteBuffer words = ByteBuffer.wrap(HexFormat.of().parseHex(parts[0]));
@@ -194,7 +200,7 @@ record SocketChecks(String place, IpAddress address, PortRange port) {
     }
   }
 
-  /** Uses libc, because a connected DatagramSocket does not send an empty datagram. */
+  /** Sends an empty datagram through libc, because a connected DatagramSocket does not send one. */
   private String datagram(InetSocketAddress target) throws IOException, InterruptedException {
     int socket =
         Sockets.socket(

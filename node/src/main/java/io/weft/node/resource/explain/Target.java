@@ -27,7 +27,7 @@ record Target(Member host, @Nullable EndpointRecord endpoint) {
         .toList();
   }
 
-  /** Its address in this family, or else its first. */
+  /** The target's address in this family, or else its first address. */
   IpAddress address(boolean ipv6) {
     return addresses().stream()
         .filter(ip -> ip.isIpv6() == ipv6)

@@ -91,7 +91,7 @@ record Topology(
             _ -> targets.stream().noneMatch(t -> t.endpoint() == null && t.name().equals(text)));
   }
 
-  /** Whether it is a backend of the service, or holds its movable address. */
+  /** Whether the target is a backend of the service, or holds its movable address. */
   private boolean serves(Target target, Service service) {
     EndpointRecord endpoint = target.endpoint();
     return endpoint != null
@@ -124,7 +124,9 @@ record Topology(
         .contains(text);
   }
 
-  /** Docker gives a container its short ID as an alias. */
+  /**
+   * Whether the text matches the target's ID. Docker gives a container its short ID as an alias.
+   */
   private static boolean hasId(Target target, String text) {
     EndpointRecord endpoint = target.endpoint();
     if (endpoint == null) {

@@ -26,7 +26,10 @@ final class TunnelChecks {
   private static final long TIMEOUT_MILLIS = 700;
   private static final long SEARCH_TIMEOUT_MILLIS = 200;
 
-  /** ESP pads to this, so a finer search finds nothing more. */
+  /**
+   * The resolution of the path MTU search. ESP pads to this size, so a finer search finds nothing
+   * more.
+   */
   private static final int SEARCH_STEP_BYTES = 4;
 
   private final CoreClient calls;

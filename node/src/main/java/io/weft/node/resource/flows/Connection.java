@@ -102,12 +102,12 @@ record Connection(
     return combine(flow -> flow.enforcedIn(index.in(flow.network)));
   }
 
-  /** The policies in audit mode that would deny it, if the enforced ones do not. */
+  /** The policies in audit mode that would deny this flow, if the enforced ones do not. */
   List<String> wouldDeny(PolicyIndex index) {
     return auditDenial(index).map(Verdict.Decision::policies).orElse(List.of());
   }
 
-  /** Why the current policies deny it, or those in audit mode would. */
+  /** Why the current policies deny this flow, or those in audit mode would. */
   @Nullable String cause(PolicyIndex index) {
     return auditDenial(index).orElseGet(() -> enforced(index).deciding()).cause();
   }
@@ -121,7 +121,10 @@ record Connection(
     return verdict.allowed() ? Optional.empty() : Optional.of(verdict.deciding());
   }
 
-  /** If any of the client's networks restricts it, one of those must allow the flow. */
+  /**
+   * Combines the verdicts of the client's networks. If any of them restricts the client, one of
+   * those must allow the flow.
+   */
   private Verdict combine(Function<Connection, Verdict> evaluate) {
     Verdict verdict = evaluate.apply(this);
     for (Connection sibling : siblings) {
@@ -164,7 +167,10 @@ record Connection(
     return new Verdict(PolicyEvaluator.refusedLookup(modes, from, to).orElse(answered), answered);
   }
 
-  /** A gateway hides the client, whose address its own host checks. */
+  /**
+   * Allows ingress from a gateway to a published port. The gateway hides the client, whose address
+   * the gateway's host checks.
+   */
   private Verdict admitGateway(Verdict verdict, NetworkPolicies... modes) {
     EndpointRecord backend = to.endpoint();
     if (!published || from.endpoint() == null || backend == null) {

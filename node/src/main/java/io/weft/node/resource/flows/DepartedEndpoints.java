@@ -85,7 +85,7 @@ final class DepartedEndpoints {
     return containers;
   }
 
-  /** Thread-safe. */
+  /** The current snapshot. Thread-safe. */
   Snapshot snapshot() {
     return current;
   }

@@ -94,7 +94,7 @@ final class DomainRules {
     return rules;
   }
 
-  /** Returns at least one part. */
+  /** Splits items into parts of at most this size, and returns at least one part. */
   static <T> List<List<T>> split(Collection<T> items, int size) {
     return items.isEmpty()
         ? List.of(List.of())

@@ -22,7 +22,10 @@ import java.util.stream.Stream;
 final class FlowHistory {
   static final int MAX_PASSED = 4_096;
 
-  /** Kept apart, so that a denied scan evicts nothing that a suggestion needs. */
+  /**
+   * The capacity for denied flows. They are kept apart, so that a denied scan evicts nothing that a
+   * suggestion needs.
+   */
   static final int MAX_DENIED = 1_024;
 
   /** The capacity of each table of lookups that yield no rules: failed ones and refused ones. */
@@ -114,7 +117,10 @@ final class FlowHistory {
     flows.forEach(seen -> missed(gap, seen.connection().network(), seen.millis()));
   }
 
-  /** Replicas share an entry only if no selector can tell them apart. */
+  /**
+   * A party's share of a flow's key. Replicas share an entry only if no selector can tell them
+   * apart.
+   */
   private static List<Object> identity(Party party) {
     EndpointRecord endpoint = party.selectable();
     return endpoint == null
@@ -128,7 +134,7 @@ final class FlowHistory {
     losses.merge(new Loss(gap, network), millis, Math::max);
   }
 
-  /** A later network of the same name must not inherit flows. */
+  /** Drops a network's flows, so that a later network of the same name does not inherit them. */
   synchronized void forget(String network) {
     Stream.concat(tables(false), tables(true)).distinct().forEach(table -> table.forget(network));
     losses.keySet().removeIf(loss -> loss.network().equals(network));
@@ -191,7 +197,7 @@ final class FlowHistory {
         .toList();
   }
 
-  /** Rounded down, so that it is a value for {@code --since} that excludes the gap. */
+  /** Formats an age, rounded down so that passing it to {@code --since} excludes the gap. */
   static String age(long millis) {
     Duration age = Duration.ofMillis(millis);
     return age.toHours() > 1

@@ -47,7 +47,7 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
   /** How long a sample waits for the owner of its port. */
   private static final Duration DISCOVERY = Duration.ofSeconds(5);
 
-  /** A smaller batch has not reached the kernel's rate limit. */
+  /** The batch size from which the kernel's rate limit may have been reached. */
   private static final int BUSY_BATCH = 25;
 
   private final CoreClient core;
@@ -88,7 +88,7 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
     }
   }
 
-  /** Call it on the control thread after each step. */
+  /** Follows the core's state. Call it on the control thread after each step. */
   public void observe(PolicyQueries host) {
     departed.update(host.plannedNetworks(), host::allocations);
   }
@@ -162,7 +162,10 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
     return new FlowQueue.Sample(port, sample, departed.snapshot(), System.nanoTime());
   }
 
-  /** A container can send through its second interface before the agent knows whose that is. */
+  /**
+   * Records a sample, or defers it while its port's owner is unknown. A container can send through
+   * its second interface before the agent has discovered that interface.
+   */
   private void addOrDefer(FlowNames names, FlowQueue.Sample sample) {
     String port = enforcer.portOf(sample.port());
     boolean foreign = enforcer.isForeign(port);
@@ -292,7 +295,7 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
     return described;
   }
 
-  /** Also drops the history of removed networks. */
+  /** Takes a snapshot for naming flows, and drops the history of removed networks. */
   private synchronized FlowNames names() {
     FlowNames names =
         core.policies(host -> new FlowNames(host, departed.list(), resolved, enforcer.grants()));
@@ -314,7 +317,10 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
     }
   }
 
-  /** A host keeps a block after its last endpoint has gone. */
+  /**
+   * The networks in which this host has an endpoint or a lease. A host keeps a block after its last
+   * endpoint has gone.
+   */
   private static List<String> usedNetworks(EndpointQueries host) {
     return Stream.concat(
             host.allocations().stream().map(LocalEndpoint::networkName),

@@ -118,7 +118,10 @@ final class FlowNames {
         .toList();
   }
 
-  /** A container's outbound traffic leaves by one network, but the policies of all apply to it. */
+  /**
+   * Adds an outbound flow's counterparts in the sender's other networks. A container's outbound
+   * traffic leaves by one network, but the policies of all apply to it.
+   */
   private Connection withSiblings(Origin origin, Connection flow, Snapshot then) {
     EndpointRecord sender = origin.sender();
     Party to = flow.to();
@@ -143,7 +146,10 @@ final class FlowNames {
     return agreeing.isEmpty() ? candidates : agreeing;
   }
 
-  /** A packet does not say which of its address's names the client meant. */
+  /**
+   * Returns the flow under each likely name of its outside destination. A packet does not say which
+   * of its address's names the client meant.
+   */
   private List<Connection> byName(Origin origin, Connection flow, FlowSample sample) {
     EndpointRecord sender = origin.sender();
     if (sender == null
@@ -159,7 +165,10 @@ final class FlowNames {
             .toList());
   }
 
-  /** Grants decide under domain rules, and are all that survives an agent restart. */
+  /**
+   * The names by which an endpoint knows an address. They come from its grants if it has domain
+   * rules or no recent lookups, since only grants survive an agent restart.
+   */
   private List<String> namesOf(String endpointId, InetAddress address) {
     List<String> granted = grants.namesOf(endpointId, address);
     List<String> recent = resolved.namesOf(endpointId, address);
@@ -168,7 +177,7 @@ final class FlowNames {
         : recent;
   }
 
-  /** Empty if the bridge port that the packet came from is gone. */
+  /** Describes a sample; empty if the bridge port that the packet came from is gone. */
   Optional<Described> describe(long index, FlowQueue.Sample sample) {
     return origins
         .computeIfAbsent(sample.port(), this::origin)
@@ -207,7 +216,10 @@ final class FlowNames {
             : connections.stream().flatMap(Connection::inEachNetwork).toList());
   }
 
-  /** Any endpoint with the grant may hold a floating address next. */
+  /**
+   * The possible receivers of a flow. Any endpoint that is allowed a floating address may hold it
+   * next.
+   */
   private List<Party> receivers(Origin origin, Party to) {
     if (to.endpoint() != null || networkOf(to.address().toInetAddress()).isEmpty()) {
       return List.of(to);
@@ -237,7 +249,10 @@ final class FlowNames {
     return new Connection(network, from, to, sample.protocol(), port, outside);
   }
 
-  /** The destination's host enforces ingress, so a packet that passed here may be dropped there. */
+  /**
+   * The direction in which a flow is denied, if any. The destination's host enforces ingress, so a
+   * packet that passed here may be dropped there.
+   */
   private @Nullable PolicyDirection deniedIn(Origin origin, FlowSample sample, Connection flow) {
     EndpointRecord receiver = flow.to().endpoint();
     return sample.denied() == null

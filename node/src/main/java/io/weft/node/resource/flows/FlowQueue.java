@@ -69,7 +69,7 @@ final class FlowQueue {
     return true;
   }
 
-  /** Returns false if there is no room for it. */
+  /** Queues a lookup, or returns false if there is no room. */
   synchronized boolean addLookup(Lookup lookup) {
     if (lookupCount >= MAX_LOOKUPS) {
       return false;

@@ -10,7 +10,10 @@ import java.util.stream.Stream;
 
 /** The most recent flows, bounded in number and in the size of their endpoints' labels. */
 final class FlowTable {
-  /** A flow keeps its endpoints' labels in memory after the endpoints are gone. */
+  /**
+   * The limit on the total size of labels. A flow keeps its endpoints' labels in memory after the
+   * endpoints are gone.
+   */
   static final int MAX_LABEL_CHARS = 32 << 20;
 
   record Seen(Connection connection, boolean passed, long millis) {}
@@ -23,7 +26,7 @@ final class FlowTable {
     this.maxFlows = maxFlows;
   }
 
-  /** Returns the flows that this one evicts. */
+  /** Adds a flow, and returns the flows that it evicts. */
   List<Seen> put(List<Object> key, Seen seen) {
     Seen replaced = flows.putLast(key, seen);
     labelChars += labelChars(seen) - (replaced == null ? 0 : labelChars(replaced));

@@ -62,7 +62,10 @@ final class MergedFlows {
     }
   }
 
-  /** A rule for an unlabelled endpoint would also open those of other hosts. */
+  /**
+   * Whether a host's scope allows this workload. A scope that restricts labels excludes unlabelled
+   * endpoints, since a rule for one would also open those of other hosts.
+   */
   private static boolean mayRun(Scope scope, WorkloadView workload) {
     return workload.labels().isEmpty()
         ? scope.endpointLabels().isEmpty()

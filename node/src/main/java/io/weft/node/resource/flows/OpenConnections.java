@@ -16,12 +16,12 @@ import java.util.function.Consumer;
 
 /** Finds long-lived TCP connections, such as a database pool's, whose first packet is long past. */
 final class OpenConnections {
-  /** Well within the timeout of a peer's request. */
+  /** The time limit of a listing, well within the timeout of a peer's request. */
   private static final Duration BUDGET = Duration.ofSeconds(10);
 
   private OpenConnections() {}
 
-  /** Passes each to {@code found}, and returns how many endpoints could not be read. */
+  /** Passes each connection to {@code found}, and returns how many endpoints could not be read. */
   static int list(List<LocalEndpoint> endpoints, FlowNames names, Consumer<FlowSample> found) {
     long start = System.nanoTime();
     int unread = 0;
@@ -41,7 +41,10 @@ final class OpenConnections {
     return unread;
   }
 
-  /** A connection within a network is listed at its server, where no service address hides it. */
+  /**
+   * Whether to list a connection for this endpoint. A connection within a network is listed at its
+   * server, where no service address hides it.
+   */
   private static boolean concerns(
       LocalEndpoint endpoint, SocketTable.TcpPeer peer, FlowNames names) {
     EndpointRecord record = endpoint.record();

@@ -132,12 +132,14 @@ final class PolicySuggester {
         domains ? true : null);
   }
 
-  /** Whether it passed, and still would. */
+  /** Whether the flow was allowed when it was seen, and still would be. */
   static boolean works(WorkloadFlowView flow) {
     return flow.passed() && !flow.verdict().equals(WorkloadFlowView.DENIED);
   }
 
-  /** A DNS client without any observed name must have bypassed Weft's resolver. */
+  /**
+   * Reports the DNS clients without any observed name, which must have bypassed Weft's resolver.
+   */
   private Stream<String> unseenLookups(List<WorkloadFlowView> flows) {
     Set<WorkloadView> resolving =
         flows.stream()
@@ -231,7 +233,10 @@ final class PolicySuggester {
     }
   }
 
-  /** Only Weft's format can name ICMP, and its selectors have no expressions. */
+  /**
+   * The peers of an ICMP rule. Only Weft's format can name ICMP, and its selectors have no
+   * expressions.
+   */
   private List<PolicyPeer> pingPeers(WorkloadView peer, String what) {
     if (!peer.endpoint()) {
       return peer.address() == null ? List.of() : peers(peer);
@@ -243,7 +248,10 @@ final class PolicySuggester {
     return List.of(new PolicyPeer.Endpoints(new LabelSelector(peer.labels()), null));
   }
 
-  /** Policies add up, so a published port keeps the address blocks that admit its clients now. */
+  /**
+   * The outside clients to allow on a published port. Policies are additive, so the port keeps the
+   * address blocks that admit its clients now.
+   */
   private List<PolicyPeer> outsideClients(WorkloadFlowView flow, PortRange port) {
     List<PolicyPeer> anyone = peers(WorkloadView.OUTSIDE);
     List<Policy> enforced =
@@ -337,7 +345,10 @@ final class PolicySuggester {
     return new PolicyPeer.Addresses(new IpBlock(cidr, except));
   }
 
-  /** Excludes the workloads that have these labels and more, as app=shop,tier=db has app=shop. */
+  /**
+   * Builds a workload's selector. Excludes the workloads that have these labels and more, as
+   * app=shop,tier=db has app=shop.
+   */
   private LabelSelector selector(WorkloadView workload) {
     return selectors.computeIfAbsent(
         workload.labels(),

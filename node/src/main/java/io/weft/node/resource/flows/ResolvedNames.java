@@ -38,7 +38,9 @@ final class ResolvedNames {
     }
   }
 
-  /** Whether a rule can list it, and then matches no other name. A client can look up "*.com". */
+  /**
+   * Whether a rule can list the name, and then matches no other name. A client can look up "*.com".
+   */
   static boolean isLiteral(String name) {
     try {
       return new DomainPeer(name, List.of()).matches(name);
@@ -102,7 +104,7 @@ final class ResolvedNames {
     }
   }
 
-  /** The most recent is last. */
+  /** The names that an endpoint has resolved to this address, the most recent last. */
   synchronized List<String> namesOf(String endpointId, InetAddress address) {
     Client client = clients.get(endpointId);
     Site site = client == null ? null : client.sites.get(address);

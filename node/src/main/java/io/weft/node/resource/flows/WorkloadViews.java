@@ -33,7 +33,10 @@ final class WorkloadViews {
 
   private WorkloadViews() {}
 
-  /** Marks a failed lookup, since refusing it breaks nothing that works now. */
+  /**
+   * A flow's destination. A failed lookup is marked, since refusing it breaks nothing that works
+   * now.
+   */
   static WorkloadView destination(Connection flow, List<String> moreKeys) {
     WorkloadView to = byName(flow.to(), moreKeys);
     return flow.isFailedLookup()
@@ -41,7 +44,10 @@ final class WorkloadViews {
         : to;
   }
 
-  /** A private address stays apart from the name's others, since a rule must list it. */
+  /**
+   * Groups a party by its domain, if it has one. A private address stays separate from the domain's
+   * other addresses, since a rule must list it.
+   */
   static WorkloadView byName(Party party, List<String> moreKeys) {
     String domain = party.domain();
     if (domain == null) {

@@ -20,10 +20,10 @@ final class IpamViews {
   private IpamViews() {}
 
   /**
-   * A check of what this host knows.
+   * Checks address allocation against this host's view of the cluster.
    *
-   * @param nowMillis since 1970
-   * @throws ApiException of kind REFUSED while it knows nothing of the registry
+   * @param nowMillis Unix time
+   * @throws ApiException of kind REFUSED until this host has a registry replica
    */
   static IpamCheckView check(HostQueries core, FreshnessView freshness, long nowMillis) {
     if (!core.registry().created()) {

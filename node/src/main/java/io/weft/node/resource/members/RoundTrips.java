@@ -15,11 +15,11 @@ final class RoundTrips {
   private RoundTrips() {}
 
   /**
-   * As this host knows it.
+   * The round-trip time between two members, as this host knows it.
    *
    * @param to null for this host
-   * @throws ApiException of kind NOT_FOUND or USAGE when there are no such two members, and
-   *     NOT_FOUND when it is not known yet
+   * @throws ApiException of kind NOT_FOUND_OR_FALSE or USAGE if a member is unknown or ambiguous,
+   *     and NOT_FOUND_OR_FALSE if the time is not known yet
    */
   static RttView between(PeerQueries core, String from, @Nullable String to) {
     List<Member> members = core.members();

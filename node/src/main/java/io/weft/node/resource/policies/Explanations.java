@@ -86,7 +86,10 @@ record Explanations(
             : reason(verdict.ingress(), audited.ingress()));
   }
 
-  /** Endpoints' names may have dots too, and those of pods always do. */
+  /**
+   * Parses the text as an outside domain, unless it may name an endpoint. Endpoints' names may have
+   * dots too, and those of pods always do.
+   */
   private Optional<Party> outside(String text, List<EndpointRecord> sources, String network) {
     return Party.parseDomain(text)
         .filter(_ -> sources.stream().noneMatch(e -> networkOf(e).equals(podNetwork)))
@@ -100,7 +103,10 @@ record Explanations(
         && (network.isEmpty() || networkOf(endpoint).equals(network));
   }
 
-  /** Nothing is looked up, so a name and its addresses may get different verdicts. */
+  /**
+   * A hint about the rules that the verdict did not test. Nothing is looked up, so a name and its
+   * addresses may get different verdicts.
+   */
   private static String caveat(NetworkPolicies policies, Party from, Party to) {
     if (to.unresolved()) {
       return PolicyEvaluator.refusesLookup(policies, from, to)

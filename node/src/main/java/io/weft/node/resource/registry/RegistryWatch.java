@@ -9,14 +9,17 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The last updates of the registry, for those who ask what came after an index. Who is further
- * behind than they reach gets all that there is. Safe for use by several threads.
+ * Retains recent registry updates for clients that resume from an index. A client whose index has
+ * expired gets a snapshot. Thread-safe.
  */
 public final class RegistryWatch {
   /** The most entries that are kept. */
   static final int MAX_KEPT = 4096;
 
-  /** The most changes in them: one entry may free all blocks of a large network. */
+  /**
+   * The limit on changes in all retained entries, since one entry may free all blocks of a large
+   * network.
+   */
   static final int MAX_KEPT_CHANGES = 1 << 16;
 
   private final Deque<RegistryUpdate> kept = new ArrayDeque<>();
@@ -28,7 +31,9 @@ public final class RegistryWatch {
   private int changes;
   private Runnable listener = () -> {};
 
-  /** Runs on the control thread after each change, so it must not block. */
+  /**
+   * Registers a callback that runs on the control thread after each change, and so must not block.
+   */
   public synchronized void onChange(Runnable changed) {
     listener = changed;
   }
@@ -55,7 +60,7 @@ public final class RegistryWatch {
     listener.run();
   }
 
-  /** Waits until something came after this index, or for so long. */
+  /** Waits for an update after this index, up to the timeout. */
   public synchronized void await(long afterIndex, Duration atMost) throws InterruptedException {
     long end = System.nanoTime() + atMost.toNanos();
     while (last <= afterIndex) {

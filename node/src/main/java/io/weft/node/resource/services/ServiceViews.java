@@ -48,7 +48,7 @@ public final class ServiceViews {
         service.isBalanced() ? groups(core, service) : null);
   }
 
-  /** Only what the registry knows. */
+  /** A service's definition in the registry, without its backends. */
   public static ServiceView definition(Service service) {
     return view(service, null, null, null);
   }
@@ -92,7 +92,10 @@ public final class ServiceViews {
     return views;
   }
 
-  /** The fallback group can mix several values, which then divide it by weight. */
+  /**
+   * The fraction of a group's traffic that goes to one label value. The fallback group can mix
+   * several values, which then divide it by weight.
+   */
   private static double fraction(Rotation.Group group, ServiceSpec spec, String value) {
     List<Backend> all = group.backends();
     return all.stream().filter(b -> b.group(spec).equals(value)).mapToDouble(Backend::weight).sum()

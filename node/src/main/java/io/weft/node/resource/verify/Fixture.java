@@ -52,7 +52,7 @@ final class Fixture {
     stop.countDown();
   }
 
-  /** Returns once stopped, or once the network is abandoned. */
+  /** Runs the fixture until it is stopped or its network is abandoned. */
   void run() {
     try (Sandbox client = new Sandbox();
         Sandbox server = new Sandbox()) {
@@ -117,7 +117,7 @@ final class Fixture {
         .forEach(CompletableFuture::join);
   }
 
-  /** A core that was replaced after an address change never responds. */
+  /** Adds a timeout, because a core that was replaced after an address change never responds. */
   static <T> CompletableFuture<T> bounded(CompletableFuture<T> response) {
     return response.orTimeout(ApiClient.ANSWER_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
   }

@@ -25,7 +25,10 @@ final class TaskClient {
   private static final long MIN_PAUSE_MILLIS = 25;
   private static final long MAX_PAUSE_MILLIS = 1_000;
 
-  /** The test's own load can make gossip declare a busy host failed, until it refutes that. */
+  /**
+   * The time that a host gets to refute its failure. The test's own load can make gossip declare a
+   * busy host failed, until it refutes that.
+   */
   private static final long REFUTE_MILLIS = 10_000;
 
   private final CoreClient calls;
@@ -54,7 +57,10 @@ final class TaskClient {
     return results;
   }
 
-  /** Attempts get longer, so that a lost first packet costs little and a slow host still passes. */
+  /**
+   * Runs a task with retries. Attempts get longer, so that a lost first packet costs little and a
+   * slow host still passes.
+   */
   TaskResult run(Pair pair, Task task, long timeoutMillis, BooleanSupplier cancelled) {
     long startNanos = System.nanoTime();
     long elapsedMillis = 0;
@@ -82,7 +88,10 @@ final class TaskClient {
     }
   }
 
-  /** A host that gossip does not list may have just joined, so it is still tried. */
+  /**
+   * A failure if gossip lists the host as down. A host that gossip does not list may have just
+   * joined, so it is still tried.
+   */
   private Optional<TaskResult> down(Host host) {
     return calls.members().stream()
         .filter(member -> member.id().equals(host.id()) && !member.present())

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeoutException;
 final class TaskServer {
   static final RpcTopic TOPIC = RpcTopic.VERIFY;
 
-  /** Well within the timeout of a request between agents. */
+  /** The longest wait of one task, well within the timeout of a request between agents. */
   static final long MAX_WAIT_MILLIS = 8_000;
 
   private static final int MAX_FIXTURES = 16;
@@ -109,7 +109,10 @@ final class TaskServer {
     };
   }
 
-  /** A host's first service moves policy to br_netfilter, and so behind the host's firewall. */
+  /**
+   * A firewall rule that would start to drop existing workloads' traffic. A host's first service
+   * moves policy to br_netfilter, and so behind the host's firewall.
+   */
   private Optional<Drop> hazardToWorkloads() {
     List<Network> guarded =
         calls.policies(

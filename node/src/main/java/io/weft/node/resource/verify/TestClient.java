@@ -97,8 +97,8 @@ final class TestClient {
   }
 
   /**
-   * Silence alone proves nothing. Each denied connection must stay unanswered while allowed ones,
-   * opened after it between the same endpoints, complete.
+   * Checks that policy denies connections. Silence alone proves nothing. Each denied connection
+   * must stay unanswered while allowed ones, opened after it between the same endpoints, complete.
    */
   private String denied(int connections) throws IOException, InterruptedException {
     String server = task.address() + ":" + TestServer.GUARDED_PORT;

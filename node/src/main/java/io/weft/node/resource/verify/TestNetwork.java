@@ -38,7 +38,10 @@ import java.util.stream.Stream;
 
 /** A verification's network, services and policy in the registry. */
 final class TestNetwork {
-  /** The benchmarking range (RFC 2544) first. Automatic subnets come from none of these. */
+  /**
+   * The ranges for test subnets, with the benchmarking range (RFC 2544) first. Automatic subnets
+   * come from none of these.
+   */
   private static final List<IpPrefix> RANGES =
       Stream.of("198.18.0.0/15", "100.124.0.0/14", "10.252.0.0/14")
           .map(IpPrefix::parseSubnet)
@@ -48,7 +51,7 @@ final class TestNetwork {
   private static final int HOST_BLOCK_LENGTH = 29;
   private static final int CREATE_ATTEMPTS = 3;
 
-  /** Patient, so that a slow host does not eject its backend. */
+  /** A tolerant health check, so that a slow host does not eject its backend. */
   private static final HealthCheck HEALTH =
       new HealthCheck(new Probe.Tcp(TestServer.OPEN_PORT), 1_000, 10_000, 3, 0);
 
@@ -72,7 +75,10 @@ final class TestNetwork {
     return server(host) + "-vip";
   }
 
-  /** Random, for concurrent runs. Routed subnets come last, but work: no host routes into it. */
+  /**
+   * Picks a free subnet at random, so that concurrent runs rarely collide. Subnets that overlap a
+   * route come last, but still work, since no host routes into the test network.
+   */
   static IpPrefix freeSubnet(List<IpPrefix> taken, List<IpPrefix> routes) {
     List<IpPrefix> candidates = new ArrayList<>();
     for (IpPrefix range : RANGES) {
@@ -126,7 +132,10 @@ final class TestNetwork {
     return taken;
   }
 
-  /** Returns its address. With one backend, each connection takes a known path. */
+  /**
+   * Creates a host's service and returns its address. With one backend, each connection takes a
+   * known path.
+   */
   String createService(Host host) {
     var spec =
         new ServiceSpec(
@@ -140,7 +149,10 @@ final class TestNetwork {
     return ((CommandResult.ServiceAnswer) answer).service().address().toString();
   }
 
-  /** Clients match one rule's source and the other's port, so a denial tests both. */
+  /**
+   * Applies the test policy. Clients match one rule's source and the other's port, so a denial
+   * tests both.
+   */
   String applyPolicy() {
     var rules =
         List.of(
@@ -164,7 +176,7 @@ final class TestNetwork {
     return "removed " + name;
   }
 
-  /** Leaves whatever remains to the core, which retries until it is gone. */
+  /** Hands the network's cleanup to the core, which retries until it is gone. */
   void release() {
     calls.put(new TemporaryNetworkController.Release(name));
   }

@@ -13,13 +13,13 @@ import java.util.List;
 
 /** Echoes UDP datagrams, and sends its name to TCP clients. */
 final class TestServer {
-  /** UDP and TCP. The test policy lets clients use TCP here. */
+  /** The port for UDP and TCP. The test policy lets clients use TCP here. */
   static final int OPEN_PORT = 8001;
 
-  /** Also sends {@link #BULK_BYTES}. The test policy allows only servers here. */
+  /** The port that also sends {@link #BULK_BYTES}. The test policy allows only servers here. */
   static final int GUARDED_PORT = 8002;
 
-  /** Enough for segmentation and receive offloads to take part. */
+  /** The size of a bulk transfer, enough to exercise segmentation and receive offloads. */
   static final int BULK_BYTES = 128 * 1024;
 
   private static final int MAX_DATAGRAM_BYTES = 65_535;

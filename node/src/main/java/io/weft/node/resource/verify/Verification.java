@@ -29,7 +29,10 @@ final class Verification {
   /** Setup includes commits and loading kernel modules, which a short timeout must not cut off. */
   private static final long MIN_SETUP_MILLIS = 60_000;
 
-  /** Traces run one at a time, as they compare firewall counters. */
+  /**
+   * The most failures to trace for one check. Traces run one at a time, as they compare firewall
+   * counters.
+   */
   private static final int MAX_TRACES_PER_CHECK = 4;
 
   private static final String REGISTRY_HINT = "see 'weft status' and 'weft voters'";

@@ -27,7 +27,7 @@ public final class VerifyResource {
   private final ExplainResource explain;
   private final TaskServer server;
 
-  /** Oldest first. Guarded by this. */
+  /** The verifications, oldest first. Guarded by this object's lock. */
   private final Map<String, Progress> runs = new LinkedHashMap<>();
 
   public VerifyResource(CoreClient calls, HealthMonitor health, ExplainResource explain) {

@@ -45,7 +45,10 @@ public final class Wire {
       }
     }
 
-    /** False is omitted, because older agents reject the key. */
+    /**
+     * A copy with the given audit mode. False is omitted from the JSON, because older agents reject
+     * the key.
+     */
     public PolicyView withAudit(boolean wanted) {
       return new PolicyView(
           name, network, select, allow, spec, wanted ? true : null, egress, egressOnly, reject);

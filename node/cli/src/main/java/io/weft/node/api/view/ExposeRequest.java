@@ -20,7 +20,7 @@ public record ExposeRequest(
     @Nullable SortedMap<String, String> labels,
     @Nullable List<String> aliases,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean dns) {
-  /** Leaves DNS as it is. */
+  /** A request that leaves the host's DNS setting unchanged. */
   public ExposeRequest(
       String network,
       @Nullable String ip,

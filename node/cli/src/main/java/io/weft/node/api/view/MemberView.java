@@ -26,7 +26,7 @@ public record MemberView(
     @Nullable String role,
     @Nullable WorkerLimits limits) {
 
-  /** Without a role. */
+  /** A member whose role is unknown. */
   public MemberView(
       String id,
       String name,

@@ -27,7 +27,7 @@ public record PeerView(
     via = via == null ? List.of() : List.copyOf(via);
   }
 
-  /** Without relays. */
+  /** A peer whose link uses no relays. */
   public PeerView(
       String id,
       String address,

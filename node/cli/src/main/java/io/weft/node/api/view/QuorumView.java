@@ -24,7 +24,7 @@ public record QuorumView(
     caKeyHolders = caKeyHolders == null ? List.of() : List.copyOf(caKeyHolders);
   }
 
-  /** As 0.2.0 reports it. */
+  /** A quorum with only the fields that release 0.2.0 reports. */
   public QuorumView(boolean available, int voters, int reachable, @Nullable String leader) {
     this(available, voters, reachable, leader, null, List.of());
   }

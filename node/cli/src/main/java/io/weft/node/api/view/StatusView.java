@@ -64,7 +64,7 @@ public record StatusView(
     unreachableHosts = unreachableHosts == null ? List.of() : List.copyOf(unreachableHosts);
   }
 
-  /** At feature level 1. */
+  /** The status of an agent at feature level 1. */
   public StatusView(
       String node,
       String name,
@@ -114,7 +114,7 @@ public record StatusView(
         List.of());
   }
 
-  /** Without a role. */
+  /** The status of a node whose role is unknown. */
   public StatusView(
       String node,
       String name,

@@ -23,7 +23,7 @@ public record TokenStatusView(
     @Nullable String role,
     @Nullable WorkerLimits limits) {
 
-  /** Without a role. */
+  /** A token whose role is unknown. */
   public TokenStatusView(String id, String state, String expires, int uses, List<String> usedBy) {
     this(id, state, expires, uses, usedBy, null, null);
   }

@@ -22,6 +22,6 @@ public record WorkerLimits(
     @Nullable List<String> endpointLabels,
     @Nullable List<String> endpointNames,
     @Nullable Long ephemeralMillis) {
-  /** Changes nothing. */
+  /** Limits with every key omitted, which change nothing in a request. */
   public static final WorkerLimits UNSET = new WorkerLimits(null, null, null, null, null, null);
 }

@@ -7,7 +7,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Non-negative {@link Durations} in flags. */
 public final class DurationConverter implements ITypeConverter<Duration> {
-  /** Leaves room to add a timestamp without overflow. */
+  /** The longest duration, which leaves room to add a timestamp without overflow. */
   private static final long MAX_MILLIS = Duration.ofDays(999_999_999).toMillis();
 
   /** Also takes a bare number as seconds, as ping(8) and top(1) do. */

@@ -18,7 +18,10 @@ public final class ItemFilter implements Predicate<JsonNode> {
   static final String HELP =
       "Filter by a JSON key, host or label: KEY=VALUE, KEY!=VALUE or label=K[=V]; name= matches a substring. May be repeated.";
 
-  /** A shorter prefix of a hexadecimal ID could be a host name such as "db". */
+  /**
+   * The shortest accepted ID prefix. A shorter prefix of a hexadecimal ID could be a host name such
+   * as "db".
+   */
   public static final int MIN_ID_PREFIX = 4;
 
   private static final Pattern SYNTAX = Pattern.compile("(\\w+)(!?)=(.*)");

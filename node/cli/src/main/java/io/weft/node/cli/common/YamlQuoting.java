@@ -7,7 +7,10 @@ import java.util.regex.Pattern;
 final class YamlQuoting extends StringQuotingChecker.Default {
   private static final long serialVersionUID = 1;
 
-  /** Jackson already quotes booleans and nulls. */
+  /**
+   * Matches strings that YAML would read as another type. Jackson already quotes booleans and
+   * nulls.
+   */
   private static final Pattern TYPED =
       Pattern.compile(
           """

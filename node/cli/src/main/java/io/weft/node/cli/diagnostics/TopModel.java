@@ -52,7 +52,7 @@ final class TopModel {
     this.client = client;
   }
 
-  /** Rates are averages since the previous sample. */
+  /** Takes a sample. Rates are averages since the previous sample. */
   Sample sample() {
     Map<String, TunnelView> tunnels = new HashMap<>();
     client.tunnels().tunnels().forEach(tunnel -> tunnels.put(tunnel.peer(), tunnel));
@@ -78,7 +78,10 @@ final class TopModel {
     return new Sample(client.status(), rows);
   }
 
-  /** Counters restart with the agent. */
+  /**
+   * Converts a counter's increase to a rate. The increase can be negative, since counters restart
+   * with the agent.
+   */
   private static long perSecond(long bytes, double seconds) {
     return Math.round(Math.max(0, bytes) / seconds);
   }

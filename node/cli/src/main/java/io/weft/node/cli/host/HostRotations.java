@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  */
 record HostRotations(
     ApiClient client, RotationWait rotation, OutputOption output, String change, String formerCa) {
-  /** Call this before the change. */
+  /** Records the current CA. Call this before the host is revoked or demoted. */
   HostRotations(ApiClient client, RotationWait rotation, OutputOption output, String change) {
     this(client, rotation, output, change, client.keys().ca().fingerprint());
   }
@@ -27,7 +27,7 @@ record HostRotations(
     return pending().ca() || !client.keys().ca().fingerprint().equals(formerCa);
   }
 
-  /** Returns what to print. */
+  /** Waits for the rotations, and returns the text to print. */
   String await(String id) throws InterruptedException {
     if (rotation.isOff()) {
       return "keys are being rotated; check progress with 'weft keys'";

@@ -45,7 +45,7 @@ final class LimitOptions {
       description = "Limit its endpoints to this name; '*' matches any text. Repeatable.")
   private @Nullable List<String> endpointNames;
 
-  /** Only what the flags set. */
+  /** The limits that the flags set, with all others omitted. */
   WorkerLimits limits(@Nullable Duration ephemeral) {
     return new WorkerLimits(
         maxBlocks,
@@ -56,7 +56,7 @@ final class LimitOptions {
         ephemeral == null ? null : ephemeral.toMillis());
   }
 
-  /** Also clears the parts of the scope that no flag sets. */
+  /** The limits that the flags set, with the other parts of the scope cleared. */
   WorkerLimits replacingScope() {
     return new WorkerLimits(
         maxBlocks,

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 
 /** The flags of {@code weft apply} and {@code weft diff}. */
 final class ManifestOptions {
-  /** Leaves room for JSON's escapes in the request. */
+  /** The size limit of manifests, which leaves room for JSON escapes in the request. */
   private static final int MAX_KIB = HttpExchange.MAX_MANIFEST_BYTES / 1024 / 2;
 
   @Option(

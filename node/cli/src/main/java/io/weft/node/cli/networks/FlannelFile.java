@@ -122,7 +122,7 @@ final class FlannelFile {
     }
   }
 
-  /** Null if the value is absent or 0, which means unset. */
+  /** Reads a numeric setting; null if it is absent or 0, which means unset. */
   private @Nullable Integer number(String key) {
     String text = values.remove(key);
     if (text == null || text.equals("0")) {

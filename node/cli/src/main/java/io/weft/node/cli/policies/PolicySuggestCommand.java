@@ -71,7 +71,10 @@ final class PolicySuggestCommand extends AgentCall<SuggestionView> {
             .collect(Collectors.joining("---\n"));
   }
 
-  /** Labels are free text, and YAML has line breaks outside ASCII. */
+  /**
+   * Formats lines as YAML comments in printable ASCII, because labels are free text and YAML has
+   * line breaks outside ASCII.
+   */
   private static String comments(String heading, List<String> lines) {
     return lines.stream()
         .map(line -> "# " + heading + ": " + line.replaceAll("\\P{Print}", "?") + "\n")

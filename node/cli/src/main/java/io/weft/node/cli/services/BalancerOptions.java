@@ -89,7 +89,7 @@ final class BalancerOptions {
       description = "Least duration of an ejection (default: 10s).")
   private @Nullable Duration ejectTime;
 
-  /** Null without {@code --select}. */
+  /** The load balancer settings; null without {@code --select}. */
   @Nullable BalancerView view() {
     if (!selector.isEmpty()) {
       return given();

@@ -87,7 +87,9 @@ public final class ServiceCommand extends CommandGroup {
         "  weft service create db --network blue"
       })
   static final class Create extends AgentCall<ServiceView> {
-    /** Waiting for the first checks lets a script use the service at once. */
+    /**
+     * How long to wait for the first health checks, so that a script can use the service at once.
+     */
     private static final Duration FIRST_CHECKS = Duration.ofSeconds(2);
 
     @Parameters(paramLabel = "NAME", description = "Service name.")
