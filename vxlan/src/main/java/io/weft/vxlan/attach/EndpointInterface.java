@@ -25,13 +25,16 @@ public final class EndpointInterface {
   public static final List<IpPrefix> DISCOVERY_ROUTES =
       List.of(IpPrefix.parse("224.0.0.0/4"), IpPrefix.parse("255.255.255.255/32"));
 
-  /** Plus the interface index, so that each network has its own routes and the user's win. */
+  /**
+   * The base metric of discovery routes. The interface index is added, so that each network has its
+   * own routes, and the user's routes win.
+   */
   static final int BASE_METRIC = 1000;
 
-  /** Above IPv6's default of 1024. */
+  /** The base metric of a backup default route, above IPv6's default of 1024. */
   private static final int BACKUP_METRIC = 2000;
 
-  /** A physical device has no kind. */
+  /** The link kinds that indicate a real LAN. A physical device has no kind. */
   private static final Set<String> LAN_KINDS = Set.of("", "macvlan", "ipvlan", "vlan");
 
   private static final int LINK_LOCAL_LENGTH = 64;
@@ -71,7 +74,7 @@ public final class EndpointInterface {
         .findFirst();
   }
 
-  /** The default routes of an interface that was there earlier stay in front. */
+  /** Adds default routes. Those of an earlier interface keep precedence. */
   static void addDefaultRoutes(Kernel inside, LinkState link, List<InetAddress> routers) {
     if (routers.isEmpty()) {
       return;

@@ -38,7 +38,7 @@ public final class EndpointMtus implements Manager {
   private final Kernel host;
   private final LinkedHashMap<String, Update> queue = new LinkedHashMap<>();
 
-  /** Out of prompt retries, and left to the resync. */
+  /** The updates that have used up their prompt retries, and wait for the next resync. */
   private final Map<String, Update> failed = new TreeMap<>();
 
   private final Map<String, Integer> applied = new TreeMap<>();

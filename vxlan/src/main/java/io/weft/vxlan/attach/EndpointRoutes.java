@@ -57,7 +57,10 @@ public final class EndpointRoutes implements Manager {
     Target target = Target.of(DesiredRouting.NONE);
     FilterNetwork endpoints = FilterNetwork.empty(0);
 
-    /** A restarted agent removes only these routes until it has heard from every host. */
+    /**
+     * The route destinations that this agent has planned. After a restart it removes only these
+     * until every host is settled.
+     */
     final Set<IpPrefix> planned = new TreeSet<>();
   }
 
@@ -229,12 +232,15 @@ public final class EndpointRoutes implements Manager {
     }
   }
 
-  /** An endpoint can cause failures itself, so in the end only a change or an audit retries. */
+  /**
+   * Counts a failure, and returns whether the prompt retries are used up. An endpoint can cause
+   * failures itself, so after that only a change or an audit retries.
+   */
   private boolean retriesExhausted(long id) {
     return ++namespace(id).failedAttempts >= Managers.PROMPT_RETRIES;
   }
 
-  /** Returns false if it must be repeated. */
+  /** Reconciles one namespace, and returns false if that must be repeated. */
   private boolean reconcile(long id) {
     failures.remove(id);
     Namespace namespace = namespace(id);
@@ -260,7 +266,7 @@ public final class EndpointRoutes implements Manager {
     return true;
   }
 
-  /** Returns false if an interface is not up yet. */
+  /** Enters a namespace and applies its routes. Returns false if an interface is not up yet. */
   private boolean enter(long id, Namespace namespace) {
     Predicate<String> leadsThere = path -> host.namespaceId(path).equals(OptionalLong.of(id));
     Optional<String> path =

@@ -57,8 +57,9 @@ final class NamespaceRoutes {
   }
 
   /**
-   * For one of several endpoints of a network. Linux would send all replies through the first
-   * interface, where the source checks drop the others' addresses.
+   * Routes by source address, for a namespace with several endpoints of one network. Linux would
+   * send all replies through the first interface, where the source checks drop the others'
+   * addresses.
    */
   void routeBySource(LinkState link) {
     int table = KernelIds.TABLE_SUBNET + link.index();
@@ -70,7 +71,10 @@ final class NamespaceRoutes {
     }
   }
 
-  /** Replies to routed clients must not follow a default route on another interface. */
+  /**
+   * Routes the replies to routed clients, which must not follow a default route on another
+   * interface.
+   */
   void routeReplies(LinkState link, List<IpPrefix> gateway, List<PortRange> preserved) {
     int table = KernelIds.TABLE_REPLY + link.index();
     List<Integer> udp =
@@ -103,7 +107,10 @@ final class NamespaceRoutes {
         .toList();
   }
 
-  /** Also removes the rules of interfaces that are gone. Those of unclaimed ones stay. */
+  /**
+   * Applies the routes and rules, and removes the rules of interfaces that are gone. Those of
+   * unclaimed interfaces stay.
+   */
   void apply() {
     List<Route> owned =
         actual.stream()

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public final class NeighbourLimits implements Manager {
   private static final Logger LOG = LoggerFactory.getLogger(NeighbourLimits.class);
 
-  /** Entries are allocated on demand, at about 512 bytes each. */
+  /** The largest table limit to set. Entries are allocated on demand, at about 512 bytes each. */
   private static final int MAX_ENTRIES = 1 << 18;
 
   /** Room for the host's own neighbours. */

@@ -28,7 +28,10 @@ import java.util.TreeSet;
  * from the kernel after a crash.
  */
 public final class PortWiring {
-  /** Cut and sealed, such a super-frame still goes out by one system call. */
+  /**
+   * The largest GSO frame of an endpoint. After segmentation and encryption, it still fits one
+   * system call.
+   */
   private static final int GSO_BYTES = 60_000;
 
   private static final String ALIAS = "weft endpoint ";
@@ -36,7 +39,7 @@ public final class PortWiring {
 
   private final Kernel host;
 
-  /** Works on the host's namespace through this port. */
+  /** Creates the wiring for the host's network namespace. */
   public PortWiring(Kernel host) {
     this.host = host;
   }
@@ -140,7 +143,7 @@ public final class PortWiring {
   }
 
   /**
-   * Takes an endpoint off; does nothing when it is not attached.
+   * Detaches an endpoint, if it is attached.
    *
    * @return whether it was attached
    * @throws WiringException with one line that says what is wrong
@@ -158,7 +161,7 @@ public final class PortWiring {
     }
   }
 
-  /** Ids of the endpoints whose devices are there, in order. */
+  /** The IDs of the endpoints whose devices exist, in order. */
   public List<String> attached() {
     TreeSet<String> ids = new TreeSet<>();
     for (LinkState link : host.links()) {

@@ -32,7 +32,7 @@ final class UdpReplies {
 
   private UdpReplies() {}
 
-  /** Without ports, it removes the table. */
+  /** Installs the table for these ports, or removes it if there are none. */
   static void apply(Kernel inside, int device, List<IpPrefix> addresses, List<Integer> ports) {
     var replies = new TableReconciler(inside.nftables(), Table.inet("weft-replies-" + device));
     if (ports.isEmpty()) {

@@ -23,13 +23,13 @@ public final class WiringException extends RuntimeException {
 
   private final Kind kind;
 
-  /** Makes one. */
+  /** Creates an exception with a one-line message. */
   public WiringException(Kind kind, String message) {
     super(message);
     this.kind = kind;
   }
 
-  /** Makes one with its cause. */
+  /** Creates an exception with a one-line message and its cause. */
   public WiringException(Kind kind, String message, Throwable cause) {
     super(message, cause);
     this.kind = kind;

@@ -46,7 +46,10 @@ record ControlDirectory(Path path) {
     return SocketChannel.open(UnixDomainSocketAddress.of(socket()));
   }
 
-  /** Waits for a greeting, since the kernel also accepts connections for a frozen process. */
+  /**
+   * Whether an encryptor responds on the socket. Waits for a greeting, since the kernel also
+   * accepts connections for a frozen process.
+   */
   boolean responds() {
     try (SocketChannel channel = channel();
         Selector selector = Selector.open()) {
@@ -67,7 +70,7 @@ record ControlDirectory(Path path) {
     }
   }
 
-  /** Best effort; leftovers are harmless. */
+  /** Removes the directory if possible. Leftovers are harmless. */
   void remove() {
     boolean _ = socket().toFile().delete() && path.toFile().delete();
   }

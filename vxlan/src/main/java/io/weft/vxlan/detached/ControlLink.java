@@ -122,7 +122,7 @@ final class ControlLink implements AutoCloseable {
     return readOptional(() -> in.readUTF()).orElse(null);
   }
 
-  /** Omits networks and filters, which the encryptor does not need. */
+  /** Writes a state without its networks and filters, which the encryptor does not need. */
   void writeState(DesiredState state) throws IOException {
     writeAddress(state.localVtep());
     writeList(
@@ -249,7 +249,10 @@ final class ControlLink implements AutoCloseable {
         readList(() -> new RelayEntry(readHop(), in.readInt(), readHop())));
   }
 
-  /** Separate from the entries, whose format the handover fixes. */
+  /**
+   * Writes the relay rate limits. They are separate from the relay entries, whose format must stay
+   * compatible for handovers.
+   */
   private void writeLimits(DesiredForwarding forwarding) throws IOException {
     for (RelayEntry entry : forwarding.relays()) {
       writeOptional(

@@ -41,7 +41,10 @@ public final class EncryptorMain {
   private boolean handedOver;
   private volatile boolean connected;
 
-  /** Only plans count as contact, since a crash-looping agent applies no revocations. */
+  /**
+   * When the last plan arrived. Only plans count as contact, since a crash-looping agent applies no
+   * revocations.
+   */
   private volatile long plannedNanos = System.nanoTime();
 
   private EncryptorMain(UserEncryptor encryptor, ControlDirectory directory) {
@@ -155,7 +158,7 @@ public final class EncryptorMain {
                 former.addedTo(desired, encryptor::hasReceived), former.forwarding(desired)));
   }
 
-  /** Returns an error message, or null on success. */
+  /** Runs a change, and returns its error message or null on success. */
   private static @Nullable String attempt(Runnable change) {
     try {
       change.run();

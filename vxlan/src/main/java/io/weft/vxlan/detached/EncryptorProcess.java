@@ -63,14 +63,17 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
     }
   }
 
-  /** Includes the real UID, since anyone can run a setuid program with arbitrary arguments. */
+  /**
+   * A process's UIDs. They include the real UID, since anyone can run a setuid program with
+   * arbitrary arguments.
+   */
   private static List<String> users(Path process) throws IOException {
     return Files.readAllLines(process.resolve("status")).stream()
         .filter(line -> line.startsWith("Uid:"))
         .toList();
   }
 
-  /** Whether this build can take over from it with these settings. */
+  /** Whether this build can take over from the process with these settings. */
   boolean handsOverTo(EncryptorSettings settings) {
     return command.contains(handover(settings));
   }
@@ -158,7 +161,10 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
         .toList();
   }
 
-  /** No dependencies are needed, but class directories take precedence, as in this process. */
+  /**
+   * The encryptor's class path. No dependencies are needed, but class directories take precedence,
+   * as in this process.
+   */
   public static String classPath() {
     Stream<Path> folders =
         Stream.of(System.getProperty("java.class.path").split(":", -1))
@@ -170,7 +176,7 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
         .collect(Collectors.joining(":"));
   }
 
-  /** Starts one in the calling thread's network namespace, and waits until it listens. */
+  /** Starts an encryptor in the calling thread's network namespace, and waits until it listens. */
   static EncryptorProcess start(ProcessBuilder builder) throws IOException {
     Process process = builder.redirectErrorStream(true).start();
     process.getOutputStream().close();
@@ -193,7 +199,7 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
     throw new IOException(last);
   }
 
-  /** Its directory in /proc. */
+  /** The process's directory in /proc. */
   public Path folder() {
     return procDirectory(handle);
   }
@@ -211,7 +217,10 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
     }
   }
 
-  /** Descriptors close with the last thread; the main thread stays a zombie until reaped. */
+  /**
+   * Whether the process may still hold descriptors. Descriptors close with the last thread; the
+   * main thread stays a zombie until reaped.
+   */
   private boolean hasDescriptors() {
     try {
       String status = Files.readString(folder().resolve("status"));

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The flags of every JVM that Weft starts (docs/internals/runtime.md). The launcher has a copy. */
 public final class JvmFlags {
-  /** An AOT cache works only if its training run agrees on these. */
+  /** The flags that all JVMs share. An AOT cache works only if its training run used them too. */
   public static final List<String> COMMON =
       List.of(
           "--enable-native-access=ALL-UNNAMED",

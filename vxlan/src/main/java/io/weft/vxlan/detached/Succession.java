@@ -20,7 +20,10 @@ final class Succession {
 
   private Succession() {}
 
-  /** Forwarding pauses from the handover request until this returns. */
+  /**
+   * Takes over from the running encryptor. Forwarding pauses from the handover request until this
+   * returns.
+   */
   static UserEncryptor takeOver(
       Path former, ControlDirectory directory, EncryptorSettings settings, AeadProvider crypto)
       throws IOException {

@@ -22,14 +22,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the host's firewall let frames pass inside of Weft's networks. Where br_netfilter is loaded,
- * as Docker and Kubernetes do, iptables is asked about bridged frames as well, and Docker has it
- * drop whatever is forwarded and not Docker's own.
+ * Makes the host's firewall accept frames within Weft's networks. Where br_netfilter is loaded, as
+ * under Docker and Kubernetes, bridged frames also pass through iptables, and Docker drops all
+ * forwarded traffic but its own.
  *
- * <p>It is one rule for each family, about frames from one port of a bridge to another: nothing
- * that is routed passes by it. It is only there where iptables has rules at all, and stays when the
- * agent ends, as the networks do. It is set in each backend that is in use; who changes the rules
- * is noticed by what the kernel tells or by a {@link LegacyFilter}, or else within half a minute.
+ * <p>There is one rule per family. It matches frames between two ports of a bridge, and never
+ * routed traffic. It exists only where iptables has rules, and outlives the agent, as the networks
+ * do. It is set in each backend that is in use. Outside changes are detected by kernel
+ * notifications or a {@link LegacyFilter}, or else within half a minute.
  *
  * <p>{@link #forGateway} maintains the rules for endpoints' default routes in the same way.
  */
@@ -61,7 +61,7 @@ public final class BridgeFirewall implements AutoCloseable {
           "-A FORWARD -j REJECT --reject-with icmp-host-prohibited",
           "-A FORWARD -j REJECT --reject-with icmp6-adm-prohibited");
 
-  /** Seconds to wait for another who changes the rules. */
+  /** Seconds to wait for the xtables lock. */
   private static final String LOCK_WAIT_SECONDS = "5";
 
   private static final long LOOK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -81,7 +81,10 @@ public final class BridgeFirewall implements AutoCloseable {
       this.legacy = legacy;
     }
 
-    /** Either backend can drop a packet, and an image's default need not be the host's. */
+    /**
+     * The iptables backends that have a filter table. Either backend can drop a packet, and an
+     * image's default need not be the host's.
+     */
     List<FirewallProgram> backends() {
       return Stream.concat(
               FirewallProgram.find(program + "-nft")
@@ -176,9 +179,9 @@ public final class BridgeFirewall implements AutoCloseable {
   }
 
   /**
-   * Has the rule there while there are networks, and no longer.
+   * Installs the rule while there are networks, and removes it otherwise.
    *
-   * @return what was not so, and what could not be done
+   * @return the differences found, and any failures
    */
   public ApplyReport apply(boolean networks) {
     long now = System.nanoTime();
@@ -226,7 +229,10 @@ public final class BridgeFirewall implements AutoCloseable {
     return new ApplyReport(found, wantedBefore ? found : List.of(), failures);
   }
 
-  /** Other tables, such as Weft's own, change too often to run iptables each time. */
+  /**
+   * Whether a notification concerns a table of iptables. Other tables, such as Weft's own, change
+   * too often to run iptables each time.
+   */
   private static boolean isOfIptables(NetlinkMessage notification) {
     return notification.attributes(NFGENMSG_BYTES).string(NFTA_TABLE, "").equals("filter");
   }
@@ -257,7 +263,11 @@ public final class BridgeFirewall implements AutoCloseable {
     }
   }
 
-  /** Routed traffic stays subject to the operator's rules, such as those in DOCKER-USER. */
+  /**
+   * Adds a rule: at the head of the chain for bridged frames, and otherwise at its end or before a
+   * stock reject rule. Routed traffic thus stays subject to the operator's rules, such as those in
+   * DOCKER-USER.
+   */
   private static void add(FirewallProgram program, Rule rule, int reject) throws IOException {
     if (rule.bridged() || reject < 0) {
       run(program, rule.bridged() ? "-I" : "-A", rule.words());

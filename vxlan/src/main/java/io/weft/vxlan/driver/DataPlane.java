@@ -51,8 +51,8 @@ public interface DataPlane extends AutoCloseable {
 
   /**
    * Brings the host to this state: devices, forwarding entries, neighbours and keys. Applying the
-   * same state again changes nothing (INV-NET-3). A key taken away and given again goes on where it
-   * was (INV-SEC-2).
+   * same state again changes nothing (INV-NET-3). A key that is removed and added again never
+   * restarts its sequence numbers (INV-SEC-2).
    */
   ApplyReport apply(DesiredState desired);
 
@@ -75,7 +75,7 @@ public interface DataPlane extends AutoCloseable {
     return 0;
   }
 
-  /** One entry a tunnel of the last applied state, ordered by peer address. */
+  /** The statistics of each tunnel in the last applied state, ordered by peer address. */
   List<TunnelStats> tunnels();
 
   /** Whether {@link #apply} must run about once a second, even without a change. */
@@ -83,7 +83,7 @@ public interface DataPlane extends AutoCloseable {
     return false;
   }
 
-  /** Packets of the agent's own through the tunnels, to find out whether they carry frames. */
+  /** The link for the agent's probes, which test whether the tunnels carry frames. */
   ProbeLink probeLink();
 
   /** Sets the receiver of probes, packets for TLS links and demand. It must not block. */
@@ -93,8 +93,8 @@ public interface DataPlane extends AutoCloseable {
   default void inject(SidebandMessage message) {}
 
   /**
-   * Packets that were not passed on since this was opened, or since the host was started, by cause;
-   * always the same causes, ordered.
+   * The packets dropped since the data plane was opened, or since the host booted, by cause. The
+   * set of causes is fixed.
    */
   SortedMap<String, Long> drops();
 
@@ -107,7 +107,7 @@ public interface DataPlane extends AutoCloseable {
   }
 
   /**
-   * Lets go of sockets, threads and private namespaces. The devices stay and go on carrying frames
+   * Releases sockets, threads and private namespaces. The devices stay and go on carrying frames
    * (INV-NET-4), unless the {@code user} driver encrypts in this process. Apply {@link
    * DesiredState#empty} first to leave nothing behind.
    */

@@ -16,9 +16,9 @@ import java.util.Optional;
  * @param vxlanPort UDP port of the VXLAN devices, 1..65535
  * @param tuning of the {@code user} driver
  * @param advertised the address by which peers and desired states know this host: {@code local},
- *     but behind a NAT
- * @param encryptorFolder with one, the {@code user} driver encrypts in a process of its own, which
- *     makes it for its socket and outlives this one
+ *     except behind a NAT
+ * @param encryptorFolder if set, the {@code user} driver encrypts in a separate process, which
+ *     creates this directory for its socket and outlives the agent
  */
 public record DataPlaneConfig(
     DriverChoice driver,
@@ -48,12 +48,12 @@ public record DataPlaneConfig(
     }
   }
 
-  /** With the default tuning. */
+  /** Creates a configuration with the default tuning. */
   public DataPlaneConfig(DriverChoice driver, InetAddress local, int espUdpPort, int vxlanPort) {
     this(driver, local, espUdpPort, vxlanPort, Tuning.DEFAULT, local, Optional.empty());
   }
 
-  /** With Weft's own ports. */
+  /** Creates a configuration with the default ports. */
   public static DataPlaneConfig of(DriverChoice driver, InetAddress local) {
     return new DataPlaneConfig(driver, local, DEFAULT_ESP_UDP_PORT, DEFAULT_VXLAN_PORT);
   }
@@ -64,7 +64,7 @@ public record DataPlaneConfig(
         driver, local, espUdpPort, vxlanPort, other, advertised, encryptorFolder);
   }
 
-  /** For a host that peers reach at this address. */
+  /** A copy of this configuration with the given advertised address. */
   public DataPlaneConfig knownAs(InetAddress address) {
     return new DataPlaneConfig(
         driver, local, espUdpPort, vxlanPort, tuning, address, encryptorFolder);

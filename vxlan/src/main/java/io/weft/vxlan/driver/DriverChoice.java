@@ -8,6 +8,6 @@ public enum DriverChoice {
   KERNEL,
   /** The userspace encryptor. */
   USER,
-  /** No encryption at all: only on wires that are trusted wholly. */
+  /** No encryption. Use it only on a fully trusted underlay. */
   CLEAR
 }

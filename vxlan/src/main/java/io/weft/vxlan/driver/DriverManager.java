@@ -45,7 +45,10 @@ public final class DriverManager implements Manager {
     return false;
   }
 
-  /** The first packet under a new key causes no notification. */
+  /**
+   * Whether to poll, which is also needed just after a start: the first packet under a new key
+   * causes no notification.
+   */
   @Override
   public boolean needsPolling() {
     return plane.needsPolling() || (last != null && !last.settled().byDefault());

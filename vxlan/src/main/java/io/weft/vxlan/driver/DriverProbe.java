@@ -8,8 +8,8 @@ import io.weft.vxlan.xfrm.Xfrm;
 import io.weft.vxlan.xfrm.XfrmProbe;
 
 /**
- * Which driver this host can run. Kernel ESP is found out by adding an XFRM state and deleting it
- * again: a policy would be accepted by a kernel that then swallows everything.
+ * Determines which driver this host can run. It detects kernel ESP by adding and deleting an XFRM
+ * state, since a kernel without ESP would accept a policy and then drop all packets.
  */
 public final class DriverProbe {
   /**
@@ -51,9 +51,9 @@ public final class DriverProbe {
   }
 
   /**
-   * The implementation of AES-GCM that the {@code user} driver takes.
+   * The AES-GCM implementation for the {@code user} driver.
    *
-   * @throws DriverUnavailableException when one was asked for that is not there
+   * @throws DriverUnavailableException if the requested one is unavailable
    */
   public static AeadProvider crypto(DataPlaneConfig config) {
     String wanted = config.tuning().crypto();

@@ -29,7 +29,10 @@ final class EncapsulationSocket implements AutoCloseable {
   private int own = NONE;
   private @Nullable SocketHolder holder;
 
-  /** Adopts the one that a former run left in the calling thread's namespace, or else binds one. */
+  /**
+   * Adopts the socket that the previous agent left in the calling thread's namespace, or else binds
+   * a new one.
+   */
   EncapsulationSocket(InetAddress local, int port) {
     this.local = local;
     this.port = port;
@@ -45,7 +48,7 @@ final class EncapsulationSocket implements AutoCloseable {
     }
   }
 
-  /** Sees to it that it is open, and stays so when this process ends. */
+  /** Ensures that the socket is open, and that a holder keeps it open after this process exits. */
   ApplyReport keep(NetworkNamespace host) {
     if (holder != null && holder.holds()) {
       return new ApplyReport(List.of(), List.of());
@@ -71,7 +74,7 @@ final class EncapsulationSocket implements AutoCloseable {
     }
   }
 
-  /** Undoes {@link #keep}: a socket that is held goes, with its holder. */
+  /** Undoes {@link #keep}: closes a held socket and ends its holder. */
   void release(NetworkNamespace host) {
     SocketHolder ending = holder;
     if (ending != null) {
@@ -97,7 +100,7 @@ final class EncapsulationSocket implements AutoCloseable {
     }
   }
 
-  /** Leaves it to its holder, if it has one. */
+  /** Closes this process's descriptor. The holder, if any, keeps the socket open. */
   @Override
   public void close() {
     if (own != NONE) {

@@ -33,7 +33,10 @@ final class FdbSync {
     this.encryptor = encryptor;
   }
 
-  /** Call for a new VXLAN device, which may get the index of the one that it replaces. */
+  /**
+   * Forgets what was sent for a network. Call for a new VXLAN device, which may get the index of
+   * the one that it replaces.
+   */
   void invalidate(int vni) {
     sent.replace(vni, NOTHING);
   }
@@ -62,7 +65,10 @@ final class FdbSync {
     sent = next;
   }
 
-  /** Without entries, the encryptor delivers through the VXLAN device. */
+  /**
+   * Reads a network's forwarding entries. Without entries, the encryptor delivers through the VXLAN
+   * device.
+   */
   private Sent read(DesiredNetwork network, KernelSnapshot actual) {
     LinkState vxlan = actual.links().get(network.vxlanName());
     if (vxlan == null || !vxlan.isTunnelPort()) {

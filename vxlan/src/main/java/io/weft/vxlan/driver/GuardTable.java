@@ -53,7 +53,10 @@ final class GuardTable {
   private static final int UDP = 17;
   private static final int LOOPBACK_INDEX = 1;
 
-  /** A kernel that lacks a module runs modprobe at each try. */
+  /**
+   * The delay between attempts to install the table, since a kernel that lacks a module runs
+   * modprobe each time.
+   */
   private static final long TRY_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final NetworkNamespace host;
@@ -165,7 +168,10 @@ final class GuardTable {
     return drops;
   }
 
-  /** Takes it from the calling thread's network namespace; after the last VXLAN device is gone. */
+  /**
+   * Removes the table from the calling thread's network namespace. Call it after the last VXLAN
+   * device is gone.
+   */
   static void remove() {
     LinuxNftables.remove(Table.inet(NAME));
   }

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The {@code kernel} driver: VXLAN devices in place, behind XFRM policies that let only ESP through
- * and a {@link GuardTable} that does the same. Both block clear frames before the first device
+ * and a {@link GuardTable} that does the same. Both block plaintext frames before the first device
  * comes up, and go after the last has gone (INV-SEC-1).
  */
 final class KernelDataPlane implements DataPlane {
@@ -133,7 +133,10 @@ final class KernelDataPlane implements DataPlane {
     }
   }
 
-  /** Devices of a former run stay up: they are behind both guards before anything else is done. */
+  /**
+   * Adopts the previous agent's devices. They stay up, so both plaintext guards are installed
+   * before any plan is applied.
+   */
   private static KernelDataPlane adopt(KernelDataPlane made, Kernel host) {
     try {
       made.xfrm.takeOverFormerPolicies();
@@ -252,7 +255,10 @@ final class KernelDataPlane implements DataPlane {
     guarded.addAll(table.guard());
   }
 
-  /** Keys go before devices, as they come after them; what blocks clear frames goes last. */
+  /**
+   * Removes the keys, then the devices, and last the guards that block plaintext frames. This is
+   * the reverse of the setup order.
+   */
   private ApplyReport removeAll(DesiredState nothing) {
     associations.removeKeys();
     encapsulation.release(namespace);
@@ -264,7 +270,7 @@ final class KernelDataPlane implements DataPlane {
     return gone.and(applyScopes(nothing.withSettled(Settled.ALL)));
   }
 
-  /** The kernel forgets an SA's counters with the SA: they are read before one can go. */
+  /** Records the SAs' counters before any SA is deleted, since the kernel discards them with it. */
   private void remember(DesiredState desired, List<SaState> installed) {
     Set<InetAddress> peers = new TreeSet<>(AddressOrder.BY_OCTETS);
     desired.tunnels().forEach(tunnel -> peers.add(tunnel.peer()));

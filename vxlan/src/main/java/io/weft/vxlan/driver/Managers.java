@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 public final class Managers {
   private static final Logger LOG = LoggerFactory.getLogger(Managers.class);
 
-  /** After this many, a manager that is not critical is retried only with other passes. */
+  /** After this many failures, a manager that is not critical is retried only with other passes. */
   public static final int PROMPT_RETRIES = 10;
 
   private final List<Manager> managers;

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class NetworkApplier implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NetworkApplier.class);
 
-  /** Outer packets must not be fragmented: a path that is too narrow has to show. */
+  /** Outer packets are never fragmented, so that a path MTU that is too low is detected. */
   static final boolean DONT_FRAGMENT = true;
 
   private final Kernel host;
@@ -46,7 +46,10 @@ final class NetworkApplier implements AutoCloseable {
     reconciler = new IncrementalReconciler(new Reconciler(vxlanPort, DONT_FRAGMENT), host, factory);
   }
 
-  /** Starts over with a full pass, so that the missing ports do not count as drift. */
+  /**
+   * Switches to another layout of TAP ports. Starts over with a full pass, so that the missing
+   * ports do not count as drift.
+   */
   void use(TapLayout taps) {
     reconciler =
         new IncrementalReconciler(new Reconciler(vxlanPort, DONT_FRAGMENT, taps), host, factory);
@@ -60,7 +63,7 @@ final class NetworkApplier implements AutoCloseable {
     return reconcile(desired).and(firewall.apply(!desired.networks().isEmpty()));
   }
 
-  /** Devices, ports and entries, without the firewall. */
+  /** Reconciles devices, ports and entries, but not the firewall. */
   ApplyReport reconcile(DesiredState desired) {
     ReconcileReport report = reconciler.reconcile(desired);
     if (LOG.isDebugEnabled()) {
@@ -87,8 +90,8 @@ final class NetworkApplier implements AutoCloseable {
   }
 
   /**
-   * Ends what the {@code user} driver of a former run left at work, and the devices that lead
-   * there.
+   * Stops the encryptors that a previous {@code user} driver left running, and deletes the devices
+   * that lead to them.
    */
   static void endEncryptors(Kernel host) {
     for (EncryptorProcess former : EncryptorProcess.all()) {

@@ -23,8 +23,8 @@ public final class PortCheck {
   private static final Path PROC = Path.of("/proc");
 
   /**
-   * An agent that was killed leaves its probe network to the kernel, which takes a moment to remove
-   * the device and its socket.
+   * How long to wait for a port to become free. An agent that was killed leaves its probe network
+   * to the kernel, which takes a moment to remove the device and its socket.
    */
   private static final long DYING_NAMESPACE_NANOS = 2_000_000_000L;
 
@@ -76,7 +76,10 @@ public final class PortCheck {
     }
   }
 
-  /** Whether it may be that of our own devices, which take the wildcard and are no process's. */
+  /**
+   * Whether the socket may belong to Weft's VXLAN devices, which bind the wildcard address and have
+   * no owning process.
+   */
   private static boolean isKernels(UdpSocket socket) {
     return socket.hasNoInode() || (socket.wildcard() && owner(socket).isEmpty());
   }
@@ -106,7 +109,7 @@ public final class PortCheck {
         .orElse("a UDP socket on " + where);
   }
 
-  /** The process that has the socket, as far as this one may see. */
+  /** The process that owns the socket, if it is visible to this process. */
   private static Optional<String> owner(UdpSocket socket) {
     String link = socket.link();
     try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC, "[0-9]*")) {

@@ -20,8 +20,8 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends and receives packets of the agent's own through the very tunnels that users' frames take: a
- * packet socket (packet(7)) in the probe network's namespace. No IP stack has a part in it.
+ * Sends and receives the agent's probes through the same tunnels that users' frames take: a packet
+ * socket (packet(7)) in the probe network's namespace. No IP stack has a part in it.
  *
  * <p>{@code receive} and {@code send} are for one thread, {@link #wake} for any. The {@link
  * DataPlane} closes it; that thread must have ended before.
@@ -83,7 +83,7 @@ public final class ProbeLink {
     polled.set(JAVA_SHORT, (long) place * POLLFD_BYTES + POLLFD_EVENTS, (short) Descriptors.POLLIN);
   }
 
-  /** Opens one in that namespace; it reaches nobody yet. */
+  /** Opens a link in the given namespace. It reaches no peer until it is attached. */
   static ProbeLink open(NetworkNamespace in, ProbeStations stations) {
     int type = Sockets.SOCK_RAW | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC;
     int protocol = Short.toUnsignedInt(Short.reverseBytes(ETHERTYPE));
@@ -95,7 +95,8 @@ public final class ProbeLink {
   /**
    * Attaches to the bridge, promiscuously: a peer may address this host by an alias.
    *
-   * @param bridgeIndex the kernel's number for the bridge; 0: there is none, and nobody is reached
+   * @param bridgeIndex the bridge's interface index; 0 if there is no bridge, and so no peer is
+   *     reachable
    */
   void attach(int bridgeIndex) {
     if (bridgeIndex != 0 && bridgeIndex != bridge) {
@@ -113,7 +114,7 @@ public final class ProbeLink {
   }
 
   /**
-   * Sends a packet into the tunnel to a peer. Like any other it may be lost, without a word.
+   * Sends a packet into the tunnel to a peer. It may be lost silently.
    *
    * @param packet as long as the IP packet in its place would be, at most 65,000 octets
    */

@@ -25,11 +25,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network like any other, with a VNI of its own, in which each host has one station: the agent's
- * probes. Its bridge and its VXLAN device are made by the same reconciler and stand in a private
- * namespace without an address; the device's UDP socket is where those of users' networks have
- * theirs. So a probe goes the whole way of a user's frame, and what comes out of a tunnel in this
- * network meets nothing but a packet socket.
+ * The overlay network for tunnel probes, with its own VNI and one station per host. The usual
+ * reconciler creates its bridge and VXLAN device, in a private namespace without addresses. The
+ * device's UDP socket is in the same namespace as those of users' networks. A probe therefore takes
+ * the whole path of a user's frame, and frames received in this network reach only a packet socket.
  */
 final class ProbeNetwork implements AutoCloseable {
 
@@ -73,7 +72,7 @@ final class ProbeNetwork implements AutoCloseable {
     return link;
   }
 
-  /** Reaches the peers of these tunnels and no others; says what failed. */
+  /** Connects the network to exactly the peers of these tunnels, and returns the failures. */
   List<ApplyFailure> apply(List<DesiredTunnel> tunnels) {
     senders.update(tunnels);
     TreeSet<InetAddress> wanted = new TreeSet<>(AddressOrder.BY_OCTETS);
@@ -120,7 +119,7 @@ final class ProbeNetwork implements AutoCloseable {
     }
   }
 
-  /** Gives the bridge this host's address in the network; its index. */
+  /** Gives the bridge this host's MAC in the probe network, and returns its interface index. */
   private int station() {
     String name = DeviceNames.bridge(DesiredNetwork.PROBE_VNI);
     LinkState bridge = kernel.link(name).orElse(null);
@@ -133,7 +132,10 @@ final class ProbeNetwork implements AutoCloseable {
     return bridge.index();
   }
 
-  /** Takes the device away at once: the kernel would take its time, and its socket with it. */
+  /**
+   * Deletes the VXLAN device explicitly, because the kernel's namespace cleanup is slow to free the
+   * device and its socket.
+   */
   @Override
   public void close() {
     List<ApplyFailure> _ = apply(List.of());

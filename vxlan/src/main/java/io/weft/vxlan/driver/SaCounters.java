@@ -33,7 +33,7 @@ final class SaCounters {
   private Map<Id, Sum> live = new HashMap<>();
   private Map<Way, Sum> sums = new HashMap<>();
 
-  /** Takes in the associations that the kernel has now, and forgets all but these peers. */
+  /** Records the counters of the kernel's current SAs, and forgets all but these peers. */
   void read(List<SaState> associations, Set<InetAddress> peers) {
     Map<Id, Sum> gone = live;
     live = new HashMap<>();

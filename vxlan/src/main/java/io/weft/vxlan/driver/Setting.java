@@ -10,8 +10,8 @@ final class Setting {
   private Setting() {}
 
   /**
-   * The state with the address that this host has itself, which a NAT hides from the planner. The
-   * sockets are bound to one address: another needs the data plane to be reopened.
+   * Returns the state with this host's local address, which a NAT hides from the planner. The
+   * sockets are bound to one address, so changing it requires reopening the data plane.
    */
   static DesiredState local(DataPlaneConfig config, DesiredState desired) {
     if (!desired.localVtep().equals(config.advertised())) {

@@ -20,7 +20,10 @@ import java.util.function.BooleanSupplier;
  * stale: the process is identified by its command line and that socket.
  */
 record SocketHolder(int pid, UdpSocket socket) {
-  /** Ends in "sleep" for multi-call binaries such as BusyBox. install.sh also matches it. */
+  /**
+   * The holder's process name. Ends in "sleep" for multi-call binaries such as BusyBox. install.sh
+   * also matches it.
+   */
   private static final String NAME = "/weft-esp-port/sleep";
 
   private static final Path PROC = Path.of("/proc");

@@ -22,12 +22,15 @@ record UdpSocket(String address, int port, int uid, long inode) {
     return address.equals(hex(local));
   }
 
-  /** New kernels show none for sockets of their own, as VXLAN devices have; older ones do. */
+  /**
+   * Whether the socket has no inode. Newer kernels show none for in-kernel sockets, such as those
+   * of VXLAN devices.
+   */
   boolean hasNoInode() {
     return inode == 0;
   }
 
-  /** Where a descriptor of it leads in /proc/PID/fd. */
+  /** The target of this socket's links in /proc/PID/fd. */
   String link() {
     return "socket:[" + inode + "]";
   }
@@ -59,7 +62,7 @@ record UdpSocket(String address, int port, int uid, long inode) {
         Long.parseLong(columns[9]));
   }
 
-  /** An address as the kernel prints it there: 32-bit words in the host's order. */
+  /** Formats an address as in /proc/net/udp: 32-bit words in host byte order. */
   private static String hex(InetAddress address) {
     byte[] bytes = address.getAddress();
     StringBuilder text = new StringBuilder();

@@ -17,7 +17,7 @@ public final class Esp {
 
   public static final int ICV_BYTES = 16;
 
-  /** Anything shorter is not ESP. */
+  /** The length of the shortest valid ESP packet. */
   public static final int MIN_BYTES = HEADER_BYTES + ICV_BYTES;
 
   /** Pad length and next header. */

@@ -25,13 +25,13 @@ import java.util.Optional;
  */
 @SuppressWarnings("restricted")
 final class IpsecMbAead implements Aead {
-  /** Newest first; version 2 adds VAES without AVX-512. */
+  /** The library names, newest first. Version 2 adds VAES without AVX-512. */
   private static final List<String> LIBRARIES = List.of("libIPSec_MB.so.2", "libIPSec_MB.so.1");
 
   /** A function name suffix, and the CPU features that those functions require. */
   private record Variant(String suffix, List<String> flags) {}
 
-  /** Widest first. */
+  /** The variants, with the widest vector instructions first. */
   private static final List<Variant> VARIANTS =
       List.of(
           new Variant(
@@ -45,7 +45,10 @@ final class IpsecMbAead implements Aead {
 
   private static final int CONTEXT_BYTES = 512;
 
-  /** Static, so that the JIT treats the handles as constants. Fails to load without the library. */
+  /**
+   * The library's handles, static so that the JIT treats them as constants. The class fails to load
+   * without the library.
+   */
   private static final class Library {
     private static final SymbolLookup SYMBOLS =
         LIBRARIES.stream()
@@ -164,7 +167,7 @@ final class IpsecMbAead implements Aead {
   static final class Provider implements AeadProvider {
     private Provider() {}
 
-    /** Empty where the library is not installed or the CPU lacks a feature. */
+    /** Loads the provider; empty if the library is not installed or the CPU lacks a feature. */
     static Optional<Provider> load() {
 
       try {

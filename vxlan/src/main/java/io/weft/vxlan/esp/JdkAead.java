@@ -17,7 +17,7 @@ import javax.crypto.spec.SecretKeySpec;
 final class JdkAead implements Aead {
   private static final int TAG_BITS = 128;
 
-  /** No IP packet is longer. */
+  /** The buffer size, which fits any IP packet. */
   private static final int MAX_BYTES = 65_536 + Esp.ICV_BYTES;
 
   private final SecretKeySpec key;

@@ -154,7 +154,7 @@ final class OpenSslAead implements Aead {
   static final class Provider implements AeadProvider {
     private Provider() {}
 
-    /** Empty where the library is not installed. */
+    /** Loads the provider; empty if the library is not installed. */
     static Optional<Provider> load() {
       try {
         MethodHandles.lookup().ensureInitialized(OpenSslCipher.class);

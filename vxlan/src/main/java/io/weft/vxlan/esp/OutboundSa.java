@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class OutboundSa {
   /**
-   * Far below GCM's limit for deterministic IVs (NIST SP 800-38D, section 8.3). Keys rotate long
-   * before.
+   * The last usable sequence number, far below GCM's limit for deterministic IVs (NIST SP 800-38D,
+   * section 8.3). Keys rotate long before.
    */
   private static final long LAST_SEQUENCE = 1L << 48;
 
@@ -66,7 +66,10 @@ public final class OutboundSa {
     return seal(from, payloadAt, payloadBytes, 0, to, packetAt);
   }
 
-  /** With extra padding, a multiple of four. That needs more tailroom, which is not restored. */
+  /**
+   * Encrypts with extra padding, a multiple of four. That needs more tailroom, which is not
+   * restored.
+   */
   public int seal(
       NativeBuffer from,
       int payloadAt,

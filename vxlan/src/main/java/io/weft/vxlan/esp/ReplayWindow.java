@@ -13,7 +13,7 @@ public final class ReplayWindow {
   private static final int WORDS = 128;
   private static final int WORD_BITS = 64;
 
-  /** 8,128 packets, because fair queueing reorders an SA's inner flows. */
+  /** The window's size: 8,128 packets, because fair queueing reorders an SA's inner flows. */
   public static final int SIZE = (WORDS - 1) * WORD_BITS;
 
   /** An invalid sequence number. */

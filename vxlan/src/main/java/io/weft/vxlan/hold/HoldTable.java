@@ -86,7 +86,10 @@ final class HoldTable {
     return rules.rule(chain).has(Field.DESTINATION_MAC_FIRST_BYTE, 1, 1);
   }
 
-  /** Costs as much as the endpoints that changed, and those of peers that gained or lost keys. */
+  /**
+   * Updates the table. The cost is proportional to the endpoints that changed, and those of peers
+   * that gained or lost keys.
+   */
   void apply(List<DesiredNetwork> desired, Set<InetAddress> nowKeyed) {
     Map<Integer, DesiredNetwork> next =
         desired.stream().collect(Collectors.toMap(DesiredNetwork::vni, network -> network));

@@ -30,7 +30,10 @@ public final class AddressOwner {
     }
   }
 
-  /** Unlike a dump, this does not visit every endpoint's port. It misses a tentative address. */
+  /**
+   * Finds the device by the address's local route. Unlike a dump, this does not visit every
+   * endpoint's port. It misses a tentative address.
+   */
   private static Optional<Integer> byLocalRoute(NetlinkSocket socket, InetAddress address) {
     byte[] octets = address.getAddress();
     int bits = octets.length * Byte.SIZE;

@@ -9,7 +9,7 @@ package io.weft.vxlan.kernel;
  */
 public record BridgeSettings(boolean stp, boolean multicastSnooping, boolean netfilter) {
 
-  /** As Weft wants it. */
+  /** Weft's default bridge settings. */
   public static final BridgeSettings WEFT = new BridgeSettings(false, false, false);
 
   public static BridgeSettings withNetfilter(boolean on) {

@@ -66,7 +66,7 @@ public final class CachedKernel implements Kernel {
     }
   }
 
-  /** Opens it on the calling thread's namespace. */
+  /** Opens a cached kernel in the calling thread's namespace. */
   public static CachedKernel open() {
     return new CachedKernel(true);
   }
@@ -151,7 +151,10 @@ public final class CachedKernel implements Kernel {
     return kernel.neighbours(link);
   }
 
-  /** Forwarding, which each gateway link needs, is cached as of the last {@link #snapshot}. */
+  /**
+   * Reads a sysctl. Forwarding, which each gateway link needs, is cached as of the last {@link
+   * #snapshot}.
+   */
   @Override
   public OptionalInt sysctl(Sysctl sysctl) {
     LinkState link = links.get(sysctl.device());
@@ -196,7 +199,7 @@ public final class CachedKernel implements Kernel {
     return failures;
   }
 
-  /** Covers the changes whose notification comes late or never. */
+  /** Updates the cache for a change whose notification comes late or never. */
   private void writeThrough(KernelChange change) {
     switch (change) {
       case KernelChange.PutFdb _,

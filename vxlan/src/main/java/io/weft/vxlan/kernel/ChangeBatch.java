@@ -131,7 +131,9 @@ final class ChangeBatch {
         .ifPresent(index -> add(change, request.apply(index), leniency));
   }
 
-  /** A change after which names stand for other devices. */
+  /**
+   * Queues a change that may alter which device a name refers to, and clears the cached indexes.
+   */
   private void reshape(KernelChange change, MessageWriter request) {
     add(change, request, Leniency.NONE);
     indices.clear();

@@ -45,12 +45,14 @@ public record DeviceEntries(
     };
   }
 
-  /** Leaving a bridge flushes the port's entries there. */
+  /**
+   * A copy without the bridge's entries, which the kernel flushes when the port leaves its bridge.
+   */
   public DeviceEntries withoutBridgeFdb() {
     return new DeviceEntries(fdb, NONE.bridgeFdb, neighbours);
   }
 
-  /** Going down flushes even permanent neighbours. */
+  /** A copy without neighbours. The kernel flushes even permanent ones when a device goes down. */
   public DeviceEntries withoutNeighbours() {
     return new DeviceEntries(fdb, bridgeFdb, NONE.neighbours);
   }

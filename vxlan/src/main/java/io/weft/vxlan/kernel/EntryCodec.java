@@ -34,7 +34,10 @@ final class EntryCodec {
         .u8(0);
   }
 
-  /** Without strict checking, the kernel takes this filter only as a {@code struct ifinfomsg}. */
+  /**
+   * Requests one device's forwarding entries. Without strict checking, the kernel takes this filter
+   * only as a {@code struct ifinfomsg}.
+   */
   static MessageWriter dumpFdb(int index) {
     return new MessageWriter(RTM_GETNEIGH, Netlink.DUMP).u8(AF_BRIDGE).zeros(3).u32(index).zeros(8);
   }

@@ -65,13 +65,13 @@ public sealed interface KernelChange {
   /** Makes the device a port of the bridge, or of none when null. */
   record SetMaster(String device, @Nullable String bridge) implements KernelChange {}
 
-  /** Keeps the kernel from making itself IPv6 addresses on the device. */
+  /** Disables IPv6 address autoconfiguration on the device. */
   record NoIpv6Autoconf(String device) implements KernelChange {}
 
-  /** Sets what Weft sets on a bridge. */
+  /** Applies Weft's options to a bridge. */
   record TuneBridge(String device, BridgeSettings settings) implements KernelChange {}
 
-  /** Sets what Weft sets on a bridge's port. */
+  /** Applies Weft's options to a bridge port. */
   record TunePort(String device, PortSettings settings) implements KernelChange {}
 
   /** Moves a device to the namespace behind an open file descriptor. */
@@ -80,7 +80,7 @@ public sealed interface KernelChange {
   /** Adds an address to a device (IPv6: without duplicate address detection). */
   record PutAddress(String device, IpPrefix prefix) implements KernelChange {}
 
-  /** Takes an address from a device. */
+  /** Removes an address from a device. */
   record RemoveAddress(String device, IpPrefix prefix) implements KernelChange {}
 
   /** Adds or replaces a route. */
@@ -137,7 +137,10 @@ public sealed interface KernelChange {
   /** Removes a neighbour. */
   record RemoveNeighbour(String device, InetAddress ip) implements KernelChange {}
 
-  /** Adds an entry; one station's replaces its former one, the zero MAC's are kept side by side. */
+  /**
+   * Adds a forwarding entry. It replaces the MAC's previous entry, except that the zero MAC can
+   * have several.
+   */
   record PutFdb(FdbEntry entry) implements KernelChange {
     @Override
     public String device() {

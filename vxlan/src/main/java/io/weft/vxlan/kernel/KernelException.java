@@ -5,7 +5,7 @@ public final class KernelException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 
-  /** Why, as far as callers act on it. */
+  /** The causes of failure that callers distinguish. */
   public enum Kind {
     /** No such device or object. */
     NOT_FOUND,
@@ -15,9 +15,9 @@ public final class KernelException extends RuntimeException {
     NOT_PERMITTED,
     /** In use, or the port is taken. */
     BUSY,
-    /** This kernel cannot do it. */
+    /** The kernel does not support the operation. */
     UNSUPPORTED,
-    /** The kernel says the request makes no sense. */
+    /** The kernel rejected the request as invalid. */
     INVALID,
     /** Anything else. */
     OTHER
@@ -25,19 +25,19 @@ public final class KernelException extends RuntimeException {
 
   private final Kind kind;
 
-  /** Makes one with a message that says what was tried and why it failed. */
+  /** Creates an exception with a message that says what was tried and why it failed. */
   public KernelException(Kind kind, String message) {
     super(message);
     this.kind = kind;
   }
 
-  /** Makes one with its cause. */
+  /** Creates an exception with a message and its cause. */
   public KernelException(Kind kind, String message, Throwable cause) {
     super(message, cause);
     this.kind = kind;
   }
 
-  /** Why. */
+  /** The reason for the failure. */
   public Kind kind() {
     return kind;
   }

@@ -177,9 +177,9 @@ final class LinkCodec {
   }
 
   /**
-   * Makes a port of the bridge with that number; 0 frees it.
+   * Builds the request that adds a device to a bridge.
    *
-   * @param bridgeIndex number of the bridge
+   * @param bridgeIndex the bridge's interface index; 0 removes the device from its bridge
    */
   static MessageWriter setMaster(String name, int bridgeIndex) {
     return named(RTM_SETLINK, ACKED, name).attributeU32(IFLA_MASTER, bridgeIndex);
@@ -197,7 +197,10 @@ final class LinkCodec {
     return message.end(inet6).end(families);
   }
 
-  /** Sets a MAC, because udev's MACAddressPolicy replaces one that the kernel generated. */
+  /**
+   * Starts a request that creates a device. It sets a MAC, because udev's MACAddressPolicy replaces
+   * one that the kernel generated.
+   */
   private static MessageWriter create(String name, int mtu) {
     // Outside its bridge, an endpoint's port would resolve the host's addresses.
     int flags = DeviceNames.isPort(name) ? IFF_NOARP : 0;

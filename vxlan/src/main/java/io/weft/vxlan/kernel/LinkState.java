@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param up whether it is administratively up (IFF_UP)
  * @param arp false with IFF_NOARP
  * @param master name of the bridge it is a port of; null when none
- * @param ipv6Autoconf whether the kernel makes itself IPv6 addresses on it
+ * @param ipv6Autoconf whether the kernel autoconfigures IPv6 addresses on it
  * @param alias free text set by its creator (IFLA_IFALIAS); empty when none
  * @param vxlan settings, of a VXLAN device only
  * @param bridge settings, of a bridge only
@@ -53,7 +53,7 @@ public record LinkState(
   /** Kind of a TUN or TAP device that lasts only while a process holds it, as Weft's do. */
   public static final String TUN = "tun";
 
-  /** Whether it is one of Weft's VXLAN devices or TAP ports. */
+  /** Whether this is one of Weft's VXLAN devices or TAP ports. */
   public boolean isTunnelPort() {
     return isTap() || (vxlan != null && DeviceNames.vniOfVxlan(name).isPresent());
   }

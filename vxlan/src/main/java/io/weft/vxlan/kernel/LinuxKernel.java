@@ -32,8 +32,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The kernel by rtnetlink. It works on the network namespace in which it was opened, from whatever
- * thread it is used.
+ * Configures the kernel over rtnetlink. It acts on the network namespace in which it was opened,
+ * whichever thread uses it.
  */
 public final class LinuxKernel implements Kernel {
 
@@ -48,7 +48,7 @@ public final class LinuxKernel implements Kernel {
   }
 
   /**
-   * Opens it on the calling thread's namespace.
+   * Opens an rtnetlink connection in the calling thread's namespace.
    *
    * @throws KernelException when there is no netlink
    */
@@ -57,7 +57,7 @@ public final class LinuxKernel implements Kernel {
   }
 
   /**
-   * Opens it on that namespace, which may be closed afterwards.
+   * Opens an rtnetlink connection in the given namespace, which may be closed afterwards.
    *
    * @throws KernelException when there is no netlink
    */
@@ -116,7 +116,10 @@ public final class LinuxKernel implements Kernel {
         });
   }
 
-  /** Filters in the kernel: an unfiltered dump walks a bridge's FDB once for each port. */
+  /**
+   * Dumps one device's entries. Filters in the kernel: an unfiltered dump walks a bridge's FDB once
+   * for each port.
+   */
   public DeviceEntries entriesOf(LinkState link) {
     Map<Integer, String> names = Map.of(link.index(), link.name());
     DeviceEntries entries = DeviceEntries.NONE;
@@ -169,7 +172,7 @@ public final class LinuxKernel implements Kernel {
     return dumpRoutes(table, 0).stream().filter(route -> route.table() == table).toList();
   }
 
-  /** Filters in the kernel, since a router's main table may not fit the heap. */
+  /** Dumps routes with a filter in the kernel, since a router's main table may not fit the heap. */
   private List<Route> dumpRoutes(int table, int protocol) {
     List<NetlinkMessage> found = new ArrayList<>();
     socket.setStrict(true);
@@ -189,7 +192,10 @@ public final class LinuxKernel implements Kernel {
     return decode(dumpRouting(RouteCodec.dumpRules()), RouteCodec::decodeRule);
   }
 
-  /** The size is limited, because an endpoint can add any number in its own namespace. */
+  /**
+   * Dumps routes or rules up to a size limit, because an endpoint can add any number in its own
+   * namespace.
+   */
   private List<NetlinkMessage> dumpRouting(MessageWriter request) {
     try {
       return socket.dump(request, RouteTables.MAX_DUMP_BYTES);
@@ -321,7 +327,7 @@ public final class LinuxKernel implements Kernel {
     };
   }
 
-  /** Whether a refusal means that what was to be removed is not there. */
+  /** Whether an error means that the object to remove does not exist. */
   static boolean absent(NetlinkException refused) {
     return kind(refused.errno()) == KernelException.Kind.NOT_FOUND;
   }

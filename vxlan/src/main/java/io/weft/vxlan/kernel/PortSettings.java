@@ -23,13 +23,13 @@ public record PortSettings(
   public static final PortSettings TAP =
       new PortSettings(false, false, false, false, false, false, true);
 
-  /** With the kernel's defaults for the rest. */
+  /** Creates settings with the kernel's defaults for the other options. */
   public PortSettings(
       boolean learning, boolean unicastFlood, boolean hairpin, boolean suppressArp) {
     this(learning, unicastFlood, hairpin, suppressArp, true, true, false);
   }
 
-  /** Without hairpin. */
+  /** Creates settings with hairpin mode off. */
   public PortSettings(boolean learning, boolean unicastFlood) {
     this(learning, unicastFlood, false, false);
   }

@@ -31,7 +31,7 @@ public record Route(
   /** RTPROT_KERNEL, the only protocol whose routes and rules systemd-networkd leaves alone. */
   public static final int PROTECTED = 2;
 
-  /** One of Weft's in the main table. */
+  /** Creates a Weft route in the main table. */
   public Route(IpPrefix destination, @Nullable InetAddress via, String device, int metric) {
     this(destination, via, device, metric, MAIN_TABLE, PROTOCOL, null, 0);
   }
@@ -57,7 +57,7 @@ public record Route(
     return new Route(destination, via, device, metric, table, protocol, source, limit);
   }
 
-  /** A new route replaces one with an equal key. */
+  /** The route's identity. A new route replaces one with an equal key. */
   public Object key() {
     return List.of(table, destination, metric);
   }

@@ -46,7 +46,10 @@ final class RouteCodec {
 
   private RouteCodec() {}
 
-  /** Zero matches any. The kernel applies the table and the protocol only to a strict dump. */
+  /**
+   * Requests a route dump, in which zero matches any value. The kernel applies the table and the
+   * protocol only to a strict dump.
+   */
   static MessageWriter dumpRoutes(int family, int table, int protocol) {
     return new MessageWriter(Rtnetlink.RTM_GETROUTE, Netlink.DUMP)
         .u8(family)
@@ -118,7 +121,7 @@ final class RouteCodec {
         .u8(to.length());
   }
 
-  /** Empty unless it is a unicast route through one known device. */
+  /** Decodes a route; empty unless it is a unicast route through one known device. */
   static Optional<Route> decodeRoute(NetlinkMessage message, IntFunction<Optional<String>> names) {
     Attributes all = message.attributes(RTMSG_BYTES);
     IpPrefix to = prefix(message, RTA_DST, 1);
@@ -138,7 +141,7 @@ final class RouteCodec {
         .map(dev -> new Route(to, via, dev, metric, table, protocol, source, mtu));
   }
 
-  /** Empty unless it looks an IPv4 or IPv6 table up. */
+  /** Decodes a rule; empty unless it looks up an IPv4 or IPv6 table. */
   static Optional<RoutingRule> decodeRule(NetlinkMessage message) {
     Attributes all = message.attributes(RTMSG_BYTES);
     IpPrefix to = prefix(message, RTA_DST, 1);

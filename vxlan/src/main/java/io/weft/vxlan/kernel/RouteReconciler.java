@@ -33,7 +33,10 @@ public final class RouteReconciler {
     return routes.isEmpty() && rules.isEmpty();
   }
 
-  /** For an owner that has a table, and the rules that lead to it, to itself. */
+  /**
+   * Applies the routes and rules of an owner that has exclusive use of a table and of the rules
+   * that lead to it.
+   */
   public void apply(Kernel kernel, int table) {
     apply(
         kernel,

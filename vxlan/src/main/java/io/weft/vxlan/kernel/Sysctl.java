@@ -16,7 +16,7 @@ public record Sysctl(boolean ipv6, String device, String name) {
     return new Sysctl(ipv6, "default", THRESHOLD + number);
   }
 
-  /** Reads it in the calling thread's network namespace; empty if it does not exist. */
+  /** Reads the setting in the calling thread's network namespace; empty if it does not exist. */
   public OptionalInt read() {
     try {
       return OptionalInt.of(Integer.parseInt(Files.readAllLines(path()).getFirst()));

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param peerName the far end
  * @param peerMac its Ethernet address; null for a random one
  * @param peerNamespaceFd open file descriptor of the far end's namespace; -1 for this one
- * @param peerGsoBytes the longest super-frame that TCP makes for the peer; 0: the kernel's own
+ * @param peerGsoBytes the far end's largest GSO frame; 0 for the kernel's default
  */
 public record VethSpec(
     String name,

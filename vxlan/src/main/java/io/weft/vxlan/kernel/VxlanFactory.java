@@ -8,7 +8,7 @@ package io.weft.vxlan.kernel;
 @FunctionalInterface
 public interface VxlanFactory {
 
-  /** Makes them in the host's namespace itself. */
+  /** Creates the devices directly in the host's namespace. */
   VxlanFactory IN_PLACE = Kernel::createVxlan;
 
   /**

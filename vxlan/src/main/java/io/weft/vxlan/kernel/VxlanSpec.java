@@ -30,7 +30,7 @@ public record VxlanSpec(
     this(name, vni, local, port, mtu, dontFragment, false);
   }
 
-  /** Checks what must be there. */
+  /** Checks the required fields. */
   public VxlanSpec {
     Objects.requireNonNull(name);
     Objects.requireNonNull(local);

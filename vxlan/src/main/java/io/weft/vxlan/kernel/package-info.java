@@ -1,4 +1,4 @@
-/** The port to the kernel's network configuration, and its adapter over netlink. */
+/** The interface to the kernel's network configuration, and its netlink implementation. */
 @NullMarked
 package io.weft.vxlan.kernel;
 

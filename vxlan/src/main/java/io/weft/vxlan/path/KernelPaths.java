@@ -104,7 +104,10 @@ public final class KernelPaths implements AutoCloseable {
         : List.of();
   }
 
-  /** Goes by the installed SAs, since those of the previous agent are in no plan. */
+  /**
+   * Samples the peers' source addresses. The peers come from the installed SAs, since those of the
+   * previous agent are in no plan.
+   */
   private void observe(List<SaState> installed, List<Mapping> mappings) {
     if (mappings.isEmpty() && !isWatching()) {
       return;
@@ -131,7 +134,10 @@ public final class KernelPaths implements AutoCloseable {
         && !from.equals(mapping.peer());
   }
 
-  /** The plan has no path for an inherited outbound SA, so that one follows the observed source. */
+  /**
+   * Computes the destination of each roamed peer. The plan has no path for an inherited outbound
+   * SA, so that one follows the observed source.
+   */
   private Map<InetAddress, InetSocketAddress> nextRoamed(DesiredState desired) {
     Map<InetAddress, InetSocketAddress> next = sources();
     for (DesiredTunnel tunnel : desired.tunnels()) {
@@ -142,7 +148,10 @@ public final class KernelPaths implements AutoCloseable {
     return next;
   }
 
-  /** An inherited outbound SA stays on its path, since only those relays know its SPI. */
+  /**
+   * Computes the next hop of each peer on a detour. An inherited outbound SA stays on its path,
+   * since only those relays know its SPI.
+   */
   private Map<InetAddress, Hop> nextHops(DesiredState desired, TunnelSpis spis) {
     Map<InetAddress, Hop> next = new HashMap<>(hops);
     next.keySet().removeIf(peer -> spis.outbound(peer).isEmpty());
@@ -154,7 +163,10 @@ public final class KernelPaths implements AutoCloseable {
     return next;
   }
 
-  /** An SPI stays after its tunnel has returned home, for the packets still under way. */
+  /**
+   * Computes the inbound SPIs to accept from any source. An SPI stays after its tunnel has returned
+   * to the default path, for the packets still in flight.
+   */
   private Map<InetAddress, Set<Integer>> acceptedFromAnywhere(
       DesiredState desired, TunnelSpis spis) {
     Map<InetAddress, Set<Integer>> next = new HashMap<>();
@@ -171,7 +183,10 @@ public final class KernelPaths implements AutoCloseable {
     return next;
   }
 
-  /** This host's own packets for a TLS link reach the side port as if to be relayed. */
+  /**
+   * Adds relay entries for this host's own tunnels over TLS links, whose packets reach the side
+   * port as relayed ones do.
+   */
   private DesiredForwarding withOwnLinks(DesiredForwarding forwarding, TunnelSpis spis) {
     List<RelayEntry> entries = new ArrayList<>();
     hops.forEach(

@@ -43,7 +43,7 @@ public final class RawEspPort implements AutoCloseable {
     this.agent = agent;
   }
 
-  /** Drops the probe if it cannot be sent. */
+  /** Sends a probe, or drops it if it cannot be sent. */
   public synchronized void send(InetAddress to, byte[] payload) {
     try (Arena arena = Arena.ofConfined()) {
       if (socket == null) {

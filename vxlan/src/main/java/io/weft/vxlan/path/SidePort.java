@@ -21,7 +21,10 @@ import java.util.function.Supplier;
  * PathTable} makes it appear on the ESP port.
  */
 final class SidePort implements AutoCloseable {
-  /** Above the default ephemeral range, since the table's rules outlive this process. */
+  /**
+   * The first port to try. It is above the default ephemeral range, since the table's rules outlive
+   * this process.
+   */
   private static final int FIRST_PORT = 61_942;
 
   private static final int LAST_PORT = FIRST_PORT + 63;

@@ -1,7 +1,7 @@
 package io.weft.vxlan.reconcile;
 
 /**
- * A device with a name of Weft's that is not Weft's.
+ * A foreign device that has one of Weft's device names.
  *
  * @param text a one-line message that includes the remedy
  */

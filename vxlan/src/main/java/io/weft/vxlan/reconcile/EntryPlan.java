@@ -161,7 +161,9 @@ final class EntryPlan {
     return actual.destinations(mac).stream().anyMatch(vtep -> isInherited(mac, vtep));
   }
 
-  /** Whether it leads to a host that is not settled, and the MAC is nowhere else (INV-NET-4). */
+  /**
+   * Whether an entry leads to a host that is not settled, and the MAC is nowhere else (INV-NET-4).
+   */
   private boolean isInherited(MacAddress mac, InetAddress vtep) {
     if (settled.contains(vtep) || network.fdb().containsKey(mac)) {
       return false;

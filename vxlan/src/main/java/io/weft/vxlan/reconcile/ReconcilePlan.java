@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param changes in the order to apply them
  * @param missingPorts devices of desired local ports that do not exist; they are made by attaching
- * @param conflicts devices of a name of Weft's that are not Weft's; their networks are left alone
+ * @param conflicts foreign devices that have one of Weft's names; their networks are left alone
  */
 public record ReconcilePlan(
     List<KernelChange> changes, List<String> missingPorts, List<Conflict> conflicts) {

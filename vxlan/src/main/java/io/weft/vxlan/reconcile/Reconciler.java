@@ -46,7 +46,7 @@ public final class Reconciler {
   private final TapLayout taps;
 
   /**
-   * Makes one.
+   * Creates a reconciler without TAP ports.
    *
    * @param vxlanPort UDP port of all VXLAN devices
    * @param dontFragment whether outer IPv4 headers have DF set
@@ -244,7 +244,10 @@ public final class Reconciler {
     }
   }
 
-  /** After a restart, the endpoint that needs learning may not be known yet (INV-NET-4). */
+  /**
+   * Whether the VXLAN device should learn MACs. After a restart, the endpoint that needs learning
+   * may not be known yet (INV-NET-4).
+   */
   private static boolean learns(
       DesiredState desired, DesiredNetwork network, KernelSnapshot actual) {
     LinkState link = actual.links().get(network.vxlanName());

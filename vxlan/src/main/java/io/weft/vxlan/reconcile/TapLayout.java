@@ -16,7 +16,7 @@ public record TapLayout(int queues, ToIntFunction<InetAddress> queueOf) {
   /** A bridge has 1,023 ports, of which the VXLAN device and services take one each. */
   private static final int FREE_PORTS = 1_021;
 
-  /** On a full bridge, endpoints take precedence. */
+  /** The number of TAP ports for a network. On a full bridge, endpoints take precedence. */
   int countFor(DesiredNetwork network) {
     return network.portsByDevice().size() + queues <= FREE_PORTS ? queues : 0;
   }

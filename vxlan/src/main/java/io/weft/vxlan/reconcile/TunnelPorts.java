@@ -45,7 +45,7 @@ final class TunnelPorts {
     return found;
   }
 
-  /** Call after planning the VXLAN device, with the entries that it keeps. */
+  /** Plans the TAP ports. Call after planning the VXLAN device, with the entries that it keeps. */
   void plan(KernelSnapshot actual, DeviceEntries vxlan, List<KernelChange> changes) {
     PersistentMap<MacAddress, Boolean> onVxlan = vxlan.bridgeFdb();
     for (LinkState link : existing(actual, DeviceNames.tapPrefix(network.vni()))) {

@@ -21,7 +21,7 @@ public sealed interface SidebandMessage {
    * @param batch a 16-bit packet size, then packets of that size; the last may be shorter
    */
   record Frames(String node, byte[] batch) implements SidebandMessage {
-    /** Leaves room for the sideband's header in a datagram. */
+    /** The size limit of a batch, which leaves room for the sideband's header in a datagram. */
     static final int MAX_BYTES = 65_200;
 
     /** Packs adjacent packets into as few messages as possible. */

@@ -15,10 +15,16 @@ import org.jspecify.annotations.Nullable;
  * leaves home only once home is silent, and any packet from there brings it back.
  */
 public final class PeerLocation {
-  /** An active peer sends more often, so copies of its packets change nothing. */
+  /**
+   * How long the home address must be silent before the peer can roam. An active peer sends more
+   * often, so copies of its packets change nothing.
+   */
   static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /** Less than Linux's NAT keeps a mapping (30 s), several times the pause between probes. */
+  /**
+   * How long a silent roamed address stays in use. This is less than Linux's NAT keeps a mapping
+   * (30 s), and several times the probe interval.
+   */
   static final long STAY_NANOS = TimeUnit.SECONDS.toNanos(25);
 
   /** How long the other end may take to leave a relay as well. */

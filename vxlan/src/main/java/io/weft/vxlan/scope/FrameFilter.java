@@ -24,7 +24,7 @@ public final class FrameFilter {
     sources = scope.networks().values().stream().map(Sources::new).toArray(Sources[]::new);
   }
 
-  /** Null if the tunnel is unrestricted. */
+  /** A tunnel's filter; null if the tunnel is unrestricted. */
   public static @Nullable FrameFilter of(DesiredTunnel tunnel) {
     FrameScope scope = tunnel.scope();
     return scope == null ? null : new FrameFilter(scope.withProbesOf(tunnel));
@@ -84,7 +84,10 @@ public final class FrameFilter {
     };
   }
 
-  /** A message may have one option, with a MAC of the worker's. */
+  /**
+   * Checks a neighbour discovery message's options. It may have one, which must hold one of the
+   * worker's MACs.
+   */
   private static boolean admitsOptions(Sources own, NativeBuffer in, int at, int bytes, int fixed) {
     int length = in.u16(at + Headers.IPV6_LENGTH);
     return bytes >= Headers.ICMP_TYPE + length

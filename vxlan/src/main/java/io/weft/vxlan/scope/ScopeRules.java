@@ -42,7 +42,7 @@ final class ScopeRules {
     peer = Field.source(ipv6Underlay);
   }
 
-  /** Hash sets hold one prefix length each. */
+  /** The name of the set for a prefix. Hash sets hold one prefix length each. */
   static String setOf(IpPrefix prefix) {
     return family(prefix.isIpv6()) + prefix.length();
   }

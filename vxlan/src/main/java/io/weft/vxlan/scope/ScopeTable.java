@@ -57,7 +57,7 @@ public final class ScopeTable {
     return scopes;
   }
 
-  /** Returns whether it repaired someone else's change. */
+  /** Updates the table, and returns whether it repaired another program's change. */
   public boolean apply(DesiredState desired) {
     Map<InetAddress, FrameScope> before = scopes;
     scopes = plan(desired);

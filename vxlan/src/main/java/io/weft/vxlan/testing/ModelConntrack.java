@@ -66,7 +66,7 @@ public final class ModelConntrack implements Conntrack {
     }
   }
 
-  /** The model has only the tuples, which such a copy keeps. */
+  /** Accepts only an empty list, since the model has no sockets. */
   @Override
   public void establish(List<ConntrackEntry.Flow> connections, int zone) {
     if (!connections.isEmpty()) {

@@ -37,9 +37,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kernel as a model in memory: what the real one does with the changes that Weft makes, checked
- * against it by one contract test. Deterministic; of one namespace, others can be made known by a
- * number of the caller's choice in place of a file descriptor.
+ * An in-memory, deterministic model of how the kernel handles Weft's changes. A contract test
+ * checks it against the real kernel. It models one namespace; others can be registered under
+ * numbers that stand for their file descriptors.
  */
 public final class ModelKernel implements Kernel {
 

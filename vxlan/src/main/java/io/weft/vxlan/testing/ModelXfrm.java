@@ -9,7 +9,9 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The kernel's IPsec as a model in memory: what was added and put, and nothing of cryptography. */
+/**
+ * An in-memory model of the kernel's IPsec. It stores SAs and policies, and does no cryptography.
+ */
 public final class ModelXfrm implements Xfrm {
 
   private final List<SaState> associations = new ArrayList<>();

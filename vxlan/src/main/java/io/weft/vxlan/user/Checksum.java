@@ -38,7 +38,10 @@ final class Checksum {
     return SWAPPED ? Short.toUnsignedInt(Short.reverseBytes((short) folded)) : folded;
   }
 
-  /** Avoids {@link MemorySegment}, which is slow until the optimizing compiler has run. */
+  /**
+   * Sums a few words without {@link MemorySegment}, which is slow until the optimizing compiler has
+   * run.
+   */
   private static long fewWords(NativeBuffer data, int at, int count) {
     long sum = 0;
     for (int word = 0; word < count; word++) {
@@ -47,7 +50,7 @@ final class Checksum {
     return sum;
   }
 
-  /** Keep one index and one accumulator, so that the JIT vectorizes the loop. */
+  /** Sums bulk data. Keep one index and one accumulator, so that the JIT vectorizes the loop. */
   private static long manyWords(MemorySegment words, int at, int count) {
     long sum = 0;
     for (int word = 0; word < count; word++) {
@@ -56,7 +59,7 @@ final class Checksum {
     return sum;
   }
 
-  /** For headers, which are too short to vectorize. The length must be a multiple of four. */
+  /** Sums a header, which is too short to vectorize. The length must be a multiple of four. */
   static int ofHeader(NativeBuffer data, int at, int length) {
     long sum = 0;
     for (int i = 0; i < length; i += Integer.BYTES) {
@@ -65,7 +68,7 @@ final class Checksum {
     return fold(sum);
   }
 
-  /** Unrolled for an IPv4 header without options. */
+  /** Sums an IPv4 header without options, in an unrolled loop. */
   static int ofPlainIpv4(NativeBuffer data, int at) {
     return fold(
         halves(data.u64(at))

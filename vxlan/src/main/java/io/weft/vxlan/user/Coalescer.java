@@ -20,7 +20,10 @@ final class Coalescer {
   /** Headroom for the outer headers. */
   private static final int HEADROOM = 128;
 
-  /** Fits any IP length field; measured from the outer UDP header. */
+  /**
+   * The size limit of a merged frame, measured from the outer UDP header. It fits any IP length
+   * field.
+   */
   private static final int MAX_BYTES = 65_535 - Packets.IPV6_BYTES;
 
   private static final int MAX_PACKETS = 64;

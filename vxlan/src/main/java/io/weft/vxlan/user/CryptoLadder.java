@@ -11,20 +11,24 @@ import java.util.function.LongSupplier;
 
 /** Chooses the implementation of AES-GCM: which library is faster depends on version and CPU. */
 public final class CryptoLadder {
-  /** One large call per round; with small packets, a cold JVM would measure its own warm-up. */
+  /**
+   * The bytes that a round encrypts, in one large call. With small packets, a cold JVM would
+   * measure its own warm-up.
+   */
   private static final int ROUND_BYTES = 65_000;
 
   private static final int ROUNDS = 100;
 
   /**
-   * Later providers need more calls per packet, which a round hides (docs/internals/data-plane.md).
+   * How much faster a later provider must be to win. Later providers need more calls per packet,
+   * which a round hides (docs/internals/data-plane.md).
    */
   private static final double MIN_SPEEDUP = 1.5;
 
   private CryptoLadder() {}
 
   /**
-   * Returns empty if the requested provider is unavailable.
+   * Chooses a provider; empty if the requested one is unavailable.
    *
    * @param wanted see {@link Tuning#crypto}
    */

@@ -18,7 +18,7 @@ final class Drops {
     counts.setOpaque(index(cause), counts.getPlain(index(cause)) + packets);
   }
 
-  /** Also records the peer's last error. */
+  /** Counts dropped packets, and records the peer's last error. */
   void add(DropCause cause, int packets, PeerCounters peer, String error) {
     add(cause, packets);
     peer.lastError = error;

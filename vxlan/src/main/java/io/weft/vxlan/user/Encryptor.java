@@ -65,7 +65,7 @@ public interface Encryptor extends AutoCloseable {
    */
   void update(List<FdbUpdate> updates, boolean complete);
 
-  /** Thread-safe. */
+  /** The encryptor's current status. Thread-safe. */
   Report report();
 
   /** Whether forwarding would continue after {@link #close}. */

@@ -96,7 +96,7 @@ final class EncryptorLoop implements AutoCloseable {
     epoll.add(tap, VXLAN);
   }
 
-  /** Thread-safe. */
+  /** Starts serving a port. Thread-safe. */
   void add(TapPort port) {
     turn.lock();
     try {
@@ -146,7 +146,10 @@ final class EncryptorLoop implements AutoCloseable {
     }
   }
 
-  /** Separate from the endless loop, which the JIT compiler would reach much later. */
+  /**
+   * Waits for packets and forwards them. This is separate from the endless loop, which the JIT
+   * compiler would reach much later.
+   */
   private void awaitAndForward(Pace pace, boolean realTime) {
     long idleSinceNanos = System.nanoTime();
     boolean streaming = realTime && pace.isStreaming(idleSinceNanos);

@@ -37,8 +37,8 @@ final class EspSocket implements AutoCloseable {
   }
 
   /**
-   * Opens it in the calling thread's network namespace. The nth that is opened for one port gets
-   * the datagrams of the nth queue (socket(7), SO_ATTACH_REUSEPORT_CBPF).
+   * Opens a socket in the calling thread's network namespace. The nth that is opened for one port
+   * gets the datagrams of the nth queue (socket(7), SO_ATTACH_REUSEPORT_CBPF).
    *
    * @throws LibcException from bind(2) when the port is taken or the address is not this host's
    */

@@ -68,7 +68,10 @@ final class HeldFrames {
     return path != null && path.sa() != null;
   }
 
-  /** Tunnel probes, and the multicast that every new interface sends, must not open tunnels. */
+  /**
+   * Whether a frame should open a tunnel. Tunnel probes, and the multicast that every new interface
+   * sends, must not open tunnels.
+   */
   private static boolean isDemand(NativeBuffer in, int vxlan, int end) {
     int ethernet = vxlan + Packets.VXLAN_BYTES;
     int ip = ethernet + Packets.ETHERNET_BYTES;
@@ -85,7 +88,10 @@ final class HeldFrames {
     };
   }
 
-  /** MLD always has a hop-by-hop header. */
+  /**
+   * Whether an IPv6 packet is MLD, a router solicitation or a neighbour advertisement. MLD is
+   * recognized by its hop-by-hop header.
+   */
   private static boolean isAnnouncement(int nextHeader, int icmpType) {
     return nextHeader == HOP_BY_HOP
         || (nextHeader == ICMPV6

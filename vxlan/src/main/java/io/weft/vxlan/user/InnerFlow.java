@@ -33,7 +33,7 @@ final class InnerFlow {
   private static final int PSH = 0x08;
   private static final int VALID_SUM = 0xffff;
 
-  /** Covers IPv6 and the longest TCP header. */
+  /** The most header words to compare, enough for IPv6 and the longest TCP header. */
   private static final int MAX_WORDS = (IP + IPV6_BYTES + 60) / Long.BYTES + 1;
 
   private static final long[][] FIXED_BITS = {
@@ -152,7 +152,10 @@ final class InnerFlow {
     return words;
   }
 
-  /** Headers never end on a word boundary, so the last word's extra bytes are shifted out. */
+  /**
+   * Whether two packets' headers belong to one flow. Headers never end on a word boundary, so the
+   * last word's extra bytes are shifted out.
+   */
   private boolean sameHeaders(NativeBuffer buffer, int a, int b) {
     long[] fixed = FIXED_BITS[(ipv6 ? 2 : 0) + (tcp ? 1 : 0)];
     int last = headerBytes / Long.BYTES;

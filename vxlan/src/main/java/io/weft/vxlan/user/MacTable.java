@@ -14,7 +14,7 @@ final class MacTable {
 
   private static final int MIN_BUCKETS = 16;
 
-  /** Odd and random, so that nobody can choose MACs that collide. */
+  /** The hash multiplier. It is odd and random, so that nobody can choose MACs that collide. */
   private final long multiplier = new SplittableRandom().nextLong() | 1;
 
   private volatile @Nullable Entry[] buckets = new Entry[MIN_BUCKETS];

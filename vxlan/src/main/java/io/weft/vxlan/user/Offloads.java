@@ -6,6 +6,6 @@ public enum Offloads {
   ALL,
   /** Like {@link #ALL}, but the TAP ports offload only TCP, as on kernels before 6.2. */
   UDP,
-  /** Also no TAP ports: every frame passes a VXLAN device. */
+  /** No offloads and no TAP ports: every frame passes a VXLAN device. */
   NONE
 }

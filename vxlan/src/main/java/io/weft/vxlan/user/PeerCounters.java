@@ -14,7 +14,7 @@ final class PeerCounters {
   final AtomicLong authDrops = new AtomicLong();
   volatile @Nullable String lastError;
 
-  /** One writer only, so no atomic addition is needed. */
+  /** Adds to a counter. It has only one writer, so no atomic addition is needed. */
   static void add(AtomicLong counter, long amount) {
     counter.setOpaque(counter.getPlain() + amount);
   }

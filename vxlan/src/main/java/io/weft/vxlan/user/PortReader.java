@@ -74,7 +74,10 @@ final class PortReader {
     return gso ? read : 0;
   }
 
-  /** A neighbour entry is refreshed by unicast. */
+  /**
+   * Whether the frame is ARP or a neighbour solicitation. These are unicast when they refresh a
+   * neighbour entry.
+   */
   private boolean isResolution(int end) {
     int type = buffer.u16(IP_AT - 2);
     return type == ETHERTYPE_ARP

@@ -57,12 +57,12 @@ final class QueueInbox implements AutoCloseable {
     return wakeFd;
   }
 
-  /** Thread-safe. */
+  /** Wakes the queue's thread. Thread-safe. */
   void wake() {
     long _ = Descriptors.tryWrite(wakeFd, one, Long.BYTES);
   }
 
-  /** Thread-safe; returns false if full. */
+  /** Queues a packet, or returns false if the inbox is full. Thread-safe. */
   boolean offer(MemorySegment source, NativeBuffer in, int at, int length) {
     if (!room.tryAcquire(length + OVERHEAD_BYTES)) {
       return false;

@@ -10,7 +10,7 @@ import java.lang.foreign.MemorySegment;
  * which the last may be shorter (UDP_GRO, udp(7)).
  */
 final class Receiver {
-  /** A larger batch would not fit the CPU cache. */
+  /** The messages per system call. A larger batch would not fit the CPU cache. */
   static final int MESSAGES = 4;
 
   private static final int BUFFER_BYTES = 65_536;

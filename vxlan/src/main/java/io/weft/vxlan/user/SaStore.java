@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each SA and replay window belongs to one queue, so threads never share them.
  */
 final class SaStore {
-  /** Far more than the keys that are ever live between two hosts. */
+  /** The limit on remembered keys, far more than are ever live between two hosts. */
   static final int MAX_REMEMBERED_KEYS = 16_384;
 
   private record Owned<T>(SecurityAssociation from, T sa) {}
@@ -167,7 +167,10 @@ final class SaStore {
     return TunnelTable.of(paths, entrances);
   }
 
-  /** Peer state survives rekeying; its roamed location is reset when the port or path changes. */
+  /**
+   * Finds or creates a peer's state. Peer state survives rekeying; its roamed location is reset
+   * when the port or path changes.
+   */
   private Peer peerOf(DesiredTunnel tunnel) {
     Peer peer = peers.get(tunnel.peer());
     TunnelPath path = tunnel.path() instanceof TunnelPath.Hop hop ? hop : TunnelPath.HOME;

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * the last may be shorter.
  */
 final class SendBatch {
-  /** Below any path MTU, so that padding never gets a packet dropped. */
+  /**
+   * The largest size to pad to. It is below any path MTU, so that padding never gets a packet
+   * dropped.
+   */
   private static final int MAX_PADDED_BYTES = 1_000;
 
   private final GsoSender sender;

@@ -46,7 +46,7 @@ public final class Sideband implements AutoCloseable {
   private final MemorySegment remote;
   private boolean closed;
 
-  /** Opens it, and calls the receiver on a new thread. */
+  /** Opens the channel, and calls the receiver on a new thread. */
   public Sideband(
       NetworkNamespace inside, int vxlanPort, End end, Consumer<SidebandMessage> receiver) {
     try (LinuxKernel kernel = LinuxKernel.open(inside)) {
@@ -63,13 +63,13 @@ public final class Sideband implements AutoCloseable {
         "weft-sideband", (_, in, at, length) -> receiver.accept(decode(in, at, length)), () -> {});
   }
 
-  /** Whether these tunnels or this forwarding need one. */
+  /** Whether these tunnels or this forwarding need a sideband. */
   public static boolean isNeeded(List<DesiredTunnel> tunnels, DesiredForwarding forwarding) {
     return !forwarding.equals(DesiredForwarding.NONE)
         || tunnels.stream().anyMatch(tunnel -> tunnel.path() instanceof TunnelPath.Link);
   }
 
-  /** Thread-safe. Drops the message if the other end is absent or congested. */
+  /** Sends a message, or drops it if the other end is absent or congested. Thread-safe. */
   public void send(SidebandMessage message) {
     switch (message) {
       case SidebandMessage.Probe(InetSocketAddress to, byte[] payload) ->

@@ -37,7 +37,8 @@ public record Steering(int queues) {
   private static final int IP_HEADER = -0x100000;
 
   /**
-   * Keeps the filter within the default of net.core.optmem_max. The rest become {@link QueueInbox}.
+   * The most SPIs in the filter, to keep it within the default of net.core.optmem_max. Packets with
+   * other SPIs reach their queue through a {@link QueueInbox}.
    */
   private static final int MAX_SPIS = 200;
 

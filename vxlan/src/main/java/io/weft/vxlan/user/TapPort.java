@@ -39,7 +39,10 @@ record TapPort(int vni, int tap, int vxlan, boolean udpGso, MacTable macs)
     }
   }
 
-  /** The binding ends with the device, so one that reuses the index gets nothing (INV-SEC-1). */
+  /**
+   * Binds the packet socket to the VXLAN device. The binding ends with the device, so one that
+   * reuses the index gets nothing (INV-SEC-1).
+   */
   void bind(int vxlanIndex) {
     NativeBuffer address = new NativeBuffer(SOCKADDR_LL_BYTES);
     address.putHost16(0, Sockets.AF_PACKET);

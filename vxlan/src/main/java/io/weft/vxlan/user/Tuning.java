@@ -20,7 +20,7 @@ public record Tuning(String crypto, Offloads offloads, int queues) {
     }
   }
 
-  /** Defaults to half the CPUs, leaving the rest to applications. */
+  /** The number of queues. It defaults to half the CPUs, leaving the rest to applications. */
   int queuesOn(int processors) {
     return queues > 0 ? queues : Math.clamp(processors / 2, 1, MAX_DEFAULT_QUEUES);
   }

@@ -217,12 +217,12 @@ public final class UserEncryptor implements Encryptor {
     return queues.size() == 1 ? how : how + "; " + queues.size() + " queues";
   }
 
-  /** Call only from the publishing thread. */
+  /** The last published tunnels. Call only from the publishing thread. */
   public List<DesiredTunnel> published() {
     return published;
   }
 
-  /** Call only from the publishing thread. */
+  /** The last published forwarding settings. Call only from the publishing thread. */
   public DesiredForwarding forwarded() {
     return forwarded;
   }

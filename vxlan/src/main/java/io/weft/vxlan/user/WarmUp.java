@@ -29,7 +29,10 @@ import java.util.Optional;
  * the compiler. A spare loop sends frames to itself, in an empty namespace and with a dummy key.
  */
 public final class WarmUp implements AutoCloseable {
-  /** Past the thresholds for specializing a method handle and then for compiling it. */
+  /**
+   * Enough rounds to pass the JVM's thresholds for specializing a method handle and then compiling
+   * it.
+   */
   private static final int ROUNDS = 450;
 
   private static final InetAddress LOCAL = InetAddress.ofLiteral("127.0.0.1");
@@ -43,7 +46,7 @@ public final class WarmUp implements AutoCloseable {
 
   private WarmUp() {}
 
-  /** Returns the number of frames that came back. */
+  /** Runs the warm-up, and returns the number of frames that came back. */
   public static int run(AeadProvider crypto) {
     try (NetworkNamespace empty = NetworkNamespace.createPrivate();
         LinuxKernel kernel = LinuxKernel.open(empty);

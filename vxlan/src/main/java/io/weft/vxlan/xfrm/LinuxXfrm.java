@@ -27,7 +27,7 @@ public final class LinuxXfrm implements Xfrm {
   }
 
   /**
-   * Opens it on the calling thread's namespace.
+   * Opens an XFRM connection in the calling thread's namespace.
    *
    * @throws KernelException UNSUPPORTED when the kernel has no XFRM
    */
@@ -40,7 +40,7 @@ public final class LinuxXfrm implements Xfrm {
     }
   }
 
-  /** Opens it on that namespace, which may be closed afterwards. */
+  /** Opens an XFRM connection in the given namespace, which may be closed afterwards. */
   public static LinuxXfrm open(NetworkNamespace namespace) {
     return namespace.call(LinuxXfrm::open);
   }

@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 public record Mapping(InetAddress peer, InetSocketAddress from) {
   /**
-   * Empty if the families differ, as with an IPv4-mapped source.
+   * Creates a mapping; empty if the families differ, as with an IPv4-mapped source.
    *
    * @throws IllegalArgumentException if the port is out of range
    */

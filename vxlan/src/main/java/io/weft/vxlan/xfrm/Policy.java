@@ -43,7 +43,7 @@ public record Policy(
    */
   public record Protect(int spi) implements Rule {}
 
-  /** The kernel identifies a policy by all fields except the rule. */
+  /** A copy with another rule. The kernel identifies a policy by all fields except the rule. */
   public Policy withRule(Rule other) {
     return new Policy(direction, source, destination, udpPort, other, mark);
   }

@@ -13,7 +13,7 @@ public interface Xfrm extends AutoCloseable {
   /** The reqid that marks Weft's SAs and policies ("Weft" in ASCII). */
   int REQUEST_ID = 0x57656674;
 
-  /** The highest priority, since lower numbers win. */
+  /** The priority of the tunnels' policies. It is the highest, since lower numbers win. */
   int PROTECT_PRIORITY = 0;
 
   /** Priority of the catch-all policies that block plaintext. */

@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class XfrmProbe {
 
-  /** Reserved for documentation (RFC 5737), so that no packet ever has it. */
+  /**
+   * The probe SA's address. It is reserved for documentation (RFC 5737), so no packet ever has it.
+   */
   private static final String NOWHERE = "192.0.2.1";
 
   private static final String NOWHERE_V6 = "2001:db8::1";
@@ -29,7 +31,7 @@ public final class XfrmProbe {
 
   private XfrmProbe() {}
 
-  /** Leaves no state in the kernel. */
+  /** Tests for kernel ESP, and leaves no state in the kernel. */
   public static Result probe(Xfrm xfrm, int vxlanPort) {
     return probe(xfrm, vxlanPort, null);
   }

@@ -292,7 +292,10 @@ public final class XfrmReconciler {
     }
   }
 
-  /** A worker's frames must carry the mark of the scope table; the block policy drops the rest. */
+  /**
+   * Builds a peer's inbound policy. A worker's frames must carry the mark of the scope table; the
+   * block policy drops the rest.
+   */
   private Policy accept(InetAddress peer, boolean worker) {
     return policy(Direction.IN, peer, local, new Policy.Protect(0))
         .withMark(worker || workers.contains(peer) ? KernelIds.MARK_IN_SCOPE : 0);

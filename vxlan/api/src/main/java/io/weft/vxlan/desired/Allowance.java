@@ -4,10 +4,10 @@ import io.weft.linux.ip.IpPrefix;
 import java.util.List;
 
 /**
- * Something that a filtered endpoint takes.
+ * Traffic that an endpoint's filter allows.
  *
- * @param sources from where; none: from nowhere
- * @param ports to where; none: every port of every protocol
+ * @param sources the allowed sources; empty allows none
+ * @param ports the allowed ports; empty allows every port of every protocol
  */
 public record Allowance(List<IpPrefix> sources, List<PortRange> ports) {
   /** Copies the lists. */

@@ -13,7 +13,10 @@ import java.util.TreeSet;
  * shared zone, one network could forge another's connections.
  */
 public final class ConntrackZones {
-  /** Large, so that a displaced network avoids the zones of the VNIs that follow. */
+  /**
+   * The step by which a network's zone is displaced. It is large, so that a displaced network
+   * avoids the zones of the VNIs that follow.
+   */
   private static final int STRIDE = 10_007;
 
   private ConntrackZones() {}

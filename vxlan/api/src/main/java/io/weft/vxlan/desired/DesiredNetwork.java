@@ -38,7 +38,7 @@ public record DesiredNetwork(
   /** Greatest MTU: a 16-bit packet length less VXLAN's headers. */
   public static final int MAX_MTU = 65_000;
 
-  /** The last VNI there is: no user's network has it, Weft's own probes travel in it. */
+  /** The highest VNI, which is reserved for Weft's tunnel probes. */
   public static final int PROBE_VNI = 0xff_ffff;
 
   /** Checks VNI and MTU, copies the lists. */
@@ -53,7 +53,7 @@ public record DesiredNetwork(
     floodTo = floodTo instanceof FloodList ? floodTo : List.copyOf(floodTo);
   }
 
-  /** From lists. The last claim to a MAC or an address wins. */
+  /** Creates a network from lists. The last claim to a MAC or an address wins. */
   public DesiredNetwork(
       int vni,
       int mtu,

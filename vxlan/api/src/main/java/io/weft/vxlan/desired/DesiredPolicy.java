@@ -28,7 +28,7 @@ public record DesiredPolicy(
     networks = List.copyOf(networks);
   }
 
-  /** Without restored endpoints. */
+  /** Creates a policy without restored endpoints. */
   public DesiredPolicy(
       long revision, List<FilterNetwork> networks, boolean rollbackPossible, boolean anyEgress) {
     this(revision, networks, rollbackPossible, anyEgress, Set.of());

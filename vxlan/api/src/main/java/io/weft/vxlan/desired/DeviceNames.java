@@ -7,14 +7,14 @@ import java.util.regex.Pattern;
 /**
  * The names of Weft's devices. A device is Weft's when its name matches one of these patterns
  * exactly and it is of the right kind; nothing else is ever touched (INV-NET-3). All fit the
- * kernel's 15 characters (IFNAMSIZ less the end mark).
+ * kernel's 15 characters (IFNAMSIZ without the terminating NUL).
  */
 public final class DeviceNames {
 
   /** Hexadecimal digits of an endpoint's id that go into its device's name. */
   public static final int ENDPOINT_DIGITS = 11;
 
-  /** Octets of a device's name: IFNAMSIZ less the end mark. */
+  /** The longest device name in bytes: IFNAMSIZ without the terminating NUL. */
   public static final int MAX_LENGTH = 15;
 
   /** Prefix of bridges. */
@@ -150,7 +150,7 @@ public final class DeviceNames {
     return vni(name, VXLAN);
   }
 
-  /** Whether the name is one of the host side of an endpoint's veth pair. */
+  /** Whether this names the host end of an endpoint's veth pair. */
   public static boolean isPort(String name) {
     return name.length() == PORT.length() + ENDPOINT_DIGITS
         && name.startsWith(PORT)
@@ -168,7 +168,7 @@ public final class DeviceNames {
     return true;
   }
 
-  /** Whether an interface may be called so (dev_valid_name() of the kernel, in ASCII). */
+  /** Whether this is a valid interface name: the kernel's dev_valid_name(), restricted to ASCII. */
   public static boolean isInterfaceName(String name) {
     return !name.isEmpty()
         && name.length() <= MAX_LENGTH

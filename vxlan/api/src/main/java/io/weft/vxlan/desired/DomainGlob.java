@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 final class DomainGlob {
   private DomainGlob() {}
 
-  /** Both arguments are lowercase, without a trailing dot. */
+  /** Whether the pattern matches the name. Both arguments are lowercase, without a trailing dot. */
   static boolean matches(String pattern, String name) {
     String prefix = DomainSyntax.subdomainPrefix(pattern);
     String[] globs = pattern.substring(prefix.length()).split("\\.", -1);

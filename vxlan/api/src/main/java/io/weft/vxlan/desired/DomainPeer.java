@@ -41,7 +41,7 @@ public record DomainPeer(String pattern, List<IpPrefix> privateRanges) {
     privateRanges = List.copyOf(privateRanges);
   }
 
-  /** Whether it covers a queried name, in any case and with or without a trailing dot. */
+  /** Whether the pattern covers a queried name, in any case and with or without a trailing dot. */
   public boolean matches(String name) {
     int end = name.length() - (name.endsWith(".") ? 1 : 0);
     if (isGlob()) {
@@ -56,7 +56,7 @@ public record DomainPeer(String pattern, List<IpPrefix> privateRanges) {
         && name.chars().allMatch(DomainSyntax::isNameCharacter);
   }
 
-  /** Whether it has a wildcard other than a leading {@code *.}. */
+  /** Whether the pattern has a wildcard other than a leading {@code *.}. */
   public boolean isGlob() {
     int last = pattern.lastIndexOf('*');
     return last > 0 || (last == 0 && !pattern.startsWith("*."));
@@ -75,7 +75,7 @@ public record DomainPeer(String pattern, List<IpPrefix> privateRanges) {
     return isPublic(ip) || privateRanges.stream().anyMatch(range -> range.contains(ip));
   }
 
-  /** Whether it is an Internet unicast address. Documentation and benchmark ranges count. */
+  /** Whether this is an Internet unicast address. Documentation and benchmark ranges count. */
   public static boolean isPublic(InetAddress address) {
     return isPublic(IpAddress.of(address));
   }

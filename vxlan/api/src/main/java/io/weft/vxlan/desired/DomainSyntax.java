@@ -12,7 +12,10 @@ final class DomainSyntax {
   private static final Pattern ADDRESS =
       Pattern.compile("([0-9][0-9.*]*|\\[?[0-9a-f]*:[0-9a-f]*:[0-9a-f:.]*]?)([/:][0-9]+)?");
 
-  /** IDNA 2003, which the JDK implements, and IDNA 2008 map these to different domains. */
+  /**
+   * The characters that IDNA 2003, which the JDK implements, and IDNA 2008 map to different
+   * domains.
+   */
   private static final Pattern IDNA_DEVIATIONS =
       Pattern.compile("[\\xdf\\x{3c2}\\x{200c}\\x{200d}]");
 

@@ -72,7 +72,7 @@ public record FilterNetwork(
         List.of());
   }
 
-  /** Whether it has any policy, even one that selects no endpoint. */
+  /** Whether the network has any policy, even one that selects no endpoint. */
   public boolean hasPolicies() {
     return !policies.isEmpty() || !catalog.isEmpty();
   }

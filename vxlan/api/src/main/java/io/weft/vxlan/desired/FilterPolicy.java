@@ -14,7 +14,10 @@ public record FilterPolicy(
     this(name, group, direction, rules, false);
   }
 
-  /** One more than its peers and ports, which is proportional to its nftables rules. */
+  /**
+   * The number of the policy's peers and ports, plus one. This is proportional to its nftables
+   * rules.
+   */
   public int size() {
     return 1
         + rules.stream()
@@ -52,7 +55,7 @@ public record FilterPolicy(
       this(groups, blocks, ports, namedPorts, List.of());
     }
 
-    /** Whether it matches every port and protocol. */
+    /** Whether the rule matches every port and protocol. */
     public boolean allPorts() {
       return ports.isEmpty() && namedPorts.isEmpty();
     }

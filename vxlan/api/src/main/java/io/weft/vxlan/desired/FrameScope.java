@@ -52,7 +52,7 @@ public record FrameScope(SortedMap<Integer, Sources> networks) {
     return new FrameScope(merged);
   }
 
-  /** Also admits the tunnel's own probes. */
+  /** A copy of this scope that also admits the tunnel's own probes. */
   public FrameScope withProbesOf(DesiredTunnel tunnel) {
     SortedMap<Integer, Sources> all = new TreeMap<>(networks);
     all.put(DesiredNetwork.PROBE_VNI, new Sources(ProbeMacs.inbound(tunnel), List.of()));

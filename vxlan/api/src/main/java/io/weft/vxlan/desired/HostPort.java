@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public record HostPort(@Nullable IpAddress address, int port) {
   public static final IpAddress IPV6_LOOPBACK = IpAddress.parse("::1");
 
-  /** Its address, if it is bound to just one. */
+  /** The port's address, if it is bound to just one. */
   public Optional<IpAddress> boundTo() {
     return Optional.ofNullable(address).filter(ip -> ip.value().signum() != 0);
   }

@@ -40,7 +40,7 @@ public record PortFilter(
     return new PortFilter(port, revision, allowed, egress, List.of(), rejectExcept);
   }
 
-  /** Whether it filters neither direction. */
+  /** Whether neither direction is filtered. */
   public boolean isOpen() {
     return allowed.isEmpty() && egress.isEmpty();
   }

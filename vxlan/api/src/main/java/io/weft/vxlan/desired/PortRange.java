@@ -71,7 +71,7 @@ public record PortRange(Protocol protocol, int first, int last) {
         last == null ? first : Integer.parseInt(last));
   }
 
-  /** Whether it includes all of the other range. */
+  /** Whether this range includes all of the other range. */
   public boolean contains(PortRange other) {
     return protocol == other.protocol && first <= other.first && other.last <= last;
   }

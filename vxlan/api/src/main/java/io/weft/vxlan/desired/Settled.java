@@ -5,15 +5,15 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The hosts of which a desired state tells all. Entries and keys that lead to any other host stay,
- * as a former run has left them (INV-NET-4).
+ * The hosts that a desired state describes completely. Entries and keys for any other host stay as
+ * the previous agent left them (INV-NET-4).
  *
- * @param byDefault whether a host is among them unless it is an exception; where not, a start is so
- *     recent that it is not known who there is
- * @param exceptions addresses on the underlay
+ * @param byDefault whether a host is settled unless it is an exception; false just after a start,
+ *     while the members are not known yet
+ * @param exceptions underlay addresses
  */
 public record Settled(boolean byDefault, List<InetAddress> exceptions) {
-  /** Nothing of a former run's stays. */
+  /** Every host is settled, so no inherited state is kept. */
   public static final Settled ALL = allBut(List.of());
 
   /** Copies the list. */
@@ -26,12 +26,12 @@ public record Settled(boolean byDefault, List<InetAddress> exceptions) {
     return new Settled(false, List.copyOf(hosts));
   }
 
-  /** All others than these. */
+  /** Marks all hosts as settled except the given ones. */
   public static Settled allBut(Collection<InetAddress> hosts) {
     return new Settled(true, List.copyOf(hosts));
   }
 
-  /** Whether the host with this address is among them. */
+  /** Whether the host with this address is settled. */
   public boolean contains(InetAddress vtep) {
     return exceptions.contains(vtep) != byDefault;
   }

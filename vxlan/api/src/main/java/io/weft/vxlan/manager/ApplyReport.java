@@ -31,7 +31,7 @@ public record ApplyReport(
     return new ApplyReport(damage, damage, List.of());
   }
 
-  /** Copies them all. */
+  /** Copies the collections. */
   public ApplyReport {
     found = List.copyOf(found);
     damage = List.copyOf(damage);

@@ -45,7 +45,9 @@ public interface Manager {
     return Degradation.fail("dataplane-incomplete", cause);
   }
 
-  /** Whether later managers would fail open without it, so that an exception ends the pass. */
+  /**
+   * Whether later managers would fail open without this one, so that an exception ends the pass.
+   */
   default boolean guardsOthers() {
     return critical();
   }
@@ -56,8 +58,8 @@ public interface Manager {
   }
 
   /**
-   * Whether it has deferred work or depends on state that changes without a notification, and must
-   * be checked each second.
+   * Whether this manager has deferred work or depends on state that changes without a notification,
+   * and must be checked each second.
    */
   default boolean needsPolling() {
     return false;
