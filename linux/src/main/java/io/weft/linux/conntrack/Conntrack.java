@@ -19,7 +19,7 @@ public interface Conntrack {
     }
   }
 
-  /** Waits for earlier purges first. */
+  /** Lists the matching entries, after waiting for earlier purges. */
   Stream<ConntrackEntry> dump(Filter filter);
 
   /** Deletes stale entries in the background, so {@code stale} must be thread-safe. */
@@ -35,7 +35,7 @@ public interface Conntrack {
         });
   }
 
-  /** Ignores entries that have expired. */
+  /** Deletes entries, ignoring those that have expired. */
   void delete(List<ConntrackEntry> entries);
 
   /**

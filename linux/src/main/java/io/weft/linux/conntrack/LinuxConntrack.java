@@ -150,7 +150,10 @@ public final class LinuxConntrack implements Conntrack, AutoCloseable {
     var _ = socket().execute(requests.toList()); // a copy may exist, and an entry may have expired
   }
 
-  /** The kernel derives the NAT from an untranslated reply tuple. */
+  /**
+   * Builds the request that copies an entry, with its NAT, into a zone. The kernel derives the NAT
+   * from an untranslated reply tuple.
+   */
   private static MessageWriter withNat(ConntrackEntry entry, int zone) {
     MessageWriter copy = put(entry, CREATE, zone);
     putTuple(copy, REPLY, entry.protocol(), entry.destination(), entry.source());

@@ -92,7 +92,7 @@ public final class Children {
     return child[0];
   }
 
-  /** Prevents a zombie. */
+  /** Reaps a child process, so that it does not remain a zombie. */
   private static void reap(int pid) {
     Downcall.Body wait = (state, _) -> (int) WAITPID.invokeExact(state, pid, MemorySegment.NULL, 0);
     while (Downcall.call(wait) == -Errno.EINTR) {

@@ -87,7 +87,10 @@ final class Downcall {
     return outcome;
   }
 
-  /** Downcall handles do not throw, so this indicates a bug in this package. */
+  /**
+   * Wraps an exception from a downcall. Downcall handles do not throw, so this indicates a bug in
+   * this package.
+   */
   static AssertionError broken(Throwable cause) {
     return new AssertionError("a downcall failed outside the call", cause);
   }

@@ -40,7 +40,7 @@ public final class Epoll implements AutoCloseable {
     Downcall.checked("epoll_ctl", control(ADD, fd, key));
   }
 
-  /** Does nothing if the descriptor is not watched. */
+  /** Stops watching a descriptor, if it is watched. */
   public void remove(int fd) {
     int _ = control(DELETE, fd, 0);
   }

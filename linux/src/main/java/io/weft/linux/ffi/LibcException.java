@@ -15,7 +15,7 @@ public final class LibcException extends RuntimeException {
     this(call, errno, call + ": " + Errno.text(errno) + " (" + Errno.name(errno) + ")");
   }
 
-  /** With a message that says more than the error number does. */
+  /** Creates an exception whose message says more than the error number does. */
   public LibcException(String call, int errno, String message) {
     super(message);
     this.call = call;

@@ -50,7 +50,10 @@ public final class NativeBuffer {
     return segment;
   }
 
-  /** This buffer must stay reachable while native code uses the address. */
+  /**
+   * The buffer's native address. This buffer must stay reachable while native code uses the
+   * address.
+   */
   public long address() {
     return address;
   }

@@ -16,7 +16,10 @@ public final class PollThread implements AutoCloseable {
   private final CompletableFuture<Boolean> exited = new CompletableFuture<>();
   private volatile boolean closed;
 
-  /** Starts it. The task returns the milliseconds after which to run again even without input. */
+  /**
+   * Starts the thread. The task returns the milliseconds after which to run again even without
+   * input.
+   */
   public PollThread(String name, int fd, IntSupplier task) {
     Thread.ofPlatform().name(name).daemon(true).start(() -> run(fd, task));
   }
@@ -36,7 +39,10 @@ public final class PollThread implements AutoCloseable {
     }
   }
 
-  /** One bad packet must not stop the thread. The encryptor's process has no logger. */
+  /**
+   * Runs the task and catches its exceptions, because one bad packet must not stop the thread. The
+   * encryptor's process has no logger.
+   */
   private static int runOnce(IntSupplier task) {
     try {
       return task.getAsInt();

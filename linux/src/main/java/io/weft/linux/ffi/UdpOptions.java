@@ -44,7 +44,7 @@ public final class UdpOptions {
         fd, ipv6 ? IPPROTO_IPV6 : IPPROTO_IP, ipv6 ? IPV6_RECVTCLASS : IP_RECVTOS, 1);
   }
 
-  /** Exceeds the system's limit if permitted. */
+  /** Enlarges a socket buffer, beyond the system's limit if permitted. */
   private static void enlarge(int fd, int forced, int limited) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment size = arena.allocateFrom(ValueLayout.JAVA_INT, BUFFER_BYTES);

@@ -11,7 +11,10 @@ import java.util.zip.CRC32C;
 public final class StateFiles {
   private StateFiles() {}
 
-  /** Atomic but not synced, so only for state that ends with a reboot. */
+  /**
+   * Replaces a file atomically without syncing it. Use this only for state that need not survive a
+   * reboot.
+   */
   public static void replace(Path file, byte[] content) throws IOException {
     Path next = Files.write(Path.of(file + ".new"), content);
     Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);

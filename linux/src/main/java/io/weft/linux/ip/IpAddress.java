@@ -75,7 +75,7 @@ public record IpAddress(int bits, BigInteger value) implements Comparable<IpAddr
     return bits == IPV6_BITS;
   }
 
-  /** Throws if the result is outside the address space. */
+  /** Adds an offset to this address, or throws if the result is outside the address space. */
   public IpAddress plus(BigInteger count) {
     return new IpAddress(bits, value.add(count));
   }

@@ -97,7 +97,7 @@ public record IpPrefix(IpAddress ip, int length) implements Comparable<IpPrefix>
     return BigInteger.ONE.shiftLeft(ip.bits() - length);
   }
 
-  /** Its last address; for an IPv4 subnet, the broadcast address. */
+  /** The prefix's last address; for an IPv4 subnet, the broadcast address. */
   public IpAddress last() {
     return base().plus(size().subtract(BigInteger.ONE));
   }

@@ -95,7 +95,7 @@ public final class Attributes {
     return Byte.toUnsignedInt(sized.get(0)) << 8 | Byte.toUnsignedInt(sized.get(1));
   }
 
-  /** In host byte order. */
+  /** Reads a 32-bit attribute in host byte order. */
   public int u32(int type, int absent) {
     ByteBuffer value = find(type);
     return value == null ? absent : sized(value, 4, type).getInt(0);
@@ -114,7 +114,7 @@ public final class Attributes {
     return new String(octets, 0, length, StandardCharsets.UTF_8);
   }
 
-  /** Empty when absent. */
+  /** The attributes nested in an attribute; empty if it is absent. */
   public Attributes nested(int type) {
     ByteBuffer value = find(type);
     return value == null ? none() : parse(value, 0);

@@ -14,7 +14,7 @@ public final class MessageWriter {
   /** Length of {@code struct nlmsghdr}. */
   public static final int HEADER_BYTES = 16;
 
-  /** Far above any request that Weft sends. */
+  /** The size limit of a message, far above any request that Weft sends. */
   public static final int MAX_MESSAGE_BYTES = 16 * 1024;
 
   private static final int FIRST_CAPACITY_BYTES = 512;

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
  */
 public final class NetlinkSocket implements AutoCloseable {
 
-  /** A batch's acknowledgements must fit the receive buffer. */
+  /** The message limit of a batch, whose acknowledgements must fit the receive buffer. */
   public static final int MAX_BATCH_MESSAGES = 64;
 
   public static final int MAX_BATCH_BYTES = 32 * 1024;
@@ -54,7 +54,10 @@ public final class NetlinkSocket implements AutoCloseable {
   private static final int ERROR_MESSAGE = 1;
   private static final int SIOCGSKNS = 0x894C;
 
-  /** Most sockets live for one request, and closing a shared arena interrupts every thread. */
+  /**
+   * Buffers kept for reuse. Most sockets live for one request, and closing a shared arena
+   * interrupts every thread.
+   */
   private static final Queue<Buffers> SPARE = new ArrayBlockingQueue<>(2);
 
   private static final class Buffers {
@@ -288,7 +291,9 @@ public final class NetlinkSocket implements AutoCloseable {
     send(message.length);
   }
 
-  /** After {@link #close} they may be another socket's. */
+  /**
+   * This socket's buffers. Throws after {@link #close}, since another socket may have reused them.
+   */
   private Buffers buffers() {
     if (closed) {
       throw new IllegalStateException("the netlink socket is closed");

@@ -18,7 +18,10 @@ import java.util.List;
 public final class NetlinkSubscription implements AutoCloseable {
   private static final int RECEIVE_BYTES = 16_384;
 
-  /** Exceeds the socket's capacity, and stops a steady stream from blocking the caller. */
+  /**
+   * The most notifications to read at once. The limit exceeds the socket's capacity, and stops a
+   * steady stream from blocking the caller.
+   */
   private static final int MAX_BATCH = 8192;
 
   private final MemorySegment buffer = Arena.ofAuto().allocate(RECEIVE_BYTES, 8);

@@ -40,7 +40,7 @@ public final class NetlinkWatch implements AutoCloseable {
 
   private static final int MAX_BATCH = 8192;
 
-  /** The contents are ignored, so messages are truncated. */
+  /** The receive buffer. Notifications may be truncated, since their contents are ignored. */
   private final MemorySegment buffer = Arena.ofAuto().allocate(1);
 
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -74,7 +74,7 @@ public final class NetlinkWatch implements AutoCloseable {
     return PollThread.FOREVER;
   }
 
-  /** Does not wait for a running callback, which may need the caller's lock. */
+  /** Stops watching without waiting for a running callback, which may need the caller's lock. */
   @Override
   public void close() {
     if (!closed.getAndSet(true)) {

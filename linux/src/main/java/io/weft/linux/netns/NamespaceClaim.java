@@ -20,7 +20,10 @@ import java.util.Optional;
 public final class NamespaceClaim implements AutoCloseable {
   private static final int AF_UNIX = 1;
 
-  /** After the family, and the NUL that makes a name abstract (struct sockaddr_un). */
+  /**
+   * The name's offset in struct sockaddr_un: after the family, and the NUL that makes a name
+   * abstract.
+   */
   private static final int NAME_OFFSET = 3;
 
   private final int fd;

@@ -146,8 +146,9 @@ public final class NetworkNamespace implements AutoCloseable {
   }
 
   /**
-   * Waits for the thread, not its result. Completing a future would unpark a virtual caller from
-   * inside the namespace, and a carrier thread started for it would stay there.
+   * Runs work on a new thread. Waits for the thread, not its result. Completing a future would
+   * unpark a virtual caller from inside the namespace, and a carrier thread started for it would
+   * stay there.
    */
   private static <T> T onFreshThread(String name, Callable<T> work) {
     FutureTask<T> task = new FutureTask<>(work);
@@ -197,7 +198,10 @@ public final class NetworkNamespace implements AutoCloseable {
     }
   }
 
-  /** Uses the inode, since a bind mount changes the link's text. */
+  /**
+   * Identifies a namespace by its inode, since a bind mount changes the text of the descriptor's
+   * link.
+   */
   private static Object identity(int fd) throws IOException {
     return Files.getAttribute(Path.of("/proc/self/fd/" + fd), "unix:ino");
   }
@@ -246,7 +250,7 @@ public final class NetworkNamespace implements AutoCloseable {
     }
   }
 
-  /** Returns false if the directory is not a mount point. */
+  /** Makes a directory a shared mount, or returns false if it is not a mount point. */
   private static boolean tryShare(Path directory) {
     try {
       share(directory);

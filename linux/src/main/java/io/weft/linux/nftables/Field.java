@@ -51,7 +51,8 @@ public record Field(String expression, List<Integer> arguments, int bytes, int t
   public static final Field CONNECTION_MARK = word("ct", 3);
 
   /**
-   * A number that goes round from {@code first} to {@code first + count - 1}, one step a packet.
+   * A counter that advances with each packet and cycles from {@code first} to {@code first + count
+   * - 1}.
    */
   public static Field sequence(int first, int count) {
     return word("numgen", count, 0, first);
@@ -86,7 +87,7 @@ public record Field(String expression, List<Integer> arguments, int bytes, int t
     return new Field(expression, arguments, bytes, type, length);
   }
 
-  /** How many 32-bit registers it fills. */
+  /** How many 32-bit registers the field fills. */
   int registers() {
     return Math.ceilDiv(bytes, Integer.BYTES);
   }

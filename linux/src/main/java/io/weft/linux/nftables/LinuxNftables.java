@@ -139,7 +139,10 @@ public final class LinuxNftables implements Nftables, AutoCloseable {
     }
   }
 
-  /** The kernel reports an unknown expression only as ENOENT. */
+  /**
+   * Commits a change. Names a missing fib module in the error, since the kernel reports an unknown
+   * expression only as ENOENT.
+   */
   private void send(TableChange change) {
     try {
       NetfilterBatch.commit(fd(), change.batch());
@@ -229,12 +232,15 @@ public final class LinuxNftables implements Nftables, AutoCloseable {
     drift.remove(table);
   }
 
-  /** Assumes that notifications were lost. */
+  /** Marks the drift of unmodified tables as unknown, as if notifications had been lost. */
   public void resync() {
     drift.replaceAll((_, known) -> known == Drift.NONE ? Drift.UNKNOWN : known);
   }
 
-  /** Counts every transaction as drift, except one on the table that was just {@code written}. */
+  /**
+   * Reads the pending notifications. Counts every transaction as drift, except one on the table
+   * that was just {@code written}.
+   */
   private void drain(@Nullable Table written, Runnable overflowed) {
     if (notifications == null) {
       return;

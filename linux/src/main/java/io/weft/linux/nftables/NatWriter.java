@@ -21,7 +21,7 @@ public final class NatWriter {
   private static final int META_PKTTYPE = 19;
   private static final byte PACKET_HOST = 0;
 
-  /** Fixed, so that every host maps a client to the same slot. */
+  /** The hash seed. It is fixed, so that every host maps a client to the same slot. */
   private static final int HASH_SEED = 0x77656674;
 
   private final RuleWriter writer;

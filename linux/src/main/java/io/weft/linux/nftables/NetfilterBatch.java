@@ -65,7 +65,9 @@ final class NetfilterBatch {
     }
   }
 
-  /** A failed transaction can leave further errors in the socket. */
+  /**
+   * Discards pending responses, since a failed transaction can leave further errors in the socket.
+   */
   private static void discardResponses(int fd, MemorySegment buffer) {
     long length;
     do {

@@ -25,7 +25,7 @@ public interface Nftables {
    */
   void commit(Table table, boolean owned, Consumer<TableEditor> edits);
 
-  /** Empty if there is no such table. */
+  /** Lists a table's structure; empty if there is no such table. */
   Optional<TableListing> list(Table table);
 
   /** A digest of the rules, for a table whose labels could be forged. */

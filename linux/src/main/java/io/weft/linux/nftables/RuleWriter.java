@@ -106,26 +106,28 @@ public final class RuleWriter {
     start = rule.begin(4 | NESTED);
   }
 
-  /** A field of one or two bytes has this value. */
+  /** Matches if a field of one or two bytes has this value. */
   public RuleWriter is(Field field, int value) {
     expressions.load(List.of(field));
     return compare(CMP_EQ, encode(field, value));
   }
 
-  /** The masked bits of the mark, or of a field of one or two bytes, have this value. */
+  /** Matches if the masked bits of the mark, or of a field of one or two bytes, have this value. */
   public RuleWriter has(Field field, int mask, int value) {
     expressions.load(List.of(field));
     expressions.bitwise(REG, encode(field, mask), encode(field, 0));
     return compare(CMP_EQ, encode(field, value));
   }
 
-  /** The ECN field says "congestion experienced". The rule must check the family first. */
+  /**
+   * Matches if the ECN field says "congestion experienced". The rule must check the family first.
+   */
   public RuleWriter congested(boolean ipv6) {
     int bits = ipv6 ? 0x30 : 0x03;
     return has(Field.IP_SECOND_BYTE, bits, bits);
   }
 
-  /** An address lies in the prefix and in none of the exceptions. */
+  /** Matches if an address lies in the prefix and in none of the exceptions. */
   public RuleWriter within(Field address, IpPrefix prefix, List<IpPrefix> except) {
     expressions.load(List.of(address));
     expressions.range(true, prefix);
@@ -133,14 +135,14 @@ public final class RuleWriter {
     return this;
   }
 
-  /** The set contains the packet's key. */
+  /** Matches if the set contains the packet's key. */
   public RuleWriter in(NamedSet set) {
     sink.declare(set);
     expressions.lookup(set, false);
     return this;
   }
 
-  /** The set does not contain the packet's key. */
+  /** Matches if the set does not contain the packet's key. */
   public RuleWriter notIn(NamedSet set) {
     sink.declare(set);
     expressions.lookup(set, true);
@@ -186,7 +188,7 @@ public final class RuleWriter {
     return expression("meta", () -> rule.attributeBe32(2, META_MARK).attributeBe32(3, REG));
   }
 
-  /** The packet came in by the device of this index. */
+  /** Matches packets whose input interface has this index. */
   public RuleWriter inBy(int device) {
     return numbers("meta", REG, META_IIF).compare(CMP_EQ, hostOrder(device));
   }
@@ -207,12 +209,12 @@ public final class RuleWriter {
     return this;
   }
 
-  /** The name of its input device starts with this. */
+  /** Matches packets whose input interface's name has this prefix. */
   public RuleWriter inByName(String prefix) {
     return numbers("meta", REG, META_IIFNAME).compare(CMP_EQ, ascii(prefix));
   }
 
-  /** The name of its output device starts with this. */
+  /** Matches packets whose output interface's name has this prefix. */
   public RuleWriter outByName(String prefix) {
     return numbers("meta", REG, META_OIFNAME).compare(CMP_EQ, ascii(prefix));
   }
@@ -240,24 +242,24 @@ public final class RuleWriter {
     return numbers("meta", REG, META_L4PROTO).compare(CMP_EQ, octet(number));
   }
 
-  /** Its TCP or UDP destination port is in this range, both ends included. */
+  /** Matches an inclusive range of TCP or UDP destination ports. */
   public RuleWriter toPorts(int first, int last) {
     return numbers("payload", REG, TRANSPORT_HEADER, 2, 2)
         .compare(CMP_GTE, port(first))
         .compare(CMP_LTE, port(last));
   }
 
-  /** Its TCP or UDP source port is this or a lower one. */
+  /** Matches TCP or UDP source ports up to and including {@code last}. */
   public RuleWriter fromPortsUpTo(int last) {
     return numbers("payload", REG, TRANSPORT_HEADER, 0, 2).compare(CMP_LTE, port(last));
   }
 
-  /** Its TCP or UDP source port is this. */
+  /** Matches a TCP or UDP source port. */
   public RuleWriter fromPort(int port) {
     return numbers("payload", REG, TRANSPORT_HEADER, 0, 2).compare(CMP_EQ, port(port));
   }
 
-  /** Taken as ESP in UDP (RFC 3948), it has one of these SPIs: at least one. */
+  /** Matches ESP in UDP (RFC 3948) with one of these SPIs. The list must not be empty. */
   public RuleWriter espInUdpUnder(List<Integer> spis) {
     return numbers("payload", REG, TRANSPORT_HEADER, UDP_HEADER_BYTES, Integer.BYTES)
         .amongSpis(spis);
@@ -275,7 +277,7 @@ public final class RuleWriter {
     return protocol(TCP).has(Field.TCP_FLAGS, TCP_SYN_RST_ACK, TCP_SYN);
   }
 
-  /** Its ICMP type is this. */
+  /** Matches an ICMP type. */
   public RuleWriter icmpType(int type) {
     return numbers("payload", REG, TRANSPORT_HEADER, 0, 1).compare(CMP_EQ, octet(type));
   }
@@ -303,29 +305,32 @@ public final class RuleWriter {
     return association(XFRM_IN, XFRM_KEY_SPI).amongSpis(spis);
   }
 
-  /** Its route leads into an IPsec association with this request id. */
+  /** Matches packets that will be encrypted by an IPsec association with this request id. */
   public RuleWriter toBeSealedBy(int requestId) {
     return association(XFRM_OUT, XFRM_KEY_REQID).compare(CMP_EQ, hostOrder(requestId));
   }
 
-  /** Its source lies in this prefix. */
+  /** Matches source addresses in this prefix. */
   public RuleWriter from(IpPrefix prefix) {
     return family(prefix.isIpv6()).within(Field.source(prefix.isIpv6()), prefix, List.of());
   }
 
-  /** Its source is one of these addresses: at least one, and all of one family. */
+  /** Matches any of these source addresses. The list must be non-empty and of one family. */
   public RuleWriter from(List<InetAddress> addresses) {
     boolean ipv6 = addresses.getFirst() instanceof Inet6Address;
     return family(ipv6).oneOf(Field.source(ipv6), addresses);
   }
 
-  /** An address is one of these: at least one, and all of the field's family. */
+  /**
+   * Matches if the field holds one of these addresses. The list must be non-empty and of the
+   * field's family.
+   */
   public RuleWriter oneOf(Field address, List<InetAddress> addresses) {
     expressions.load(List.of(address));
     return among(address.type(), addresses.stream().map(InetAddress::getAddress).toList());
   }
 
-  /** Its destination is this. */
+  /** Matches a destination address. */
   public RuleWriter to(InetAddress address) {
     boolean ipv6 = address instanceof Inet6Address;
     return family(ipv6)
@@ -333,35 +338,35 @@ public final class RuleWriter {
         .compare(CMP_EQ, address.getAddress());
   }
 
-  /** Its destination lies in this prefix. */
+  /** Matches destination addresses in this prefix. */
   public RuleWriter to(IpPrefix prefix) {
     return family(prefix.isIpv6()).within(Field.destination(prefix.isIpv6()), prefix, List.of());
   }
 
-  /** Its source is an address of this host. */
+  /** Matches packets whose source is an address of this host. */
   public RuleWriter fromHost() {
     return numbers("fib", REG, FIB_RESULT_ADDRTYPE, FIB_SADDR)
         .compare(CMP_EQ, hostOrder(RTN_LOCAL));
   }
 
-  /** Its destination is an address of this host. */
+  /** Matches packets whose destination is an address of this host. */
   public RuleWriter toHost() {
     return numbers("fib", REG, FIB_RESULT_ADDRTYPE, FIB_DADDR)
         .compare(CMP_EQ, hostOrder(RTN_LOCAL));
   }
 
-  /** The route to its destination uses a device whose name starts with this. */
+  /** Matches packets whose destination is routed through a device with this name prefix. */
   public RuleWriter routedByName(String prefix) {
     return numbers("fib", REG, FIB_RESULT_OIFNAME, FIB_DADDR).compare(CMP_EQ, ascii(prefix));
   }
 
-  /** Its connection is in this conntrack zone. */
+  /** Matches packets whose connection is in this conntrack zone. */
   public RuleWriter inConntrackZone(int zone) {
     ByteBuffer value = ByteBuffer.allocate(Short.BYTES).order(ByteOrder.nativeOrder());
     return numbers("ct", REG, CT_ZONE).compare(CMP_EQ, value.putShort((short) zone).array());
   }
 
-  /** Its connection has had destination NAT. */
+  /** Matches packets whose connection has had destination NAT. */
   public RuleWriter afterDnat() {
     numbers("ct", REG, CT_STATUS);
     expressions.bitwise(REG, hostOrder(IPS_DST_NAT), hostOrder(0));
@@ -378,17 +383,19 @@ public final class RuleWriter {
     return numbers("ct", REG, CT_STATE).compare(CMP_EQ, hostOrder(CT_RELATED));
   }
 
-  /** Connection tracking cannot assign it to a connection. */
+  /** Matches packets that conntrack cannot assign to a connection. */
   public RuleWriter invalid() {
     return numbers("ct", REG, CT_STATE).compare(CMP_EQ, hostOrder(CT_INVALID));
   }
 
-  /** The route to its source does not use its input device. For the prerouting hook. */
+  /**
+   * Matches packets whose source is not routed through their input device. For the prerouting hook.
+   */
   public RuleWriter failsReversePath() {
     return numbers("fib", REG, FIB_RESULT_OIF, FIB_SADDR_IIF).compare(CMP_EQ, hostOrder(0));
   }
 
-  /** The wall clock is before this Unix time. Needs Linux 5.4. */
+  /** Matches while the wall clock is before this Unix time. Needs Linux 5.4. */
   public RuleWriter before(long wallMillis) {
     return numbers("meta", REG, META_TIME_NS)
         .numbers("byteorder", REG, REG, BYTEORDER_HTON, Long.BYTES, Long.BYTES)
@@ -403,32 +410,34 @@ public final class RuleWriter {
         .compare(CMP_LT, networkOrder(share));
   }
 
-  /** Adds it to a {@link TableChange#counter}, if the conditions so far hold. */
+  /** Adds the packet to a {@link TableChange#counter}, if the conditions so far hold. */
   public RuleWriter count(String counter) {
     return expression(
         "objref",
         () -> rule.attributeBe32(1, TableChange.OBJECT_COUNTER).attributeString(2, counter));
   }
 
-  /** Gives it this source, if the conditions so far hold and it is of that family. */
+  /**
+   * Rewrites the source address, if the conditions so far hold and the packet is of that family.
+   */
   public RuleWriter setSource(InetAddress address) {
     boolean ipv6 = address instanceof Inet6Address;
     return family(ipv6).set(NETWORK_HEADER, sourceAt(ipv6), address.getAddress(), !ipv6);
   }
 
-  /** Gives it this destination; the conditions so far must say that it is UDP of that family. */
+  /** Rewrites the destination address and port. The rule must first match UDP of that family. */
   public RuleWriter setUdpDestination(InetSocketAddress to) {
     boolean ipv6 = to.getAddress() instanceof Inet6Address;
     return set(NETWORK_HEADER, destinationAt(ipv6), to.getAddress().getAddress(), !ipv6)
         .set(TRANSPORT_HEADER, 2, port(to.getPort()), false);
   }
 
-  /** Rewrites the destination port; the conditions so far must say that it is UDP. */
+  /** Rewrites the destination port. The rule must match UDP first. */
   public RuleWriter setUdpPort(int port) {
     return set(TRANSPORT_HEADER, 2, port(port), false);
   }
 
-  /** Rewrites the source port; the conditions so far must say that it is UDP. */
+  /** Rewrites the source port. The rule must match UDP first. */
   public RuleWriter setUdpSourcePort(int port) {
     return set(TRANSPORT_HEADER, 0, port(port), false);
   }
@@ -509,7 +518,7 @@ public final class RuleWriter {
     sink.append(chain, new Ruleset.Rule(rule.end(userData), sets, comment));
   }
 
-  /** Passes it to an NFQUEUE, or accepts it if that has no reader. */
+  /** Passes the packet to an NFQUEUE, or accepts it if the queue has no reader. */
   public void queue(int number) {
     expression("queue", () -> rule.attributeBe16(1, number).attributeBe16(3, QUEUE_BYPASS)).end();
   }
@@ -519,7 +528,7 @@ public final class RuleWriter {
     verdict(() -> rule.attributeBe32(1, RETURN));
   }
 
-  /** Lets it pass this table. */
+  /** Lets the packet pass this table. */
   public void accept() {
     verdict(() -> rule.attributeBe32(1, ACCEPT));
   }
@@ -539,7 +548,7 @@ public final class RuleWriter {
     numbers("reject", REJECT_TCP_RST).end();
   }
 
-  /** Drops it. */
+  /** Drops the packet. */
   public void drop() {
     verdict(() -> rule.attributeBe32(1, DROP));
   }
@@ -567,7 +576,9 @@ public final class RuleWriter {
     return ipv6 ? 24 : 16;
   }
 
-  /** Writes into a header, and updates the checksums; one of UDP that is 0, for none, stays so. */
+  /**
+   * Writes into a header and updates the checksums. A UDP checksum of 0, which means none, stays 0.
+   */
   private RuleWriter set(int header, int offset, byte[] value, boolean inIpv4Header) {
     return set(header, offset, value, inIpv4Header, L4CSUM_PSEUDOHDR);
   }

@@ -139,7 +139,7 @@ public final class Ruleset extends RuleSink {
         });
   }
 
-  /** How the kernel lists it, once installed. */
+  /** The listing that the kernel returns once this ruleset is installed. */
   public TableListing listing() {
     Map<String, TableListing.Chain> listed = new HashMap<>();
     chains.forEach(

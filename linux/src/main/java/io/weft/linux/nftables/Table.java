@@ -61,7 +61,7 @@ public record Table(int family, String name) {
     }
   }
 
-  /** Whether it is of the bridge family. */
+  /** Whether the table is of the bridge family. */
   public boolean isBridge() {
     return family == BRIDGE;
   }

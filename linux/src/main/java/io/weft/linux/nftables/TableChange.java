@@ -12,25 +12,25 @@ import org.jspecify.annotations.Nullable;
  * {@code linux/netfilter/nf_tables.h}.
  */
 public final class TableChange extends RuleSink implements TableEditor {
-  /** The hook that sees all that comes in (NF_INET_PRE_ROUTING). */
+  /** The hook for all incoming packets (NF_INET_PRE_ROUTING). */
   public static final int PREROUTING = 0;
 
-  /** The hook that sees what is for this host (NF_INET_LOCAL_IN). */
+  /** The hook for packets addressed to this host (NF_INET_LOCAL_IN). */
   public static final int INPUT = 1;
 
-  /** The hook that sees what is routed on (NF_INET_FORWARD). */
+  /** The hook for forwarded packets (NF_INET_FORWARD). */
   public static final int FORWARD = 2;
 
-  /** The hook that sees what this host sends (NF_INET_LOCAL_OUT). */
+  /** The hook for packets that this host sends (NF_INET_LOCAL_OUT). */
   public static final int OUTPUT = 3;
 
-  /** The hook that sees everything that leaves (NF_INET_POST_ROUTING). */
+  /** The hook for all outgoing packets (NF_INET_POST_ROUTING). */
   public static final int POSTROUTING = 4;
 
   static final int OBJECT_COUNTER = 1;
   static final int NESTED = 0x8000;
 
-  /** The kernel puts a number of its own into it. */
+  /** The name template of anonymous sets. The kernel fills in the number. */
   static final String SET_NAME = "__set%d";
 
   static final int MAX_ELEMENTS_A_MESSAGE = 100;

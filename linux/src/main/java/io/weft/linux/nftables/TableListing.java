@@ -82,7 +82,10 @@ public record TableListing(
     return objects.map(object -> object.string(2, "")).collect(Collectors.toSet());
   }
 
-  /** A dump of chains covers the whole family. */
+  /**
+   * Dumps a table's objects of one type. They are filtered here, because a dump of chains covers
+   * the whole family.
+   */
   private static List<Attributes> dump(NetlinkSocket socket, Table table, int type, long maxBytes) {
     return socket.dump(table.message(type, Netlink.DUMP), maxBytes).stream()
         .map(message -> message.attributes(TableState.FIXED_BYTES))

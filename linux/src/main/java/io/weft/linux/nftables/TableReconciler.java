@@ -34,7 +34,7 @@ public final class TableReconciler {
   private @Nullable Object renderedFrom;
   private boolean damaged;
 
-  /** Null while the kernel's state is unknown. */
+  /** The last ruleset applied; null while the kernel's state is unknown. */
   private @Nullable Ruleset applied;
 
   public TableReconciler(Nftables nftables, Table table) {
@@ -190,9 +190,9 @@ public final class TableReconciler {
   }
 
   /**
-   * Keeps base chains, since a packet could pass a new one before the commit and the old one after
-   * it. Counters stay too, and so do the sets that rules fill, unless they may have been tampered
-   * with.
+   * Rewrites an existing table in place. Keeps base chains, since a packet could pass a new one
+   * before the commit and the old one after it. Counters stay too, and so do the sets that rules
+   * fill, unless they may have been tampered with.
    */
   private void adopt(TableListing found, Ruleset desired, SetContents contents) {
     List<Consumer<TableEditor>> steps = new ArrayList<>();
@@ -246,7 +246,10 @@ public final class TableReconciler {
     }
   }
 
-  /** One transaction, unless it exceeds net.core.wmem_max in a user namespace. */
+  /**
+   * Commits the steps in one transaction, unless that exceeds net.core.wmem_max in a user
+   * namespace.
+   */
   private void commit(List<Consumer<TableEditor>> steps) {
     try {
       nftables.commit(table, owned, change -> steps.forEach(step -> step.accept(change)));

@@ -15,7 +15,7 @@ import java.util.List;
 /**
  * A table as the kernel has it: two are equal while nobody has changed a rule.
  *
- * @param digest of the rules in the kernel's own words, which are too many to keep for each
+ * @param digest of the rules as the kernel encodes them, which are too large to keep for each
  *     endpoint
  * @param comments of the first few rules that have one
  */
@@ -26,7 +26,10 @@ public record TableState(String digest, List<String> comments) {
   /** The state of a table that is too large to be read, and so is not as Weft wrote it. */
   public static final TableState OVERSIZED = new TableState("oversized", List.of());
 
-  /** An endpoint may add rules without end. The most that a network's policies make is less. */
+  /**
+   * The size limit of a dump, since an endpoint can add any number of rules. A network's policies
+   * always produce less.
+   */
   static final int MAX_DUMP_BYTES = 4 * 1024 * 1024;
 
   private static final int MAX_COMMENTS = 8;
@@ -47,7 +50,7 @@ public record TableState(String digest, List<String> comments) {
   }
 
   /**
-   * Reads it in the network namespace of the calling thread.
+   * Reads a table's state in the network namespace of the calling thread.
    *
    * @throws NetlinkException why the kernel refused
    */

@@ -1,4 +1,4 @@
-/** The kernel's packet filter, nf_tables, spoken to by netlink. */
+/** A netlink client for nf_tables, the kernel's packet filter. */
 @NullMarked
 package io.weft.linux.nftables;
 

@@ -76,7 +76,10 @@ public final class TrafficControl implements AutoCloseable {
   public record Redirect(int handle, int target) {}
 
   public record Qdisc(String kind, Attributes options) {
-    /** Ignores the burst, which the kernel reports only as a rounded time. */
+    /**
+     * Whether the qdisc has these settings. Ignores the burst, which the kernel reports only as a
+     * rounded time.
+     */
     public boolean matches(TokenBucket bucket) {
       ByteBuffer settings = options.find(TCA_TBF_PARMS);
       if (settings == null) {
@@ -93,7 +96,7 @@ public final class TrafficControl implements AutoCloseable {
 
   private final NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_ROUTE);
 
-  /** Returns mutable maps, which are empty on a kernel without traffic control. */
+  /** Lists the qdiscs in mutable maps, which are empty on a kernel without traffic control. */
   public Qdiscs qdiscs() {
     Qdiscs found = new Qdiscs(new TreeMap<>(), new TreeMap<>());
     for (NetlinkMessage message : dump(RTM_GETQDISC, 0, 0, 0)) {
@@ -188,7 +191,10 @@ public final class TrafficControl implements AutoCloseable {
         message(RTM_DELTFILTER, Netlink.ACK, slot.device, 0, slot.hook.parent, info(slot)));
   }
 
-  /** The kernel loads modules on demand, so an unknown kind means that one is not installed. */
+  /**
+   * Sends a request that creates an object. The kernel loads modules on demand, so an unknown kind
+   * means that one is not installed.
+   */
   private void create(MessageWriter request, String modprobeArguments) {
     try {
       socket.execute(request);
