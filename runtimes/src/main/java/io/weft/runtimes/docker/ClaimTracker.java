@@ -272,7 +272,10 @@ final class ClaimTracker implements AutoCloseable {
         });
   }
 
-  /** Queues under the lock, so that a claim cannot follow its container's removal. */
+  /**
+   * Records a container's address claims. They are queued under the lock, so that a claim cannot
+   * follow its container's removal.
+   */
   private synchronized void record(JsonNode container) {
     Claimant described = claimant(container, false);
     if (!pending.containsKey(described.id())) {

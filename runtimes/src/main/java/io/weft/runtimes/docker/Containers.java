@@ -236,8 +236,8 @@ final class Containers {
   }
 
   /**
-   * Docker merges an image's labels into the container's, so only a different value is known to be
-   * the user's.
+   * Whether a label comes from the container's image. Docker merges an image's labels into the
+   * container's, so only a different value is known to be the user's.
    */
   private boolean isInherited(JsonNode summary, String key) throws IOException {
     try {

@@ -80,7 +80,10 @@ final class DiscoveredContainers {
     }
   }
 
-  /** Returns whether it has settled. A host without such labels lists only to catch lost events. */
+  /**
+   * Runs one pass and returns whether everything has settled. A host without discovery labels lists
+   * its containers only to catch lost events.
+   */
   boolean reconcile() throws IOException {
     if (due.getAndSet(false)) {
       used = true;

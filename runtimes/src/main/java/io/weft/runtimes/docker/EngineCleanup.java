@@ -80,7 +80,7 @@ record EngineCleanup(WeftConfig.Docker config, Engine engine, Bindings bindings)
     return Files.exists(DOWN_SPEC) && Files.readString(DOWN_SPEC).contains(DOWN_ADDRESS);
   }
 
-  /** Returns the names of the networks that stay. */
+  /** Removes the unused mirrors, and returns the names of the networks that stay. */
   private List<String> removeUnused() throws IOException {
     Set<String> used = engine.usedNetworks();
     List<String> unused = new ArrayList<>();

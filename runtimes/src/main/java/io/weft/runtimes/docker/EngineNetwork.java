@@ -72,7 +72,7 @@ record EngineNetwork(JsonNode json) {
     return json.at("/IPAM/Driver").asText().equals(DRIVER) && !json.path("ConfigOnly").asBoolean();
   }
 
-  /** Whether the agent created it, not a user. */
+  /** Whether the agent created the network, not a user. */
   boolean isMirror() {
     return json.path("Labels").has(MIRROR_LABEL);
   }

@@ -55,7 +55,10 @@ final class Mirrors {
     return waiting;
   }
 
-  /** Adds failures to {@code problems} by name, and returns whether any mirror was created. */
+  /**
+   * Reconciles the mirrors, adds failures to {@code problems} by name, and returns whether any
+   * mirror was created.
+   */
   boolean reconcile(List<EngineNetwork> listed, Map<String, String> problems) throws IOException {
     NodeId self = control.self();
     List<Network> wanted = control.registry(view -> networksToMirror(view, self));

@@ -212,7 +212,10 @@ final class Sandboxes implements AutoCloseable {
                 .orElse(NetworkPolicies.NONE));
   }
 
-  /** Reads and queues under the lock, so that a stale join cannot follow a leave. */
+  /**
+   * Queues an endpoint's join. It reads and queues under the lock, so that a stale join cannot
+   * follow a leave.
+   */
   private synchronized CompletableFuture<LocalEndpoint> submit(
       Owner owner, String joining, boolean optionalLabels) {
 
