@@ -32,22 +32,22 @@ public final class FrameTap implements AutoCloseable {
   /** A captured frame, including its Ethernet header. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Frame(int device, boolean outgoing, byte[] bytes) {
-    /** Its category in {@link WireView#packets}. */
+    /** The frame's category in {@link WireView#packets}. */
     public String kind() {
       return WireCount.kind(bytes);
     }
 
-    /** Whether it is ESP, raw or in UDP. */
+    /** Whether the frame is ESP, raw or in UDP. */
     public boolean isEsp() {
       return kind().startsWith("esp");
     }
 
-    /** Whether it is Weft's VXLAN in plaintext. */
+    /** Whether the frame is Weft's VXLAN in plaintext. */
     public boolean isVxlan() {
       return kind().equals(WireCount.VXLAN);
     }
 
-    /** Whether it contains this byte sequence. */
+    /** Whether the frame contains this byte sequence. */
     public boolean contains(byte[] run) {
       for (int at = 0; at + run.length <= bytes.length; at++) {
         int same = 0;

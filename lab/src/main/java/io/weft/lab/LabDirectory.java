@@ -33,7 +33,7 @@ final class LabDirectory {
   /** The directory of {@code ip netns}. */
   static final Path NAMED_NAMESPACES = Path.of("/run/netns");
 
-  /** Short enough for names of devices, namespaces and sockets. */
+  /** A valid lab name, which is short enough to be part of device, namespace and socket names. */
   private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,15}");
 
   private static final String STATE = "state.json";
@@ -70,7 +70,10 @@ final class LabDirectory {
     return new LabDirectory(base.resolve("weft-lab-" + outerUser), name, false);
   }
 
-  /** As in the launcher's user namespace, whose mounts later commands do not see. */
+  /**
+   * Whether this user namespace maps only one user, as the launcher's does. Later commands do not
+   * see its mounts.
+   */
   private static boolean mapsOneUser() {
     try {
       return Files.readString(Path.of("/proc/self/uid_map")).strip().matches("0\\s+0\\s+1");

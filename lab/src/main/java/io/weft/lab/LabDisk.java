@@ -18,7 +18,7 @@ import java.nio.file.StandardCopyOption;
  * affecting the machine (docs/internals/chaos.md).
  */
 record LabDisk(Path directory) {
-  /** The image is sparse. */
+  /** The size of the disk image, which is a sparse file. */
   private static final String SIZE = "512M";
 
   /** Disables the early flushes that would hide a missing fsync (ext4(5)). */
@@ -79,7 +79,7 @@ record LabDisk(Path directory) {
     int _ = ask(FITHAW, 0);
   }
 
-  /** Also releases the loop device. */
+  /** Unmounts the disk and releases its loop device. */
   void unmount() throws IOException {
     if (holds(directory)) {
       run("umount", "--lazy", directory.toString());

@@ -22,7 +22,7 @@ public record LabOptions(
     @Nullable String quarantine,
     Families underlay,
     LabTopology topology) {
-  /** With identical hosts and no NAT. */
+  /** Describes a lab with identical hosts and no NAT. */
   public LabOptions(
       String name,
       int hosts,

@@ -92,7 +92,10 @@ final class LabWire {
         });
   }
 
-  /** The kernel drops masqueraded connections together with their address. */
+  /**
+   * Gives these hosts' NATs new public addresses. The kernel drops masqueraded connections together
+   * with their address.
+   */
   LabView rebind(int... hosts) throws IOException {
     return readdress(
         hosts,
@@ -144,8 +147,9 @@ final class LabWire {
   }
 
   /**
-   * Kernel ESP decrypts in place, in pages shared with the capture and with netem's duplicates. So
-   * such hosts get copies during a plaintext search (docs/internals/chaos.md).
+   * Captures underlay traffic. Kernel ESP decrypts in place, in pages shared with the capture and
+   * with netem's duplicates. So such hosts get copies during a plaintext search
+   * (docs/internals/chaos.md).
    */
   WireView listen(byte[] sought, long millis) {
     LabState state = store.state();

@@ -23,7 +23,7 @@ public record ProcessRef(int pid, long startTicks) {
     return stat(pid).map(fields -> new ProcessRef((int) pid, Long.parseLong(fields[19])));
   }
 
-  /** A zombie counts as gone. */
+  /** The process's current state. A zombie counts as gone. */
   public Condition condition() {
     Optional<String[]> fields = stat(pid);
     if (fields.isEmpty() || Long.parseLong(fields.get()[19]) != startTicks) {

@@ -11,7 +11,10 @@ import java.net.InetAddress;
 
 /** Configures a lab's underlay, in the network namespace of the thread that opened it. */
 final class RouteMessages implements AutoCloseable {
-  /** Not Weft's protocol, or an agent would take the routes for its own. */
+  /**
+   * The protocol of the lab's routes. It differs from Weft's, so that no agent treats them as its
+   * own.
+   */
   private static final int RTPROT_STATIC = 4;
 
   private final Kernel kernel = LinuxKernel.open();
@@ -31,7 +34,7 @@ final class RouteMessages implements AutoCloseable {
     kernel.change(new KernelChange.PutAddress(device, IpPrefix.host(address)));
   }
 
-  /** A family's routes go with its last address. */
+  /** Removes an address. The kernel removes a family's routes with its last address. */
   void removeAddress(String device, InetAddress address) {
     kernel.change(new KernelChange.RemoveAddress(device, IpPrefix.host(address)));
   }
@@ -53,7 +56,7 @@ final class RouteMessages implements AutoCloseable {
     return route.in(Route.MAIN_TABLE, RTPROT_STATIC);
   }
 
-  /** The number of a device in the namespace of the calling thread. */
+  /** The interface index of a device in the namespace of the calling thread. */
   static int index(String device) {
     int index = Sockets.ifNameToIndex(device);
     if (index == 0) {

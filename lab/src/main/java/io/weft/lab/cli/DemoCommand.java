@@ -126,7 +126,7 @@ final class DemoCommand implements Callable<Integer> {
     return ok ? ExitCodes.DONE : 1;
   }
 
-  /** The logs are deleted with the lab, so print the cause now. */
+  /** Prints the agents' logs after a failure, before they are deleted with the lab. */
   private void printAgentLogs(Lab lab, int hosts) {
     for (int host = 1; host <= hosts; host++) {
       List<String> lines = lab.lastLines(host, LOG_LINES);

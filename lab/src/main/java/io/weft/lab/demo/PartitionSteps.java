@@ -103,7 +103,10 @@ final class PartitionSteps {
     throw Polling.timeout("host " + last + " is failed on both sides");
   }
 
-  /** A member must be suspected before it fails, so that it can refute. */
+  /**
+   * Checks that both sides recorded a member-suspect event. A member must be suspected before it
+   * fails, so that it can refute.
+   */
   private void checkSuspectEvents(int last) {
     for (int host : new int[] {1, last}) {
       if (client(host).events(0).events().stream()
