@@ -29,7 +29,7 @@ record ClusterState(
         List.copyOf(core.registry().wantedVoters()));
   }
 
-  /** Voters first: they change least often. */
+  /** The live admins in order of preference. Voters come first, because they change least often. */
   Stream<Member> byPreference() {
     return liveAdmins.stream()
         .sorted(

@@ -46,7 +46,10 @@ final class CniFiles {
     configuration = hostRoot.resolve("etc/cni/net.d/05-weft.conflist");
   }
 
-  /** Throws if pods cannot start. A new node then gets no configuration, and stays NotReady. */
+  /**
+   * Installs the plugins and their configuration, or throws if pods cannot start. A new node then
+   * gets no configuration, and stays NotReady.
+   */
   void install() throws IOException {
     plugins.install();
     plugins.require("weft");
@@ -66,7 +69,10 @@ final class CniFiles {
     }
   }
 
-  /** Throws only to warn, because the runtime may search more directories than the pod mounts. */
+  /**
+   * Throws if a chained plugin is missing. This is only a warning, because the runtime may search
+   * more directories than the pod mounts.
+   */
   void checkChainedPlugins() {
     for (String type : CniList.types(lastValid)) {
       if (!plugins.has(type)) {

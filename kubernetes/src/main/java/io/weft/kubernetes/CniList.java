@@ -19,7 +19,7 @@ record CniList(String network, Path socket, Predicate<String> installed) {
     return JSON.createObjectNode().set("plugins", JSON.createArrayNode());
   }
 
-  /** Empty if no runtime would accept it. */
+  /** Parses a configuration list; empty if no runtime would accept it. */
   static Optional<ObjectNode> parse(byte[] content) {
     try {
       return JSON.readTree(content) instanceof ObjectNode list
@@ -62,7 +62,10 @@ record CniList(String network, Path socket, Predicate<String> installed) {
     return Optional.empty();
   }
 
-  /** A new entry goes right after Weft's, because a mesh expects to run last. */
+  /**
+   * Finds or adds a plugin's entry. A new entry goes right after Weft's, because a mesh expects to
+   * run last.
+   */
   private static ObjectNode entry(ObjectNode list, String type) {
     ArrayNode entries = list.withArrayProperty("plugins");
     List<String> types = types(list);

@@ -20,7 +20,9 @@ final class CniPlugins {
   private final Path shippedBundle;
   private final Path directory;
 
-  /** Saves comparing megabytes on every pass. */
+  /**
+   * The modification time of each verified plugin, which saves comparing megabytes on every pass.
+   */
   private final Map<Path, FileTime> verified = new HashMap<>();
 
   CniPlugins(Path imageLib, Path directory) {
@@ -53,7 +55,10 @@ final class CniPlugins {
     }
   }
 
-  /** A link counts, since its target may be outside the pod's mount, as on k3s. */
+  /**
+   * Whether a plugin is installed. Any symlink counts, since its target may be outside the pod's
+   * mount, as on k3s.
+   */
   boolean has(String name) {
     Path file = directory.resolve(name);
     return Files.isSymbolicLink(file) || (Files.isRegularFile(file) && Files.isExecutable(file));

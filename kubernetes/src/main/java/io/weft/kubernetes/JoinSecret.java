@@ -22,10 +22,12 @@ import org.jspecify.annotations.Nullable;
 record JoinSecret(Secret object) {
   static final String NAME = "weft-join";
 
-  /** Has a worker token. Only admin nodes write it, and nobody claims it. */
+  /**
+   * The name of the Secret with the worker token. Only admin nodes write it, and no node claims it.
+   */
   static final String WORKER_NAME = "weft-join-worker";
 
-  /** The prefix of the clusters that nodes found. */
+  /** The name prefix of a cluster that a Kubernetes node has founded. */
   static final String FOUNDED = "k8s-";
 
   static JoinSecret read(KubernetesClient client, String name) {
@@ -63,7 +65,8 @@ record JoinSecret(Secret object) {
   }
 
   /**
-   * Derived, so that a founder recognizes its own claim after a crash, but never repeats a name.
+   * The name of the cluster that a node would found. It is deterministic, so that a founder
+   * recognizes its own claim after a crash, but it never repeats an earlier name.
    */
   String clusterFoundedBy(String node, Roster roster) {
     return FOUNDED
@@ -74,7 +77,7 @@ record JoinSecret(Secret object) {
                 + String.join("", roster.retired()));
   }
 
-  /** Fails if the Secret has changed since this version. */
+  /** Updates the Secret, or fails if it has changed since this version. */
   void replace(KubernetesClient client, String cluster, String token, List<String> seeds) {
     Map<String, String> values =
         Map.of("cluster", cluster, "token", token, "seeds", String.join(",", seeds));

@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
       "  weft kubernetes --node worker-1 --network kubernetes --subnet 10.244.0.0/16"
     })
 public final class KubernetesCommand implements CommandProvider, Callable<Integer> {
-  /** The client backs off to 32 times this. */
+  /** The initial reconnect delay. The client backs off to 32 times this. */
   private static final int RECONNECT_MILLIS = 250;
 
   private static final int MAX_HOST_NAME = 63;

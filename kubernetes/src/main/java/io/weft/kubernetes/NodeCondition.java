@@ -29,7 +29,10 @@ final class NodeCondition {
   private static final String TYPE = "NetworkUnavailable";
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
 
-  /** Each write wakes the loop, so a message that keeps changing would make it spin. */
+  /**
+   * The minimum time between updates of the condition's message. Each write wakes the loop, so a
+   * message that keeps changing would make it spin.
+   */
   private static final Duration MESSAGE_INTERVAL = Duration.ofSeconds(10);
 
   private record State(String status, String reason, String message) {}
@@ -75,7 +78,10 @@ final class NodeCondition {
     stopped = true;
   }
 
-  /** Best effort: an API server that is down must not hold up a restart. */
+  /**
+   * Reports that the agent has stopped. This is best effort, because an API server that is down
+   * must not delay a restart.
+   */
   void reportStopped() {
     stopUpdating();
     if (options.nodeCondition) {

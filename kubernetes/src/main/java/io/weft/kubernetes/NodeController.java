@@ -76,7 +76,10 @@ final class NodeController implements AutoCloseable {
   private long watchingNanos = System.nanoTime();
   private volatile boolean stopped;
 
-  /** False while the next agent may be 0.2.0, which never clears the condition. */
+  /**
+   * Whether to set the Node's condition on shutdown. False while the next agent may be 0.2.0, which
+   * never clears it.
+   */
   private volatile boolean reportsStop;
 
   private NodeController(
@@ -192,7 +195,10 @@ final class NodeController implements AutoCloseable {
     attempt(Step.ROLE, () -> roles.reconcile(state));
   }
 
-  /** Workers wait for the admins' token, because until then another founder may win. */
+  /**
+   * Publishes the join tokens. The worker token follows the admin token, because until then another
+   * founder may win.
+   */
   private void publishTokens(JoinSecret secret, ClusterState state) {
     tokens.reconcile(secret, state);
     if (options.adminLabel != null && !secret.token().isEmpty()) {
@@ -200,7 +206,10 @@ final class NodeController implements AutoCloseable {
     }
   }
 
-  /** A founder whose claim expired has no members and no network yet, so nothing is lost. */
+  /**
+   * Discards this node's cluster in favour of the Secret's, or throws if it is in use. A founder
+   * whose claim expired has no members and no network yet, so nothing is lost.
+   */
   private void yieldTo(JoinSecret secret, ClusterState state) {
     String cluster = state.identity().cluster();
     if (!cluster.startsWith(JoinSecret.FOUNDED)

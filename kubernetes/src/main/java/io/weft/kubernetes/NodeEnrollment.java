@@ -67,7 +67,10 @@ final class NodeEnrollment {
     arbiter = new NodeArbiter(node, System.nanoTime());
   }
 
-  /** Retries in this process, because the kubelet's restart backoff grows to minutes. */
+  /**
+   * Enrolls the node. Retries happen in this process, because the kubelet's restart backoff grows
+   * to minutes.
+   */
   void run() throws IOException, InterruptedException {
     // Whatever has outlived its identity would block the join.
     DiscardedState.discard(new HostFiles(Settings.load(config, flags).dataDir()));
@@ -160,7 +163,10 @@ final class NodeEnrollment {
     }
   }
 
-  /** A claim expires by this node's own clock, so clock skew does not matter. */
+  /**
+   * Throws while another node is founding the cluster. A claim expires by this node's own clock, so
+   * clock skew does not matter.
+   */
   private void requireUnclaimed(JoinSecret secret) {
     if (!secret.cluster().equals(claim)) {
       claim = secret.cluster();
@@ -171,7 +177,10 @@ final class NodeEnrollment {
     }
   }
 
-  /** The Secret may have been recreated under a running cluster, which will fill it again. */
+  /**
+   * Throws if one of the oldest nodes runs an agent. The Secret may have been recreated under a
+   * running cluster, which will fill it again.
+   */
   private void requireNoAgents() throws IOException {
     int port = Settings.load(config, flags).gossip().port();
     List<NodeAddress> oldest =

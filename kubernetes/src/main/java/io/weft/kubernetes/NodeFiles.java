@@ -15,7 +15,7 @@ final class NodeFiles {
     Files.move(stage(file, content, mode), file, StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** Fails if the file exists, even if another installer has only just created it. */
+  /** Creates a file, or fails if it exists, even if another installer has only just created it. */
   static void create(Path file, byte[] content, String mode) throws IOException {
     Path staged = stage(file, content, mode);
     try {

@@ -54,7 +54,10 @@ final class NodeMembership {
     problems.forEach(report);
   }
 
-  /** Reads the Node for each pod, because a watch can stay silent for minutes after a partition. */
+  /**
+   * Wraps a hook so that it refuses pods unless this Node is admitted. Reads the Node for each pod,
+   * because a watch can stay silent for minutes after a partition.
+   */
   PodHook guarding(PodHook hook) {
     return (namespace, name, uid) -> {
       requireAdmitted(NodeRoster.nodeUid(client, node));
@@ -128,7 +131,10 @@ final class NodeMembership {
     }
   }
 
-  /** The agent exits, and its next container enrolls again. Leaving first hands over any vote. */
+  /**
+   * Leaves the cluster and discards this host's state. The agent exits, and its next container
+   * enrolls again. Leaving first hands over any Raft vote.
+   */
   void discard(String cause) {
     if (stopping) {
       return;

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /** Promotes and demotes the nodes' hosts to match the admin label. */
 final class NodeRoles {
-  /** Enough for a node's pods even with small blocks. */
+  /** A worker's block quota, which is enough for a node's pods even with small blocks. */
   static final WorkerLimits LIMITS = new WorkerLimits(16, null, null, null, null, null);
 
   private static final Duration INTERVAL = Duration.ofSeconds(10);
@@ -57,7 +57,7 @@ final class NodeRoles {
     }
   }
 
-  /** Returns the failures. */
+  /** Assigns each host its role, and returns the failures. */
   private List<String> assign(ClusterState state, String label) {
     Map<NodeId, Roster.Entry> listed = NodeRoster.read(client).roster().hosts();
     Map<String, String> admins =

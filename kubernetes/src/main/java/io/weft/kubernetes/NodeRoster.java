@@ -60,13 +60,13 @@ record NodeRoster(String version, Roster roster) {
     }
   }
 
-  /** Empty if there is no such Node. */
+  /** Reads a Node's UID; empty if there is no such Node. */
   static String nodeUid(KubernetesClient client, String name) {
     var node = client.nodes().withName(name).get();
     return node == null ? "" : node.getMetadata().getUid();
   }
 
-  /** Returns false if the ConfigMap has changed since this version. */
+  /** Stores the next roster, or returns false if the ConfigMap has changed since this version. */
   boolean replace(KubernetesClient client, Roster next) {
     try {
       if (!next.equals(roster)) {

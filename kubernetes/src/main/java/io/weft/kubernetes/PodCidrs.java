@@ -23,10 +23,13 @@ record PodCidrs(IpPrefix subnet, @Nullable IpPrefix subnet6) {
   private static final String DEFAULT = "10.244.0.0/16";
   private static final String K3S_DEFAULT = "10.42.0.0/16";
 
-  /** Includes the settings of k3s's configuration file. */
+  /** The Node annotation with k3s's arguments, including the settings of its configuration file. */
   private static final String K3S_ARGUMENTS = "k3s.io/node-args";
 
-  /** kubeadm and Talos run the controller manager as a static pod. */
+  /**
+   * Detects the CIDRs from the Nodes and the controller manager, which kubeadm and Talos run as a
+   * static pod.
+   */
   static PodCidrs detect(KubernetesClient client) {
     List<Pod> controllerManagers =
         client
@@ -93,7 +96,7 @@ record PodCidrs(IpPrefix subnet, @Nullable IpPrefix subnet6) {
     return values;
   }
 
-  /** Kubernetes ignores host bits. */
+  /** Parses a CIDR and ignores its host bits, as Kubernetes does. */
   private static IpPrefix parse(String text) {
     try {
       IpPrefix prefix = IpPrefix.parse(text.strip());

@@ -29,16 +29,19 @@ final class PodMetadata {
   /** Replaces {@link #NAMESPACE} on a pod whose labels do not fit. */
   static final String OVERFLOW = OWN + "overflow";
 
-  /** With such labels, a pod could pose as a member of another namespace. */
+  /** The reserved label prefixes, with which a pod could pose as a member of another namespace. */
   private static final List<String> RESERVED =
       List.of(OWN, PolicyLabels.NAMESPACE, PolicyLabels.PORT);
 
-  /** Leaves room for the rest of the endpoint's gossip record. */
+  /** The size limit of a pod's labels, which leaves room for the rest of its gossip record. */
   private static final int LABEL_BYTES = 4_096;
 
   private PodMetadata() {}
 
-  /** If the labels do not all fit, keeps the {@link MetadataBudget#required} ones. */
+  /**
+   * Builds a pod's endpoint metadata. If the labels do not all fit, keeps the {@link
+   * MetadataBudget#required} ones.
+   */
   static Metadata of(
       Pod pod, Namespace namespace, NetworkPolicies policies, List<Service> services) {
     ObjectMeta meta = pod.getMetadata();

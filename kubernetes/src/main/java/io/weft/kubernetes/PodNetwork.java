@@ -33,10 +33,16 @@ final class PodNetwork {
   /** The file that the startup probe looks for. */
   private static final Path STARTED = Path.of("/tmp/weft-started");
 
-  /** The kubelet's own retries outlast shorter failures, such as an election. */
+  /**
+   * How long a failure must last before it is reported as blocking pods. The kubelet's own retries
+   * outlast shorter failures, such as an election.
+   */
   private static final Duration GRACE = Duration.ofSeconds(10);
 
-  /** Detection lists every Node, on every node. */
+  /**
+   * The time between attempts to detect the pod CIDRs. Detection is costly, since every node lists
+   * all Nodes.
+   */
   private static final Duration DETECTION_INTERVAL = Duration.ofSeconds(30);
 
   private final KubernetesClient client;
@@ -98,7 +104,7 @@ final class PodNetwork {
     }
   }
 
-  /** The files come last, because they make a new node Ready. */
+  /** Prepares the pod network. The CNI files come last, because they make a new node Ready. */
   private Network prepare() throws IOException {
     if (calls.registry(registry -> registry.network(options.network)).isEmpty()) {
       create();
@@ -165,7 +171,10 @@ final class PodNetwork {
     return detected;
   }
 
-  /** Checked first, because the subnet cannot be corrected once the network exists. */
+  /**
+   * Throws if the subnet overlaps one of the node's interfaces. This is checked first, because the
+   * subnet cannot be corrected once the network exists.
+   */
   private static void requireUnused(@Nullable String subnet) {
     if (subnet == null) {
       return;

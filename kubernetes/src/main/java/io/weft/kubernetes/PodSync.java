@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 /** Labels this node's pod endpoints before their first packet, and keeps the labels current. */
 record PodSync(KubernetesClient client, CoreClient calls, PolicySource policies, CniFiles files)
     implements PodHook {
-  /** Reads from the API server: the kubelet's watch may be ahead of this node's caches. */
+  /**
+   * Reads a pod from the API server, because the kubelet's watch may be ahead of this node's
+   * caches.
+   */
   @Override
   public Metadata describe(String namespace, String name, String uid) {
     try {
@@ -69,7 +72,10 @@ record PodSync(KubernetesClient client, CoreClient calls, PolicySource policies,
     updates.forEach(CompletableFuture::join); // last, so that one refusal does not block other pods
   }
 
-  /** With its previous labels, a pod could escape a policy. */
+  /**
+   * Relabels an endpoint, or isolates it if the new labels are refused. With its previous labels, a
+   * pod could escape a policy.
+   */
   private CompletableFuture<LocalEndpoint> relabelOrIsolate(
       LocalEndpoint endpoint, Metadata metadata) {
     return relabel(endpoint, metadata)
@@ -107,7 +113,10 @@ record PodSync(KubernetesClient client, CoreClient calls, PolicySource policies,
         calls.services(ServiceQueries::balancedServices));
   }
 
-  /** A StatefulSet reuses names, hence the UID. Some runtimes do not pass one. */
+  /**
+   * A pod's metadata; empty if the pod is unknown or has another UID. A StatefulSet reuses names,
+   * so the UID is compared if the runtime passes one.
+   */
   private Optional<Metadata> metadata(
       @Nullable Pod pod,
       @Nullable Namespace namespace,
@@ -119,7 +128,10 @@ record PodSync(KubernetesClient client, CoreClient calls, PolicySource policies,
         : Optional.empty();
   }
 
-  /** The bandwidth plugin cannot limit a pod's egress if the agent has set any limit on it. */
+  /**
+   * Lifts the agent's bandwidth limits for a pod whose egress the bandwidth plugin limits. That
+   * plugin fails if the agent has set any limit on the pod.
+   */
   private Pod withoutConflictingLimits(Pod pod) {
     String egress = "kubernetes.io/egress-bandwidth";
     if (!files.pluginLimitsEgress(pod.getMetadata().getAnnotations().containsKey(egress))) {

@@ -45,7 +45,7 @@ final class PolicyCache {
     return contents;
   }
 
-  /** Whether it has every namespace, from a list or from the previous agent. */
+  /** Whether the cache has every namespace, from a list or from the previous agent. */
   boolean isComplete() {
     return complete;
   }

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class PolicyEvents {
   private static final Logger LOG = LoggerFactory.getLogger("weft");
 
-  /** By default, the API server deletes an Event after an hour. */
+  /** How often an Event is repeated. By default, the API server deletes an Event after an hour. */
   private static final Duration REPEAT = Duration.ofMinutes(15);
 
   private static final Duration RETRY = Duration.ofSeconds(30);
@@ -46,7 +46,10 @@ final class PolicyEvents {
     this.node = node;
   }
 
-  /** {@code failures} has the causes by policy ID. */
+  /**
+   * Creates the Events for policies that are not in force. {@code failures} has the causes by
+   * policy ID.
+   */
   void report(Map<String, String> failures, PolicyIndex policies) {
     long now = System.nanoTime();
     sent.entrySet()
@@ -76,7 +79,9 @@ final class PolicyEvents {
     retryNanos = now;
   }
 
-  /** Every node derives the same name, so each version of a policy gets one Event. */
+  /**
+   * Creates an Event. Every node derives the same name, so each version of a policy gets one Event.
+   */
   private void create(NetworkPolicy source, String cause) {
     ObjectMeta meta = source.getMetadata();
     String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();

@@ -37,7 +37,10 @@ final class PolicyJournal {
     this.generation = generation;
   }
 
-  /** Empty if the file is missing or damaged, or if another agent has run since it was written. */
+  /**
+   * Loads the previous agent's policies. Empty if the file is missing or damaged, or if another
+   * agent has run since it was written.
+   */
   Optional<PolicyIndex> load() {
     try {
       ByteBuffer in = ByteBuffer.wrap(Files.readAllBytes(file));
@@ -64,7 +67,9 @@ final class PolicyJournal {
     }
   }
 
-  /** On failure it deletes the file, which would otherwise restore revoked rules. */
+  /**
+   * Saves the policies. A failure deletes the file, which would otherwise restore revoked rules.
+   */
   void save(PolicyIndex policies) throws IOException {
     PolicyIndex before = saved;
     saved = null;
@@ -117,7 +122,7 @@ final class PolicyJournal {
     return policies;
   }
 
-  /** Inverted, so that zeros are not a valid batch. */
+  /** A batch's checksum, inverted so that a run of zeros is not a valid batch. */
   private static int checksum(ByteBuffer bytes) {
     return ~StateFiles.checksum(bytes);
   }

@@ -99,7 +99,10 @@ final class PolicyLoop implements AutoCloseable {
     }
   }
 
-  /** A host whose records have not arrived, such as one that is joining, changes nothing. */
+  /**
+   * Whether some host needs copies of the policies in the registry. A host whose gossip records
+   * have not arrived, such as one that is joining, does not change the result.
+   */
   private static boolean needsCopies(ClusterQueries core, boolean copied) {
     Map<NodeId, Boolean> outside =
         core.members().stream()

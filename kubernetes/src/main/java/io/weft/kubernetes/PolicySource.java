@@ -83,7 +83,10 @@ final class PolicySource implements AgentExtension, AutoCloseable {
     return List.of(input());
   }
 
-  /** Without the label, the coordinator would copy the policies for this host. */
+  /**
+   * Labels this host as one that watches the API server. Without the label, the coordinator would
+   * copy the policies for this host.
+   */
   @Override
   public Map<String, String> labels() {
     return Map.of(ClusterState.WATCHING, "false");

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class PolicySync {
   private static final int MAX_WRITES_PER_PASS = 50;
 
-  /** Each call may block, or throw to end the pass. */
+  /** Access to the registry and the API server. Each call may block, or throw to end the pass. */
   interface Backend {
     PolicyIndex stored();
 
@@ -42,7 +42,7 @@ final class PolicySync {
     /** The watched policies, with this namespace read from the API server again. */
     PolicyIndex refresh(String namespace);
 
-    /** Returns the registry's refusal, if any. */
+    /** Submits a command, and returns the registry's refusal, if any. */
     Optional<String> submit(RegistryCommand command);
 
     Set<String> namespacesWithEndpoints();
@@ -82,7 +82,7 @@ final class PolicySync {
     dirty.addAll(rejected.keySet());
   }
 
-  /** One pass towards a copy of each policy. */
+  /** Runs one pass that copies the watched policies into the registry. */
   void copy(PolicyIndex watched) {
     pass(watched, backend::refresh);
     if (dirty.isEmpty()) {
@@ -93,7 +93,10 @@ final class PolicySync {
     }
   }
 
-  /** One pass towards only the placeholder, which protects the next host that joins. */
+  /**
+   * Runs one pass that removes the copies. The placeholder stays, to protect the next host that
+   * joins.
+   */
   void clear() {
     Optional<String> refusal = setPlaceholder(isolateAll);
     pass(PolicyIndex.EMPTY, _ -> PolicyIndex.EMPTY);
@@ -141,7 +144,10 @@ final class PolicySync {
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
-  /** Allow rules, then default denies, then removals: no gap in either direction. */
+  /**
+   * Replaces a namespace's copies: allow rules first, then default denies, then removals. In this
+   * order no traffic is briefly allowed or denied by mistake.
+   */
   private void replace(String namespace, Set<Policy> stored, Set<Policy> desired) {
     List<Policy> missing =
         desired.stream()
@@ -192,7 +198,10 @@ final class PolicySync {
     var _ = backend.submit(new PolicyCommands.RemovePolicy(id)); // may be gone already
   }
 
-  /** Copies leave room for the placeholder, and parts for other namespaces' default denies. */
+  /**
+   * Whether the registry has room for a copy. Every copy must leave room for the placeholder, and
+   * the parts of a split policy also for other namespaces' default denies.
+   */
   private boolean hasRoom(Policy policy) {
     PolicyIndex before = backend.stored().without(isolateAll.id());
     PolicyIndex after = before.with(EncodedPolicy.of(policy));
@@ -204,7 +213,10 @@ final class PolicySync {
                 share * (RegistryLimits.MAX_POLICIES_BYTES - RegistryLimits.MAX_POLICY_BYTES));
   }
 
-  /** 0.2.0 fills the registry to the last entry. */
+  /**
+   * Whether the registry is too full to add the placeholder. Release 0.2.0 fills it to the last
+   * entry.
+   */
   private boolean lacksPlaceholderSlot() {
     PolicyIndex stored = backend.stored();
     return stored.size() >= backend.capacity() && stored.get(isolateAll.id()).isEmpty();

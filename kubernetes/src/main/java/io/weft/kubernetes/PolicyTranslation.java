@@ -33,12 +33,12 @@ import org.jspecify.annotations.Nullable;
 record PolicyTranslation(String network) {
   private static final String PREFIX = Policy.KUBERNETES_PREFIX;
 
-  /** Leaves room for a part's digest. */
+  /** The length limit of a policy's name, which leaves room for the digest in a part's name. */
   private static final int MAX_NAME = 230;
 
   private static final int PEERS_PER_PART = 16;
 
-  /** Every node holds every policy. */
+  /** The size limit of one policy, needed because every node holds every policy. */
   private static final int MAX_BYTES = 131_072;
 
   private static final String PENDING = PREFIX + "pending";
@@ -55,7 +55,7 @@ record PolicyTranslation(String network) {
         : Optional.empty();
   }
 
-  /** Whether it comes from Kubernetes, and not from an operator. */
+  /** Whether the policy comes from Kubernetes, and not from an operator. */
   boolean isTranslated(Policy policy) {
     return namespaceOf(policy).isPresent() || policy.id().equals(network + "/" + PENDING);
   }
@@ -64,13 +64,13 @@ record PolicyTranslation(String network) {
     return network + "/" + name(source);
   }
 
-  /** By ID. */
+  /** A namespace's translated policies, by ID. */
   Map<String, StoredPolicy> inNamespace(PolicyIndex policies, String namespace) {
     String prefix = network + "/" + PREFIX + namespace + "_";
     return policies.byId().range(prefix, prefix + Character.MAX_VALUE);
   }
 
-  /** Stands in for policies that are not known yet. */
+  /** Builds the placeholder policy that isolates all pods while their policies are unknown. */
   Policy isolateAll() {
     return pending(withinAny(LabelSelector.ALL));
   }
@@ -106,7 +106,10 @@ record PolicyTranslation(String network) {
     return new Policy(PENDING, network, select, CLOSED, true);
   }
 
-  /** If the rules cannot be expressed, says why and still isolates the selected pods. */
+  /**
+   * Translates a policy. If its rules cannot be expressed, the result says why and still isolates
+   * the selected pods.
+   */
   Result translate(NetworkPolicy source) {
     try {
       Policy whole = read(source, source.getSpec());
@@ -119,7 +122,10 @@ record PolicyTranslation(String network) {
     }
   }
 
-  /** Isolates the whole namespace if not even the selector can be read. */
+  /**
+   * Translates a policy without its rules. If not even its selector can be read, the result
+   * isolates the whole namespace.
+   */
   private Policy closed(NetworkPolicy source) {
     try {
       NetworkPolicySpec spec = source.getSpec();
@@ -157,7 +163,7 @@ record PolicyTranslation(String network) {
         MAX_NAME);
   }
 
-  /** Whether it is one rule of a split policy, which isolates the pods without it. */
+  /** Whether the entry is one rule of a split policy, which isolates the pods without it. */
   static boolean isPart(Policy policy) {
     return policy.name().chars().filter(c -> c == '_').count() > 2;
   }
@@ -214,7 +220,8 @@ record PolicyTranslation(String network) {
   }
 
   /**
-   * "All namespaces" excludes the nodes' gateways, and so the outside traffic that they masquerade.
+   * Restricts a selector to pods of any namespace. This excludes the nodes' gateways, and so the
+   * outside traffic that they masquerade.
    */
   private static LabelSelector withinAny(LabelSelector pods) {
     List<LabelSelector.Expression> all = new ArrayList<>(pods.expressions());
@@ -225,8 +232,8 @@ record PolicyTranslation(String network) {
   }
 
   /**
-   * Policies are additive, so one that is too large for a registry entry equals the sum of its
-   * rules.
+   * Splits a policy that is too large for one registry entry. Policies are additive, so the parts
+   * together allow the same traffic.
    */
   private List<Policy> split(Policy whole) {
     List<Policy> parts = new ArrayList<>(List.of(withoutRules(whole)));
@@ -254,7 +261,7 @@ record PolicyTranslation(String network) {
                     .map(ports -> Policy.Rule.parse(peers, ports)));
   }
 
-  /** An empty list means "any", so it is a chunk too. */
+  /** Splits a list into chunks. An empty list means "any", so it yields one empty chunk. */
   private static <T> Stream<List<T>> chunks(List<T> items, int size) {
     return items.isEmpty() ? Stream.of(items) : items.stream().gather(Gatherers.windowFixed(size));
   }

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class PolicyWatch implements AutoCloseable {
   private static final long PAGE_SIZE = 100;
 
-  /** A watch whose server has vanished without closing it looks idle. */
+  /**
+   * How often the watch is reopened. A watch whose server has vanished without closing it looks
+   * idle.
+   */
   private static final long RENEW_SECONDS = 60;
 
   private static final long RETRY_MILLIS = 2_000;

@@ -22,7 +22,10 @@ final class TokenPublisher {
   private final ApiClient api;
   private final Role role;
 
-  /** Kept, so that failing writes do not fill the registry with tokens. */
+  /**
+   * The last token created. It is reused, so that failing writes to the Secret do not fill the
+   * registry with tokens.
+   */
   private String created = "";
 
   TokenPublisher(KubernetesClient client, CoreClient calls, ApiClient api, Role role) {

@@ -62,7 +62,7 @@ final class Watches implements AutoCloseable {
     return policies.failure().orElse(lastFailure);
   }
 
-  /** Empty if the Node does not exist. */
+  /** This Node's UID; empty if the Node does not exist. */
   String nodeUid() {
     return node().map(own -> own.getMetadata().getUid()).orElse("");
   }
