@@ -76,6 +76,7 @@ public final class AliasController implements Controller {
     for (InetAddress address : contested) {
       List<NodeId> hosts = claimants(address);
       if (hosts.size() > 1 && areDistinctMachines(hosts)) {
+        protectIncumbentWorker(hosts);
         hosts.stream()
             .filter(id -> !directory.isAliased(id))
             .sorted(Comparator.comparing(this::standing).thenComparingLong(this::joinedMillis))
@@ -89,6 +90,28 @@ public final class AliasController implements Controller {
       aliased.removeIf(this::isGone);
       unsaved = !context.out().saveAliased(List.copyOf(aliased));
     }
+  }
+
+  /**
+   * A private address is not exclusive, so an admin that arrives behind a NAT must not take it from
+   * a worker, whose tunnel would lose its keys. A worker's report of a NAT does not count.
+   */
+  private void protectIncumbentWorker(List<NodeId> hosts) {
+    List<NodeId> peers =
+        hosts.stream().filter(id -> !id.equals(context.self) && !directory.isAliased(id)).toList();
+    if (peers.stream().anyMatch(id -> standing(id) == Standing.INCUMBENT)) {
+      for (NodeId id : peers) {
+        if (!isWorker(id) && !hadAddress(id) && seemsBehindNat(id)) {
+          alias(id);
+        }
+      }
+    }
+  }
+
+  /** A new host sends its host record before it learns of its NAT, so its link counts too. */
+  private boolean seemsBehindNat(NodeId id) {
+    return cluster.routing().behindNat(id)
+        || cluster.links().source(id).filter(ip -> !directory.isAt(id, ip)).isPresent();
   }
 
   private List<NodeId> claimants(InetAddress address) {
@@ -126,9 +149,14 @@ public final class AliasController implements Controller {
         && directory.member(id).filter(Member::present).isEmpty()) {
       return Standing.REPLACED;
     }
+    return hadAddress(id) ? Standing.INCUMBENT : Standing.NEWCOMER;
+  }
+
+  /** Whether the peer already had its address when aliases were last assigned. */
+  private boolean hadAddress(NodeId id) {
     InetAddress address = Objects.requireNonNull(directory.host(id)).vtep();
     HostRecord former = formerHosts.get(id);
-    return former != null && former.vtep().equals(address) ? Standing.INCUMBENT : Standing.NEWCOMER;
+    return former != null && former.vtep().equals(address);
   }
 
   private int espPort(NodeId id) {
