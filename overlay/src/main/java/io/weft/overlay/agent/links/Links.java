@@ -303,6 +303,11 @@ public final class Links {
     return seeds.responders();
   }
 
+  /** The seed address where the peer answered, unless it is known to advertise that address. */
+  public Optional<PeerAddress> seedAddress(NodeId peer) {
+    return seeds.answeredAt(peer);
+  }
+
   /** Checks a suspect's port. Only its neighbours do, or a large cluster would flood it. */
   public void checkPort(Member suspect) {
     NodeId peer = suspect.id();

@@ -66,6 +66,10 @@ final class SeedDials {
     return List.copyOf(answeredAt.keySet());
   }
 
+  Optional<PeerAddress> answeredAt(NodeId peer) {
+    return Optional.ofNullable(answeredAt.get(peer));
+  }
+
   PeerAddress address(NodeId peer, PeerAddress advertised) {
     return answeredAt.getOrDefault(peer, advertised);
   }
