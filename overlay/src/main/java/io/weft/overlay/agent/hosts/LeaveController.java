@@ -34,10 +34,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaveController implements Controller {
   /**
-   * The wait for a replacement voter. Afterwards the host leaves as soon as the others have a
-   * quorum without it.
+   * How long the caller waits for the handover, and how long a host that has not finished joining
+   * the voters must be dispensable before it exits without a confirmed removal.
    */
   static final long HANDOVER_MILLIS = 15_000;
+
+  /** How long a voter must be dispensable before it exits without a confirmed removal. */
+  static final long UNCONFIRMED_MILLIS = 60_000;
 
   /** The timeout for removing the endpoints' interfaces. */
   static final long EMPTY_MILLIS = Detachments.REMOVE_MILLIS;
@@ -64,6 +67,7 @@ public final class LeaveController implements Controller {
   private long emptyDeadlineNanos = Long.MAX_VALUE;
   private long checkedIndex = -1;
   private long handoverDeadlineNanos = Long.MAX_VALUE;
+  private long dispensableSinceNanos = Long.MAX_VALUE;
   private final PendingRelease pendingRelease;
   private @Nullable Reply<NodeId> reply;
 
@@ -238,7 +242,9 @@ public final class LeaveController implements Controller {
             // A failed host may only be partitioned, and would be left without a registry.
             && !hasActiveHosts(replica.view());
     boolean late = handoverDeadlineNanos <= context.now();
-    boolean handedOver = !voters.mayHaveVote() || alone || (late && voters.dispensable());
+    dispensableSinceNanos =
+        voters.dispensable() ? Math.min(dispensableSinceNanos, context.now()) : Long.MAX_VALUE;
+    boolean handedOver = !voters.mayHaveVote() || alone || mayExitUnconfirmed();
     // An engine that waits for its disk is stopped, but may still have a vote.
     if (handedOver && voters.logFailure() == null && !mustPassCaKey(replica.view(), context.self)) {
       phase = Phase.ANNOUNCING;
@@ -247,6 +253,16 @@ public final class LeaveController implements Controller {
       handoverDeadlineNanos = context.inMillis(POLL_MILLIS);
       reportBlocked();
     }
+  }
+
+  /**
+   * Exiting while still in the Raft configuration is a last resort. This host cannot see pending
+   * removals of other voters, after which the quorum may need its vote (INV-MEM-5), so it allows
+   * them time to commit or expire.
+   */
+  private boolean mayExitUnconfirmed() {
+    long millis = voters.engineServes() ? UNCONFIRMED_MILLIS : HANDOVER_MILLIS;
+    return dispensableSinceNanos <= context.now() - millis * HostContext.NANOS_PER_MILLI;
   }
 
   @Override
@@ -258,15 +274,20 @@ public final class LeaveController implements Controller {
     Reply<NodeId> caller = reply;
     if (caller != null) {
       reply = null;
-      caller.refused(
-          new Refusal(
-              Refusal.Kind.NO_QUORUM,
-              "this host's blocks were released, but the registry has no quorum without its vote, or no CA key without its copy; the"
-                  + " agent will stop once other voters are reachable"
-                  + (voters.status().voterIds().size() == 1
-                      ? ", or all other hosts are removed with 'weft node remove'"
-                      : "")));
+      caller.refused(new Refusal(Refusal.Kind.NO_QUORUM, blockedMessage()));
     }
+  }
+
+  private String blockedMessage() {
+    if (voters.dispensable() && !mustPassCaKey(replica.view(), context.self)) {
+      return "this host's blocks were released, but its removal from the voters is not confirmed"
+          + " yet; keep the agent running until it stops by itself";
+    }
+    return "this host's blocks were released, but the registry has no quorum without its vote, or no CA key without its copy; the"
+        + " agent will stop once other voters are reachable"
+        + (voters.status().voterIds().size() == 1
+            ? ", or all other hosts are removed with 'weft node remove'"
+            : "");
   }
 
   /** Whether this attempt has not yet sent a release, so a committed one must be earlier. */
