@@ -76,8 +76,8 @@ public final class BandwidthManager implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
-    boolean resync = scope == ReconcileDepth.RESYNC;
+  public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
+    boolean resync = depth == ReconcileDepth.RESYNC;
     Set<String> wasUndecided = undecided;
     undecided = undecidedQueues(desired);
     if (replan(desired) || !undecided.equals(wasUndecided)) {

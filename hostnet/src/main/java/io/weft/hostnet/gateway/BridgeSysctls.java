@@ -62,7 +62,7 @@ public final class BridgeSysctls implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
     Map<String, LinkState> links = host.snapshot().links();
     List<Bridge> bridges = new ArrayList<>();
     List<Integer> reversed = new ArrayList<>();
@@ -99,7 +99,7 @@ public final class BridgeSysctls implements Manager {
                 inherited && !ipv6 ? Optional.empty() : Optional.of(ipv6)));
       }
     }
-    if (scope != ReconcileDepth.CHANGES || !bridges.equals(applied)) {
+    if (depth != ReconcileDepth.CHANGES || !bridges.equals(applied)) {
       applied = bridges;
       bridges.forEach(this::write);
       // For clients of localhost. The gateway's rules guard it, and it goes with the gateway.

@@ -49,9 +49,9 @@ public final class GatewayBridges implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
     List<GatewayRules> gateways = access.guarded();
-    if (scope == ReconcileDepth.CHANGES && gateways.equals(applied)) {
+    if (depth == ReconcileDepth.CHANGES && gateways.equals(applied)) {
       return ApplyReport.UNCHANGED;
     }
     applied = gateways;

@@ -74,14 +74,14 @@ public final class HostAccess implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
     List<GatewayRules> before = gateways;
     gateways = gatewaysOf(desired);
     idle &= gateways.isEmpty();
     boolean sameClients = !trackClients(desired.published());
     // The uplink guard drops the traffic of whoever enabled forwarding, so that cannot wait.
     boolean current =
-        scope == ReconcileDepth.CHANGES
+        depth == ReconcileDepth.CHANGES
             && sameClients
             && gateways.equals(before)
             && !forwarding.superseded();

@@ -60,10 +60,10 @@ public final class HostInterfaces implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
-    if (scope == ReconcileDepth.CHANGES
+  public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
+    if (depth == ReconcileDepth.CHANGES
         || !access.inForce()
-        || (scope == ReconcileDepth.DRIFT && access.links().equals(intact))) {
+        || (depth == ReconcileDepth.DRIFT && access.links().equals(intact))) {
       return ApplyReport.UNCHANGED;
     }
     addresses.clear();

@@ -88,8 +88,8 @@ public final class HostIsolation implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
-    if (!installed && unsupported != null && scope != ReconcileDepth.RESYNC) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
+    if (!installed && unsupported != null && depth != ReconcileDepth.RESYNC) {
       throw unsupported; // a kernel that lacks a module runs modprobe at each attempt
     }
     try {

@@ -68,7 +68,7 @@ public final class PublishedPorts implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
     Set<String> dirty = new TreeSet<>();
     Set<PortMapping> changed = new HashSet<>();
     desired
@@ -86,7 +86,7 @@ public final class PublishedPorts implements Manager {
     planned = desired.published();
     Map<Integer, List<IpPrefix>> before = subnets;
     subnets = gatewaySubnets(desired);
-    if (scope != ReconcileDepth.CHANGES || !subnets.equals(before)) {
+    if (depth != ReconcileDepth.CHANGES || !subnets.equals(before)) {
       planned.keySet().stream().filter(id -> hasPorts(planned.get(id))).forEach(dirty::add);
       dirty.addAll(tables.keySet());
     }

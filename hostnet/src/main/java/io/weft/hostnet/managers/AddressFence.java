@@ -43,7 +43,7 @@ public final class AddressFence implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
     try {
       return reconcile(desired.expiry())
           ? ApplyReport.repaired(List.of("the table " + TABLE.name() + " was modified or deleted"))

@@ -73,14 +73,14 @@ public final class PolicyEnforcer {
   }
 
   /** Applies what has changed, and repairs drift. */
-  public ApplyReport apply(DesiredState planned, ReconcileDepth scope) {
+  public ApplyReport apply(DesiredState planned, ReconcileDepth depth) {
     DesiredPolicy desired = budget.fit(planned.policy());
     DesiredState state = planned.withPolicy(desired);
-    if (onHost != null && scope == ReconcileDepth.RESYNC) {
+    if (onHost != null && depth == ReconcileDepth.RESYNC) {
       onHost.retryRejected();
     }
     boolean wasHostSide = hostSide();
-    followModules(state, scope);
+    followModules(state, depth);
     active |= !desired.rollbackPossible();
     rejects.update(desired, kernel, hostSide());
     ApplyReport report =
@@ -150,10 +150,10 @@ public final class PolicyEnforcer {
    * Updates the known kernel features as modules are loaded. It probes rarely, since a kernel that
    * lacks a module runs modprobe each time.
    */
-  private void followModules(DesiredState state, ReconcileDepth scope) {
+  private void followModules(DesiredState state, ReconcileDepth depth) {
     if (kernel.bridgeTables() && !kernel.hostSide()) {
       boolean loaded = BrNetfilterModule.isLoaded();
-      if (loaded != brNetfilterLoaded || scope == ReconcileDepth.RESYNC) {
+      if (loaded != brNetfilterLoaded || depth == ReconcileDepth.RESYNC) {
         brNetfilterLoaded = loaded;
         kernel = kernel.tracking(probe.get().conntrack());
       }

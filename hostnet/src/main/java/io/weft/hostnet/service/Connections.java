@@ -68,8 +68,8 @@ final class Connections {
   }
 
   /** Starts the purges. A failed one is costly, so only a resync repeats it. */
-  void update(List<ServiceNetwork> networks, ReconcileDepth scope) {
-    if (scope == ReconcileDepth.RESYNC && !failures().isEmpty()) {
+  void update(List<ServiceNetwork> networks, ReconcileDepth depth) {
+    if (depth == ReconcileDepth.RESYNC && !failures().isEmpty()) {
       retrying = true;
       applied = List.of();
       udpChecked = false;

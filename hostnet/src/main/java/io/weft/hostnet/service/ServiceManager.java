@@ -63,9 +63,9 @@ public final class ServiceManager implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
     List<ServiceNetwork> networks = desired.services().orElse(null);
-    if (networks == null || (networks.isEmpty() && idle && scope != ReconcileDepth.RESYNC)) {
+    if (networks == null || (networks.isEmpty() && idle && depth != ReconcileDepth.RESYNC)) {
       return ApplyReport.UNCHANGED.and(connections.failures());
     }
     idle = false;
@@ -85,7 +85,7 @@ public final class ServiceManager implements Manager {
       rendered = networks;
     }
     Map<String, LinkState> now = host.snapshot().links();
-    boolean dirty = changed || scope != ReconcileDepth.CHANGES || !now.equals(links);
+    boolean dirty = changed || depth != ReconcileDepth.CHANGES || !now.equals(links);
     links = now;
     if (dirty) {
       requireBrNetfilter(networks);
@@ -98,7 +98,7 @@ public final class ServiceManager implements Manager {
     }
     if (dirty || repaired) {
       onBridges(networks, bridges::announce);
-      connections.update(networks, scope);
+      connections.update(networks, depth);
     }
     idle = networks.isEmpty();
     return ApplyReport.repaired(

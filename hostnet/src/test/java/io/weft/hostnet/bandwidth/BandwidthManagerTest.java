@@ -72,7 +72,7 @@ class BandwidthManagerTest {
   }
 
   /** Applies a plan with one network and endpoint for each of the limits. */
-  private ApplyReport apply(ReconcileDepth scope, Bandwidth... limits) {
+  private ApplyReport apply(ReconcileDepth depth, Bandwidth... limits) {
     List<DesiredNetwork> networks = new ArrayList<>();
     for (int vni = 1; vni <= limits.length; vni++) {
       LocalPort port = new LocalPort("%011d".formatted(vni), MacAddress.ZERO, "", limits[vni - 1]);
@@ -82,7 +82,7 @@ class BandwidthManagerTest {
         DesiredState.empty(InetAddress.getLoopbackAddress())
             .withNetworks(networks)
             .withPolicy(policy);
-    return host.call(() -> manager.apply(desired, scope));
+    return host.call(() -> manager.apply(desired, depth));
   }
 
   private void enforce(Bandwidth... limits) {

@@ -103,11 +103,11 @@ abstract class HostNetworkingContract {
                 new EndpointRoutes(host)));
   }
 
-  void apply(ReconcileDepth scope) {
-    assertThat(attempt(scope)).isEmpty();
+  void apply(ReconcileDepth depth) {
+    assertThat(attempt(depth)).isEmpty();
   }
 
-  Map<String, ApplyFailure> attempt(ReconcileDepth scope) {
+  Map<String, ApplyFailure> attempt(ReconcileDepth depth) {
     var local =
         PersistentMap.index(
             ports.values().stream().map(FilterNetwork.Port::port).toList(), LocalPort::deviceName);
@@ -130,7 +130,7 @@ abstract class HostNetworkingContract {
     assertThat(
             new Reconciler(7943, true).reconcile(host, VxlanFactory.IN_PLACE, desired).failures())
         .isEmpty();
-    ApplyReport report = managers.apply(desired, scope);
+    ApplyReport report = managers.apply(desired, depth);
     repairs = report.damage();
     assertThat(report.failures()).isEmpty();
     return managers.degraded();

@@ -163,8 +163,8 @@ public final class DataPlaneWorker implements AutoCloseable {
   }
 
   /** Requests a pass. Thread-safe. */
-  public void kernelChanged(ReconcileDepth scope) {
-    schedule.notified(System.nanoTime(), scope);
+  public void kernelChanged(ReconcileDepth depth) {
+    schedule.notified(System.nanoTime(), depth);
     wakeups.release();
   }
 
@@ -334,22 +334,22 @@ public final class DataPlaneWorker implements AutoCloseable {
     }
     Plan plan = current;
     long start = System.nanoTime();
-    ReconcileDepth scope = schedule.take(start, fresh != null);
-    if (plan == null || scope == null) {
+    ReconcileDepth depth = schedule.take(start, fresh != null);
+    if (plan == null || depth == null) {
       return;
     }
-    apply(plan, fresh != null, scope);
+    apply(plan, fresh != null, depth);
     long end = System.nanoTime();
-    timings.accept(scope, end - start);
+    timings.accept(depth, end - start);
     schedule.finished(end, managers.needsRetry(), fresh != null || managers.needsPolling());
   }
 
-  private void apply(Plan plan, boolean fresh, ReconcileDepth scope) {
+  private void apply(Plan plan, boolean fresh, ReconcileDepth depth) {
     List<PlanFailure> failures = new ArrayList<>();
     List<String> lines = new ArrayList<>();
     Set<InetAddress> pendingBefore = keysPending;
     try {
-      ApplyReport report = managers.apply(plan.desired(), scope);
+      ApplyReport report = managers.apply(plan.desired(), depth);
       keysPending = report.keysPending();
       for (ApplyFailure failure : report.failures()) {
         lines.add(failure.text());

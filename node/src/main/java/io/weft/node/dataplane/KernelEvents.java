@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** Reports changes in the calling thread's network namespace, by the scope that finds them. */
+/** Reports changes in the calling thread's network namespace, by the depth that finds them. */
 public final class KernelEvents implements AutoCloseable {
   /**
    * The delay that batches notifications. Notifications come in bursts, mostly from Weft's own
@@ -42,7 +42,7 @@ public final class KernelEvents implements AutoCloseable {
     }
   }
 
-  private void watch(int protocol, int groups, ReconcileDepth scope) {
+  private void watch(int protocol, int groups, ReconcileDepth depth) {
     try {
       watches.add(
           NetlinkWatch.open(
@@ -50,7 +50,7 @@ public final class KernelEvents implements AutoCloseable {
               groups,
               () -> {
                 LockSupport.parkNanos(DEBOUNCE_NANOS);
-                listener.accept(scope);
+                listener.accept(depth);
               }));
     } catch (LibcException e) {
       if (e.errno() != Errno.EPROTONOSUPPORT) {

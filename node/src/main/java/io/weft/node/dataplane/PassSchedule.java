@@ -39,8 +39,8 @@ final class PassSchedule {
     resyncNanos = now + DataPlane.RESYNC.toNanos();
   }
 
-  synchronized void notified(long now, ReconcileDepth scope) {
-    if (scope == ReconcileDepth.CHANGES) {
+  synchronized void notified(long now, ReconcileDepth depth) {
+    if (depth == ReconcileDepth.CHANGES) {
       entriesChanged = !retrying; // or a failing change could trigger itself
     } else {
       checkNanos = Math.min(checkNanos, Math.max(now, checkedNanos + DRIFT_NANOS));
@@ -49,22 +49,22 @@ final class PassSchedule {
 
   /** The pass to run now, or null. */
   synchronized @Nullable ReconcileDepth take(long now, boolean newPlan) {
-    ReconcileDepth scope =
+    ReconcileDepth depth =
         newPlan || entriesChanged || now >= guardNanos ? ReconcileDepth.CHANGES : null;
     entriesChanged = false;
     if (now >= checkNanos + (newPlan ? YIELD_NANOS : 0)) {
-      scope = ReconcileDepth.DRIFT;
+      depth = ReconcileDepth.DRIFT;
       if (now >= resyncNanos) {
-        scope = ReconcileDepth.RESYNC;
+        depth = ReconcileDepth.RESYNC;
         resyncNanos = now + DataPlane.RESYNC.toNanos();
       }
       checkedNanos = now;
       checkNanos = Math.min(now + IDLE_NANOS, resyncNanos);
     }
-    if (scope != null) {
+    if (depth != null) {
       guardNanos = now + GUARD_NANOS;
     }
-    return scope;
+    return depth;
   }
 
   /** Records whether the pass left work undone, and whether it needs a check for another reason. */

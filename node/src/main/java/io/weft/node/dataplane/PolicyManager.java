@@ -40,8 +40,8 @@ final class PolicyManager implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
-    ApplyReport report = enforcer.apply(desired, scope);
+  public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
+    ApplyReport report = enforcer.apply(desired, depth);
     stale = enforcer.isStale(desired);
     SortedMap<String, String> limited = enforcer.overLimit();
     if (!limited.equals(overLimit)) {

@@ -75,9 +75,9 @@ public final class Ipv6Proxy implements Manager, AutoCloseable {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
     Map<ProxyFlows.Port, Frontend> wanted = desired.services().map(this::ports).orElse(applied);
-    if (scope != ReconcileDepth.CHANGES || !wanted.keySet().equals(applied.keySet())) {
+    if (depth != ReconcileDepth.CHANGES || !wanted.keySet().equals(applied.keySet())) {
       servers.clear();
     }
     if (!wanted.equals(applied)) {
@@ -95,7 +95,7 @@ public final class Ipv6Proxy implements Manager, AutoCloseable {
     listeners.forEach(
         (port, listener) ->
             targets.put(port, ((InetSocketAddress) listener.localAddress()).getPort()));
-    failures.addAll(redirect.apply(targets, scope));
+    failures.addAll(redirect.apply(targets, depth));
     if (flows.isFull()) {
       failures.add(
           new ApplyFailure(

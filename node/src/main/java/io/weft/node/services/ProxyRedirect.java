@@ -45,9 +45,9 @@ final class ProxyRedirect implements AutoCloseable {
     this.host = host;
   }
 
-  List<ApplyFailure> apply(Map<Port, Integer> next, ReconcileDepth scope) {
+  List<ApplyFailure> apply(Map<Port, Integer> next, ReconcileDepth depth) {
     if (!next.equals(targets)
-        || (scope == ReconcileDepth.RESYNC && purge.isCompletedExceptionally())) {
+        || (depth == ReconcileDepth.RESYNC && purge.isCompletedExceptionally())) {
       table.apply(next, rules -> render(rules, next));
       Set<Port> affected = new HashSet<>(targets.keySet());
       affected.addAll(next.keySet());

@@ -50,7 +50,7 @@ public final class TrafficSampler implements Manager, AutoCloseable {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
     TrafficReader.Needs next = desired.services().map(TrafficReader.Needs::of).orElse(needs);
     if (!next.equals(needs)) {
       needs = next;

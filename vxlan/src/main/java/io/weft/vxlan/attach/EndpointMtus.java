@@ -74,12 +74,12 @@ public final class EndpointMtus implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
     track(desired);
-    if (scope == ReconcileDepth.RESYNC) {
+    if (depth == ReconcileDepth.RESYNC) {
       queue.putAll(failed);
     }
-    int updates = scope == ReconcileDepth.CHANGES ? 0 : Math.min(queue.size(), UPDATES_PER_PASS);
+    int updates = depth == ReconcileDepth.CHANGES ? 0 : Math.min(queue.size(), UPDATES_PER_PASS);
     for (int i = 0; i < updates; i++) {
       var next = queue.pollFirstEntry();
       attempt(next.getKey(), next.getValue());

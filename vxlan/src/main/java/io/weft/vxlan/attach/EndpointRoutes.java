@@ -133,14 +133,14 @@ public final class EndpointRoutes implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
     track(desired);
     boolean adopt = !settled && desired.settled().byDefault();
     settled = desired.settled().byDefault();
-    if (scope != ReconcileDepth.CHANGES) {
+    if (depth != ReconcileDepth.CHANGES) {
       new TreeMap<>(unresolved).forEach(this::place);
     }
-    if (adopt || scope == ReconcileDepth.RESYNC) {
+    if (adopt || depth == ReconcileDepth.RESYNC) {
       namespaces.forEach(
           (id, namespace) -> {
             namespace.mayHaveRoutes |= adopt; // those of the previous agent
@@ -149,12 +149,12 @@ public final class EndpointRoutes implements Manager {
             }
           });
     }
-    int audits = adopt || scope != ReconcileDepth.CHANGES ? AUDITS_PER_PASS : 0;
+    int audits = adopt || depth != ReconcileDepth.CHANGES ? AUDITS_PER_PASS : 0;
     for (int i = 0; i < audits && !unaudited.isEmpty(); i++) {
       dirty.add(unaudited.removeFirst());
     }
     dirty.removeIf(
-        id -> reconcile(id) || (scope != ReconcileDepth.CHANGES && retriesExhausted(id)));
+        id -> reconcile(id) || (depth != ReconcileDepth.CHANGES && retriesExhausted(id)));
     return ApplyReport.UNCHANGED.and(List.copyOf(failures.values()));
   }
 

@@ -60,8 +60,8 @@ public final class NeighbourLimits implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
-    if (tables.isEmpty() || scope == ReconcileDepth.RESYNC) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
+    if (tables.isEmpty() || depth == ReconcileDepth.RESYNC) {
       tables = host.neighbourTables(); // the dump lists every device
     }
     // Each local endpoint may resolve every endpoint of its network.

@@ -62,8 +62,8 @@ public final class PortMonitor implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
-    if (scope == ReconcileDepth.RESYNC) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
+    if (depth == ReconcileDepth.RESYNC) {
       host.resync();
       ports = Map.of();
     }

@@ -29,13 +29,13 @@ public final class DriverManager implements Manager {
   }
 
   @Override
-  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
-    if (scope == ReconcileDepth.RESYNC) {
+  public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
+    if (depth == ReconcileDepth.RESYNC) {
       plane.resync();
     }
     plane.deferTapPorts(rulesInherited.getAsBoolean());
     boolean endpoints =
-        scope == ReconcileDepth.CHANGES && last != null && desired.differsOnlyInEndpoints(last);
+        depth == ReconcileDepth.CHANGES && last != null && desired.differsOnlyInEndpoints(last);
     last = desired;
     return endpoints ? plane.applyEndpoints(desired) : plane.apply(desired);
   }

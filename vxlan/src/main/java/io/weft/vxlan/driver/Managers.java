@@ -24,7 +24,7 @@ public final class Managers {
   private final List<Manager> managers;
   private final Map<String, Integer> failedChecks = new TreeMap<>();
 
-  /** The least scope of the next pass, for each manager whose last one failed or was skipped. */
+  /** The least depth of the next pass, for each manager whose last one failed or was skipped. */
   private final Map<String, ReconcileDepth> owed = new TreeMap<>();
 
   private volatile PersistentMap<String, ApplyFailure> degraded = PersistentMap.empty();
@@ -35,8 +35,8 @@ public final class Managers {
   }
 
   /** Runs one pass. The report has the failures of the critical managers only. */
-  public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
-    managers.forEach(manager -> owe(manager, scope));
+  public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
+    managers.forEach(manager -> owe(manager, depth));
     ApplyReport total = ApplyReport.UNCHANGED;
     DesiredState admitted = desired;
     RuntimeException deferred = null;
@@ -44,7 +44,7 @@ public final class Managers {
       try {
         ApplyReport report = run(manager, admitted);
         admitted = manager.admit(admitted, report);
-        total = total.and(manager.critical() ? report : degrade(manager, report, scope));
+        total = total.and(manager.critical() ? report : degrade(manager, report, depth));
       } catch (RuntimeException e) {
         if (manager.guardsOthers()) {
           throw deferred == null ? e : deferred;
@@ -58,14 +58,14 @@ public final class Managers {
     return total;
   }
 
-  private void owe(Manager manager, ReconcileDepth scope) {
-    owed.merge(manager.name(), scope, (a, b) -> a.compareTo(b) > 0 ? a : b);
+  private void owe(Manager manager, ReconcileDepth depth) {
+    owed.merge(manager.name(), depth, (a, b) -> a.compareTo(b) > 0 ? a : b);
   }
 
   private ApplyReport run(Manager manager, DesiredState desired) {
-    ReconcileDepth scope = Objects.requireNonNull(owed.put(manager.name(), ReconcileDepth.DRIFT));
+    ReconcileDepth depth = Objects.requireNonNull(owed.put(manager.name(), ReconcileDepth.DRIFT));
     try {
-      ApplyReport report = manager.apply(desired, scope);
+      ApplyReport report = manager.apply(desired, depth);
       if (report.complete() && report.keysPending().isEmpty()) {
         owed.remove(manager.name());
       }
@@ -80,10 +80,10 @@ public final class Managers {
     }
   }
 
-  private ApplyReport degrade(Manager manager, ApplyReport report, ReconcileDepth scope) {
+  private ApplyReport degrade(Manager manager, ApplyReport report, ReconcileDepth depth) {
     if (report.complete()) {
       failedChecks.remove(manager.name());
-    } else if (scope != ReconcileDepth.CHANGES) {
+    } else if (depth != ReconcileDepth.CHANGES) {
       failedChecks.merge(manager.name(), 1, Integer::sum);
     }
     ApplyFailure cause = report.complete() ? null : report.failures().getFirst();

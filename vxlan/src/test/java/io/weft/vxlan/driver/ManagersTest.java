@@ -40,8 +40,8 @@ class ManagersTest {
       }
 
       @Override
-      public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
-        calls.add(name + " " + scope);
+      public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
+        calls.add(name + " " + depth);
         if (name.equals(failing)) {
           throw new IllegalStateException("refused");
         }
@@ -50,10 +50,10 @@ class ManagersTest {
     };
   }
 
-  private List<String> pass(String fail, ReconcileDepth scope) {
+  private List<String> pass(String fail, ReconcileDepth depth) {
     failing = fail;
     calls.clear();
-    assertThat(managers.apply(PLAN, scope).failures()).isEmpty();
+    assertThat(managers.apply(PLAN, depth).failures()).isEmpty();
     return calls;
   }
 

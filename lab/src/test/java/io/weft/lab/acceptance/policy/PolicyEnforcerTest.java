@@ -418,7 +418,7 @@ class PolicyEnforcerTest {
     rig.enforce(DB);
     db.sh("nft flush ruleset");
     assertDelivery(other, db, 53, true);
-    host.scope = ReconcileDepth.CHANGES;
+    host.depth = ReconcileDepth.CHANGES;
     rig.sync();
     assertEnforced();
   }
@@ -448,7 +448,7 @@ class PolicyEnforcerTest {
     assertThat(host.enforcer.hostSide()).isFalse();
     assertDelivery(db, other, 53, true);
     conntrack = true;
-    host.scope = ReconcileDepth.RESYNC;
+    host.depth = ReconcileDepth.RESYNC;
     rig.sync();
     assertThat(host.enforcer.hostSide()).isTrue();
     assertThat(db.sh("nft list tables")).isEmpty();

@@ -91,7 +91,7 @@ final class PolicyRig implements AutoCloseable {
     final NetworkNamespace namespace = newNamespace();
     Kernel kernel = namespace.call(CachedKernel::openForLinks);
     final PolicyPlanner planner = new PolicyPlanner();
-    ReconcileDepth scope = ReconcileDepth.DRIFT;
+    ReconcileDepth depth = ReconcileDepth.DRIFT;
     @Nullable List<ServiceNetwork> services;
     private ServiceManager balancer;
     PolicyEnforcer enforcer = start();
@@ -182,7 +182,7 @@ final class PolicyRig implements AutoCloseable {
               .withSettled(settled)
               .withServices(Optional.ofNullable(services));
       ApplyReport report =
-          namespace.call(() -> enforcer.apply(state, scope).and(balancer.apply(state, scope)));
+          namespace.call(() -> enforcer.apply(state, depth).and(balancer.apply(state, depth)));
       assertThat(report.failures()).isEmpty();
       if (services != null) {
         var _ = kernel.conntrack().dump(Conntrack.Filter.ALL); // waits for purges

@@ -182,8 +182,8 @@ public final class HostKernel {
     return report.failures().stream().map(f -> new PlanFailure(f.device(), f.text())).toList();
   }
 
-  private ApplyReport pass(DesiredState desired, ReconcileDepth scope) {
-    ApplyReport report = managers.apply(desired, scope);
+  private ApplyReport pass(DesiredState desired, ReconcileDepth depth) {
+    ApplyReport report = managers.apply(desired, depth);
     managers.degraded().forEach((name, cause) -> watch.broken("INV-NET-3", name + ": " + cause));
     return report;
   }
@@ -211,7 +211,7 @@ public final class HostKernel {
     }
 
     @Override
-    public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
+    public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
       return filtered ? features.filter().apply(desired, ownedCopy) : ApplyReport.UNCHANGED;
     }
 
@@ -228,7 +228,7 @@ public final class HostKernel {
     }
 
     @Override
-    public ApplyReport apply(DesiredState desired, ReconcileDepth scope) {
+    public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
       // Keys and paths advance only with plans, so that auditing a host does not change its
       // tunnels.
       return resyncing

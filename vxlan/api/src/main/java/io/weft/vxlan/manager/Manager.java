@@ -29,7 +29,7 @@ public interface Manager {
   String name();
 
   /** Applies what has changed and repairs drift. It is idempotent (INV-NET-3). */
-  ApplyReport apply(DesiredState desired, ReconcileDepth scope);
+  ApplyReport apply(DesiredState desired, ReconcileDepth depth);
 
   /** Whether a failure fails the plan. */
   default boolean critical() {
