@@ -31,7 +31,7 @@ public record RegistryUpdate(
   }
 
   /** Whether the update is a reset, or changes anything other than host entries. */
-  public boolean isOfAddresses() {
+  public boolean changesMoreThanHosts() {
     return reset || changes.stream().anyMatch(c -> !(c instanceof RegistryChange.HostIs));
   }
 }

@@ -26,7 +26,7 @@ final class PlanLog {
   }
 
   void registryUpdated(RegistryUpdate update) {
-    if (LOG.isDebugEnabled() && update.isOfAddresses()) {
+    if (LOG.isDebugEnabled() && update.changesMoreThanHosts()) {
       LOG.debug(
           "event=plan-input registry={} reset={} changes={}",
           update.index(),

@@ -69,7 +69,7 @@ public final class RegistryController implements Controller {
     changes.request(update.hasDepartures());
     if (update.reset()) {
       context.planIsStale();
-    } else if (update.isOfAddresses()) {
+    } else if (update.changesMoreThanHosts()) {
       context.endpointsChanged();
     }
   }
