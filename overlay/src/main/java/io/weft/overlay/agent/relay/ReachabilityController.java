@@ -29,6 +29,9 @@ public final class ReachabilityController implements Controller {
    */
   private static final long SUSPECTED_MILLIS = 3_600_000;
 
+  /** How long after its first link a restarted host has to rediscover NATs and broken paths. */
+  private static final long REDISCOVERY_MILLIS = 10_000;
+
   private final ClusterContext cluster;
   private final HostContext context;
   private final Routing routing;
@@ -50,6 +53,11 @@ public final class ReachabilityController implements Controller {
   private Reachability published = Reachability.DEFAULT;
   private long nextPublishNanos = Long.MIN_VALUE;
 
+  /** Whether peers may still hold a record from before this agent restarted. */
+  private boolean staleRecord;
+
+  private long withdrawNanos = Long.MAX_VALUE;
+
   public ReachabilityController(ClusterContext cluster, RelayDialer dialer, GossipRouter gossip) {
     this.cluster = cluster;
     this.context = cluster.context();
@@ -58,6 +66,7 @@ public final class ReachabilityController implements Controller {
     this.gossip = gossip;
     this.review = new Review(cluster);
     this.homeRelays = new HomeRelays(cluster, review);
+    this.staleRecord = context.options.ranBefore();
   }
 
   @Override
@@ -122,11 +131,30 @@ public final class ReachabilityController implements Controller {
     routing.setOwn(now);
     if (!now.equals(published) && review.passed(nextPublishNanos)) {
       published = now;
+      staleRecord = false;
       nextPublishNanos = context.inMillis(PUBLISH_MILLIS);
       context.gossip(
           now.equals(Reachability.DEFAULT)
               ? new GossipInput.RemoveRecord(Reachability.KEY)
               : new GossipInput.PutRecord(Reachability.KEY, now.encode()));
+    }
+    withdrawStaleRecord();
+  }
+
+  /**
+   * Peers keep the previous generation's record for {@code gossip.superseded} unless it is
+   * replaced, and would not route over the paths that it lists as broken (INV-NET-6).
+   */
+  private void withdrawStaleRecord() {
+    if (!staleRecord || routing.neighbours().isEmpty()) {
+      return;
+    }
+    withdrawNanos = Math.min(withdrawNanos, context.timeout(REDISCOVERY_MILLIS));
+    if (review.passed(withdrawNanos)) {
+      staleRecord = false;
+      // Gossip writes a tombstone only for a key that this generation has written.
+      context.gossip(new GossipInput.PutRecord(Reachability.KEY, Reachability.DEFAULT.encode()));
+      context.gossip(new GossipInput.RemoveRecord(Reachability.KEY));
     }
   }
 
