@@ -102,7 +102,7 @@
     <testcontainers.version>2.0.5</testcontainers.version>
     <!-- Tests run much code a few times each: the optimising compiler would cost more than it gains. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm>
-    <!-- Flags for the test JVMs of all modules; .ci/run sets them. -->
+    <!-- Flags for the test JVMs of all modules; "./weft test" sets them. -->
     <test.jvm.extra/>
     <!-- Test helpers that two modules share. A test jar would make the launcher's build compile tests. -->
     <test.fixtures>src/fixtures/java</test.fixtures>

@@ -103,6 +103,13 @@ show_failures() {
   echo "weft: the run FAILED; the full log is $test_log"
 }
 
+# Trades memory for CPU time: Maven and the test JVMs are short-lived, and load many classes.
+memory_flags() {
+  printf '%s' '-XX:MetaspaceSize=256m'
+  ! grep -qsE '\[(always|madvise)]' /sys/kernel/mm/transparent_hugepage/enabled ||
+    printf ' %s' '-XX:+UseTransparentHugePages'
+}
+
 test_command() { # [OPTION...] MAVEN_ARGUMENT...
   all=no rerun=no filter=show_progress excluded=ci,slow selection=''
   for arg; do
@@ -142,8 +149,9 @@ test_command() { # [OPTION...] MAVEN_ARGUMENT...
 
   echo "weft: building and testing (log: target/weft-test.log)..."
   {
+    MAVEN_OPTS="$(memory_flags) ${MAVEN_OPTS:-}"
     # One failure must not hide those of later modules.
-    run_maven verify -Dmaven.test.failure.ignore=true "$@" 2>&1
+    run_maven verify -Dmaven.test.failure.ignore=true "-Dtest.jvm.extra=$(memory_flags)" "$@" 2>&1
     echo $? >"$test_log.status"
   } | tee "$test_log" | $filter
   code=$(cat "$test_log.status") || code=1
