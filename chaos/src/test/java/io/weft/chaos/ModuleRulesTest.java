@@ -46,9 +46,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The table of modules in ARCHITECTURE.md, as far as it can be seen from the last module. */
+@Tag("ci")
 class ModuleRulesTest {
   private static JavaClasses classes = new ClassFileImporter().importClasses();
 

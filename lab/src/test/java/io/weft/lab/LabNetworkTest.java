@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real namespaces, veths and nf_tables; they hang on descriptors only and go with this process. */
+@Tag("ci")
 final class LabNetworkTest {
   private static final int HOSTS = 3;
   private static final int TIMEOUT_MILLIS = 300;

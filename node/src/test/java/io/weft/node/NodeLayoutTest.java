@@ -9,8 +9,10 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.weft.node.agent.AgentApi;
 import io.weft.node.http.Route;
 import io.weft.node.http.Router;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("ci")
 final class NodeLayoutTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()

@@ -11,9 +11,11 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Keeps nonstandard terms out of the help texts, errors and log messages of all modules. */
+@Tag("ci")
 class VocabularyTest {
   private static final List<String> MODULES =
       List.of(

@@ -4,11 +4,13 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** Who may see the Raft engine. */
 @AnalyzeClasses(packages = "io.weft", importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("ci")
 class AtomixBoundaryTest {
   @ArchTest
   static final ArchRule ONLY_THE_ADAPTER_SEES_ATOMIX =

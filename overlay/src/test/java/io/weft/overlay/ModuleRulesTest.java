@@ -5,6 +5,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.weft.overlay.agent.control.Controller;
@@ -12,6 +13,7 @@ import java.time.Instant;
 
 /** The overlay's row in the table of the architecture. */
 @AnalyzeClasses(packages = "io.weft.overlay", importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("ci")
 class ModuleRulesTest {
   private static final String ADAPTER = "io.weft.overlay.registry.atomix..";
 

@@ -13,6 +13,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
@@ -33,6 +34,7 @@ import java.util.concurrent.Executors;
 @AnalyzeClasses(
     packages = "io.weft.simulator",
     importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("ci")
 class SimulatorRulesTest {
   /** The simulated disk implements these. */
   private static final String FILE_CHANNELS =

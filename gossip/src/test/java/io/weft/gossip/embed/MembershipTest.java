@@ -158,6 +158,7 @@ class MembershipTest {
   }
 
   @Test
+  @Tag("ci")
   void queryCollectsResponsesAndMissingMembers() throws Exception {
     List<Membership> all = cluster(4);
     for (Membership each : all.subList(0, 3)) {
@@ -328,6 +329,7 @@ class MembershipTest {
   }
 
   @Test
+  @Tag("ci")
   void anotherSecretIsRefusedAndCountedAndChangesNothing() throws Exception {
     List<Membership> all = cluster(2);
     Membership stranger =
@@ -413,6 +415,7 @@ class MembershipTest {
   }
 
   @Test
+  @Tag("ci")
   void seedsAreFollowedWhenTheirNamesMoveOrAppear() throws Exception {
     Membership old = start(member("old"));
     Map<String, PeerAddress> names = new ConcurrentHashMap<>(Map.of("moves", old.self().address()));

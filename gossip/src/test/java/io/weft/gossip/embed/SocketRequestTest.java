@@ -85,6 +85,7 @@ class SocketRequestTest {
 
   /** The transport would close a link that had to queue all these bytes. */
   @Test
+  @Tag("ci")
   void largestPayloadsShareTheLinkWithGossip() throws Exception {
     byte[] payload = new byte[Request.MAX_PAYLOAD_BYTES];
     new Random(1).nextBytes(payload);

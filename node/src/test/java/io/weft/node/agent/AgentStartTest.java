@@ -64,6 +64,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What an agent makes of what it finds when it starts; a real one, in a namespace of its own. */
 @Tag("netns")
+@Tag("ci")
 class AgentStartTest {
   private static final InetAddress LOCAL = InetAddress.ofLiteral("10.98.0.1");
   private static final int MTU = 1400;

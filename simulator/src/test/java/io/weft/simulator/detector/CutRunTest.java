@@ -8,6 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("ci")
 class CutRunTest {
   private static final long SECOND = 1_000_000_000L;
 
@@ -53,7 +54,6 @@ class CutRunTest {
   /** Gone, back, gone, back, and gone for good: Rapid's aim, for which it needs a consensus. */
   @ParameterizedTest
   @EnumSource(names = {"FLIP_FLOP", "INGRESS_LOSS"})
-  @Tag("ci")
   void flappingOrLossyMemberEventuallyStaysOut(CutPlan.Fault fault) {
     CutResult cut = CutRun.of(new CutPlan(5, 100, Preset.WEFT.config(), 3, fault, 240 * SECOND));
     assertThat(cut.falsePositivesAtHealthy()).isZero();

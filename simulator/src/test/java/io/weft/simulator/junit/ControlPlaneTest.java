@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("ci")
 class ControlPlaneTest {
   private static final Duration TIMEOUT = ofSeconds(5);
 
@@ -48,7 +49,6 @@ class ControlPlaneTest {
   }
 
   @Test
-  @Tag("ci")
   void onlyARelayBridgesACutPath(@TempDir Path reports) {
     Simulation.Script<ControlPlane> script =
         cluster -> {

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -97,6 +98,7 @@ class RealTimeTest {
 
   @Test
   @SuppressWarnings({"WaitNotInLoop", "LockNotBeforeTry"})
+  @Tag("ci")
   void blockedTasksFail() {
     rejects("block", _ -> CompletableFuture.allOf(new CompletableFuture<>()).join());
     rejects("block", _ -> new CompletableFuture<>().get(1, DAYS));

@@ -13,6 +13,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ class ScenarioFormatTest {
   }
 
   @PropertyTest(tries = 500)
+  @Tag("ci")
   void what_is_written_reads_back_as_the_same_scenario(Inputs inputs) {
     long seed = inputs.get("seed", Gen.longs());
     Scenario scenario = DrawnScenarios.of(seed);
@@ -43,6 +45,7 @@ class ScenarioFormatTest {
   }
 
   @PropertyTest(tries = 200)
+  @Tag("ci")
   void a_random_scenario_reads_back_as_the_same(Inputs inputs) {
     long seed = inputs.get("seed", Gen.longs());
     for (Scenario scenario :

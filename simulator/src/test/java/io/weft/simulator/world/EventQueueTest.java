@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EventQueueTest {
@@ -31,6 +32,7 @@ class EventQueueTest {
   }
 
   @PropertyTest(tries = 200)
+  @Tag("ci")
   void eventsComeOutByTimeAndAtOneTimeAsTheyWentIn(Inputs inputs) {
     long seed = inputs.get("seed", Gen.seeds());
     Random random = new Random(seed);

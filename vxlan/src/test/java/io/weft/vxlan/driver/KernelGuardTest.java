@@ -15,12 +15,14 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the {@code kernel} driver does before it has keys, for which a kernel needs no ESP. */
+@Tag("ci")
 class KernelGuardTest {
   private static final int MTU = 1380;
 

@@ -10,11 +10,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Probes between two real hosts, with the drivers that every kernel can run. */
+@Tag("ci")
 class ProbeLinkTest {
   private static final int ATTEMPTS = 20;
   private static final int WAIT_MILLIS = 200;

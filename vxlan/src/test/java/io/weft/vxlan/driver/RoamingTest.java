@@ -17,11 +17,13 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The first host's packets come from where no plan says; the second has to follow them. */
+@Tag("ci")
 class RoamingTest {
   private static final int ATTEMPTS = 20;
   private static final int PORT = DataPlaneConfig.DEFAULT_ESP_UDP_PORT;

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Grants on the real kernel, in virtual time. An endpoint of the other host is the way out. */
+@Tag("ci")
 class DomainRulesTest {
   private static final String RULE = "{domain: [a.test, '*.b.test'], ports: [tcp/443]}";
   private static final String V4 = "198.51.100.1";
@@ -466,7 +467,6 @@ class DomainRulesTest {
   }
 
   @Test
-  @Tag("ci")
   void containersOfOtherDriversAreNotSampled() throws InterruptedException {
     host.sh(
         "ip link add docker_gwbridge address 02:00:00:00:00:fe up type bridge; ip address add 172.18.0.254/24 dev docker_gwbridge");

@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** INV-POL-1 for frames that do not carry the remote endpoint's own MAC or address. */
+@Tag("ci")
 class InheritedAccessTest {
   private static final String DB =
       """

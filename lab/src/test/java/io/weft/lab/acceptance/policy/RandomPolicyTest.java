@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * Compares real packets and {@link PolicyEvaluator} with {@link SpecOracle}, as policies and labels
  * change.
  */
+@Tag("ci")
 class RandomPolicyTest {
   private final List<SpecOracle.Workload> workloads = new ArrayList<>();
   private int probes;
