@@ -124,8 +124,10 @@ class ReservedEndpointTest {
 
     assertThat(world.await(world.attaching(2, web())).refusal().message())
         .contains("lost its endpoint file");
+    assertThat(two.core().problems()).anyMatch(p -> p.code().equals("leases-unconfirmed"));
     world.network.heal();
     world.until("a quorum confirms its leases", () -> !two.saved.releaseAsked());
+    assertThat(two.core().problems()).noneMatch(p -> p.code().equals("leases-unconfirmed"));
     assertThat(world.await(world.attaching(2, web())).refusal().message()).contains("held by host");
     world.attached(2, "blue");
   }

@@ -5,6 +5,7 @@ import io.weft.gossip.core.GossipInput;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.replication.Proposer;
@@ -22,6 +23,7 @@ import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -268,6 +270,18 @@ public final class LeaveController implements Controller {
   @Override
   public boolean isDirty() {
     return phase != Phase.STAYING || checkedIndex != replica.index();
+  }
+
+  @Override
+  public void problems(Consumer<Problem> report) {
+    if (pendingRelease.isOpen()) {
+      report.accept(
+          Problem.fail(
+              "leases-unconfirmed",
+              "this host assigns no addresses: it was asked to leave or lost its endpoint file, so"
+                  + " its blocks may have been released",
+              "wait 30 s for a quorum to confirm its leases; if this lasts, connect it to the voters"));
+    }
   }
 
   private void reportBlocked() {
