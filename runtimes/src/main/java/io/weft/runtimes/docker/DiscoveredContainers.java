@@ -44,6 +44,7 @@ final class DiscoveredContainers {
 
   private final AtomicBoolean due = new AtomicBoolean();
   private boolean used = true;
+  private boolean reported;
   private long listedNanos;
 
   DiscoveredContainers(ControlPlane control, Engine engine) {
@@ -120,6 +121,10 @@ final class DiscoveredContainers {
     added = next;
     List<String> overdue =
         absences.overdue(unattached.stream().map(DiscoveredContainers::name).toList());
+    if (!reported && overdue.isEmpty() && !unattached.isEmpty()) {
+      return false; // an empty first report would withdraw the previous run's, which may still hold
+    }
+    reported = true;
     for (LabelGroup tool : DiscoveryLabels.TOOLS) {
       List<String> names =
           unattached.stream()

@@ -131,6 +131,16 @@ public final class HostContext {
     bus.publish(new Signal.ToGossip(input));
   }
 
+  /**
+   * Removes a record that the agent may have published before it restarted, and that peers would
+   * keep for {@code gossip.superseded}. Gossip writes a tombstone only for a key that this
+   * generation has written, so an empty value comes first; readers must treat it as no record.
+   */
+  public void withdrawStaleRecord(String key) {
+    gossip(new GossipInput.PutRecord(key, new byte[0]));
+    gossip(new GossipInput.RemoveRecord(key));
+  }
+
   /** Counts a link or message that was refused. */
   public void reject(String cause) {
     rejected.merge(cause, 1L, Long::sum);

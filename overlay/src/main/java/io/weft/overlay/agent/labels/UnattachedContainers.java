@@ -1,6 +1,7 @@
 package io.weft.overlay.agent.labels;
 
 import io.weft.gossip.core.GossipInput;
+import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.records.LabelGroup;
@@ -31,15 +32,18 @@ public final class UnattachedContainers {
 
   void publish(Listed listed) {
     String names = shorten(String.join(", ", listed.names()));
-    if (!names.equals(own.getOrDefault(listed.tool(), ""))) {
-      own.put(listed.tool(), names);
-      String key = KEY_PREFIX + listed.tool().prefix();
-      cluster
-          .context()
-          .gossip(
-              names.isEmpty()
-                  ? new GossipInput.RemoveRecord(key)
-                  : new GossipInput.PutRecord(key, names.getBytes(StandardCharsets.UTF_8)));
+    String before = own.put(listed.tool(), names);
+    if (names.equals(before)) {
+      return;
+    }
+    HostContext context = cluster.context();
+    String key = KEY_PREFIX + listed.tool().prefix();
+    if (!names.isEmpty()) {
+      context.gossip(new GossipInput.PutRecord(key, names.getBytes(StandardCharsets.UTF_8)));
+    } else if (before != null) {
+      context.gossip(new GossipInput.RemoveRecord(key));
+    } else if (context.options.ranBefore()) {
+      context.withdrawStaleRecord(key);
     }
   }
 

@@ -152,9 +152,7 @@ public final class ReachabilityController implements Controller {
     withdrawNanos = Math.min(withdrawNanos, context.timeout(REDISCOVERY_MILLIS));
     if (review.passed(withdrawNanos)) {
       staleRecord = false;
-      // Gossip writes a tombstone only for a key that this generation has written.
-      context.gossip(new GossipInput.PutRecord(Reachability.KEY, Reachability.DEFAULT.encode()));
-      context.gossip(new GossipInput.RemoveRecord(Reachability.KEY));
+      context.withdrawStaleRecord(Reachability.KEY);
     }
   }
 

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.weft.gossip.core.GossipInput;
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.labels.UnattachedContainers;
 import io.weft.overlay.agent.query.Clusters;
 import io.weft.overlay.agent.routing.Reachability;
+import io.weft.overlay.records.LabelGroup;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -15,18 +17,35 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("ci")
-final class StaleReachabilityTest {
+final class StaleRecordsTest {
   private record Publish() implements HostInput {}
 
   private final HostWorld world;
 
-  StaleReachabilityTest(@TempDir Path directory) {
+  StaleRecordsTest(@TempDir Path directory) {
     world = new HostWorld(1, directory).grown(3);
   }
 
   @AfterEach
   void stop() {
     world.close();
+  }
+
+  @Test
+  void aRestartedHostWithdrawsTheContainersThatItListedAsUnattached() {
+    SimHost host = world.get(3);
+    String key = "un/traefik.";
+    var directory = Clusters.of(world.get(2).core().source()).directory();
+    host.put(new UnattachedContainers.Listed(LabelGroup.TRAEFIK, List.of("web")));
+    world.until("host 2 has the record", () -> directory.record(host.id, key).isPresent());
+
+    host.crash();
+    host.start();
+    world.run(5_000);
+    assertThat(directory.record(host.id, key)).as("before the first listing").isPresent();
+    host.put(new UnattachedContainers.Listed(LabelGroup.TRAEFIK, List.of()));
+    world.run(5_000);
+    assertThat(directory.record(host.id, key)).as("before gossip.superseded ends").isEmpty();
   }
 
   @Test
