@@ -77,13 +77,16 @@ final class PeerKeys {
       int inboundSpi,
       SaKeys outbound,
       byte[] answer,
-      long giveUpAtNanos) {}
+      Timeout timeout) {}
 
   private record Confirming(ExchangeId exchange, long rotation, int inboundSpi, Retry retry) {}
 
   /** A message awaiting a response. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Retry(byte[] message, int sends, long atNanos) {}
+  private record Retry(byte[] message, int sends, Timeout timeout) {}
+
+  /** A wait for the peer, whose length in {@code nanos} includes the factor {@code stretch}. */
+  private record Timeout(long startNanos, long nanos, int stretch) {}
 
   PeerKeys(NodeId peer, TunnelKeyCore.Shared shared) {
     this.peer = peer;
@@ -99,7 +102,7 @@ final class PeerKeys {
       startOffer(nowNanos, out);
     } else {
       offerAtNanos =
-          nowNanos + shared.config().offerGraceMillis() * out.stretch() * NANOS_PER_MILLI;
+          nowNanos + shared.config().offerGraceMillis() * shared.stretch() * NANOS_PER_MILLI;
     }
   }
 
@@ -200,7 +203,7 @@ final class PeerKeys {
             spi,
             direction(offer.spi(), made.secrets().toOfferer(), processors),
             message,
-            nowNanos + shared.config().answerPatienceMillis() * out.stretch() * NANOS_PER_MILLI);
+            answerTimeout(nowNanos));
     newestAnswered = offer.exchange();
     abandoned = null;
     offerAtNanos = NEVER;
@@ -231,7 +234,7 @@ final class PeerKeys {
             ours.exchange,
             ours.rotation,
             ours.spi,
-            new Retry(message, 1, retryAt(nowNanos, 1, out.stretch())));
+            new Retry(message, 1, retryTimeout(nowNanos, 1)));
     out.send(peer, message);
   }
 
@@ -293,12 +296,12 @@ final class PeerKeys {
     if (!linked) {
       return;
     }
-    if (answering != null && answering.giveUpAtNanos <= nowNanos) {
+    if (answering != null && dueNanos(answering.timeout) <= nowNanos) {
       abandoned = answering.exchange;
       answering = null; // its inbound stays: the peer may be sending on it
       offerAtNanos = nowNanos;
     }
-    if (confirming != null && confirming.retry.atNanos <= nowNanos) {
+    if (confirming != null && dueNanos(confirming.retry.timeout) <= nowNanos) {
       Retry next = retransmit(nowNanos, confirming.retry, out);
       confirming =
           next == null
@@ -309,7 +312,7 @@ final class PeerKeys {
         offerAtNanos = nowNanos;
       }
     }
-    if (offering != null && offering.retry.atNanos <= nowNanos) {
+    if (offering != null && dueNanos(offering.retry.timeout) <= nowNanos) {
       Retry next = retransmit(nowNanos, offering.retry, out);
       if (next == null) {
         dropOffering();
@@ -333,9 +336,9 @@ final class PeerKeys {
       return next;
     }
     next = Math.min(next, Math.min(offerAtNanos, schedule.dueNanos()));
-    next = answering == null ? next : Math.min(next, answering.giveUpAtNanos);
-    next = confirming == null ? next : Math.min(next, confirming.retry.atNanos);
-    return offering == null ? next : Math.min(next, offering.retry.atNanos);
+    next = answering == null ? next : Math.min(next, dueNanos(answering.timeout));
+    next = confirming == null ? next : Math.min(next, dueNanos(confirming.retry.timeout));
+    return offering == null ? next : Math.min(next, dueNanos(offering.retry.timeout));
   }
 
   TunnelKeyStatus status() {
@@ -375,7 +378,7 @@ final class PeerKeys {
             shared.rotations(),
             spi,
             secret,
-            new Retry(message, 1, retryAt(nowNanos, failures, out.stretch())));
+            new Retry(message, 1, retryTimeout(nowNanos, failures)));
     out.send(peer, message);
   }
 
@@ -386,14 +389,30 @@ final class PeerKeys {
     }
     out.send(peer, retry.message);
     failures++;
-    return new Retry(retry.message, retry.sends + 1, retryAt(nowNanos, failures, out.stretch()));
+    return new Retry(retry.message, retry.sends + 1, retryTimeout(nowNanos, failures));
   }
 
   /** Exponential backoff with equal jitter, so that hosts do not synchronize. */
-  private long retryAt(long nowNanos, int sends, int stretch) {
+  private Timeout retryTimeout(long nowNanos, int sends) {
+    int stretch = shared.stretch();
     long doubled = shared.config().retryMillis() << Math.min(Math.max(0, sends - 1), MAX_DOUBLINGS);
     long wait = Math.min(doubled, shared.config().maxRetryMillis()) * stretch * NANOS_PER_MILLI;
-    return nowNanos + wait / 2 + shared.random().nextLong(wait / 2 + 1);
+    return new Timeout(nowNanos, wait / 2 + shared.random().nextLong(wait / 2 + 1), stretch);
+  }
+
+  private Timeout answerTimeout(long nowNanos) {
+    long wait = shared.config().answerPatienceMillis() * shared.stretch() * NANOS_PER_MILLI;
+    return new Timeout(nowNanos, wait, shared.stretch());
+  }
+
+  /**
+   * A running timeout shrinks as the host recovers from CPU starvation. Otherwise a stalled
+   * exchange would leave the tunnel without keys for minutes afterwards (INV-NET-1).
+   */
+  private long dueNanos(Timeout timeout) {
+    return shared.stretch() < timeout.stretch
+        ? timeout.startNanos + timeout.nanos / timeout.stretch * shared.stretch()
+        : timeout.startNanos + timeout.nanos;
   }
 
   private void abandonExchanges() {

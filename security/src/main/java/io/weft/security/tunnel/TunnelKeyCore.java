@@ -27,6 +27,7 @@ public final class TunnelKeyCore {
     private final long instance;
     private long offers;
     private long rotations;
+    private int stretch = 1;
 
     Shared(NodeId self, TunnelKeyConfig config, KeyExchange exchange, RandomGenerator random) {
       this.self = self;
@@ -61,6 +62,10 @@ public final class TunnelKeyCore {
       return rotations;
     }
 
+    int stretch() {
+      return stretch;
+    }
+
     ExchangeId nextExchange() {
       return new ExchangeId(instance, ++offers);
     }
@@ -85,6 +90,7 @@ public final class TunnelKeyCore {
    * @param nowNanos a monotonic time with any origin
    */
   public void step(long nowNanos, TunnelKeyInput in, TunnelKeyEffects out) {
+    shared.stretch = out.stretch();
     try {
       handle(nowNanos, in, out);
     } finally {

@@ -15,7 +15,10 @@ public interface TunnelKeyEffects {
     return 0;
   }
 
-  /** The multiplier for key exchange timeouts while this host is starved of CPU. */
+  /**
+   * The multiplier for key exchange timeouts while this host is starved of CPU. Each step reads it,
+   * and a lower value also shortens running timeouts.
+   */
   default int stretch() {
     return 1;
   }

@@ -41,6 +41,46 @@ class TunnelKeyCoreTest {
     assertThat(hosts.high.installs).isEqualTo(1);
   }
 
+  @Test
+  void hostsThatAnsweredStaleOffersGetKeysOnceStarvationEnds() {
+    hosts.stretch = 16;
+    hosts.bothUp();
+    hosts.toNextDeadline(); // the higher ID offers too
+    hosts.low.step(new TunnelKeyInput.PeerGone(HIGH));
+    hosts.high.step(new TunnelKeyInput.PeerGone(LOW));
+    hosts.admitNanos = SECOND;
+    hosts.bothUp();
+    hosts.deliverAll();
+    hosts.admitNanos = 0;
+    hosts.run(MINUTE);
+    assertThat(hosts.low.hasOutbound).isFalse();
+
+    endStarvation();
+    hosts.run(30 * SECOND);
+    hosts.assertSettled();
+  }
+
+  @Test
+  void retransmissionsSpeedUpOnceStarvationEnds() {
+    hosts.stretch = 16;
+    hosts.bothUp();
+    for (int i = 0; i < 20; i++) {
+      hosts.toNextDeadline();
+    }
+    hosts.wire.clear();
+
+    endStarvation();
+    for (TwoHosts.Host host : List.of(hosts.low, hosts.high)) {
+      assertThat(host.core.nextDeadlineNanos()).isLessThanOrEqualTo(hosts.nowNanos + 30 * SECOND);
+    }
+  }
+
+  private void endStarvation() {
+    hosts.stretch = 1;
+    hosts.low.step(new TunnelKeyInput.Timer());
+    hosts.high.step(new TunnelKeyInput.Timer());
+  }
+
   /** Found by the chaos suite on starved hosts, whose registry then stood still. */
   @Test
   void rotationsThatAreAskedForAllTheTimeLeaveSlowHostsMostOfIt() {

@@ -25,6 +25,8 @@ final class TwoHosts {
   private final TunnelKeyConfig config;
   private final KeyExchange exchange;
   long nowNanos;
+  int stretch = 1;
+  long admitNanos;
 
   @SuppressWarnings("ArrayRecordComponent") // compared by identity, never by content
   record Letter(NodeId from, NodeId to, byte[] payload) {}
@@ -64,6 +66,16 @@ final class TwoHosts {
 
     TunnelKeyStatus status() {
       return core.statuses().get(0);
+    }
+
+    @Override
+    public int stretch() {
+      return stretch;
+    }
+
+    @Override
+    public long admitExchangeNanos() {
+      return admitNanos;
     }
 
     @Override

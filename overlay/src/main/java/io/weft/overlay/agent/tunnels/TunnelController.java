@@ -96,6 +96,9 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
 
   private long epoch;
 
+  /** The stretch in the key core's last step. */
+  private int coreStretch = 1;
+
   public TunnelController(ClusterContext cluster, KeyExchange exchange) {
     this.context = cluster.context();
     this.directory = cluster.directory();
@@ -325,12 +328,19 @@ public final class TunnelController implements Controller, TunnelKeyEffects {
   @Override
   public void runDue() {
     draining.expire(context.now(), context::peerChanged);
-    if (core.nextDeadlineNanos() <= context.now()) {
+    if (isDirty() || core.nextDeadlineNanos() <= context.now()) {
       step(new TunnelKeyInput.Timer());
     }
   }
 
+  /** When the stretch falls, the key core needs a step to shorten its timeouts. */
+  @Override
+  public boolean isDirty() {
+    return stretch() < coreStretch;
+  }
+
   private void step(TunnelKeyInput input) {
+    coreStretch = stretch();
     core.step(context.now(), input, this);
   }
 
