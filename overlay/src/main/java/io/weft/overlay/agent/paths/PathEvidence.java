@@ -78,9 +78,12 @@ final class PathEvidence {
   /** Whether consecutive reports have shown the tunnel down in one encapsulation for too long. */
   boolean confirmsOutage(PathStatus down, long report) {
     boolean rawEsp = down.peer().encapsulation() == Encapsulation.ESP;
-    if (outage == null || outage.rawEsp() != rawEsp || report != outageReport + 1) {
-      outage = new Outage(rawEsp, context.timeout(rawEsp ? ESP_OUTAGE_MILLIS : UDP_OUTAGE_MILLIS));
+    long deadline = context.timeout(rawEsp ? ESP_OUTAGE_MILLIS : UDP_OUTAGE_MILLIS);
+    if (outage != null && outage.rawEsp() == rawEsp && report == outageReport + 1) {
+      // The new deadline is the earlier one if the host has recovered from CPU starvation.
+      deadline = Math.min(deadline, outage.deadlineNanos());
     }
+    outage = new Outage(rawEsp, deadline);
     outageReport = report;
     if (context.now() < outage.deadlineNanos()) {
       return false;
