@@ -30,6 +30,15 @@ public interface GossipEffects {
   default void retryProbe(NodeId target, Supplier<byte[]> ping) {}
 
   /**
+   * Whether late acks raise the probe timeout of a member that only its link reaches. Embedded
+   * members leave this off, because it would change what their users' recorded simulation seeds
+   * replay.
+   */
+  default boolean adaptsToSlowLinks() {
+    return false;
+  }
+
+  /**
    * A suspect is slow to refute. The host may try a TCP connection to it, and report success with
    * {@link GossipCore#portOpen}.
    */

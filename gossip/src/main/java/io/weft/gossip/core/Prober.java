@@ -575,12 +575,15 @@ final class Prober {
   }
 
   /**
-   * An ack that may belong to a retry gives no RTT sample, so a relay that is slower than the
-   * timeout would never be measured. As in Karn's algorithm, the timeout backs off instead. A fast
-   * ack undoes that, so a pause does not slow down later detection.
+   * An ack that may belong to a retry gives no RTT sample, so a relay or link that is slower than
+   * the timeout would never be measured. As in Karn's algorithm, the timeout backs off instead. A
+   * fast ack undoes that, so a pause does not slow down later detection.
    */
   private void updateBackoff(Step step, Route route, Probe probe, MemberEntry entry) {
-    boolean retried = probe.indirectSent && route.relayed();
+    // A member that UDP reaches needs no backoff, because its datagrams give RTT samples.
+    boolean linkOnly =
+        route instanceof Route.Link && entry.linkOnly && step.out().adaptsToSlowLinks();
+    boolean retried = probe.indirectSent && (route.relayed() || linkOnly);
     if (retried && probe.timedOut) {
       double millis = (step.nowNanos() - probe.sentNanos) / NANOS_PER_MILLI;
       entry.backoffMillis = (float) (BACKOFF_FACTOR * millis);

@@ -31,6 +31,7 @@ final class Cluster {
   final RandomGenerator random;
   GossipConfig config = GossipConfig.defaults();
   boolean withLinks = true;
+  boolean adaptsToSlowLinks;
   final List<Node> nodes = new ArrayList<>();
   int largestDatagram;
 
@@ -238,6 +239,11 @@ final class Cluster {
       if (payload.length <= pathBytes && !blocked) {
         transport.sendDatagram(relayed ? address(3 - number) : to, payload);
       }
+    }
+
+    @Override
+    public boolean adaptsToSlowLinks() {
+      return adaptsToSlowLinks;
     }
 
     @Override

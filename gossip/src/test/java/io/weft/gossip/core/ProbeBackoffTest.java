@@ -2,32 +2,44 @@ package io.weft.gossip.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Probe timeouts on a relay, where a late ack gives no RTT sample. */
+/** Probe timeouts on a relay or a link, where a late ack gives no RTT sample. */
 class ProbeBackoffTest {
-  private static Cluster slowPair() {
+  enum Path {
+    RELAY,
+    LINK
+  }
+
+  private static Cluster slowPair(Path path) {
     Cluster cluster = new Cluster(1);
-    cluster.withLinks = false;
+    cluster.withLinks = path == Path.LINK;
+    cluster.adaptsToSlowLinks = true;
     cluster.start(2).seconds(10);
-    cluster.relayed = true;
+    switch (path) {
+      case RELAY -> cluster.relayed = true;
+      case LINK -> cluster.withoutUdp.add(2);
+    }
     cluster.network.delay(600, 650);
     cluster.seconds(60);
     cluster.get(1).events.clear();
     return cluster;
   }
 
-  @Test
-  void aMemberOnASlowPathStopsBeingSuspected() { // INV-MEM-2
-    Cluster cluster = slowPair();
+  @ParameterizedTest
+  @EnumSource
+  void aMemberOnASlowPathStopsBeingSuspected(Path path) { // INV-MEM-2
+    Cluster cluster = slowPair(path);
     cluster.seconds(120);
     assertThat(cluster.get(1).saw(GossipEvent.MemberSuspected.class, 2)).isFalse();
     assertThat(cluster.converged()).isTrue();
   }
 
-  @Test
-  void detectionIsFastAgainOnceThePathIs() {
-    Cluster cluster = slowPair();
+  @ParameterizedTest
+  @EnumSource
+  void detectionIsFastAgainOnceThePathIs(Path path) {
+    Cluster cluster = slowPair(path);
     cluster.network.delay(1, 2);
     cluster.seconds(30);
     cluster.get(1).events.clear();

@@ -102,6 +102,11 @@ public final class GossipController implements Controller {
         }
 
         @Override
+        public boolean adaptsToSlowLinks() {
+          return true;
+        }
+
+        @Override
         public void checkPort(NodeId suspect) {
           core.member(suspect).ifPresent(links::checkPort);
         }
