@@ -29,6 +29,7 @@ class ModuleRulesTest {
     "io.weft.overlay.check..",
     "io.weft.overlay.endpoint..",
     "io.weft.overlay.tunnelhealth..",
+    "io.weft.overlay.time..",
     "io.weft.overlay.dns..",
   };
 

@@ -1,5 +1,6 @@
 package io.weft.overlay.tunnelhealth;
 
+import io.weft.overlay.time.TimeoutClock;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -135,6 +136,11 @@ final class PeerPath {
     peer = next;
     if (pace.stretch() > 1 && nextPace.stretch() == 1) {
       forgetLoss(); // it was probably this host's fault, and would blame the underlay for minutes
+    }
+    // Pace limits the stretch of the interval between periodic probes.
+    boolean betweenProbes = mode == Mode.STEADY && awaited == null && state != PathState.DOWN;
+    if (!betweenProbes) {
+      dueNanos = TimeoutClock.rescale(now, dueNanos, pace.stretch(), nextPace.stretch());
     }
     pace = nextPace;
     if (reported() != before) {

@@ -3,6 +3,7 @@ package io.weft.overlay.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.transport.Channel;
+import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -34,6 +35,18 @@ final class FormationTest {
   void theFullMeshOpensWhenHostsStopJoining() {
     world.run(65_000);
     assertThat(world.live()).allMatch(host -> tunnels(host) == HOSTS - 1);
+  }
+
+  @Test
+  void pastStarvationDoesNotDelayTheFullMesh() {
+    world.live().forEach(host -> host.put(new HostInput.CpuUsage(0, 2_000_000_000L)));
+    world.joined(HOSTS + 1, 1);
+    world.run(70_000);
+    world.live().forEach(host -> host.put(new HostInput.CpuUsage(0, 0)));
+    world.run(30_000);
+    assertThat(tunnels(world.get(HOSTS))).isLessThan(HOSTS);
+    world.run(35_000);
+    assertThat(world.live()).allMatch(host -> tunnels(host) == HOSTS);
   }
 
   @Test

@@ -47,6 +47,17 @@ class PathCoreTest {
   }
 
   @Test
+  void aDownPathIsRetriedSoonAfterStarvationEnds() {
+    TwoWays world = new TwoWays(1).connected();
+    world.one.step(new PathInput.Peers(List.of(world.one.status().peer()), 16));
+    world.one.out.cut = true;
+    world.until(world.one, PathState.DOWN, 120_000);
+    world.one.out.cut = false;
+    world.one.knows(world.two);
+    assertThat(world.until(world.one, PathState.UP, 60_000)).isLessThan(4_000);
+  }
+
+  @Test
   void aPeerWhoseKeysComeLaterIsNotCalledDown() {
     TwoWays world = new TwoWays(1);
     world.one.knows(world.two);

@@ -4,6 +4,8 @@ import io.weft.gossip.budget.Work;
 import io.weft.gossip.budget.WorkBudget;
 import io.weft.gossip.core.GossipInput;
 import io.weft.overlay.endpoint.LocalState;
+import io.weft.overlay.time.Deadline;
+import io.weft.overlay.time.TimeoutClock;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.vxlan.desired.DesiredState;
@@ -29,6 +31,7 @@ public final class HostContext {
   public final Bus bus = new Bus();
   public final Storage storage;
   public final WorkBudget budget;
+  final TimeoutClock timeouts = new TimeoutClock();
   private final TreeMap<String, Long> rejected = new TreeMap<>();
   private long planVersion;
 
@@ -71,7 +74,16 @@ public final class HostContext {
   }
 
   /** The deadline for a peer's response, extended while this host is overloaded. */
-  public long timeout(long millis) {
+  public Deadline timeout(long millis) {
+    return timeouts.after(nowNanos, millis * NANOS_PER_MILLI);
+  }
+
+  public boolean passed(Deadline deadline) {
+    return deadline.nanos() <= nowNanos;
+  }
+
+  /** A time that keeps the current stretch. Use {@link #timeout} if recovery waits for it. */
+  public long inStretchedMillis(long millis) {
     return inMillis(millis * budget.stretch());
   }
 

@@ -6,8 +6,8 @@ import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.proto.RelayPacket;
 import io.weft.overlay.agent.proto.RelayPacket.PacketType;
 import io.weft.overlay.agent.routing.Routing;
+import io.weft.overlay.time.Deadline;
 import io.weft.security.identity.NodeId;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,9 +27,9 @@ final class LinkHealth {
   private final HostContext context;
   private final Routing routing;
   private final Links links;
-  private final TreeMap<NodeId, Long> deadlines = new TreeMap<>();
+  private final TreeMap<NodeId, Deadline> deadlines = new TreeMap<>();
   private final TreeSet<NodeId> stalled = new TreeSet<>();
-  private long nextSweepNanos = Long.MIN_VALUE;
+  private Deadline nextSweep = Deadline.PASSED;
 
   LinkHealth(HostContext context, Routing routing, Links links) {
     this.context = context;
@@ -62,19 +62,19 @@ final class LinkHealth {
   List<NodeId> expire() {
     List<NodeId> silent =
         deadlines.entrySet().stream()
-            .filter(e -> e.getValue() <= context.now())
+            .filter(e -> context.passed(e.getValue()))
             .map(Map.Entry::getKey)
             .toList();
     silent.forEach(deadlines::remove);
     stalled.addAll(silent);
-    if (nextSweepNanos <= context.now() && context.affords(Work.PROBE, links.up().size())) {
-      nextSweepNanos = context.timeout(SWEEP_MILLIS);
+    if (context.passed(nextSweep) && context.affords(Work.PROBE, links.up().size())) {
+      nextSweep = context.timeout(SWEEP_MILLIS);
       links.up().forEach(this::check);
     }
     return silent;
   }
 
   long nextDeadlineNanos() {
-    return deadlines.isEmpty() ? Long.MAX_VALUE : Collections.min(deadlines.values());
+    return Deadline.earliestNanos(deadlines.values());
   }
 }

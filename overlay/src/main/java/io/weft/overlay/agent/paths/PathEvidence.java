@@ -1,6 +1,7 @@
 package io.weft.overlay.agent.paths;
 
 import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.time.Deadline;
 import io.weft.overlay.tunnelhealth.PathStatus;
 import io.weft.vxlan.desired.Encapsulation;
 import java.net.InetAddress;
@@ -30,7 +31,7 @@ final class PathEvidence {
   /** How long evidence of a NAT stays valid, so that stray datagrams do not add up. */
   private static final long MAX_NAT_MILLIS = 600_000;
 
-  private record Outage(boolean rawEsp, long deadlineNanos) {}
+  private record Outage(boolean rawEsp, Deadline deadline) {}
 
   private record Translation(InetAddress source, long earliestNanos, long latestNanos) {}
 
@@ -39,7 +40,7 @@ final class PathEvidence {
   private @Nullable Outage outage;
   private @Nullable Translation translation;
   private long outageReport;
-  private long silenceConfirmedNanos = Long.MAX_VALUE;
+  private @Nullable Deadline silence;
 
   PathEvidence(HostContext context) {
     this.context = context;
@@ -50,7 +51,7 @@ final class PathEvidence {
     boolean before = isSilent();
     tunnel = status;
     if (!isSilent()) {
-      silenceConfirmedNanos = Long.MAX_VALUE;
+      silence = null;
     }
     return isSilent() && !before;
   }
@@ -65,27 +66,24 @@ final class PathEvidence {
 
   /** Notes that a path probe got a response, so the peer's agent is running. */
   void peerResponded() {
-    if (isSilent()) {
-      silenceConfirmedNanos = Math.min(silenceConfirmedNanos, context.timeout(SILENCE_MILLIS));
+    if (isSilent() && silence == null) {
+      silence = context.timeout(SILENCE_MILLIS);
     }
   }
 
   /** Whether the tunnel has stayed silent although the peer's agent is running. */
   boolean isSilenceConfirmed() {
-    return context.now() >= silenceConfirmedNanos;
+    return silence != null && context.passed(silence);
   }
 
   /** Whether consecutive reports have shown the tunnel down in one encapsulation for too long. */
   boolean confirmsOutage(PathStatus down, long report) {
     boolean rawEsp = down.peer().encapsulation() == Encapsulation.ESP;
-    long deadline = context.timeout(rawEsp ? ESP_OUTAGE_MILLIS : UDP_OUTAGE_MILLIS);
-    if (outage != null && outage.rawEsp() == rawEsp && report == outageReport + 1) {
-      // The new deadline is the earlier one if the host has recovered from CPU starvation.
-      deadline = Math.min(deadline, outage.deadlineNanos());
+    if (outage == null || outage.rawEsp() != rawEsp || report != outageReport + 1) {
+      outage = new Outage(rawEsp, context.timeout(rawEsp ? ESP_OUTAGE_MILLIS : UDP_OUTAGE_MILLIS));
     }
-    outage = new Outage(rawEsp, deadline);
     outageReport = report;
-    if (context.now() < outage.deadlineNanos()) {
+    if (!context.passed(outage.deadline())) {
       return false;
     }
     outage = null;

@@ -59,7 +59,7 @@ final class ProbeSchedule {
     rounds = wasFine && !fine ? 1 : Math.min(rounds + 1, SEARCH_ROUNDS);
     wasFine = fine;
     sentNanos = context.now();
-    earliestNanos = context.timeout(BURST_MILLIS);
+    earliestNanos = context.inStretchedMillis(BURST_MILLIS);
     if (rounds < (fine ? SHORT_BURST_ROUNDS : BURST_ROUNDS)) {
       interval.reset();
     } else if (challenged) {

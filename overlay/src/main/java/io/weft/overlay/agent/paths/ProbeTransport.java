@@ -65,7 +65,7 @@ final class ProbeTransport {
     context.budget.charge(context.now(), Work.PROBE, 1);
     authenticator.tagOrigin(request);
     long nonce = context.random.nextLong();
-    pending.put(nonce, new Pending(to, context.timeout(TIMEOUT_MILLIS), callback));
+    pending.put(nonce, new Pending(to, context.inStretchedMillis(TIMEOUT_MILLIS), callback));
     send(to, PathMessage.newBuilder().setRequest(request.setNonce(nonce)).build());
   }
 

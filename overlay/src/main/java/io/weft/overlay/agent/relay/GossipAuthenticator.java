@@ -54,7 +54,7 @@ public final class GossipAuthenticator {
   public record Received(Opened opened, boolean proven) {}
 
   private final class Sent {
-    final long expiresNanos = context.timeout(RECENT_MILLIS);
+    final long expiresNanos = context.inStretchedMillis(RECENT_MILLIS);
     final @Nullable NodeId receiver;
     final byte[] sealed;
     final Consumer<byte[]> path;

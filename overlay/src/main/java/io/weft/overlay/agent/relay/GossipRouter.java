@@ -18,6 +18,7 @@ import io.weft.overlay.agent.routing.Reachability;
 import io.weft.overlay.agent.routing.RelayRoute;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.state.Directory;
+import io.weft.overlay.time.Deadline;
 import io.weft.security.identity.NodeId;
 import java.util.List;
 import java.util.TreeMap;
@@ -51,7 +52,7 @@ public final class GossipRouter {
   private final TreeMap<NodeId, PeerAddress> mappings = new TreeMap<>();
 
   private @Nullable Request request;
-  private long udpSilentNanos = Long.MIN_VALUE;
+  private Deadline udpSilence = Deadline.PASSED;
   private int udpTimeouts;
 
   public GossipRouter(
@@ -97,8 +98,7 @@ public final class GossipRouter {
     NodeId sender = datagram.sender();
     if (!datagram.from().equals(GossipEffects.RELAYED) && !sender.equals(context.self)) {
       udpTimeouts = 0;
-      udpSilentNanos =
-          context.timeout(SILENT_PROBES * context.options.gossip().probeIntervalMillis());
+      udpSilence = context.timeout(SILENT_PROBES * context.options.gossip().probeIntervalMillis());
       if (!routing.dialable(sender)) {
         mappings.put(sender, datagram.from());
       }
@@ -186,7 +186,7 @@ public final class GossipRouter {
   }
 
   boolean udpBlocked() {
-    return udpTimeouts == SILENT_PROBES && udpSilentNanos <= context.now();
+    return udpTimeouts == SILENT_PROBES && context.passed(udpSilence);
   }
 
   private void sendDirect(NodeId peer, PeerAddress to, byte[] payload) {

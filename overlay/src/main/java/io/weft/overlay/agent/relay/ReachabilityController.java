@@ -12,12 +12,14 @@ import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.routing.Reachability;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.records.DriverKind;
+import io.weft.overlay.time.Deadline;
 import io.weft.security.identity.NodeId;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Maintains and publishes this host's {@link Reachability}. */
 public final class ReachabilityController implements Controller {
@@ -56,7 +58,7 @@ public final class ReachabilityController implements Controller {
   /** Whether peers may still hold a record from before this agent restarted. */
   private boolean staleRecord;
 
-  private long withdrawNanos = Long.MAX_VALUE;
+  private @Nullable Deadline withdrawal;
 
   public ReachabilityController(ClusterContext cluster, RelayDialer dialer, GossipRouter gossip) {
     this.cluster = cluster;
@@ -149,8 +151,10 @@ public final class ReachabilityController implements Controller {
     if (!staleRecord || routing.neighbours().isEmpty()) {
       return;
     }
-    withdrawNanos = Math.min(withdrawNanos, context.timeout(REDISCOVERY_MILLIS));
-    if (review.passed(withdrawNanos)) {
+    if (withdrawal == null) {
+      withdrawal = context.timeout(REDISCOVERY_MILLIS);
+    }
+    if (review.passed(withdrawal.nanos())) {
       staleRecord = false;
       context.withdrawStaleRecord(Reachability.KEY);
     }

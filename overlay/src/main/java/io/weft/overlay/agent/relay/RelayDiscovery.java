@@ -11,6 +11,7 @@ import io.weft.overlay.agent.proto.RelayPacket.PacketType;
 import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.routing.RelayRoute;
 import io.weft.overlay.agent.routing.Routing;
+import io.weft.overlay.time.Deadline;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,7 +33,7 @@ public final class RelayDiscovery implements Controller {
 
   private final class Search {
     final List<NodeId> untried = new ArrayList<>();
-    long nextNanos = context.timeout(DELAY_MILLIS);
+    Deadline next = context.timeout(DELAY_MILLIS);
     boolean started;
   }
 
@@ -68,7 +69,7 @@ public final class RelayDiscovery implements Controller {
       if (!links.works(peer) && routing.dialable(peer)) {
         Search search = searches.computeIfAbsent(peer, _ -> new Search());
         current.put(peer, search);
-        if (review.passed(search.nextNanos) && review.allows(Work.PROBE)) {
+        if (review.passed(search.next.nanos()) && review.allows(Work.PROBE)) {
           round(peer, search);
         }
       }
@@ -94,8 +95,9 @@ public final class RelayDiscovery implements Controller {
       forwarder.send(
           SourceRoute.of(context.self, route, peer).packet(PacketType.DISCOVERY_REQUEST, 0));
     }
-    search.nextNanos = context.inMillis(search.untried.isEmpty() ? REPEAT_MILLIS : ROUND_MILLIS);
-    review.at(search.nextNanos);
+    search.next =
+        Deadline.at(context.inMillis(search.untried.isEmpty() ? REPEAT_MILLIS : ROUND_MILLIS));
+    review.at(search.next.nanos());
   }
 
   /** Both ends link to the relay. Many may work, so each adopts one new relay per round. */

@@ -16,6 +16,7 @@ import io.weft.overlay.agent.proto.RelayPacket.PacketType;
 import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.agent.state.Directory;
+import io.weft.overlay.time.Deadline;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import java.io.IOException;
@@ -59,7 +60,7 @@ public final class RelayedLinks implements Controller {
 
     boolean established;
     long keepaliveNanos = Long.MAX_VALUE;
-    long silentNanos = context.timeout(SILENCE_MILLIS);
+    Deadline silence = context.timeout(SILENCE_MILLIS);
     long lingerNanos = Long.MAX_VALUE;
     @Nullable String failure;
 
@@ -141,7 +142,7 @@ public final class RelayedLinks implements Controller {
     Circuit circuit = new Circuit(key, peer, client);
     circuits.put(key, circuit);
     byLink.put(circuit.linkId, circuit);
-    review.at(circuit.silentNanos);
+    review.at(circuit.silence.nanos());
     return circuit;
   }
 
@@ -206,7 +207,7 @@ public final class RelayedLinks implements Controller {
       if (circuit.established) {
         // The client's keepalive normally resets the server's timer.
         circuit.keepaliveNanos = context.inMillis(KEEPALIVE_MILLIS * (circuit.client ? 1 : 2));
-        circuit.silentNanos = context.timeout(SILENCE_MILLIS);
+        circuit.silence = context.timeout(SILENCE_MILLIS);
         review.at(circuit.keepaliveNanos);
         circuit.stream.read(
             (channel, bytes) -> {
@@ -316,7 +317,7 @@ public final class RelayedLinks implements Controller {
     List<NodeId> relays = relays(circuit);
     if (review.passed(circuit.lingerNanos)) {
       fail(circuit, "replaced by a direct link");
-    } else if (review.passed(circuit.silentNanos)) {
+    } else if (review.passed(circuit.silence.nanos())) {
       fail(circuit, "peer keepalive timed out");
     } else if (relays.isEmpty() || links.directLink(relays.getFirst()) < 0) {
       fail(circuit, "no link to the first relay");

@@ -9,6 +9,11 @@ final class Review {
   private long revision;
   private long dueNanos = Long.MAX_VALUE;
 
+  /**
+   * The highest stretch at which a deadline was set. Below it, {@code dueNanos} may be too late.
+   */
+  private int stretch = 1;
+
   Review(ClusterContext cluster) {
     this.cluster = cluster;
   }
@@ -20,11 +25,13 @@ final class Review {
     }
     revision = currentRevision();
     dueNanos = Long.MAX_VALUE;
+    stretch = 1;
     return true;
   }
 
   void at(long nanos) {
     dueNanos = Math.min(dueNanos, nanos);
+    stretch = Math.max(stretch, cluster.context().budget.stretch());
   }
 
   /** Returns whether the time has come, and otherwise schedules a pass for it. */
@@ -44,7 +51,9 @@ final class Review {
   }
 
   long nextNanos() {
-    return revision == currentRevision() ? dueNanos : cluster.context().now();
+    return revision == currentRevision() && stretch <= cluster.context().budget.stretch()
+        ? dueNanos
+        : cluster.context().now();
   }
 
   private long currentRevision() {

@@ -2,6 +2,7 @@ package io.weft.overlay.agent.topology;
 
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.config.TopologyConfig;
+import io.weft.overlay.time.Deadline;
 
 /**
  * Defers the full mesh while a new cluster is still growing. A cluster that ends up sparse would
@@ -19,7 +20,7 @@ final class Formation {
 
   private final HostContext context;
   private long largest = SMALL_CLUSTER;
-  private long quietNanos = Long.MAX_VALUE;
+  private Deadline quiet = Deadline.NEVER;
   private boolean over;
 
   Formation(HostContext context) {
@@ -33,7 +34,7 @@ final class Formation {
   void observe(long hosts) {
     if (hosts > largest) {
       largest = hosts;
-      quietNanos = context.timeout(QUIET_MILLIS);
+      quiet = context.timeout(QUIET_MILLIS);
     }
   }
 
@@ -47,6 +48,6 @@ final class Formation {
 
   /** When to call {@link #end}. */
   long deadlineNanos() {
-    return over ? Long.MAX_VALUE : quietNanos;
+    return over ? Long.MAX_VALUE : quiet.nanos();
   }
 }

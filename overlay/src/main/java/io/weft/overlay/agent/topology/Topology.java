@@ -17,6 +17,7 @@ import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.config.TopologyConfig;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.HostState;
+import io.weft.overlay.time.Deadline;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -54,7 +55,7 @@ public final class Topology implements Controller {
   private static final int MAX_QUEUED = 1024;
   private static final String NEIGHBOURS = "neighbours";
 
-  private record Connecting(long untilNanos, List<Runnable> queued) {}
+  private record Connecting(Deadline deadline, List<Runnable> queued) {}
 
   private final HostContext context;
   private final Directory directory;
@@ -63,14 +64,14 @@ public final class Topology implements Controller {
   private final PeerAccess access;
   private final Map<String, SortedSet<NodeId>> kept = new TreeMap<>();
 
-  /** When each demand was made, earliest first. */
-  private final LinkedHashMap<NodeId, Long> demands = new LinkedHashMap<>();
+  /** When each demand ends, earliest first. */
+  private final LinkedHashMap<NodeId, Deadline> demands = new LinkedHashMap<>();
 
   private final Map<NodeId, Connecting> connecting = new TreeMap<>();
   private final Formation formation;
 
   /** The new neighbours that are expected to dial, and when this host stops waiting for each. */
-  private final Map<NodeId, Long> awaited = new TreeMap<>();
+  private final Map<NodeId, Deadline> awaited = new TreeMap<>();
 
   /** The peers that have changed since the neighbours were chosen. */
   private final Set<NodeId> changed = new TreeSet<>();
@@ -144,7 +145,7 @@ public final class Topology implements Controller {
 
   /** Opens a link if necessary, and keeps it for {@link #DEMAND_MILLIS}. */
   public void demand(NodeId peer) {
-    if (sparse && demands.putLast(peer, context.now()) == null) {
+    if (sparse && demands.putLast(peer, context.timeout(DEMAND_MILLIS)) == null) {
       awaited.remove(peer);
       update(peer);
     }
@@ -156,7 +157,7 @@ public final class Topology implements Controller {
     return links.isUp(peer)
         || (sparse
             && directory.member(peer).filter(Member::present).isPresent()
-            && (attempt == null || context.now() < attempt.untilNanos()));
+            && (attempt == null || !context.passed(attempt.deadline())));
   }
 
   /** Sends now, or once a link has opened on demand. Returns false if neither is possible. */
@@ -352,7 +353,7 @@ public final class Topology implements Controller {
 
   private void linkUp(NodeId peer) {
     Connecting attempt = connecting.remove(peer);
-    if (attempt != null && context.now() < attempt.untilNanos()) {
+    if (attempt != null && !context.passed(attempt.deadline())) {
       attempt.queued().forEach(Runnable::run);
     }
   }
@@ -365,7 +366,7 @@ public final class Topology implements Controller {
     }
     List<NodeId> overdue =
         awaited.keySet().stream()
-            .filter(peer -> awaited.getOrDefault(peer, 0L) <= context.now())
+            .filter(peer -> context.passed(awaited.getOrDefault(peer, Deadline.PASSED)))
             .toList();
     overdue.forEach(awaited::remove);
     overdue.forEach(this::want);
@@ -379,13 +380,10 @@ public final class Topology implements Controller {
   @Override
   public long nextDeadlineNanos() {
     long next = Math.min(formation.deadlineNanos(), demandEndNanos());
-    return awaited.isEmpty() ? next : Math.min(next, Collections.min(awaited.values()));
+    return Math.min(next, Deadline.earliestNanos(awaited.values()));
   }
 
   private long demandEndNanos() {
-    return demands.isEmpty()
-        ? Long.MAX_VALUE
-        : demands.firstEntry().getValue()
-            + DEMAND_MILLIS * HostContext.NANOS_PER_MILLI * context.budget.stretch();
+    return demands.isEmpty() ? Long.MAX_VALUE : demands.firstEntry().getValue().nanos();
   }
 }

@@ -37,7 +37,7 @@ final class PendingVoters {
       graceNanos = 0;
     } else if (graceNanos == 0 || sinceNanos.values().stream().noneMatch(this::isOverdue)) {
       // Raft promotes one host at a time, and more slowly when CPU time is short.
-      long needed = cluster.context().timeout(GRACE_MILLIS * pending.size()) - now;
+      long needed = cluster.context().inStretchedMillis(GRACE_MILLIS * pending.size()) - now;
       graceNanos = Math.max(graceNanos, needed);
     }
   }
