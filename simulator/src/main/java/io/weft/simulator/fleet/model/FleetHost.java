@@ -7,6 +7,7 @@ import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.overlay.agent.control.Storage;
 import io.weft.overlay.agent.control.TrafficInput;
 import io.weft.overlay.agent.topology.Topology;
+import io.weft.overlay.agent.tunnels.TunnelController;
 import io.weft.overlay.agent.underlay.UnderlayInput;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.overlay.consensus.EpochEngine;
@@ -70,6 +71,10 @@ public final class FleetHost implements Machine {
   // The current process.
   private long life;
   private @Nullable HostCore core;
+
+  /** The peers whose idle tunnels were closed, but still draining, when the agent last exited. */
+  private List<NodeId> closedBeforeExit = List.of();
+
   private @Nullable ControlQueue inputs;
   private @Nullable EpochEngine engine;
   private @Nullable SimulatedEffects shell;
@@ -335,6 +340,7 @@ public final class FleetHost implements Machine {
     EpochEngine stopping = engine;
     phase = disk.identity == null ? Phase.NEW : Phase.DOWN;
     life++;
+    closedBeforeExit = core == null ? List.of() : justClosedTunnels(core);
     core = null;
     inputs = null;
     engine = null;
@@ -485,7 +491,14 @@ public final class FleetHost implements Machine {
 
   /** Whether this host has no tunnel to the other because no traffic needs one. */
   public boolean tunnelIsIdle(FleetHost to) {
-    return core != null && core.tunnelIsIdle(to.identity());
+    return core == null
+        ? closedBeforeExit.contains(to.identity())
+        : core.tunnelIsIdle(to.identity());
+  }
+
+  private static List<NodeId> justClosedTunnels(HostCore core) {
+    TunnelController tunnels = core.controller(TunnelController.class);
+    return tunnels.activePeers().stream().filter(tunnels::isIdle).toList();
   }
 
   private void enqueue(HostInput input) {
