@@ -276,7 +276,7 @@ final class AgentAssembly {
     loop.start();
     Consumer<HostEvent> emit = event -> loop.run(() -> effects.emit(event));
     tunnelHealth.start(emit, loop::put);
-    opened(health).start();
+    opened(health);
     admin.serve(content);
     flows.start(emit);
     api.flows().listen();
@@ -326,6 +326,7 @@ final class AgentAssembly {
     process.<AutoCloseable>opened(
         () -> handOver(engine)); // first, while links and the loop still work
     runtimes.forEach(RuntimeAdapter::serving);
+    health.start(); // last, or a slow start would be logged as a network problem
     LOG.info(
         "event=agent-started node={} name={} cluster={} address={} driver={} why=\"{}\" mtu={}",
         identity.id().shortForm(),

@@ -78,9 +78,10 @@ public final class HealthMonitor implements AutoCloseable {
 
   /** Starts logging problems. The control loop must be running. */
   public void start() {
+    long startNanos = System.nanoTime();
     var _ =
         timer.scheduleWithFixedDelay(
-            this::logChanges, PERIOD_SECONDS, PERIOD_SECONDS, TimeUnit.SECONDS);
+            () -> logChanges(startNanos), PERIOD_SECONDS, PERIOD_SECONDS, TimeUnit.SECONDS);
   }
 
   /** Checks the agent's health. It waits for the control thread, so do not call it there. */
@@ -157,11 +158,12 @@ public final class HealthMonitor implements AutoCloseable {
         Collections.frequency(states.values(), PathState.DOWN));
   }
 
-  private void logChanges() {
+  private void logChanges(long startNanos) {
     try {
       CoreHealth core = calls.replica(HealthMonitor::inspect);
       var _ = addresses(core.revision());
-      log.update(check(core).problems());
+      log.update(
+          TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos), check(core).problems());
     } catch (RuntimeException e) {
       if (!timer.isShutdown()) {
         LOG.warn(

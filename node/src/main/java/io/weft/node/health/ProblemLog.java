@@ -2,6 +2,7 @@ package io.weft.node.health;
 
 import io.weft.node.api.Json;
 import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.health.ClusterProblems;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,7 +11,8 @@ import org.slf4j.Logger;
 
 /**
  * Logs each kind of problem once when it begins and once when it ends. It must show in two checks
- * in a row, so that a start or an election logs nothing.
+ * in a row, so that a start or an election logs nothing. Every new host starts without the
+ * registry, so that problem is logged only once the join is overdue.
  */
 final class ProblemLog {
   private record Kind(String code, String level) {}
@@ -23,12 +25,15 @@ final class ProblemLog {
     this.log = log;
   }
 
-  void update(List<Problem> problems) {
+  void update(long uptimeMillis, List<Problem> problems) {
     Set<Kind> current = new HashSet<>();
     for (Problem problem : problems) {
       Kind kind = new Kind(problem.code(), Health.level(problem));
       current.add(kind);
-      if (previous.contains(kind) && logged.add(kind)) {
+      boolean joining =
+          kind.code().equals(ClusterProblems.NOT_SYNCHRONIZED)
+              && uptimeMillis < ClusterProblems.JOIN_GRACE_MILLIS;
+      if (!joining && previous.contains(kind) && logged.add(kind)) {
         log.warn(
             "event=problem code={} level={} cause={} remedy={}",
             kind.code(),

@@ -16,10 +16,12 @@ import java.util.function.Consumer;
 
 /** Problems of membership and the registry. */
 public final class ClusterProblems {
+  public static final String NOT_SYNCHRONIZED = "not-synchronized";
+
   private static final int MAX_NAMES = 5;
 
   /** A host is registered before its agent starts, which may take this long. */
-  private static final long JOIN_GRACE_MILLIS = 30_000;
+  public static final long JOIN_GRACE_MILLIS = 30_000;
 
   private ClusterProblems() {}
 
@@ -110,7 +112,7 @@ public final class ClusterProblems {
     if (!core.registry().created()) {
       report.accept(
           Problem.fail(
-              "not-synchronized",
+              NOT_SYNCHRONIZED,
               "this host has not received the registry yet",
               "check that a voter is running and reachable on the gossip port; see 'weft peers'"));
     } else if (!quorum.available()) {
