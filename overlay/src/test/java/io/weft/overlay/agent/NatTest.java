@@ -5,7 +5,9 @@ import static io.weft.vxlan.desired.Encapsulation.ESP_IN_UDP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.PeerAddress;
+import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.control.HostEvent;
+import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.underlay.UnderlayInput;
 import io.weft.overlay.tunnelhealth.PathState;
 import io.weft.overlay.tunnelhealth.PathStatus;
@@ -92,6 +94,43 @@ class NatTest {
       }
       assertThat(both(1, 3, next)).isTrue();
       assertThat(both(1, 2, ESP)).isTrue();
+    }
+  }
+
+  /** INV-SEC-3: the fallback would discard keys that carry frames. */
+  @Test
+  void anOutageCountsOnlyOnceARestartedPeerHasKeys() {
+    stayDown(5);
+    world.network.filter = (_, _, channel, _) -> channel != Channel.TUNNEL;
+    world.get(3).crash();
+    world.get(3).restart();
+    world.run(2_000);
+    stayDown(15);
+    assertThat(world.get(1).saw("esp-fallback")).isFalse();
+
+    world.get(1).events.clear();
+    world.network.filter = (_, _, _, _) -> true;
+    world.until("the tunnel has new keys", () -> world.get(1).saw("key-rotated"));
+    stayDown(8);
+    assertThat(world.get(1).saw("esp-fallback")).isFalse();
+
+    stayDown(5);
+    assertThat(world.get(1).saw("esp-fallback")).isTrue();
+  }
+
+  @Test
+  void frequentKeyRotationDoesNotPostponeTheFallback() {
+    for (int i = 0; i < 7; i++) {
+      stayDown(2);
+      world.get(1).put(new HostInput.RotateTunnelKeys(new Answer<>()));
+    }
+    assertThat(world.get(1).saw("esp-fallback")).isTrue();
+  }
+
+  private void stayDown(int seconds) {
+    for (int second = 0; second < seconds; second++) {
+      reportDown(1, 3);
+      world.run(1_000);
     }
   }
 

@@ -31,7 +31,7 @@ final class PathEvidence {
   /** How long evidence of a NAT stays valid, so that stray datagrams do not add up. */
   private static final long MAX_NAT_MILLIS = 600_000;
 
-  private record Outage(boolean rawEsp, Deadline deadline) {}
+  private record Outage(boolean rawEsp, long link, Deadline deadline) {}
 
   private record Translation(InetAddress source, long earliestNanos, long latestNanos) {}
 
@@ -76,11 +76,28 @@ final class PathEvidence {
     return silence != null && context.passed(silence);
   }
 
-  /** Whether consecutive reports have shown the tunnel down in one encapsulation for too long. */
-  boolean confirmsOutage(PathStatus down, long report) {
+  /**
+   * Whether consecutive reports have shown the tunnel down in one encapsulation for too long.
+   *
+   * <p>A restarted peer may answer no tunnel probes until it has new keys, although frames still
+   * pass (INV-SEC-3). So a new link restarts the wait, and the short wait for raw ESP does not
+   * start during a key exchange. Later exchanges do not extend it, or frequent rotation would
+   * prevent the fallback.
+   *
+   * @param link the ID of the direct link to the peer
+   */
+  boolean confirmsOutage(PathStatus down, long report, long link, boolean exchangingKeys) {
     boolean rawEsp = down.peer().encapsulation() == Encapsulation.ESP;
-    if (outage == null || outage.rawEsp() != rawEsp || report != outageReport + 1) {
-      outage = new Outage(rawEsp, context.timeout(rawEsp ? ESP_OUTAGE_MILLIS : UDP_OUTAGE_MILLIS));
+    if (outage == null
+        || outage.rawEsp() != rawEsp
+        || outage.link() != link
+        || report != outageReport + 1) {
+      if (rawEsp && exchangingKeys) {
+        outage = null;
+        return false;
+      }
+      outage =
+          new Outage(rawEsp, link, context.timeout(rawEsp ? ESP_OUTAGE_MILLIS : UDP_OUTAGE_MILLIS));
     }
     outageReport = report;
     if (!context.passed(outage.deadline())) {

@@ -130,7 +130,8 @@ final class PathMachine {
         && watched.path().equals(SelectedPath.direct(watched.address()))
         // An older peer would never withdraw a request for UDP.
         && cluster.replica().view().supports(Capability.ESP_FALLBACK)
-        && evidence.confirmsOutage(status, report)
+        && evidence.confirmsOutage(
+            status, report, cluster.links().directLink(peer), host.isExchangingKeys(peer))
         // A link outlasts a short partition, so only path probes show that other traffic passed.
         && (udp || prober == null || (evidence.isSilenceConfirmed() && prober.isVerified()))
         && canUseRawEsp()

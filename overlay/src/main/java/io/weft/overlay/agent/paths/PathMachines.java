@@ -265,6 +265,10 @@ final class PathMachines {
     return prober.map(PathProber::hop).orElse(null);
   }
 
+  boolean isExchangingKeys(NodeId peer) {
+    return tunnels.isExchanging(peer);
+  }
+
   List<Integer> spis(NodeId peer) {
     return tunnels.outboundSpis(peer);
   }
