@@ -150,6 +150,24 @@ public final class LinkCore {
     }
   }
 
+  /**
+   * Dials a wanted peer once more, and keeps its link until the new one opens. Does nothing if the
+   * peer dialled that link, because the new one could then be discarded as a duplicate.
+   */
+  public void redial(long nowNanos, NodeId peer) {
+    Target target = wanted.get(peer);
+    OpenLink link = open.get(peer);
+    if (target != null && link != null && link.dialledByUs() && !isDialling(peer)) {
+      plan.dialAt(target, nowNanos);
+    }
+  }
+
+  /** Whether a dial to the peer is scheduled or in progress. */
+  public boolean isDialling(NodeId peer) {
+    Target target = wanted.get(peer);
+    return target != null && target.deadline() != Target.NONE;
+  }
+
   /** Stops dialling a seed. */
   public void forgetSeed(PeerAddress address) {
     Target target = seeds.remove(address);

@@ -15,7 +15,7 @@ public final class InstanceFence {
   private final NodeId self;
   private final TreeMap<NodeId, Move> moves = new TreeMap<>();
 
-  /** Links to moved hosts that wait for the hello, which identifies the instance. */
+  /** Links that wait for the hello. That of a moved host identifies the instance. */
   private final TreeMap<Long, LinkInput> held = new TreeMap<>();
 
   InstanceFence(NodeId self) {
@@ -60,6 +60,10 @@ public final class InstanceFence {
       }
     }
     return null;
+  }
+
+  void hold(LinkInput.Dialed dialed) {
+    held.put(dialed.linkId(), dialed);
   }
 
   @Nullable LinkInput release(long linkId) {

@@ -55,6 +55,9 @@ public final class Links {
   /** The source of each accepted direct link. */
   private final TreeMap<Long, InetAddress> sources = new TreeMap<>();
 
+  /** The stalled direct links for which a replacement is being dialled. */
+  private final TreeMap<NodeId, Long> replacing = new TreeMap<>();
+
   private long revision;
   private boolean stepping;
   private boolean yielded;
@@ -119,6 +122,10 @@ public final class Links {
         peerOf.put(d.linkId(), d.peer());
         levels.opened(d.linkId(), d.peer(), fence.hello(d.peer()));
         seeds.answered(d);
+        if (replacing.containsKey(d.peer())) {
+          fence.hold(d);
+          return;
+        }
       }
       case LinkInput.Accepted a -> {
         peerOf.put(a.linkId(), a.peer());
@@ -159,6 +166,7 @@ public final class Links {
     while (!inputs.isEmpty() || !notifications.isEmpty()) {
       if (!inputs.isEmpty()) {
         apply(inputs.removeFirst());
+        endFailedReplacements();
       } else {
         notifications.removeFirst().run();
       }
@@ -344,6 +352,33 @@ public final class Links {
     step(new LinkInput.Closed(linkId, cause));
   }
 
+  /**
+   * Replaces a stalled direct link that may have lost its NAT mapping. A peer that is only slow
+   * responds on that link before it sends its hello on the new one, and the old link then drains.
+   */
+  public void replace(NodeId peer) {
+    replacing.put(peer, directLink(peer));
+    core.redial(context.now(), peer);
+    endFailedReplacements();
+  }
+
+  private void endFailedReplacements() {
+    if (!replacing.isEmpty()) {
+      replacing.keySet().stream()
+          .filter(peer -> !core.isDialling(peer))
+          .toList()
+          .forEach(this::endReplacement);
+    }
+  }
+
+  /** Closes the old link if it is still silent, so that controllers resend what it lost. */
+  private void endReplacement(NodeId peer) {
+    Long old = replacing.remove(peer);
+    if (old != null && old == directLink(peer) && !works(peer)) {
+      close(old, "no response through the NAT");
+    }
+  }
+
   /** Closes all links to a revoked peer; messages still in flight are ignored. */
   public void cut(NodeId peer) {
     step(new LinkInput.Unwant(peer));
@@ -392,7 +427,11 @@ public final class Links {
       close(superseded, "the host has moved to another machine");
     }
     if (peerOf.containsKey(linkId)) {
-      feed(fence.release(linkId));
+      LinkInput held = fence.release(linkId);
+      if (held instanceof LinkInput.Dialed) {
+        endReplacement(peer);
+      }
+      feed(held);
       context.bus.publish(new Signal.Greeted(peer, hello));
     }
   }

@@ -146,16 +146,16 @@ public final class RelayDialer implements Controller {
       }
     } else if (routing.behindNat(context.self)
         && elapsed(outage.directSinceNanos, NAT_REDIAL_MILLIS)) {
-      closeIfNatWasReset(outage);
+      replaceIfNatWasReset(peer, outage);
     }
   }
 
   /**
    * A reset of the NAT stalls every link through it. While another one works, the peer is probably
-   * just slow, and closing its link would drop the frames that the link still carries. If only this
-   * link lost its mapping, a relayed link or the keepalive closes it.
+   * just slow, and a handshake would add to its load. If only this link lost its mapping, a relayed
+   * link or the keepalive closes it.
    */
-  private void closeIfNatWasReset(Outage outage) {
+  private void replaceIfNatWasReset(NodeId stalled, Outage outage) {
     List<NodeId> responsive =
         outage.natLinks.stream()
             .map(links::peerOf)
@@ -163,7 +163,7 @@ public final class RelayDialer implements Controller {
             .filter(peer -> links.works(peer) && outage.natLinks.contains(links.directLink(peer)))
             .toList();
     if (responsive.isEmpty()) {
-      links.close(outage.directLink, "no response through the NAT");
+      links.replace(stalled);
     } else if (!outage.natLinksChecked) {
       // The check of all links that follows a stall is rate-limited, and may have been skipped.
       outage.natLinksChecked = true;
