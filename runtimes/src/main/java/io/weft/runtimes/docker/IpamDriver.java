@@ -65,6 +65,17 @@ final class IpamDriver {
   }
 
   ObjectNode requestPool(JsonNode request) {
+    Pool pool =
+        request.path("V6").asBoolean()
+            ? grantPool(request)
+            : networks.pending().track(() -> grantPool(request));
+    return Engine.JSON
+        .createObjectNode()
+        .put("PoolID", pool.id())
+        .put("Pool", pool.subnet().toString());
+  }
+
+  private Pool grantPool(JsonNode request) {
     String name = NetworkOptions.parse(request.path("Options")).network();
     String given = request.path("Pool").asText("");
     String subPool = request.path("SubPool").asText("");
@@ -85,7 +96,7 @@ final class IpamDriver {
       checkNew(pool.range());
     }
     unused.add(pool);
-    return Engine.JSON.createObjectNode().put("PoolID", pool.id()).put("Pool", subnet.toString());
+    return pool;
   }
 
   /**
@@ -153,6 +164,7 @@ final class IpamDriver {
   void releasePool(JsonNode request) {
     Pool pool = Pool.parse(request.path("PoolID").asText());
     unused.remove(pool);
+    networks.pending().released(pool);
     if (pool.isAutomatic()) {
       subnets.withdraw(pool.range());
     }

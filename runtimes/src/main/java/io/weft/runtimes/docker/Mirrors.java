@@ -33,6 +33,7 @@ final class Mirrors {
   private final ControlPlane control;
   private final Engine engine;
   private final Bindings bindings;
+  private final PendingNetworks pending;
 
   /** The IDs of Weft networks whose Docker network Compose could be replacing. */
   private final Set<String> replaceable = new HashSet<>();
@@ -44,10 +45,11 @@ final class Mirrors {
   private final Absences<String> vacated = new Absences<>(REPLACEMENT_TIME);
   private boolean waiting;
 
-  Mirrors(ControlPlane control, Engine engine, Bindings bindings) {
+  Mirrors(ControlPlane control, Engine engine, Bindings bindings, PendingNetworks pending) {
     this.control = control;
     this.engine = engine;
     this.bindings = bindings;
+    this.pending = pending;
   }
 
   /** Whether the last pass postponed a mirror. */
@@ -60,6 +62,7 @@ final class Mirrors {
    * mirror was created.
    */
   boolean reconcile(List<EngineNetwork> listed, Map<String, String> problems) throws IOException {
+    pending.observe(listed);
     NodeId self = control.self();
     List<Network> wanted = control.registry(view -> networksToMirror(view, self));
     Map<String, Network> byId = wanted.stream().collect(Collectors.toMap(Network::id, n -> n));
@@ -68,17 +71,56 @@ final class Mirrors {
     List<Network> missing = missing(wanted, listed, problems);
     removed.overdue(missing.stream().map(Network::id).toList()).forEach(replaceable::remove);
     waiting = missing.removeIf(network -> replaceable.contains(network.id()));
+    return !missing.isEmpty() && create(missing, problems);
+  }
+
+  /** Creates mirrors, except where a user is creating a network of the same name. */
+  private boolean create(List<Network> missing, Map<String, String> problems) throws IOException {
+    Set<String> taken = new HashSet<>();
+    yieldToUsers(taken, problems);
     boolean created = false;
     for (Network network : missing) {
+      if (taken.contains(network.name())) {
+        continue; // the engine's event for that network starts another pass
+      }
       try {
         engine.createNetwork(EngineNetwork.mirrorOf(network));
+        pending.mirrored(network.subnet());
         markPresent(network);
         created = true;
       } catch (ApiException e) {
         problems.put(network.name(), e.line());
       }
+      yieldToUsers(taken, problems);
     }
     return created;
+  }
+
+  /**
+   * Waits for the networks that users are creating, adds their names to {@code taken}, and removes
+   * mirrors of those names. The next pass would be too late, as Compose starts containers at once.
+   */
+  private void yieldToUsers(Set<String> taken, Map<String, String> problems) throws IOException {
+    List<EngineNetwork> listed = pending.await();
+    for (EngineNetwork docker : listed) {
+      taken.add(docker.name());
+      if (isDuplicate(docker, listed)) {
+        try {
+          engine.removeNetwork(docker.id());
+        } catch (ApiException e) {
+          problems.put(docker.name(), e.line());
+        }
+      }
+    }
+  }
+
+  /**
+   * Whether a mirror has the name of a user's network. Older engines accept both, and then can use
+   * neither.
+   */
+  static boolean isDuplicate(EngineNetwork docker, List<EngineNetwork> listed) {
+    return docker.isMirror()
+        && listed.stream().anyMatch(n -> !n.isMirror() && n.name().equals(docker.name()));
   }
 
   /**

@@ -35,6 +35,7 @@ final class NetworkController {
   private final Bindings bindings;
   private final UserNetworks users;
   private final Mirrors mirrors;
+  private final PendingNetworks pending;
 
   /**
    * The bound networks that are missing from the engine's list. The engine stops listing a network
@@ -69,7 +70,12 @@ final class NetworkController {
     this.engine = engine;
     this.bindings = bindings;
     users = new UserNetworks(control, subnets);
-    mirrors = new Mirrors(control, engine, bindings);
+    pending = new PendingNetworks(engine);
+    mirrors = new Mirrors(control, engine, bindings, pending);
+  }
+
+  PendingNetworks pending() {
+    return pending;
   }
 
   /** Runs one pass, on the controller's thread. Returns false if another is due soon. */
@@ -127,7 +133,7 @@ final class NetworkController {
       }
     }
     listed.stream()
-        .filter(docker -> isDuplicate(docker, listed) && !stale.contains(docker))
+        .filter(docker -> Mirrors.isDuplicate(docker, listed) && !stale.contains(docker))
         .forEach(stale::add);
     Set<String> missing = new TreeSet<>(bindings.all().keySet());
     listed.forEach(docker -> missing.remove(docker.id()));
@@ -135,15 +141,6 @@ final class NetworkController {
       bindings.set(id, null);
     }
     return new Survey(listed, stale, found);
-  }
-
-  /**
-   * Whether a mirror has the name of a user's network. Older engines accept both, and then can use
-   * neither.
-   */
-  private static boolean isDuplicate(EngineNetwork docker, List<EngineNetwork> listed) {
-    return docker.isMirror()
-        && listed.stream().anyMatch(n -> !n.isMirror() && n.name().equals(docker.name()));
   }
 
   private void remove(EngineNetwork docker) throws IOException {

@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** The Engine API's networks, containers and past events, on a Unix socket. */
@@ -28,6 +29,9 @@ final class FakeEngine implements AutoCloseable {
 
   /** The paths whose requests are accepted, but get no response. */
   final Set<String> stalled = ConcurrentHashMap.newKeySet();
+
+  /** Receives each request's method, after the response is computed and before it is sent. */
+  volatile Consumer<String> onRequest = _ -> {};
 
   private final List<SocketChannel> accepted = new CopyOnWriteArrayList<>();
   private final AtomicInteger ids = new AtomicInteger();
@@ -74,6 +78,7 @@ final class FakeEngine implements AutoCloseable {
           line[1].startsWith("/events")
               ? events.stream().map(event -> event + "\n").collect(Collectors.joining())
               : Engine.JSON.writeValueAsString(respond(line, request));
+      onRequest.accept(line[0]);
       client.write(StandardCharsets.UTF_8.encode("HTTP/1.0 200 OK\r\n\r\n" + body));
     }
   }
