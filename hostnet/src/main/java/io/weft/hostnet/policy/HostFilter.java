@@ -212,7 +212,8 @@ public final class HostFilter {
                 .flatMap(prefix -> contents.names(prefix).stream())
                 .toList(),
             desired.anyEgress(),
-            kernel.flowLog() && !desired.networks().isEmpty() && hasUplinks());
+            kernel.flowLog() && !desired.networks().isEmpty() && hasUplinks(),
+            desired.keepTables());
     if (migration != null && kernel.hostSide()) {
       migration.find(desired, previous, layout);
       elements.replace("migration", migration.exemptions(desired, settled));

@@ -16,13 +16,15 @@ import java.util.stream.Stream;
  *
  * @param filledSets the sets that have elements, among those that get rules only then
  * @param uplinks whether endpoints have second interfaces whose flows are sampled
+ * @param keepTables whether the tables are needed even without networks
  */
 record Layout(
     KernelSupport kernel,
     List<Network> networks,
     List<String> filledSets,
     boolean anyEgress,
-    boolean uplinks) {
+    boolean uplinks,
+    boolean keepTables) {
 
   /**
    * A network on this host.
@@ -77,7 +79,8 @@ record Layout(
         networks.stream().map(n -> n.mapPolicies(change)).toList(),
         filledSets,
         anyEgress,
-        uplinks);
+        uplinks,
+        keepTables);
   }
 
   boolean hasElements(String set) {
@@ -94,7 +97,7 @@ record Layout(
   }
 
   boolean needsTables() {
-    return anyEgress || !networks.isEmpty();
+    return keepTables || anyEgress || !networks.isEmpty();
   }
 
   /** Whether the host's tables enforce any policy. */

@@ -43,7 +43,7 @@ final class PolicySets {
     desired
         .networks()
         .forEach(n -> elements.remotes(n.vni()).update(n, settled.equals(Settled.ALL)));
-    elements.replace("revision", List.of(PreviousRun.revision(desired.revision())));
+    elements.replace("revision", List.of(PreviousRun.revision(desired)));
     elements.replace(
         "unknown networks",
         desired.networks().stream().flatMap(n -> previous.isolation(n).stream()).toList());

@@ -7,7 +7,6 @@ import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.PolicyDirection;
-import java.math.BigInteger;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -30,6 +29,7 @@ final class PreviousRun {
   private final List<SetElement> peers = new ArrayList<>();
   private final Set<String> setNames = new HashSet<>();
   private long revision = -1;
+  private long owner;
 
   /** The elements that matter, from the kernel. */
   static Set<SetElement> read(Nftables nftables) {
@@ -45,17 +45,22 @@ final class PreviousRun {
     for (SetElement element : found) {
       setNames.add(element.set());
       if (element.set().equals(SetNames.REVISION)) {
-        revision = new BigInteger(element.bytes()).longValue();
+        ByteBuffer key = ByteBuffer.wrap(element.bytes());
+        owner = key.getLong();
+        revision = key.getLong();
       } else if (!element.set().startsWith(GrantRecords.PREFIX)) {
         (SetNames.isClusterWide(element.set()) ? peers : local).add(element);
       }
     }
   }
 
-  static SetElement revision(long revision) {
+  static SetElement revision(DesiredPolicy desired) {
     return SetElement.of(
         SetNames.REVISION,
-        ByteBuffer.allocate(REVISION_BYTES).putLong(Long.BYTES, revision).array());
+        ByteBuffer.allocate(REVISION_BYTES)
+            .putLong(desired.owner())
+            .putLong(desired.revision())
+            .array());
   }
 
   boolean leftTables() {
@@ -70,12 +75,17 @@ final class PreviousRun {
   }
 
   /**
-   * Whether the previous agent enforced a newer policy revision on these endpoints. That can happen
+   * Whether the previous agent enforced a newer policy revision of this cluster. That can happen
    * because the replica is used before it is saved.
    */
   boolean isAheadOf(DesiredPolicy desired) {
-    return revision > desired.revision()
-        && desired.networks().stream()
+    return revision > desired.revision() && isSameHost(desired);
+  }
+
+  /** Versions before 0.5.0 recorded no owner, so a surviving endpoint also counts as proof. */
+  private boolean isSameHost(DesiredPolicy desired) {
+    return (owner != 0 && owner == desired.owner())
+        || desired.networks().stream()
             .anyMatch(
                 network ->
                     network.ports().values().stream()

@@ -57,7 +57,9 @@ final class RuleBudget {
               desired.networks().stream().map(this::fit).toList(),
               desired.rollbackPossible(),
               desired.anyEgress(),
-              desired.restored());
+              desired.restored(),
+              desired.owner(),
+              desired.keepTables());
     }
     requested = desired;
     return fitted;

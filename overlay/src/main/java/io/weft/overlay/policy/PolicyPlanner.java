@@ -27,6 +27,18 @@ public final class PolicyPlanner {
   private Map<String, NetworkGroups> networks = Map.of();
   private PersistentMap<String, EndpointRecord> unconfirmed = PersistentMap.empty();
   private Set<String> restored = Set.of();
+  private long owner;
+  private boolean keepTables;
+
+  /** Sets {@link DesiredPolicy#owner} for later plans. */
+  public void owner(long nodeIdPrefix) {
+    owner = nodeIdPrefix;
+  }
+
+  /** Sets {@link DesiredPolicy#keepTables} for later plans. */
+  public void keepTables(boolean keep) {
+    keepTables = keep;
+  }
 
   /** Sets the members of {@link FilterNetwork#UNCONFIRMED} for later plans, by ID. */
   public void unconfirmed(PersistentMap<String, EndpointRecord> endpoints) {
@@ -65,10 +77,12 @@ public final class PolicyPlanner {
     return new DesiredState(plan.desired().localVtep(), devices, plan.desired().tunnels())
         .withPolicy(
             new DesiredPolicy(
-                planned.isEmpty() ? 0 : registry.policyRevision(),
+                registry.policyRevision(),
                 planned,
                 !registry.supports(Capability.HOST_POLICY),
                 policies.hasEgress(),
-                restored));
+                restored,
+                owner,
+                keepTables));
   }
 }

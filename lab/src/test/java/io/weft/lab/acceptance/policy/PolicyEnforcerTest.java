@@ -271,6 +271,20 @@ class PolicyEnforcerTest {
     assertThat(host.sh("nft list table inet weft-policy")).contains("!= @gateways drop");
   }
 
+  @Test
+  void aHostWithoutEndpointsRemembersAnUnsavedRevision() { // INV-POL-1
+    host.apply(withoutEndpoints(5, true), true);
+    host.restart();
+    host.apply(withoutEndpoints(4, false), true);
+    assertThat(host.sh("nft list tables")).contains("bridge weft-policy");
+    host.apply(withoutEndpoints(5, false), true);
+    assertThat(host.sh("nft list tables")).isEmpty();
+  }
+
+  private static DesiredPolicy withoutEndpoints(long revision, boolean keepTables) {
+    return new DesiredPolicy(revision, List.of(), false, false, Set.of(), -7, keepTables);
+  }
+
   private void joinDockersBridge() {
     host.sh("ip link add docker_gwbridge up type bridge");
     for (Pod pod : List.of(db, other)) {

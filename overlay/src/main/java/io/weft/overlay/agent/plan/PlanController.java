@@ -94,6 +94,7 @@ public final class PlanController implements Controller {
     this.tunnels = tunnels;
     this.moves = new AddressMoves(context, local);
     this.log = new PlanLog(directory::nameOf);
+    policies.owner(context.self.prefix());
     changedPeers = directory.trackChanges();
     context.onPeerChanged(changedPeers::add);
   }
@@ -114,6 +115,9 @@ public final class PlanController implements Controller {
 
   @Override
   public void runDue() {
+    if (keepTablesChanged()) {
+      context.endpointsChanged();
+    }
     // An endpoint that is rolled back because the plan failed makes it stale again.
     while (true) {
       boolean hosts = context.takePlanStale();
@@ -130,7 +134,21 @@ public final class PlanController implements Controller {
 
   @Override
   public long nextDeadlineNanos() {
-    return context.needsPlan() ? context.now() : Long.MAX_VALUE;
+    return context.needsPlan() || keepTablesChanged() ? context.now() : Long.MAX_VALUE;
+  }
+
+  /**
+   * While the replica cannot be saved, only the policy tables can show the next agent that its
+   * policies are outdated (INV-POL-1).
+   */
+  private boolean keepTables() {
+    return !context.storage.isWritable()
+        && networks.isEmpty()
+        && replica.view().policyRevision() > 0;
+  }
+
+  private boolean keepTablesChanged() {
+    return last != null && last.policy().keepTables() != keepTables();
   }
 
   private void registryUpdated(RegistryUpdate update) {
@@ -237,6 +255,7 @@ public final class PlanController implements Controller {
     networks = plan.networks();
     policies.unconfirmed(confirmations.plan(networks, hostsChanged));
     policies.restored(confirmations.restored());
+    policies.keepTables(keepTables());
     report(plan.findings());
     forgetKeysOfLosers(plan.findings());
     DesiredState desired =

@@ -76,7 +76,9 @@ public final class FilterModel {
         remoteChecks.put(network.vni(), filter.remoteChecks(network.vni()));
       }
       applied = desired.policy();
-      highestRevision = Math.max(highestRevision, applied.revision());
+      if (!applied.networks().isEmpty()) {
+        highestRevision = Math.max(highestRevision, applied.revision());
+      }
     }
     noteRepair();
     return report;

@@ -13,13 +13,19 @@ import java.util.Set;
  *     its network is planned here
  * @param restored the IDs of the endpoints that are {@link FilterNetwork#UNCONFIRMED} only because
  *     this agent has just started
+ * @param owner the prefix of this host's node ID, which distinguishes its revisions from those of a
+ *     former cluster; 0 in a plan that no agent made, such as {@link #NONE}
+ * @param keepTables whether a host without networks still needs its tables, because they may be its
+ *     only record of the revision after a restart
  */
 public record DesiredPolicy(
     long revision,
     List<FilterNetwork> networks,
     boolean rollbackPossible,
     boolean anyEgress,
-    Set<String> restored) {
+    Set<String> restored,
+    long owner,
+    boolean keepTables) {
   /** The policy of a host without endpoints. */
   public static final DesiredPolicy NONE = new DesiredPolicy(0, List.of(), true, false);
 
@@ -28,9 +34,9 @@ public record DesiredPolicy(
     networks = List.copyOf(networks);
   }
 
-  /** Creates a policy without restored endpoints. */
+  /** Creates a policy without an owner or restored endpoints. */
   public DesiredPolicy(
       long revision, List<FilterNetwork> networks, boolean rollbackPossible, boolean anyEgress) {
-    this(revision, networks, rollbackPossible, anyEgress, Set.of());
+    this(revision, networks, rollbackPossible, anyEgress, Set.of(), 0, false);
   }
 }
