@@ -157,11 +157,16 @@ final class ServiceFaultsTest {
         kinds + " kinds of table set a zone",
         () ->
             Stream.of(lab.sh(1, "nft list ruleset").split("(?m)^table "))
-                    .filter(table -> table.matches("(?s).*ct zone set [1-9].*"))
+                    .filter(table -> table.lines().anyMatch(ServiceFaultsTest::setsOwnZone))
                     .map(table -> table.contains("weft-policy-owned"))
                     .distinct()
                     .count()
                 == kinds);
+  }
+
+  /** Ignores the rule for services' replies to an exposed host, which have left the bridge. */
+  private static boolean setsOwnZone(String rule) {
+    return rule.matches(".*ct zone set [1-9].*") && !rule.contains("iifname \"wfh");
   }
 
   private static void assertSameBackends(Map<Socket, String> held) throws IOException {
