@@ -12,8 +12,10 @@ workload:
 faults:
   - {at: 19500ms, for: 40s, delay: {hosts: [5], by: 2s}}
   - {at: 20s, leave: {hosts: [5]}}
-  - {at: 27s, for: 33s, isolate: {hosts: [5]}}
+  # Host 5 sends the release at about 25 s. The partition must start after the release reaches the
+  # leader (27 s) and before the confirmation returns (29 s). host-left shows that it committed.
+  - {at: 28s, for: 32s, isolate: {hosts: [5]}}
 expect:
   convergedWithin: 60s
   invariants: all
-  sometimes: [minority-refused]
+  sometimes: [minority-refused, host-left]
