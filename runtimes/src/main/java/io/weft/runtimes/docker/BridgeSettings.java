@@ -105,6 +105,10 @@ record BridgeSettings(Map<String, String> defaults, JsonNode existing) {
         .toList();
   }
 
+  boolean inUse() {
+    return !existing.path("Containers").isEmpty();
+  }
+
   /** Whether the existing network publishes ports on an address that the defaults exclude. */
   boolean exposesPorts() {
     String binding = wanted().get(BINDING);

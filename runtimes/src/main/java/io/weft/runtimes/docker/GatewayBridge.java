@@ -5,9 +5,11 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.agent.control.Problem;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,10 +17,16 @@ import org.jspecify.annotations.Nullable;
  * Gives {@code docker_gwbridge} the engine's defaults. Docker ignores them when it creates that
  * network, but uses one that exists. Options are immutable, so a change waits until the network has
  * no containers. Thread-safe.
+ *
+ * <p>Docker looks the network up just after a Join, and creates it if it is missing. A replacement
+ * at that moment would fail the container's start, so replacements and Joins wait for each other.
  */
 final class GatewayBridge {
   private static final String PROBE = "io.weft.defaults";
   private static final int BOOT_MILLIS = 500;
+
+  /** The time that Docker gets to attach a container after its Join. */
+  private static final long ATTACH_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Engine engine;
   private final BooleanSupplier engineReady;
@@ -26,6 +34,9 @@ final class GatewayBridge {
   private volatile OutboundSettings outbound;
   private volatile @Nullable Map<String, String> defaults;
   private volatile @Nullable Problem problem;
+
+  /** Until this time, Docker may still attach a container that the network does not list yet. */
+  private long attachingUntilNanos = System.nanoTime();
 
   GatewayBridge(Engine engine, BooleanSupplier engineReady, Path file) {
     this.file = file;
@@ -64,12 +75,18 @@ final class GatewayBridge {
       return;
     }
     // Without defaults, the network that Docker creates is right.
-    if (problem != null || !Map.of().equals(defaults)) {
-      reconcile();
+    if (!Map.of().equals(defaults) || problem != null) {
+      reconcileAndAdmit(join);
     }
+  }
+
+  private synchronized void reconcileAndAdmit(JsonNode join) {
+    reconcile();
     Problem found = problem;
-    if (found != null
-        && found.severity() == Problem.Severity.FAIL
+    if (found == null) {
+      return;
+    }
+    if (found.severity() == Problem.Severity.FAIL
         && join.at("/Options/com.docker.network.portmap")
             .valueStream()
             .anyMatch(port -> port.path("HostIP").asText("").isEmpty())) {
@@ -77,6 +94,7 @@ final class GatewayBridge {
           ErrorKind.REFUSED,
           "%s; give -p a host address, or %s".formatted(found.message(), found.remedy()));
     }
+    attachingUntilNanos = System.nanoTime() + ATTACH_NANOS;
   }
 
   private boolean hasBooted() {
@@ -84,16 +102,14 @@ final class GatewayBridge {
   }
 
   synchronized void reconcile() {
+    Map<String, String> known = defaults;
     try {
-      Map<String, String> known = defaults;
-      BridgeSettings settings =
-          new BridgeSettings(
-              known != null ? known : readDefaults(), engine.network(BridgeSettings.NAME));
+      BridgeSettings settings = inspect(known != null ? known : readDefaults());
       if (!settings.outbound().equals(outbound)) {
         outbound = settings.outbound();
         outbound.save(file);
       }
-      defaults = settings.defaults();
+      known = settings.defaults();
       problem = apply(settings);
     } catch (IOException | ApiException e) {
       problem =
@@ -102,6 +118,24 @@ final class GatewayBridge {
               "cannot apply the engine's defaults to docker_gwbridge: " + e.getMessage(),
               "check the Docker engine; the agent keeps retrying");
     }
+    // Set last: once the defaults are known, a Join may proceed without the lock.
+    defaults = known;
+  }
+
+  /** Inspects the network. If it looks ready for replacement, waits for admitted containers. */
+  private BridgeSettings inspect(Map<String, String> known) throws IOException {
+    long waitNanos = attachingUntilNanos - System.nanoTime();
+    BridgeSettings settings = new BridgeSettings(known, engine.network(BridgeSettings.NAME));
+    if (waitNanos <= 0 || settings.inUse() || settings.differences().isEmpty()) {
+      return settings;
+    }
+    try {
+      TimeUnit.NANOSECONDS.sleep(attachingUntilNanos - System.nanoTime());
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while Docker was attaching a container");
+    }
+    return new BridgeSettings(known, engine.network(BridgeSettings.NAME));
   }
 
   /**
@@ -123,8 +157,7 @@ final class GatewayBridge {
     if (settings.differences().isEmpty()) {
       return null;
     }
-    JsonNode existing = settings.existing();
-    if (!existing.path("Containers").isEmpty()) {
+    if (settings.inUse()) {
       String message =
           "docker_gwbridge is in use and differs from the engine's defaults in "
               + String.join(", ", settings.differences());
@@ -135,6 +168,7 @@ final class GatewayBridge {
               "docker-defaults-ignored", message + ", so -p opens ports on other addresses", remedy)
           : Problem.warn("docker-defaults-ignored", message, remedy);
     }
+    JsonNode existing = settings.existing();
     if (!existing.isMissingNode()) {
       engine.removeNetwork(existing.path("Id").asText());
     }
