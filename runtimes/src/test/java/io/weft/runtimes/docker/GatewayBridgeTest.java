@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -81,7 +82,7 @@ class GatewayBridgeTest {
             if (!engine.names().contains(BridgeSettings.NAME)) {
               joining.start();
               while (joining.isAlive() && joining.getState() != Thread.State.BLOCKED) {
-                Thread.yield();
+                LockSupport.parkNanos(1_000_000);
               }
             }
           };
