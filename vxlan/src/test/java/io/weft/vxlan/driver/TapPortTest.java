@@ -70,6 +70,10 @@ class TapPortTest {
   @Test
   void tcpCrossesThePortsInFramesAboveTheMtu() throws Exception {
     int mtu = hosts.up(DriverChoice.USER);
+    // TCP sizes its frames by the rate of the path: a slow machine gets only two segments in each.
+    for (TwoHosts.Host host : List.of(hosts.one, hosts.two)) {
+      sh(host.endpoint, "echo 4 >/proc/sys/net/ipv4/tcp_min_tso_segs");
+    }
     try (RawLink port = RawLink.open(hosts.one.namespace, TAP)) {
       for (boolean six : List.of(false, true)) {
         assertTransfersUse(TAP, six);
