@@ -91,6 +91,37 @@ class DockerNamesTest {
   }
 
   @Test
+  void withoutTheEnginesApiALookupWaitsForAStalledEngineButNotForItsUpstream() {
+    serve(one, "early", "--network weft --dns 127.0.1.1 --dns 127.0.1.2 --dns 127.0.1.3");
+    one.sh("docker network connect blog_default early");
+    String enter = "nsenter -n -t " + one.sh("docker inspect -f '{{.State.Pid}}' early");
+    one.sh(
+        enter
+            + " nft 'table ip silent { chain in { type filter hook input priority 0; ip daddr 127.0.1.0/24 drop; }; }'");
+    // Docker would wait 12 s for the three silent servers.
+    String dig = enter + " dig @127.0.0.11 +short +tries=1 +time=9 ";
+    String privateDb = address(one, "blog-db");
+
+    // As during the engine's boot, the agent cannot learn the container's networks.
+    one.stopAgent();
+    one.sh("mv /run/docker.sock /run/hidden.sock");
+    try {
+      one.startAgent();
+      awaitOutput(one, dig + "shop-db", address(two, "shop-db"));
+      String stall = "pid=$(cat /run/docker.pid); kill -STOP $pid; (sleep 3; kill -CONT $pid) & ";
+      for (String transport : List.of("+notcp", "+tcp")) {
+        assertThat(one.sh(stall + dig + transport + " db; wait")).isEqualTo(privateDb);
+      }
+    } finally {
+      one.sh("mv /run/hidden.sock /run/docker.sock; docker rm -f early");
+      one.stopAgent();
+      one.startAgent();
+    }
+    awaitOutput(one, fetch("app", "sql"), "shop-db");
+    awaitOutput(one, fetch("job", "example.com"), "hello from example.com");
+  }
+
+  @Test
   void ownNamesResolveFromTheFirstInstruction() {
     serve(one, "first-peer", "--network weft --network-alias peers");
     awaitOutput(two, fetch("shop-db", "peers"), "first-peer");

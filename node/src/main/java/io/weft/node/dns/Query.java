@@ -61,6 +61,11 @@ final class Query {
     return new Query(ByteBufUtil.getBytes(in));
   }
 
+  /** A query without a question, which a server rejects by itself and never forwards. */
+  static Query empty(int id) {
+    return new Query(Unpooled.wrappedBuffer(new byte[HEADER_BYTES]).setShort(0, id).array());
+  }
+
   private DnsResponseCode decode(ByteBuf in) {
     int flags = in.skipBytes(2).readUnsignedShort();
     int questions = in.readUnsignedShort();

@@ -8,7 +8,6 @@ import io.weft.overlay.dns.Zone;
 import io.weft.overlay.dns.ZoneRecord;
 import java.net.InetAddress;
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -168,20 +167,11 @@ final class Responder {
 
   private void preferEngine(
       Request request, List<Upstream> engine, Zone zone, List<ZoneRecord> records) {
-    // Docker passes a name that it lacks to its upstream, which may be unreachable.
-    Future<?> timeout =
-        loop.eventLoop()
-            .schedule(() -> answer(request, records), ENGINE_WAIT_MILLIS, TimeUnit.MILLISECONDS);
-    forwarder.forward(
-        request.query(),
-        request.tcp(),
-        engine,
-        response -> {
-          if (timeout.cancel(false)) {
-            combine(request, zone, records, response);
-          }
-          response.release();
-        });
+    new EngineLookup(loop, forwarder, engine)
+        .start(
+            request,
+            response -> combine(request, zone, records, response),
+            () -> answer(request, records));
   }
 
   /**
