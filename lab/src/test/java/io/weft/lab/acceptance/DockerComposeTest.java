@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
@@ -30,11 +31,15 @@ class DockerComposeTest {
   private Host one;
   private Host two;
 
+  /** The guide's command for a changed network. Older Compose keeps any network that exists. */
+  private String redeploy;
+
   @BeforeAll
   void start() throws IOException {
     hosts = DockerHosts.start("compose");
     one = hosts.host(1);
     two = hosts.host(2);
+    redeploy = hasCompose("2.31.0") ? UP : DOWN + "; " + UP;
   }
 
   @AfterAll
@@ -58,8 +63,8 @@ class DockerComposeTest {
 
     write("vault", "name: safe, internal: true");
     String command = "weft network update safe --internal";
-    assertRefused(two, UP, command);
-    assertRefused(one, UP, command);
+    assertRefused(two, redeploy, command);
+    assertRefused(one, redeploy, command);
     eventually(() -> assertThat(two.run("weft status").out()).contains(command));
     eventually(() -> one.sh(command));
     for (Host host : List.of(one, two)) {
@@ -69,7 +74,7 @@ class DockerComposeTest {
     eventually(() -> one.sh("docker exec vault-app-1 ping -c1 -W1 " + address(two, "vault-app-1")));
 
     write("vault", "name: safe");
-    assertRefused(two, UP, "weft network update safe --internal=false");
+    assertRefused(two, redeploy, "weft network update safe --internal=false");
     two.sh(DOWN);
   }
 
@@ -80,13 +85,13 @@ class DockerComposeTest {
     String ipam = "config: [{subnet: 'fd00:81::/64'}]";
     write("shop", "enable_ipv6: true, driver_opts: {mtu: 1300}", ipam, "");
     String command = "weft network rm shop_default";
-    assertRefused(two, UP, "IPv6 subnet is unset", "mtu is 1500, not 1300", command);
+    assertRefused(two, redeploy, "IPv6 subnet is unset", "mtu is 1500, not 1300", command);
     two.sh(command + "; " + UP);
     assertThat(two.sh("docker exec shop-app-1 ip addr")).contains("mtu 1300", "inet6 fd");
 
     // Only this host has used the new network, so a change needs no command.
     write("shop", "driver_opts: {mtu: 1290, docker-interfaces: two}");
-    two.sh(UP);
+    two.sh(redeploy);
     assertThat(two.sh("docker exec shop-app-1 ip addr"))
         .contains("mtu 1290", "eth1")
         .doesNotContain("inet6 fd");
@@ -102,7 +107,17 @@ class DockerComposeTest {
     awaitNetwork(hosts, "keys_default");
     String service = "aliases: [nick], ipv4_address: 10.81.9.9, link_local_ips: [169.254.8.8]";
     write("keys", network, ipam, service + ", driver_opts: {allow-address: 169.254.8.8}");
-    two.sh(UP);
+    if (hasCompose("2.27.1")) {
+      two.sh(redeploy);
+    } else {
+      assertRefused(two, redeploy, "allow-address=169.254.8.8", "Compose 2.27.1");
+      two.sh(
+          """
+          docker rm keys-app-1
+          docker run -d --name keys-app-1 --ip 10.81.9.9 --link-local-ip 169.254.8.8 \
+          --network name=keys_default,alias=nick,driver-opt=allow-address=169.254.8.8 busybox
+          """);
+    }
     assertThat(two.sh("docker exec keys-app-1 ip addr show net0"))
         .contains("10.81.9.9/16", "169.254.8.8");
     awaitOutput(two, "docker network inspect -f '{{.Labels.team}}' keys_default", "red");
@@ -137,6 +152,11 @@ class DockerComposeTest {
                     one,
                     "docker network create -d weft --ipam-driver weft " + flags + " bad",
                     message));
+  }
+
+  private boolean hasCompose(String minimum) {
+    String version = one.sh("docker compose version --short | grep -oP '^v?\\K[0-9.]+'");
+    return Version.parse(version).compareTo(Version.parse(minimum)) >= 0;
   }
 
   private void write(String project, String network) throws IOException {

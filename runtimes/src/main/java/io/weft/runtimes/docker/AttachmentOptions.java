@@ -80,7 +80,7 @@ record AttachmentOptions(List<IpPrefix> allowed, String interfaceName) {
         .noneMatch(prefix -> prefix.contains(Pool.address(ip)))) {
       throw new ApiException(
           ErrorKind.USAGE,
-          "other hosts could not reach the link-local address %s; add the container's driver option %s=%s"
+          "other hosts could not reach the link-local address %s; add the container's driver option %s=%s (in a Compose file, it needs Compose 2.27.1 or newer)"
               .formatted(ip, ALLOW, ip));
     }
   }
