@@ -155,8 +155,9 @@ class DockerComposeTest {
   }
 
   private boolean hasCompose(String minimum) {
-    String version = one.sh("docker compose version --short | grep -oP '^v?\\K[0-9.]+'");
-    return Version.parse(version).compareTo(Version.parse(minimum)) >= 0;
+    String version = one.sh("docker compose version --short").replaceAll("^v|[-+].*", "");
+    // conda-forge's current build has no version number.
+    return version.equals("dev") || Version.parse(version).compareTo(Version.parse(minimum)) >= 0;
   }
 
   private void write(String project, String network) throws IOException {
