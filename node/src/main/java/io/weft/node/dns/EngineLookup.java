@@ -2,8 +2,10 @@ package io.weft.node.dns;
 
 import io.netty.buffer.ByteBuf;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Looks up one name in Docker's resolver without waiting for its upstream servers, which get every
@@ -20,6 +22,7 @@ final class EngineLookup {
   private final DnsLoop loop;
   private final Forwarder forwarder;
   private final List<Upstream> engine;
+  private @Nullable Future<?> timer;
   private boolean done;
 
   EngineLookup(DnsLoop loop, Forwarder forwarder, List<Upstream> engine) {
@@ -53,18 +56,17 @@ final class EngineLookup {
   }
 
   private void afterWait(Runnable next) {
-    Runnable unlessDone =
-        () -> {
-          if (!done) {
-            next.run();
-          }
-        };
-    var _ = loop.eventLoop().schedule(unlessDone, WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    if (!done) {
+      timer = loop.eventLoop().schedule(next, WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    }
   }
 
   private void finish(Runnable callback) {
     if (!done) {
       done = true;
+      if (timer != null) {
+        timer.cancel(false);
+      }
       callback.run();
     }
   }
