@@ -150,10 +150,22 @@ class SocketRequestTest {
 
   @Test
   @Tag("ci")
+  void memberOfTheLastReleaseResponds(@TempDir Path directory) throws Exception {
+    assertReleasedMemberFails(directory, "WEFT_RELEASED", Reason.NO_HANDLER, "echo");
+  }
+
+  @Test
+  @Tag("slow")
   void memberOfRelease040IsReportedAsUnsupported(@TempDir Path directory) throws Exception {
-    String launcher = System.getenv().getOrDefault("WEFT_RELEASED", "");
+    assertReleasedMemberFails(
+        directory, "WEFT_FOURTH_RELEASE", Reason.UNSUPPORTED, "0.4.0", "upgrade", "not delivered");
+  }
+
+  private void assertReleasedMemberFails(
+      Path directory, String variable, Reason reason, String... message) throws Exception {
+    String launcher = System.getenv().getOrDefault(variable, "");
     new Prerequisite("released")
-        .require(!launcher.isEmpty(), "set WEFT_RELEASED to the launcher of 0.4.0");
+        .require(!launcher.isEmpty(), "set " + variable + " to that release's launcher");
     Path source =
         Files.writeString(
             directory.resolve("Old.java"),
@@ -185,8 +197,7 @@ class SocketRequestTest {
         while (from.members().size() < 3) {
           Thread.sleep(20);
         }
-        assertThat(failure(from.request(id, "echo", SMALL, TIMEOUT), Reason.UNSUPPORTED))
-            .contains("0.4.0", "upgrade", "not delivered");
+        assertThat(failure(from.request(id, "echo", SMALL, TIMEOUT), reason)).contains(message);
       }
     } finally {
       old.destroyForcibly().waitFor();

@@ -31,7 +31,13 @@ final class WorkloadUpgradeTest {
   @Test
   @Tag("ci")
   void fromTheLastRelease() throws Exception {
-    assertConnectionAndPolicySurviveUpgradeAndRollback("WEFT_RELEASED", 4);
+    assertConnectionAndPolicySurviveUpgradeAndRollback("WEFT_RELEASED", 5);
+  }
+
+  @Test
+  @Tag("slow")
+  void fromTheFourthRelease() throws Exception {
+    assertConnectionAndPolicySurviveUpgradeAndRollback("WEFT_FOURTH_RELEASE", 4);
   }
 
   @Test
