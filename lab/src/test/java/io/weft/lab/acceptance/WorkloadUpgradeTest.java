@@ -18,9 +18,11 @@ import org.junit.jupiter.api.Test;
  * a policy, over a tunnel that host 3 relays.
  */
 final class WorkloadUpgradeTest {
-  private static final String SWITCH = "weft network update blue --docker-interfaces auto";
+  private static final String SWITCH = "weft network update blue --docker-interfaces hidden";
   private static final String COUNT_INTERFACES =
       "docker run --rm --network blue busybox grep -c eth /proc/net/dev";
+  private static final String COUNT_ADDRESSES =
+      "docker run --rm --network blue busybox sh -c 'sleep 2; ip -4 -o address | grep -c eth'";
 
   private String released;
   private Host client;
@@ -73,39 +75,46 @@ final class WorkloadUpgradeTest {
       restart(server, "weft");
       restart(relay, "weft");
       assertThat(relay.client().status().featureLevel()).isEqualTo(level);
-      assertOnlyTwoInterfacesAreAvailable();
+      String interfaces = level < 5 ? "two" : "auto";
+      assertTheReleasedDefaultStays(interfaces);
       restart(client, "weft");
       awaitCurrentLevel();
-      assertOldNetworkSwitchesOnlyOnRequest();
+      assertOldNetworkSwitchesOnlyOnRequest(interfaces);
 
       relay.stopAgent();
       DockerChecks.assertRefused(relay, released + " agent", "upgrade");
       relay.sh("weft registry restore /var/lib/released.backup --yes");
       start(relay, "weft");
       awaitCurrentLevel();
-      assertThat(relay.sh("weft network inspect blue")).contains("dockerInterfaces: two");
+      assertThat(relay.sh("weft network inspect blue")).contains("dockerInterfaces: " + interfaces);
       for (Host host : all) {
         assertThat(host.log("agent")).doesNotContain("registry-diverged", "registry-copy-damaged");
       }
     }
   }
 
-  private void assertOnlyTwoInterfacesAreAvailable() {
-    DockerChecks.assertRefused(relay, SWITCH, "requires feature level 5");
-    relay.sh("weft network create held --docker-interfaces two");
+  private void assertTheReleasedDefaultStays(String interfaces) {
+    DockerChecks.assertRefused(relay, SWITCH, "requires feature level 6");
+    relay.sh("weft network create held --docker-interfaces " + interfaces);
+    relay.sh("weft network create plain");
     awaitOutput(client, "docker network inspect -f '{{.Driver}}' held", "weft");
-    assertThat(relay.sh("weft export")).contains("held").doesNotContain("docker-interfaces");
+    String exported = relay.sh("weft export");
+    assertThat(exported).contains("held");
+    assertThat(exported.contains("docker-interfaces")).isEqualTo(!interfaces.equals("two"));
   }
 
-  private void assertOldNetworkSwitchesOnlyOnRequest() {
+  private void assertOldNetworkSwitchesOnlyOnRequest(String interfaces) {
     relay.sh("weft network create fresh");
-    assertThat(relay.sh("weft networks -q -f dockerInterfaces=two").lines())
-        .containsExactly("blue", "held");
-    assertThat(server.sh(COUNT_INTERFACES)).isEqualTo("2");
+    assertThat(relay.sh("weft networks -q -f dockerInterfaces=" + interfaces).lines())
+        .containsExactly("blue", "held", "plain");
+    String count = interfaces.equals("two") ? "2" : "1";
+    assertThat(server.sh(COUNT_INTERFACES)).isEqualTo(count);
+    assertThat(server.sh(COUNT_ADDRESSES)).isEqualTo(count);
     assertThat(relay.sh(SWITCH)).contains("when it next starts");
-    assertThat(server.sh("weft networks -q -f dockerInterfaces=auto").lines())
+    assertThat(server.sh("weft networks -q -f dockerInterfaces=hidden").lines())
         .containsExactly("blue", "fresh");
-    assertThat(server.sh(COUNT_INTERFACES)).isEqualTo("1");
+    assertThat(server.sh(COUNT_INTERFACES)).isEqualTo("2");
+    assertThat(server.sh(COUNT_ADDRESSES)).isEqualTo("1");
     assertWorkloadRuns();
   }
 

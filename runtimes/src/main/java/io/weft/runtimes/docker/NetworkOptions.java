@@ -88,7 +88,7 @@ record NetworkOptions(
         .orElseThrow(
             () ->
                 new ApiException(
-                    ErrorKind.USAGE, "option docker-interfaces must be two, auto or one"));
+                    ErrorKind.USAGE, "option docker-interfaces must be " + DockerInterfaces.CHOICES));
   }
 
   private static int number(Map<String, String> all, String key, int min, int max) {

@@ -131,10 +131,10 @@ public final class NetworkResource {
       value = "PATCH /v1/networks/{network}",
       summary = "Change a network",
       description =
-          "Omitted settings stay. dockerInterfaces (two, auto or one) applies to each container when it next starts."
+          "Omitted settings stay. dockerInterfaces (hidden, one, two or auto) applies to each container when it next starts."
               + " kind (overlay or internal) changes only while the network has no endpoints."
               + " ingressBandwidth and egressBandwidth (such as 10mbit, or unlimited) apply at once."
-              + " These need feature level 5; labelServices needs level 3.")
+              + " These need feature level 5; labelServices needs level 3, and hidden level 6.")
   public NetworkDetails updateNetwork(
       @Param(name = "network", description = "The network name.") String name,
       NetworkUpdate request) {
@@ -200,7 +200,7 @@ public final class NetworkResource {
             .orElseThrow(
                 () ->
                     new ApiException(
-                        ErrorKind.USAGE, "docker-interfaces must be two, auto or one"));
+                        ErrorKind.USAGE, "docker-interfaces must be " + DockerInterfaces.CHOICES));
   }
 
   private static BandwidthOptions bandwidth(@Nullable String ingress, @Nullable String egress) {

@@ -181,7 +181,7 @@ public final class Manifest {
                     fields,
                     "docker-interfaces",
                     text -> DockerInterfaces.of(text.toLowerCase(Locale.ROOT)),
-                    "two, auto or one")
+                    DockerInterfaces.CHOICES)
                 .orElse(null),
             ComposeOrigin.NONE,
             new BandwidthOptions(

@@ -57,7 +57,9 @@ public enum Capability {
   SERVICE_SPLITS(5, "a traffic split"),
   REJECTION(5, "'reject' in a policy"),
   TOKEN_EVICTION(5, "replacing a used-up join token"),
-  KIND_UPDATES(5, "changing whether a network is internal");
+  KIND_UPDATES(5, "changing whether a network is internal"),
+
+  HIDDEN_ADDRESSES(6, "docker-interfaces 'hidden'");
 
   private final int level;
   private final String description;

@@ -11,7 +11,20 @@ public enum DockerInterfaces {
   /** Two interfaces for a container that publishes ports, and one for any other. */
   AUTO,
   /** One interface, with a default route through Weft's gateway. Weft publishes the ports. */
-  ONE;
+  ONE,
+  /** As {@link #TWO}, but programs see only the Weft address. */
+  HIDDEN;
+
+  /** The values, for messages. */
+  public static final String CHOICES = "hidden, one, two or auto";
+
+  /** The setting of a new network that names none. */
+  public static DockerInterfaces defaultAt(int featureLevel) {
+    if (Capability.HIDDEN_ADDRESSES.availableAt(featureLevel)) {
+      return HIDDEN;
+    }
+    return Capability.DOCKER_INTERFACES.availableAt(featureLevel) ? AUTO : TWO;
+  }
 
   /** The name in the API and on the command line. */
   public String text() {

@@ -112,6 +112,26 @@ class FeatureLevelTest {
         .contains("cannot change from pool");
   }
 
+  @Test
+  void newNetworksHideDockersAddressFromLevel6() throws Exception {
+    commands.done(RaiseFeatureLevel.to(5, commands.state));
+    commands.done(CreateNetwork.named("old"));
+    RegistryCommand hide = new UpdateNetwork("old", DockerInterfaces.HIDDEN);
+    CreateNetwork limited = CreateNetwork.named("b").withBandwidth(BandwidthOptions.parse("1M", null));
+    for (RegistryCommand gated :
+        List.of(hide, limited.withDockerInterfaces(DockerInterfaces.HIDDEN))) {
+      assertThat(commands.refused(gated).message()).contains("requires feature level 6");
+    }
+
+    commands.done(RaiseFeatureLevel.to(6, commands.state));
+    commands.done(CreateNetwork.named("new"));
+    commands.done(POOL);
+    assertThat(restored("new").dockerInterfaces()).isEqualTo(DockerInterfaces.HIDDEN);
+    assertThat(restored("old").dockerInterfaces()).isEqualTo(DockerInterfaces.AUTO);
+    commands.done(hide);
+    assertThat(restored("old").dockerInterfaces()).isEqualTo(DockerInterfaces.HIDDEN);
+  }
+
   private Network restored(String name) throws Exception {
     return RegistryState.restore(commands.state.snapshot()).network(name).orElseThrow();
   }

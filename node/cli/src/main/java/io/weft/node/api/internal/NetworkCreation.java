@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A {@link CreateNetworkRequest} with the keys that were added after its release. Null values are
  * omitted, because older agents reject unknown keys.
  *
- * @param dockerInterfaces "two", "auto" or "one"
+ * @param dockerInterfaces "hidden", "one", "two" or "auto"
  * @param ingressBandwidth with {@code egressBandwidth}, each endpoint's default limit, such as
  *     "10mbit"
  */

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
     footer = {"", "Example:", "  weft network create blue --subnet 10.32.0.0/16"})
 public final class NetworkCommand extends CommandGroup {
   private static final String DOCKER_INTERFACES_HELP =
-      "Interfaces per Docker container: two, one, or auto (two only if it publishes ports).";
+      "How Docker containers reach the outside: hidden (through docker_gwbridge, whose address they do not see), one (through Weft's gateway), two (hidden, but with the address visible) or auto (two if they publish ports, otherwise one).";
 
   static final class Limits {
     @Option(
@@ -95,7 +95,7 @@ public final class NetworkCommand extends CommandGroup {
     @Option(
         names = "--docker-interfaces",
         paramLabel = "MODE",
-        description = DOCKER_INTERFACES_HELP + " Default: auto.")
+        description = DOCKER_INTERFACES_HELP + " Default: hidden.")
     private @Nullable String dockerInterfaces;
 
     @Mixin private final Limits limits = new Limits();

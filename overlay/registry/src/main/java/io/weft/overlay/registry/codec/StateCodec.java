@@ -80,6 +80,7 @@ public final class StateCodec {
       case TWO -> io.weft.overlay.registry.proto.DockerInterfaces.DOCKER_INTERFACES_TWO;
       case AUTO -> io.weft.overlay.registry.proto.DockerInterfaces.DOCKER_INTERFACES_AUTO;
       case ONE -> io.weft.overlay.registry.proto.DockerInterfaces.DOCKER_INTERFACES_ONE;
+      case HIDDEN -> io.weft.overlay.registry.proto.DockerInterfaces.DOCKER_INTERFACES_HIDDEN;
     };
   }
 
@@ -90,6 +91,7 @@ public final class StateCodec {
       case DOCKER_INTERFACES_TWO -> DockerInterfaces.TWO;
       case DOCKER_INTERFACES_AUTO -> DockerInterfaces.AUTO;
       case DOCKER_INTERFACES_ONE -> DockerInterfaces.ONE;
+      case DOCKER_INTERFACES_HIDDEN -> DockerInterfaces.HIDDEN;
       case UNRECOGNIZED ->
           throw MalformedRegistryException.unsupported("unknown docker-interfaces setting");
     };

@@ -181,6 +181,9 @@ public final class NetworkCommands {
 
     @Override
     public Capability requirement() {
+      if (dockerInterfaces == DockerInterfaces.HIDDEN) {
+        return Capability.HIDDEN_ADDRESSES;
+      }
       if (limits().isLimited()) {
         return Capability.BANDWIDTH;
       }
@@ -244,6 +247,9 @@ public final class NetworkCommands {
 
     @Override
     public Capability requirement() {
+      if (dockerInterfaces == DockerInterfaces.HIDDEN) {
+        return Capability.HIDDEN_ADDRESSES;
+      }
       if (!bandwidth.isEmpty()) {
         return Capability.BANDWIDTH;
       }

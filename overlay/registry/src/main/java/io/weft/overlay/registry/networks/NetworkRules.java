@@ -126,10 +126,9 @@ final class NetworkRules {
     if (c.dockerInterfaces() != null) {
       return c.dockerInterfaces();
     }
-    return c.kind() != NetworkKind.POOL
-            && Capability.DOCKER_INTERFACES.availableAt(data.featureLevel)
-        ? DockerInterfaces.AUTO
-        : DockerInterfaces.TWO;
+    return c.kind() == NetworkKind.POOL
+        ? DockerInterfaces.TWO
+        : DockerInterfaces.defaultAt(data.featureLevel);
   }
 
   private static @Nullable Refused checkBandwidth(NetworkKind kind, Bandwidth limits) {
