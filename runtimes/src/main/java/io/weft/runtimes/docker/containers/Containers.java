@@ -1,0 +1,273 @@
+package io.weft.runtimes.docker.containers;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.overlay.endpoint.Metadata;
+import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.records.WeftLabels;
+import io.weft.overlay.registry.NetworkKind;
+import io.weft.runtimes.docker.engine.Engine;
+import io.weft.runtimes.docker.engine.EngineNetwork;
+import io.weft.vxlan.desired.PortRange;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the container behind an endpoint, since Docker tells a driver nothing about it.
+ * Thread-safe.
+ */
+public final class Containers {
+  /**
+   * A container's metadata from the engine.
+   *
+   * @param complete whether it comes from an inspection, which is possible once it has started
+   */
+  record Description(String containerId, Metadata metadata, boolean complete) {}
+
+  private static final int SHORT_ID_DIGITS = 12;
+  private static final int JOIN_MILLIS = 3_000;
+
+  /**
+   * The timeout for an engine that may be booting. A booting engine starts containers before it
+   * serves its API.
+   */
+  private static final int BOOT_MILLIS = 200;
+
+  private final Engine engine;
+  private final BooleanSupplier engineReady;
+  private final DiscoveredContainers discovered;
+  private final ClaimTracker claims;
+  private final Map<Owner, Description> known = new ConcurrentHashMap<>();
+
+  public Containers(
+      Engine engine,
+      BooleanSupplier engineReady,
+      DiscoveredContainers discovered,
+      ClaimTracker claims) {
+    this.claims = claims;
+    this.discovered = discovered;
+    this.engine = engine;
+    this.engineReady = engineReady;
+  }
+
+  /** Caches a joining container's names and labels, and returns its ID, if the engine responds. */
+  Optional<String> identify(Owner owner) {
+    int timeout = engineReady.getAsBoolean() || engine.hasClients() ? JOIN_MILLIS : BOOT_MILLIS;
+    try {
+      JsonNode network = engine.network(owner.slot(), timeout);
+      for (JsonNode endpoint : network.path("Containers")) {
+        if (endpoint.path("EndpointID").asText().equals(owner.id())) {
+          String name = endpoint.path("Name").asText();
+          Optional<JsonNode> found = engine.container(name, timeout);
+          if (found.isPresent()) {
+            claims.joined(owner, found.get());
+            remember(owner, partial(name, found.get(), storedAliases(found.get(), network)));
+          }
+          return found.map(summary -> summary.path("Id").asText());
+        }
+      }
+    } catch (IOException | ApiException _) {
+      // The controller retries.
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * The aliases that inspecting will show. The container's first lookup of a name that it shares
+   * with its replicas must already include its own address.
+   */
+  private List<String> storedAliases(JsonNode summary, JsonNode network) {
+    String id = summary.path("Id").asText();
+    try {
+      JsonNode stored = engine.stored(id);
+      JsonNode networks = stored.at("/NetworkSettings/Networks");
+      // Until the first start, the key is what the user typed: a name, or a prefix of the ID.
+      String key = network.path("Name").asText();
+      if (!networks.has(key)) {
+        key =
+            networks
+                .propertyStream()
+                .map(Map.Entry::getKey)
+                .filter(network.path("Id").asText()::startsWith)
+                .findFirst()
+                .orElse(key);
+      }
+      return Stream.concat(
+              networks.path(key).path("Aliases").valueStream().map(JsonNode::asText),
+              Stream.of(id.substring(0, SHORT_ID_DIGITS), stored.at("/Config/Hostname").asText()))
+          .toList();
+    } catch (IOException | ApiException _) {
+      return List.of(); // they follow once it runs
+    }
+  }
+
+  /** A starting container's {@code --link-local-ip} values, which its summary omits. */
+  List<String> linkLocalAddresses(String containerId, String networkId) {
+    try {
+      for (var network : engine.stored(containerId).at("/NetworkSettings/Networks").properties()) {
+        JsonNode ips = network.getValue().at("/IPAMConfig/LinkLocalIPs");
+        // Until its first start, a container knows a network only as the user wrote it.
+        if (!ips.isEmpty()
+            && engine
+                .network(URLEncoder.encode(network.getKey(), StandardCharsets.UTF_8))
+                .path("Id")
+                .asText()
+                .equals(networkId)) {
+          return ips.valueStream().map(JsonNode::asText).toList();
+        }
+      }
+    } catch (IOException | ApiException _) {
+      // An agent in a container may not see the engine's files.
+    }
+    return List.of();
+  }
+
+  /**
+   * Checks {@code gw_priority} on a network that offers the container no gateway. Docker would
+   * ignore the priority, and route through another driver's network, where no egress policy
+   * applies.
+   */
+  void checkGatewayPriority(String containerId, String networkId) {
+    try {
+      JsonNode attached = engine.stored(containerId).at("/NetworkSettings/Networks");
+      if (attached.valueStream().allMatch(n -> n.path("GwPriority").asInt() == 0)) {
+        return;
+      }
+      EngineNetwork own = new EngineNetwork(engine.network(networkId, JOIN_MILLIS));
+      int priority = attached.path(own.name()).path("GwPriority").asInt();
+      Optional<EngineNetwork> winner =
+          engine.networks().stream()
+              .filter(
+                  n ->
+                      attached.has(n.name())
+                          && n.kind() == NetworkKind.POOL
+                          && !n.json().path("Internal").asBoolean())
+              .filter(n -> attached.path(n.name()).path("GwPriority").asInt() < priority)
+              .findFirst();
+      if (own.kind() == NetworkKind.OVERLAY && winner.isPresent()) {
+        throw new ApiException(
+            ErrorKind.REFUSED,
+            "despite gw_priority, '%s' would get the default route; run 'weft network update %s --docker-interfaces one'"
+                .formatted(winner.get().name(), own.name()));
+      }
+    } catch (IOException _) {
+      // The check for unfiltered interfaces still reports a route that avoids a policy.
+    }
+  }
+
+  /** Rereads what can change while a container runs. Returns false if that is still to do. */
+  boolean update() throws IOException {
+    return discovered.reconcile();
+  }
+
+  /** Returns the metadata available so far; null if no container has this name. */
+  @Nullable Description describe(Owner owner, String name) throws IOException {
+    Description cached = cached(owner);
+    if (cached != null && cached.complete() && cached.metadata().name().equals(name)) {
+      return cached;
+    }
+    JsonNode summary = engine.container(name, Engine.TIMEOUT_MILLIS).orElse(null);
+    if (summary == null) {
+      return null;
+    }
+    Description partial =
+        partial(name, summary, cached == null ? List.of() : cached.metadata().aliases());
+    if (settings(summary, owner).isMissingNode()) {
+      return remember(owner, partial); // inspecting would block until it has started
+    }
+    JsonNode details = engine.inspect(summary.path("Id").asText());
+    JsonNode settings = settings(details, owner);
+    List<String> aliases =
+        Stream.of("Aliases", "DNSNames")
+            .flatMap(key -> settings.path(key).valueStream())
+            .map(JsonNode::asText)
+            .toList();
+    return remember(
+        owner,
+        new Description(
+            partial.containerId(),
+            new Metadata(name, partial.metadata().labels(), aliases, ports(details)),
+            !settings.isMissingNode()));
+  }
+
+  private static List<PortRange> ports(JsonNode details) {
+    List<PortRange> ports = new ArrayList<>();
+    for (Map.Entry<String, JsonNode> exposed : details.at("/Config/ExposedPorts").properties()) {
+      String[] parts = (exposed.getKey() + "/tcp").split("/", -1);
+      try {
+        ports.add(PortRange.parse(parts[1] + "/" + parts[0]));
+      } catch (IllegalArgumentException _) {
+        // SCTP and port 0 get no SRV record.
+      }
+    }
+    return ports;
+  }
+
+  private static JsonNode settings(JsonNode container, Owner owner) {
+    return container
+        .at("/NetworkSettings/Networks")
+        .valueStream()
+        .filter(n -> n.path("EndpointID").asText().equals(owner.id()))
+        .findFirst()
+        .orElse(Engine.JSON.missingNode());
+  }
+
+  private Description partial(String name, JsonNode summary, List<String> aliases)
+      throws IOException {
+    SortedMap<String, String> labels = labels(summary);
+    for (String key : WeftLabels.BANDWIDTH) {
+      if (labels.containsKey(key) && isInherited(summary, key)) {
+        labels.put(WeftLabels.fromImage(key), labels.remove(key));
+      }
+    }
+    return new Description(
+        summary.path("Id").asText(), new Metadata(name, labels, aliases, List.of()), false);
+  }
+
+  /**
+   * Whether a label comes from the container's image. Docker merges an image's labels into the
+   * container's, so only a different value is known to be the user's.
+   */
+  private boolean isInherited(JsonNode summary, String key) throws IOException {
+    try {
+      JsonNode image = engine.image(summary.path("ImageID").asText(), JOIN_MILLIS);
+      return image.at("/Config/Labels").path(key).equals(summary.path("Labels").path(key));
+    } catch (ApiException _) {
+      return true; // the image was removed
+    }
+  }
+
+  static SortedMap<String, String> labels(JsonNode summary) {
+    SortedMap<String, String> labels = new TreeMap<>();
+    summary.path("Labels").forEachEntry((key, value) -> labels.put(key, value.asText()));
+    return labels;
+  }
+
+  private Description remember(Owner owner, Description description) {
+    known.put(owner, description);
+    return discovered.annotate(owner, description);
+  }
+
+  @Nullable Description cached(Owner owner) {
+    Description plain = known.get(owner);
+    return plain == null ? null : discovered.annotate(owner, plain);
+  }
+
+  /** The endpoints that have a description. Removing one forgets it. */
+  Set<Owner> owners() {
+    return known.keySet();
+  }
+}

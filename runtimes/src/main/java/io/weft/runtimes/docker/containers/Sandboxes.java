@@ -1,0 +1,276 @@
+package io.weft.runtimes.docker.containers;
+
+import io.weft.hostnet.policy.KernelSupport;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.MacAddress;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.dns.DnsService;
+import io.weft.overlay.endpoint.EndpointRequest;
+import io.weft.overlay.endpoint.LifecycleView;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.Metadata;
+import io.weft.overlay.endpoint.MetadataBudget;
+import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.endpoint.Stage;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Capability;
+import io.weft.overlay.registry.NetworkPolicies;
+import io.weft.runtimes.docker.agent.ControlPlane;
+import io.weft.vxlan.attach.EndpointInterface;
+import io.weft.vxlan.attach.RouteLimit;
+import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinuxKernel;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes endpoints from Docker's Join to {@link Stage#JOINED}. Docker moves the interface only after
+ * Join has returned, before version 28 into a namespace that does not exist yet, and reports
+ * neither. So this class watches for both. Thread-safe.
+ */
+public final class Sandboxes implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Sandboxes.class);
+
+  /** The time to watch a joining sandbox before the controller's passes take over. */
+  private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private static final long POLL_MILLIS = 2;
+
+  private final ControlPlane control;
+  private final Containers containers;
+  private final ContainerNames names;
+  private final DnsService dns;
+  private final Kernel kernel = LinuxKernel.open();
+  private final boolean filtersInside = !KernelSupport.probe().hostSide();
+  private final Set<Owner> watched = ConcurrentHashMap.newKeySet();
+
+  public Sandboxes(
+      ControlPlane control, Containers containers, ContainerNames names, DnsService dns) {
+    this.names = names;
+    this.control = control;
+    this.containers = containers;
+    this.dns = dns;
+  }
+
+  public LocalEndpoint join(Owner owner, String netns, boolean hasGateway) {
+    dns.prepare();
+    Optional<String> container = containers.identify(owner);
+    container.stream()
+        .flatMap(id -> containers.linkLocalAddresses(id, owner.slot()).stream())
+        .forEach(ip -> AttachmentOptions.requireAllowed(control, owner, ip));
+    if (!hasGateway) {
+      container.ifPresent(id -> containers.checkGatewayPriority(id, owner.slot()));
+    }
+    LocalEndpoint joined = advance(owner, netns);
+    container.ifPresent(id -> names.joined(id, joined));
+    watched.add(owner);
+    serveDns(joined);
+    Thread.ofPlatform().name("weft-docker-join").daemon().start(() -> watch(joined));
+    return joined;
+  }
+
+  private void watch(LocalEndpoint endpoint) {
+    Owner owner = endpoint.owner();
+    try {
+      // The resolver comes first: the container's process starts right after the move.
+      if (await(owner, () -> serveDns(endpoint) || isMoved(endpoint))
+          && await(owner, () -> isMoved(endpoint))) {
+        advance(owner, "");
+      }
+    } catch (InterruptedException | RuntimeException e) {
+      LOG.debug("event=docker-join-deferred endpoint={}", endpoint.record().name(), e);
+    } finally {
+      watched.remove(owner);
+    }
+  }
+
+  /** Lowers the MTU of the container's default routes, as soon as Docker has added them. */
+  public void limitMtu(LocalEndpoint endpoint, List<IpAddress> nextHops, int mtu) {
+    for (IpAddress via : nextHops) {
+      MacAddress mac = endpoint.record().mac();
+      BooleanSupplier attempt =
+          () -> {
+            boolean routed =
+                isNamespace(endpoint.netns())
+                    && EndpointInterface.isRouted(Path.of(endpoint.netns()), mac, via.isIpv6());
+            if (routed) {
+              control.limitRoute(new RouteLimit(endpoint.netns(), mac, via.toInetAddress(), mtu));
+            }
+            return routed;
+          };
+      if (!attempt.getAsBoolean()) {
+        Thread.ofPlatform().name("weft-docker-mtu").daemon().start(() -> retry(attempt));
+      }
+    }
+  }
+
+  private static void retry(BooleanSupplier attempt) {
+    long start = System.nanoTime();
+    try {
+      for (long waited = 0;
+          waited < WATCH_NANOS && !attempt.getAsBoolean();
+          waited = System.nanoTime() - start) {
+        // The container may have exited, so polling slows down.
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS) + waited / 50);
+      }
+    } catch (RuntimeException e) {
+      LOG.warn("event=docker-mtu-failed cause=\"{}\"", e.getMessage());
+    }
+  }
+
+  private boolean serveDns(LocalEndpoint endpoint) {
+    return endpoint.stage().isPublished()
+        && isNamespace(endpoint.netns())
+        && dns.serveNow(endpoint.netns());
+  }
+
+  private boolean await(Owner owner, BooleanSupplier condition) throws InterruptedException {
+    long start = System.nanoTime();
+    while (watched.contains(owner) && System.nanoTime() - start < WATCH_NANOS) {
+      if (condition.getAsBoolean()) {
+        return true;
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+    return false;
+  }
+
+  /** Whether a namespace is mounted on the path, which is an empty file until then. */
+  private static boolean isNamespace(String netns) {
+    Path path = Path.of(netns);
+    try {
+      return Files.exists(path)
+          && Files.getAttribute(path, "unix:dev")
+              .equals(Files.getAttribute(Path.of("/proc/self/ns/net"), "unix:dev"));
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private synchronized boolean isMoved(LocalEndpoint endpoint) {
+    return kernel.link(endpoint.ifName()).isEmpty();
+  }
+
+  /**
+   * Brings the endpoint's stage and metadata up to what is known now.
+   *
+   * @param netns the sandbox that it joins; empty for the one it has joined, if any
+   */
+  LocalEndpoint advance(Owner owner, String netns) {
+    try {
+      return ControlPlane.await(submit(owner, netns, true));
+    } catch (ApiException _) {
+      // In a burst of starts, earlier containers may still hold more than their share of the quota.
+      try {
+        return ControlPlane.await(submit(owner, netns, false));
+      } catch (ApiException refusal) {
+        isolateIfMisclassified(owner);
+        throw refusal;
+      }
+    }
+  }
+
+  /**
+   * Closes the port of an endpoint whose record lacks labels that change which policies apply. It
+   * keeps its sandbox, so that a later pass can join it again.
+   */
+  private synchronized void isolateIfMisclassified(Owner owner) {
+    Containers.Description described = containers.cached(owner);
+    LocalEndpoint endpoint = control.endpoints(local -> local.of(owner)).orElse(null);
+    if (described == null || endpoint == null || !endpoint.stage().isPublished()) {
+      return;
+    }
+    Metadata published = Metadata.of(endpoint.record());
+    if (!policiesOf(endpoint.record())
+        .treatsAlike(published.labels(), described.metadata().labels())) {
+      leave(owner);
+      ControlPlane.await(
+          control.<LocalEndpoint>step(
+              reply ->
+                  new EndpointRequest.Join(
+                      owner, published, endpoint.netns(), Stage.CREATED, reply)));
+    }
+  }
+
+  private NetworkPolicies policiesOf(EndpointRecord record) {
+    return control.read(
+        core ->
+            core.registry()
+                .networkById(record.networkId())
+                .map(network -> core.policies().in(network.name()))
+                .orElse(NetworkPolicies.NONE));
+  }
+
+  /**
+   * Queues an endpoint's join. It reads and queues under the lock, so that a stale join cannot
+   * follow a leave.
+   */
+  private synchronized CompletableFuture<LocalEndpoint> submit(
+      Owner owner, String joining, boolean optionalLabels) {
+
+    LocalEndpoint endpoint =
+        control
+            .endpoints(local -> local.of(owner))
+            .orElseThrow(
+                () ->
+                    new ApiException(
+                        ErrorKind.NOT_FOUND_OR_FALSE,
+                        "the endpoint was released; start the container again"));
+    String netns = joining.isEmpty() ? endpoint.netns() : joining;
+    if (netns.isEmpty()) {
+      return CompletableFuture.completedFuture(endpoint);
+    }
+    EndpointRecord record = endpoint.record();
+    NetworkPolicies policies = policiesOf(record);
+    MetadataBudget.Share share = control.endpoints(LifecycleView::labelBudget);
+    Containers.Description described = containers.cached(owner);
+    Metadata metadata =
+        described == null
+            ? Metadata.of(record)
+            : MetadataBudget.fit(
+                record.id(),
+                described.metadata(),
+                policies,
+                control.balancedServices(),
+                optionalLabels ? share : new MetadataBudget.Share(0, share.limits()));
+    Stage stage;
+    if (endpoint.stage() == Stage.JOINED || (described == null && !policies.isEmpty())) {
+      stage = endpoint.stage(); // without labels any policy might select it
+    } else if (isMoved(endpoint)) {
+      if ((filtersInside
+              || control.registry(registry -> !registry.supports(Capability.HOST_POLICY)))
+          && policies.selects(metadata.labels())) {
+        // Throws if no filter can be installed, and the port stays closed.
+        control.shutPort(new LocalPort(record.id(), record.mac()).withNetns(netns));
+      }
+      stage = Stage.JOINED;
+    } else {
+      stage = Stage.JOINING;
+    }
+    return control.step(reply -> new EndpointRequest.Join(owner, metadata, netns, stage, reply));
+  }
+
+  public synchronized void leave(Owner owner) {
+    watched.remove(owner);
+    ControlPlane.await(control.<Boolean>step(reply -> new EndpointRequest.Leave(owner, reply)));
+  }
+
+  @Override
+  public synchronized void close() {
+    watched.clear();
+    kernel.close();
+  }
+}

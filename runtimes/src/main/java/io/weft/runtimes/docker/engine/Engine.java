@@ -1,0 +1,311 @@
+package io.weft.runtimes.docker.engine;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.HttpExchange;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The few calls of Docker's Engine API that the driver makes. Thread-safe. */
+public final class Engine {
+  public static final ObjectMapper JSON = new ObjectMapper();
+  public static final int TIMEOUT_MILLIS = 10_000;
+
+  /** API 1.44, moved into the range that the engine supports. */
+  private static final int PREFERRED_MINOR = 44;
+
+  private static final int NOT_FOUND = 404;
+  private static final int PING_MILLIS = 2_000;
+
+  private final Path socket;
+  private volatile String version = "";
+  private volatile String release = "";
+  private volatile String dataRoot = "";
+  private volatile @Nullable List<InetAddress> nameServers;
+
+  public Engine(Path socket) {
+    this.socket = socket;
+  }
+
+  /** Whether to try connecting. Under socket activation that would restart a stopped engine. */
+  public boolean mayBeRunning() {
+    return Files.exists(socket)
+        && (!socket.equals(Path.of("/run/docker.sock"))
+            || Files.exists(Path.of("/run/docker.pid"))
+            || !Files.exists(Path.of("/run/systemd/system"))
+            || !Files.exists(Path.of("/lib/systemd/system/docker.socket"))
+            || Files.isSymbolicLink(Path.of("/run/systemd/units/invocation:docker.service")));
+  }
+
+  /**
+   * Whether the engine's API responds. During a shutdown, the engine closes it before it stops
+   * containers.
+   */
+  public boolean responds() {
+    return responds(PING_MILLIS);
+  }
+
+  public boolean responds(int timeoutMillis) {
+    try {
+      var _ = get("/networks/none", timeoutMillis);
+      return true;
+    } catch (IOException | ApiException _) {
+      return false;
+    }
+  }
+
+  /**
+   * Whether the engine is serving an API client, such as a {@code docker run}. Unlike a timeout,
+   * this tells a slow engine from a booting one, which listens but accepts no connection. False if
+   * the agent cannot see the engine's process.
+   */
+  public boolean hasClients() {
+    try {
+      return EngineProcess.of(socket.resolveSibling("docker.pid"))
+          .hasAccepted(String.valueOf(socket.toRealPath().getFileName()));
+    } catch (IOException | UncheckedIOException _) {
+      return false;
+    }
+  }
+
+  /** Forgets what an upgrade of the engine can change. */
+  public void reset() {
+    nameServers = null;
+    version = "";
+    release = "";
+    dataRoot = "";
+  }
+
+  /** The engine's version, such as 28.5.2; empty until its API has responded. */
+  public String release() {
+    return release;
+  }
+
+  /** Negotiates the API version and opens the event stream, one event per line. */
+  public HttpExchange subscribe() throws IOException {
+    reset();
+    JsonNode supported = get("/version", TIMEOUT_MILLIS);
+    release = supported.path("Version").asText();
+    version =
+        "/v1."
+            + Math.min(
+                minor(supported, "ApiVersion"),
+                Math.max(PREFERRED_MINOR, minor(supported, "MinAPIVersion")));
+    String query =
+        filter(
+            "event",
+            "create",
+            "destroy",
+            "connect",
+            "disconnect",
+            "start",
+            "die",
+            "rename",
+            "health_status",
+            "kill",
+            "pause",
+            "unpause");
+    return events(query);
+  }
+
+  /** The recent events that the engine still has, one per line. */
+  public HttpExchange history(Instant since, String... actions) throws IOException {
+    return events(
+        "since=%s&until=%s&%s"
+            .formatted(timestamp(since), timestamp(Instant.now()), filter("event", actions)));
+  }
+
+  private static String timestamp(Instant time) {
+    return String.format(Locale.ROOT, "%d.%09d", time.getEpochSecond(), time.getNano());
+  }
+
+  private HttpExchange events(String query) throws IOException {
+    HttpExchange events =
+        HttpExchange.openUnchunked(socket, "GET", version + "/events?" + query, new byte[0]);
+    try {
+      events.readHead(TIMEOUT_MILLIS);
+      return events;
+    } catch (IOException e) {
+      events.close();
+      throw e;
+    }
+  }
+
+  private static int minor(JsonNode supported, String key) {
+    String text = supported.path(key).asText();
+    return text.matches("1\\.[0-9]{1,4}") ? Integer.parseInt(text.substring(2)) : 0;
+  }
+
+  public List<EngineNetwork> networks() throws IOException {
+    return get("/networks", TIMEOUT_MILLIS).valueStream().map(EngineNetwork::new).toList();
+  }
+
+  public JsonNode image(String id, int timeoutMillis) throws IOException {
+    return get("/images/" + id + "/json", timeoutMillis);
+  }
+
+  public JsonNode network(String name) throws IOException {
+    return network(name, TIMEOUT_MILLIS);
+  }
+
+  public JsonNode network(String name, int timeoutMillis) throws IOException {
+    return get("/networks/" + name, timeoutMillis);
+  }
+
+  public void createNetwork(JsonNode spec) throws IOException {
+    call("POST", "/networks/create", JSON.writeValueAsBytes(spec), TIMEOUT_MILLIS);
+  }
+
+  public void removeNetwork(String id) throws IOException {
+    call("DELETE", "/networks/" + id, new byte[0], TIMEOUT_MILLIS);
+  }
+
+  /** A network's endpoints, including those of containers that are still starting. */
+  public List<JsonNode> endpoints(String networkId, int timeoutMillis) throws IOException {
+    return get("/networks/" + networkId, timeoutMillis).path("Containers").valueStream().toList();
+  }
+
+  /** A container's summary. Unlike {@link #inspect}, this responds while the container starts. */
+  public Optional<JsonNode> container(String name, int timeoutMillis) throws IOException {
+    return get("/containers/json?all=1&" + filter("name", name + "$"), timeoutMillis)
+        .valueStream()
+        .filter(c -> c.path("Names").valueStream().anyMatch(n -> n.asText().equals("/" + name)))
+        .findFirst();
+  }
+
+  /** The summaries of the running containers. */
+  public JsonNode running() throws IOException {
+    return get("/containers/json", TIMEOUT_MILLIS);
+  }
+
+  public JsonNode inspect(String containerId) throws IOException {
+    return inspect(containerId, TIMEOUT_MILLIS);
+  }
+
+  public JsonNode inspect(String containerId, int timeoutMillis) throws IOException {
+    return get("/containers/" + containerId + "/json", timeoutMillis);
+  }
+
+  /**
+   * A container's configuration file, which unlike {@link #inspect} is readable while it starts.
+   */
+  public JsonNode stored(String containerId) throws IOException {
+    Path directory = directory(containerId);
+    ObjectNode config =
+        JSON.readValue(directory.resolve("config.v2.json").toFile(), ObjectNode.class);
+    return config.set("HostConfig", JSON.readTree(directory.resolve("hostconfig.json").toFile()));
+  }
+
+  /** The directory where the engine keeps a container's configuration and its hosts file. */
+  public Path directory(String containerId) throws IOException {
+    String relative = "/containers/" + containerId;
+    try {
+      EngineProcess process = EngineProcess.of(socket.resolveSibling("docker.pid"));
+      String root = process.setting("data-root").findFirst().orElse("/var/lib/docker");
+      Path directory = process.path(root + relative);
+      if (Files.isDirectory(directory)) {
+        return directory;
+      }
+    } catch (IOException _) {
+      // The engine has another PID file or PID namespace, so only its API knows the directory.
+    }
+    if (release.isEmpty()) {
+      throw new IOException("cannot find Docker's data directory");
+    }
+    if (dataRoot.isEmpty()) {
+      dataRoot = get("/info", TIMEOUT_MILLIS).path("DockerRootDir").asText();
+    }
+    return Path.of(dataRoot + relative);
+  }
+
+  /** The servers of containers without {@code --dns}; empty for the host's. */
+  public List<InetAddress> nameServers() {
+    List<InetAddress> known = nameServers;
+    if (known == null) {
+      known = NameServers.ofEngine(socket.resolveSibling("docker.pid"));
+      nameServers = known;
+    }
+    return known;
+  }
+
+  /** The values of one of dockerd's settings; empty if the agent cannot see that process. */
+  public Stream<String> setting(String name) {
+    try {
+      return EngineProcess.of(socket.resolveSibling("docker.pid")).setting(name);
+    } catch (IOException _) {
+      return Stream.empty();
+    }
+  }
+
+  /** The summaries of all containers. */
+  public JsonNode all() throws IOException {
+    return get("/containers/json?all=1", TIMEOUT_MILLIS);
+  }
+
+  /**
+   * The names and IDs of all containers' networks. Stopped containers count, because they cannot
+   * start on a network that was created again.
+   */
+  public Set<String> usedNetworks() throws IOException {
+    Set<String> used = new HashSet<>();
+    for (JsonNode container : all()) {
+      container
+          .at("/NetworkSettings/Networks")
+          .forEachEntry(
+              (name, settings) -> used.addAll(List.of(name, settings.path("NetworkID").asText())));
+    }
+    return used;
+  }
+
+  /** Returns the given containers that have no process. Does not block while they start. */
+  public Set<String> notRunning(List<String> ids, int timeoutMillis) throws IOException {
+    return get("/containers/json?all=1&" + filter("id", ids.toArray(String[]::new)), timeoutMillis)
+        .valueStream()
+        .filter(c -> !Set.of("running", "paused").contains(c.path("State").asText()))
+        .map(c -> c.path("Id").asText())
+        .collect(Collectors.toSet());
+  }
+
+  private static String filter(String key, String... values) {
+    ObjectNode filters = JSON.createObjectNode();
+    List.of(values).forEach(filters.putArray(key)::add);
+    return "filters=" + URLEncoder.encode(filters.toString(), StandardCharsets.UTF_8);
+  }
+
+  /** Fetches an API object, or returns a missing node if it does not exist. */
+  private JsonNode get(String path, int timeoutMillis) throws IOException {
+    return call("GET", path, new byte[0], timeoutMillis);
+  }
+
+  private JsonNode call(String method, String path, byte[] body, int timeoutMillis)
+      throws IOException {
+    try (HttpExchange exchange = HttpExchange.openUnchunked(socket, method, version + path, body)) {
+      int status = exchange.readHead(timeoutMillis);
+      JsonNode response = JSON.readTree(exchange.readBody(timeoutMillis));
+      if (status == NOT_FOUND && !method.equals("POST")) {
+        return JSON.missingNode();
+      }
+      if (status / 100 != 2) {
+        throw new ApiException(ErrorKind.REFUSED, "Docker: " + response.path("message").asText());
+      }
+      return response;
+    }
+  }
+}

@@ -1,0 +1,132 @@
+package io.weft.runtimes.docker.engine;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkKind;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** A network in the Engine API's JSON. */
+public record EngineNetwork(JsonNode json) {
+  /** The name of both drivers and of their address space. */
+  public static final String DRIVER = "weft";
+
+  /** The option that names the Weft network. */
+  static final String NETWORK_OPTION = "network";
+
+  private static final String MIRROR_LABEL = "io.weft.mirror";
+
+  /** The request that makes a Weft network appear in an engine. */
+  public static JsonNode mirrorOf(Network network) {
+    ObjectNode spec =
+        request(network.name(), DRIVER)
+            .put("EnableIPv6", network.subnet6() != null)
+            .put("Internal", network.kind() == NetworkKind.INTERNAL);
+    ObjectNode labels = spec.putObject("Labels").put(MIRROR_LABEL, "true");
+    ComposeLabels.of(network).forEach(labels::put);
+    ArrayNode config = spec.putObject("IPAM").put("Driver", DRIVER).putArray("Config");
+    for (IpPrefix subnet : subnetsOf(network)) {
+      // Docker insists on a gateway. It is unused, so it gets the address that no endpoint can
+      // have.
+      config.addObject().put("Subnet", subnet.toString()).put("Gateway", subnet.base().toString());
+    }
+    return spec;
+  }
+
+  /** The start of a request for a bridge. */
+  public static ObjectNode bridge(String name) {
+    return request(name, "bridge");
+  }
+
+  private static ObjectNode request(String name, String driver) {
+    return Engine.JSON
+        .createObjectNode()
+        .put("Name", name)
+        .put("CheckDuplicate", true)
+        .put("Driver", driver);
+  }
+
+  public static List<IpPrefix> subnetsOf(Network network) {
+    IpPrefix subnet6 = network.subnet6();
+    return subnet6 == null ? List.of(network.subnet()) : List.of(network.subnet(), subnet6);
+  }
+
+  public String id() {
+    return json.path("Id").asText();
+  }
+
+  public String name() {
+    return json.path("Name").asText();
+  }
+
+  String driver() {
+    return json.path("Driver").asText();
+  }
+
+  public boolean usesWeftIpam() {
+    return json.at("/IPAM/Driver").asText().equals(DRIVER) && !json.path("ConfigOnly").asBoolean();
+  }
+
+  /** Whether the agent created the network, not a user. */
+  public boolean isMirror() {
+    return json.path("Labels").has(MIRROR_LABEL);
+  }
+
+  public String composeKey() {
+    return label(ComposeLabels.KEY);
+  }
+
+  /** The label's value, or empty. */
+  public String label(String key) {
+    return json.path("Labels").path(key).asText("");
+  }
+
+  /** The prefix of the containers' interface names; empty for the default. */
+  public String interfacePrefix() {
+    return json.path("Options").path(DockerOptions.INTERFACE_PREFIX).asText("");
+  }
+
+  public NetworkKind kind() {
+    if (!driver().equals(DRIVER)) {
+      return NetworkKind.POOL;
+    }
+    return json.path("Internal").asBoolean() ? NetworkKind.INTERNAL : NetworkKind.OVERLAY;
+  }
+
+  /** The values of {@code --ipam-opt} and, for Weft's own driver, {@code -o}. */
+  public NetworkOptions options() {
+    return NetworkOptions.parse(
+        json.at("/IPAM/Options"),
+        driver().equals(DRIVER) ? json.path("Options") : Engine.JSON.missingNode());
+  }
+
+  /** The address ranges that the network allocates from, IPv4 first. */
+  public List<IpPrefix> ranges() {
+    return json.at("/IPAM/Config")
+        .valueStream()
+        .map(c -> c.path(c.path("IPRange").asText("").isEmpty() ? "Subnet" : "IPRange").asText())
+        .map(Pool::cidr)
+        .filter(range -> !range.isIpv6() || json.path("EnableIPv6").asBoolean())
+        .sorted(Comparator.comparing(IpPrefix::isIpv6))
+        .toList();
+  }
+
+  /** Gateways and auxiliary addresses, which no container may get. */
+  public List<IpAddress> excluded() {
+    List<IpAddress> excluded = new ArrayList<>();
+    for (JsonNode config : json.at("/IPAM/Config")) {
+      String gateway = config.path("Gateway").asText("");
+      excluded.add(
+          gateway.isEmpty()
+              ? Pool.defaultGateway(Pool.cidr(config.path("Subnet").asText()))
+              : Pool.address(gateway));
+      config.path("AuxiliaryAddresses").forEach(ip -> excluded.add(Pool.address(ip.asText())));
+    }
+    return excluded;
+  }
+}

@@ -1,0 +1,80 @@
+package io.weft.runtimes.docker.engine;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The running dockerd's settings and files. Unlike its API, they are available while it boots.
+ *
+ * @param directory its directory in {@code /proc}
+ * @param words its command line
+ */
+record EngineProcess(Path directory, List<String> words) {
+  /** A line of {@code /proc/net/unix} for an accepted connection, with its inode and path. */
+  private static final Pattern ACCEPTED = Pattern.compile(" 0001 03 +([1-9][0-9]*) (/.*)");
+
+  static EngineProcess of(Path pidFile) throws IOException {
+    Path directory = Path.of("/proc", Files.readString(pidFile).strip());
+    String commandLine = Files.readString(directory.resolve("cmdline"));
+    return new EngineProcess(directory, List.of(commandLine.split("[\0=]", -1)));
+  }
+
+  /** A path in the engine's mount namespace. The agent's may lack it, or have it read-only. */
+  Path path(String absolute) {
+    return Path.of(directory + "/root", absolute);
+  }
+
+  /** The values of a setting, from its flags and then from daemon.json. */
+  Stream<String> setting(String name) throws IOException {
+    Path config = path(flags("config-file").findFirst().orElse("/etc/docker/daemon.json"));
+    JsonNode value =
+        Files.exists(config)
+            ? Engine.JSON.readTree(config.toFile()).path(name)
+            : Engine.JSON.missingNode();
+    Stream<JsonNode> values = value.isTextual() ? Stream.of(value) : value.valueStream();
+    return Stream.concat(flags(name), values.map(JsonNode::asText));
+  }
+
+  /**
+   * Whether this process holds a connection that it accepted on a Unix socket of this file name.
+   */
+  boolean hasAccepted(String socketName) throws IOException {
+    // Only the name is compared, because /run is also /var/run, and may be mounted elsewhere.
+    Set<String> connections =
+        ACCEPTED
+            .matcher(Files.readString(directory.resolve("net/unix"), StandardCharsets.ISO_8859_1))
+            .results()
+            .filter(line -> line.group(2).endsWith("/" + socketName))
+            .map(line -> "socket:[" + line.group(1) + "]")
+            .collect(Collectors.toSet());
+    if (connections.isEmpty()) {
+      return false;
+    }
+    try (Stream<Path> descriptors = Files.list(directory.resolve("fd"))) {
+      return descriptors.map(EngineProcess::target).anyMatch(connections::contains);
+    }
+  }
+
+  private static String target(Path descriptor) {
+    try {
+      return Files.readSymbolicLink(descriptor).toString();
+    } catch (IOException _) {
+      return ""; // closed since the listing
+    }
+  }
+
+  private Stream<String> flags(String name) {
+    return IntStream.range(1, words.size())
+        .filter(i -> words.get(i - 1).equals("--" + name))
+        .mapToObj(words::get);
+  }
+}

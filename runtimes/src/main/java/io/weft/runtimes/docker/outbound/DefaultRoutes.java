@@ -1,0 +1,343 @@
+package io.weft.runtimes.docker.outbound;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weft.hostnet.gateway.HostAccess;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.netlink.NetlinkException;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.control.EndpointIds;
+import io.weft.node.control.Gateways;
+import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.endpoint.EndpointRequest;
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.registry.DockerInterfaces;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkKind;
+import io.weft.runtimes.docker.agent.ControlPlane;
+import io.weft.runtimes.docker.containers.Sandboxes;
+import io.weft.runtimes.docker.engine.Engine;
+import io.weft.runtimes.docker.engine.EngineNetwork;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinkState;
+import io.weft.vxlan.kernel.LinuxKernel;
+import io.weft.vxlan.kernel.RouteTables;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Decides how a container leaves its network. If Join names Weft's gateway, the container has one
+ * interface, so any program finds the address that its peers can reach. Otherwise Docker adds a
+ * second interface on {@code docker_gwbridge}, which is the only way to have {@code docker port}
+ * list its ports. Thread-safe.
+ */
+public final class DefaultRoutes implements AutoCloseable {
+  private static final String BINDINGS = "/Options/com.docker.network.portmap";
+
+  /** The time to wait for the gateway. Docker gives up on a call after 30 s. */
+  private static final long GATEWAY_SECONDS = 20;
+
+  private static final long FIREWALL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final ControlPlane control;
+  private final GatewayBridge bridge;
+  private final Sandboxes sandboxes;
+  private final HostPorts ports;
+
+  /** The containers that did not get what their network promises. */
+  private final Map<Owner, Problem> fallbacks = new ConcurrentHashMap<>();
+
+  /** The calls of a booting engine, to repeat if its settings turn out to have changed. */
+  private final Map<Owner, Provisional> provisional = new ConcurrentHashMap<>();
+
+  private volatile List<Problem> found = List.of();
+  private volatile BridgeRules firewall = BridgeRules.NONE;
+  private volatile long firewallNanos = System.nanoTime() - FIREWALL_NANOS;
+
+  private record Provisional(JsonNode request, OutboundSettings assumed) {}
+
+  public DefaultRoutes(ControlPlane control, GatewayBridge bridge, Sandboxes sandboxes) {
+    this.control = control;
+    this.bridge = bridge;
+    this.sandboxes = sandboxes;
+    ports = new HostPorts(control);
+  }
+
+  /** Prepares a Join, and returns the next hops of the container's default routes, if any. */
+  public List<IpAddress> join(Owner owner, JsonNode request) {
+    Network network = find(owner).flatMap(e -> network(e.record().networkId())).orElse(null);
+    if (network == null || network.kind() != NetworkKind.OVERLAY) {
+      return List.of();
+    }
+    DockerInterfaces mode = network.dockerInterfaces();
+    boolean publishes = !request.at(BINDINGS).isEmpty();
+    if (mode == DockerInterfaces.ONE || (mode == DockerInterfaces.AUTO && !publishes)) {
+      try {
+        check(network, publishes);
+        return route(owner, network, routesIpv6(request));
+      } catch (ApiException e) {
+        if (mode == DockerInterfaces.ONE) {
+          throw e;
+        }
+        fallbacks.put(
+            owner,
+            Problem.warn(
+                "docker-two-interfaces",
+                "containers on '%s' got a second interface, whose address other hosts cannot reach: %s"
+                    .formatted(network.name(), e.line()),
+                "remove the cause and restart them, or run 'weft network update %s --docker-interfaces two'"
+                    .formatted(network.name())));
+      }
+    }
+    bridge.admit(request);
+    return List.of();
+  }
+
+  /** Throws if Weft's gateway would not do what {@code docker_gwbridge} does on this host. */
+  private void check(Network network, boolean publishes) {
+    OutboundSettings settings = bridge.outbound();
+    if (!settings.unsupported().isEmpty()) {
+      throw refused(
+          "Weft's gateway cannot apply %s of docker_gwbridge; remove that setting"
+              .formatted(String.join(", ", settings.unsupported())));
+    }
+    if (settings.ipv6()
+        && network.dockerInterfaces() == DockerInterfaces.AUTO
+        && (network.subnet6() == null || !HostAccess.canRouteIpv6())) {
+      throw refused(
+          "the engine gives containers outbound IPv6, which needs a dual-stack network; to do without, use --docker-interfaces one");
+    }
+    boolean first = gatewayOf(network.id()).isEmpty();
+    if (first) {
+      Gateways.checkOverlap(network);
+      if (network.dockerInterfaces() == DockerInterfaces.AUTO) {
+        checkRoutes(network);
+      }
+      if (control.hostAddresses().stream().anyMatch(network.subnet()::contains)) {
+        throw refused("the network contains a host's address; use another subnet");
+      }
+    }
+    // Reading the rules starts several processes, which most containers need not wait for.
+    readFirewall(first || publishes || bypass(network).isPresent());
+    Problem bypass = bypass(network).orElse(null);
+    if (bypass != null) {
+      throw refused(bypass.message() + "; " + bypass.remedy());
+    }
+  }
+
+  /**
+   * Refuses a network that overlaps a route of the host. A gateway would cut the host off from a
+   * range that it reaches through a VPN or a router.
+   */
+  private static void checkRoutes(Network network) {
+    try (Kernel kernel = LinuxKernel.open()) {
+      List<Integer> own =
+          kernel.links().stream()
+              .filter(link -> link.name().startsWith("wf"))
+              .map(LinkState::index)
+              .toList();
+      for (RouteTables.Entry route : RouteTables.read()) {
+        // VPNs replace the default route with a few very short prefixes.
+        if (route.destination().length() >= Byte.SIZE
+            && !own.contains(route.device())
+            && network.overlaps(route.destination())) {
+          throw refused(
+              "the network overlaps this host's route to %s; if the host needs none of the network's addresses there, use --docker-interfaces one"
+                  .formatted(route.destination()));
+        }
+      }
+    } catch (NetlinkException e) {
+      throw refused("cannot read this host's routes: " + e.getMessage());
+    }
+  }
+
+  private void readFirewall(boolean force) {
+    if (force || System.nanoTime() - firewallNanos >= FIREWALL_NANOS) {
+      firewall = BridgeRules.read();
+      firewallNanos = System.nanoTime();
+    }
+  }
+
+  private Optional<Problem> bypass(Network network) {
+    return firewall
+        .bypassedBy(network.vni(), EngineNetwork.subnetsOf(network))
+        .map(
+            rule ->
+                Problem.warn(
+                    "docker-firewall-bypassed",
+                    "the firewall rule '%s' covers docker_gwbridge, but not Weft's gateway on '%s'"
+                        .formatted(rule, network.name()),
+                    "add the same rule with %s in place of that bridge, or %s in place of its subnet"
+                        .formatted(DeviceNames.bridge(network.vni()), network.subnet())));
+  }
+
+  private List<IpAddress> route(Owner owner, Network network, boolean ipv6) {
+    CompletableFuture<LocalEndpoint> pending =
+        control.step(
+            reply ->
+                new EndpointRequest.SetGateway(
+                    EndpointIds.next(), network, role -> role.withDocker(true), reply));
+    LocalEndpoint gateway =
+        ControlPlane.await(
+                pending
+                    .thenApply(Optional::of)
+                    .completeOnTimeout(Optional.empty(), GATEWAY_SECONDS, TimeUnit.SECONDS))
+            .orElseThrow(
+                () -> refused("this host got no gateway address in time; check 'weft status'"));
+    return nextHops(
+        gateway,
+        ControlPlane.await(
+            control.<LocalEndpoint>step(
+                reply -> new EndpointRequest.UseGateway(owner, !ipv6, List.of(), reply))));
+  }
+
+  /**
+   * Whether the container gets an IPv6 default route. As on {@code docker_gwbridge}, the engine
+   * decides, unless a port is published for IPv6.
+   */
+  private boolean routesIpv6(JsonNode join) {
+    return HostAccess.canRouteIpv6()
+        && (bridge.outbound().ipv6()
+            || join.at(BINDINGS)
+                .valueStream()
+                .anyMatch(port -> port.path("HostIP").asText("").contains(":")));
+  }
+
+  private static List<IpAddress> nextHops(LocalEndpoint gateway, LocalEndpoint client) {
+    boolean ipv6 = client.record().ips().size() > 1 && !client.options().ipv4Only();
+    return gateway.record().ips().stream()
+        .map(IpAddress::of)
+        .filter(ip -> ipv6 || !ip.isIpv6())
+        .toList();
+  }
+
+  /** Publishes an endpoint's ports, once Docker has chosen it for the container's default route. */
+  public void program(Owner owner, JsonNode request) {
+    LocalEndpoint endpoint = find(owner).filter(LocalEndpoint::usesDockerGateway).orElse(null);
+    if (endpoint == null) {
+      return;
+    }
+    boolean current = bridge.isCurrent();
+    OutboundSettings settings = bridge.outbound();
+    if (!request.at(BINDINGS).isEmpty()) {
+      ports.publish(endpoint, request.at(BINDINGS), settings);
+    }
+    if (settings.mtu() != 0) {
+      gatewayOf(endpoint.record().networkId())
+          .ifPresent(
+              gateway -> sandboxes.limitMtu(endpoint, nextHops(gateway, endpoint), settings.mtu()));
+    }
+    if (!current) {
+      provisional.put(owner, new Provisional(request, settings));
+    }
+  }
+
+  /**
+   * Unpublishes an endpoint's ports when its container stops or another network takes them over.
+   */
+  public void revoke(Owner owner) {
+    provisional.remove(owner);
+    find(owner)
+        .filter(endpoint -> !endpoint.options().portMappings().isEmpty())
+        .ifPresent(
+            endpoint -> ports.publish(endpoint, Engine.JSON.createArrayNode(), bridge.outbound()));
+  }
+
+  /** Runs one pass, on the controller's thread. */
+  public void reconcile() {
+    bridge.reconcile();
+    provisional.forEach(
+        (owner, call) -> {
+          if (bridge.isCurrent()) {
+            if (!call.assumed().equals(bridge.outbound())) {
+              reprogram(owner, call.request());
+            }
+            provisional.remove(owner);
+          }
+        });
+    fallbacks
+        .keySet()
+        .removeIf(
+            owner ->
+                find(owner)
+                    .flatMap(e -> network(e.record().networkId()))
+                    .filter(n -> n.dockerInterfaces() != DockerInterfaces.TWO)
+                    .isEmpty());
+    List<Network> routed =
+        control.ownedBy(Owner.Kind.DOCKER).stream()
+            .filter(LocalEndpoint::usesDockerGateway)
+            .map(e -> e.record().networkId())
+            .distinct()
+            .flatMap(id -> network(id).stream())
+            .toList();
+    if (!routed.isEmpty()) {
+      readFirewall(false);
+    }
+    found =
+        Stream.concat(
+                routed.stream().flatMap(network -> bypass(network).stream()).limit(1),
+                ports.reconcile().stream()
+                    .limit(1)
+                    .map(
+                        port ->
+                            Problem.warn(
+                                "port-conflict",
+                                "another program listens on %s, which is published for a container"
+                                    .formatted(port),
+                                "move one of them to another port")))
+            .toList();
+  }
+
+  /**
+   * Publishes an endpoint's ports again, or closes them on failure. Ports that cannot move to the
+   * engine's new address must not stay open on the old one.
+   */
+  private void reprogram(Owner owner, JsonNode request) {
+    try {
+      program(owner, request);
+    } catch (ApiException e) {
+      revoke(owner);
+      fallbacks.put(
+          owner,
+          Problem.fail(
+              "docker-defaults-ignored",
+              "a container's published ports were closed: " + e.line(),
+              "correct the engine's default address, and restart the container"));
+    }
+  }
+
+  public void problems(Consumer<Problem> report) {
+    fallbacks.values().stream().min(Comparator.comparing(Problem::message)).ifPresent(report);
+    found.forEach(report);
+  }
+
+  private Optional<LocalEndpoint> find(Owner owner) {
+    return control.endpoints(local -> local.of(owner));
+  }
+
+  private Optional<LocalEndpoint> gatewayOf(String networkId) {
+    return find(Owner.gateway(networkId));
+  }
+
+  private Optional<Network> network(String id) {
+    return control.registry(view -> view.networkById(id));
+  }
+
+  private static ApiException refused(String message) {
+    return new ApiException(ErrorKind.REFUSED, message);
+  }
+
+  @Override
+  public void close() {
+    ports.close();
+  }
+}

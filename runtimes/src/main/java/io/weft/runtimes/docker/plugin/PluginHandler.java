@@ -1,0 +1,149 @@
+package io.weft.runtimes.docker.plugin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import io.weft.node.api.ApiException;
+import io.weft.runtimes.docker.engine.Engine;
+import io.weft.runtimes.docker.engine.EngineNetwork;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One connection of Docker's plugin protocol: a JSON POST per call. */
+@SuppressWarnings("FutureReturnValueIgnored") // the engine retries when a connection fails
+public final class PluginHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
+  private static final Logger LOG = LoggerFactory.getLogger(PluginHandler.class);
+
+  /** Responds to a driver call; null if it is unknown. */
+  private interface Calls {
+    @Nullable JsonNode call(String path, JsonNode request) throws IOException;
+  }
+
+  private final Calls calls;
+  private final Executor workers;
+
+  public PluginHandler(NetworkDriver network, IpamDriver ipam, Executor workers) {
+    this((path, request) -> drive(network, ipam, path, request), workers);
+  }
+
+  private PluginHandler(Calls calls, Executor workers) {
+    this.calls = calls;
+    this.workers = workers;
+  }
+
+  /** Stands in for the agent, since the engine cannot remove a network without its driver. */
+  public static PluginHandler removalsOnly(Executor workers) {
+    return new PluginHandler(
+        (path, _) ->
+            switch (path) {
+              case "/NetworkDriver.DeleteNetwork",
+                  "/IpamDriver.ReleasePool",
+                  "/IpamDriver.ReleaseAddress" ->
+                  Engine.JSON.createObjectNode();
+              default -> throw new IOException("the agent is down; run 'weft up'");
+            },
+        workers);
+  }
+
+  @Override
+  protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
+    String path = request.uri();
+    byte[] body = ByteBufUtil.getBytes(request.content());
+    workers.execute(() -> context.writeAndFlush(respond(path, body)));
+  }
+
+  private FullHttpResponse respond(String path, byte[] body) {
+    try {
+      JsonNode result = call(path, Engine.JSON.readTree(body));
+      // Docker takes 404 to mean that an optional call is not needed.
+      return result == null
+          ? error(HttpResponseStatus.NOT_FOUND, "unknown call")
+          : response(HttpResponseStatus.OK, result);
+    } catch (ApiException | IllegalArgumentException | IOException e) {
+      return error(HttpResponseStatus.INTERNAL_SERVER_ERROR, e.getMessage());
+    } catch (RuntimeException e) {
+      LOG.warn("event=docker-call-failed call={}", path, e);
+      return error(
+          HttpResponseStatus.INTERNAL_SERVER_ERROR, e.getMessage() + "; see the agent's log");
+    }
+  }
+
+  private @Nullable JsonNode call(String path, JsonNode request) throws IOException {
+    ObjectNode result = Engine.JSON.createObjectNode();
+    switch (path) {
+      case "/Plugin.Activate" ->
+          result.putArray("Implements").add("NetworkDriver").add("IpamDriver");
+      // Global scope needs Swarm or an external store; NetworkController takes its place.
+      case "/NetworkDriver.GetCapabilities" ->
+          result.put("Scope", "local").put("ConnectivityScope", "global");
+      case "/IpamDriver.GetDefaultAddressSpaces" ->
+          result
+              .put("LocalDefaultAddressSpace", EngineNetwork.DRIVER)
+              .put("GlobalDefaultAddressSpace", EngineNetwork.DRIVER);
+      case "/IpamDriver.GetCapabilities",
+          "/NetworkDriver.DiscoverNew",
+          "/NetworkDriver.DiscoverDelete" -> {}
+      default -> {
+        return calls.call(path, request);
+      }
+    }
+    return result;
+  }
+
+  private static @Nullable JsonNode drive(
+      NetworkDriver network, IpamDriver ipam, String path, JsonNode request) throws IOException {
+    ObjectNode result = Engine.JSON.createObjectNode();
+    switch (path) {
+      case "/NetworkDriver.CreateNetwork" -> network.createNetwork(request);
+      case "/NetworkDriver.DeleteNetwork" -> network.deleteNetwork(request);
+      case "/NetworkDriver.CreateEndpoint" -> result = network.createEndpoint(request);
+      case "/NetworkDriver.Join" -> result = network.join(request);
+      case "/NetworkDriver.EndpointOperInfo" -> network.endpointInfo(request);
+      case "/NetworkDriver.ProgramExternalConnectivity" ->
+          network.programExternalConnectivity(request);
+      case "/NetworkDriver.RevokeExternalConnectivity" ->
+          network.revokeExternalConnectivity(request);
+      case "/NetworkDriver.Leave" -> network.leave(request);
+      case "/NetworkDriver.DeleteEndpoint" -> network.deleteEndpoint(request);
+      case "/IpamDriver.RequestPool" -> result = ipam.requestPool(request);
+      case "/IpamDriver.ReleasePool" -> ipam.releasePool(request);
+      case "/IpamDriver.RequestAddress" -> result = ipam.requestAddress(request);
+      case "/IpamDriver.ReleaseAddress" -> ipam.releaseAddress(request);
+      default -> result = null;
+    }
+    return result;
+  }
+
+  private static FullHttpResponse error(HttpResponseStatus status, @Nullable String message) {
+    return response(status, Engine.JSON.createObjectNode().put("Err", "weft: " + message));
+  }
+
+  private static FullHttpResponse response(HttpResponseStatus status, JsonNode body) {
+    byte[] bytes = body.toString().getBytes(StandardCharsets.UTF_8);
+    FullHttpResponse response =
+        new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(bytes));
+    response
+        .headers()
+        .set(HttpHeaderNames.CONTENT_TYPE, "application/json")
+        .setInt(HttpHeaderNames.CONTENT_LENGTH, bytes.length);
+    return response;
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    context.close();
+  }
+}
