@@ -38,7 +38,7 @@ class DockerGatewayTest {
       host.sh("mkdir /run/www; hostname >/run/www/index.html; busybox httpd -h /run/www");
     }
     one.sh("cd /proc/sys/net/ipv6/conf/all; test -e force_forwarding || echo 1 >forwarding");
-    createNetwork(hosts, "blue", "--subnet6 fd00:32::/64");
+    createNetwork(hosts, "blue", "--docker-interfaces auto --subnet6 fd00:32::/64");
     createNetwork(hosts, "solo", "--docker-interfaces one --subnet6 fd00:33::/64");
     serve(one, "app", "--network blue --add-host home:host-gateway");
     serve(two, "db", "--network blue");

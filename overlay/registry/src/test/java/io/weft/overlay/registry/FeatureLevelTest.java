@@ -117,7 +117,8 @@ class FeatureLevelTest {
     commands.done(RaiseFeatureLevel.to(5, commands.state));
     commands.done(CreateNetwork.named("old"));
     RegistryCommand hide = new UpdateNetwork("old", DockerInterfaces.HIDDEN);
-    CreateNetwork limited = CreateNetwork.named("b").withBandwidth(BandwidthOptions.parse("1M", null));
+    CreateNetwork limited =
+        CreateNetwork.named("b").withBandwidth(BandwidthOptions.parse("1M", null));
     for (RegistryCommand gated :
         List.of(hide, limited.withDockerInterfaces(DockerInterfaces.HIDDEN))) {
       assertThat(commands.refused(gated).message()).contains("requires feature level 6");
@@ -217,7 +218,7 @@ class FeatureLevelTest {
     int values = schema.getEnumTypes().stream().mapToInt(type -> type.getValues().size()).sum();
     assertThat(fields(schema.getMessageTypes()) + values)
         .as("registry.proto changed: override RegistryCommand.requirement, then update this count")
-        .isEqualTo(357);
+        .isEqualTo(358);
   }
 
   private static int fields(List<Descriptor> types) {

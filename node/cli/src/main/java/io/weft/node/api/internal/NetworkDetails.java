@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * A {@link NetworkView} with the keys that were added after its release. A new component there
  * would break callers' record patterns.
  *
- * @param dockerInterfaces "hidden", "one", "two" or "auto"; null for a pool, and from agents before 0.5.0
+ * @param dockerInterfaces "hidden", "one", "two" or "auto"; null for a pool, and from agents before
+ *     0.5.0
  * @param ingressBandwidth with {@code egressBandwidth}, each endpoint's default limit, such as
  *     "10mbit"; null if unlimited
  */
