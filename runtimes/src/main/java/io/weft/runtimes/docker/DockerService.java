@@ -24,6 +24,7 @@ import io.weft.runtimes.docker.networks.Bindings;
 import io.weft.runtimes.docker.networks.NetworkController;
 import io.weft.runtimes.docker.outbound.DefaultRoutes;
 import io.weft.runtimes.docker.outbound.GatewayBridge;
+import io.weft.runtimes.docker.outbound.HostPorts;
 import io.weft.runtimes.docker.plugin.IpamDriver;
 import io.weft.runtimes.docker.plugin.NetworkDriver;
 import io.weft.runtimes.docker.plugin.PluginHandler;
@@ -66,6 +67,7 @@ public final class DockerService implements AutoCloseable {
   private final DiscoveredContainers discovered;
   private final GatewayBridge gateway;
   private final DefaultRoutes routes;
+  private final HostPorts ports;
   private final ApiServer server;
 
   /** Requests for a pass, each completed once the networks are reconciled. */
@@ -104,10 +106,11 @@ public final class DockerService implements AutoCloseable {
     gateway =
         new GatewayBridge(
             engine, () -> events != null, stateFile.resolveSibling("docker-defaults.json"));
-    routes = new DefaultRoutes(control, gateway, sandboxes);
+    routes = new DefaultRoutes(control, gateway);
+    ports = new HostPorts(control, gateway, sandboxes);
     NetworkDriver driver =
         new NetworkDriver(
-            control, releases, networks, bindings, ipam, sandboxes, hostsFiles, routes);
+            control, releases, networks, bindings, ipam, sandboxes, hostsFiles, routes, ports);
     try {
       server =
           ApiServer.serve(
@@ -153,6 +156,7 @@ public final class DockerService implements AutoCloseable {
       networks.problems(report);
     }
     routes.problems(report);
+    ports.problems(report);
     gateway.problem().filter(_ -> events != null).ifPresent(report);
     String failure = lastFailure;
     if (events != null && !failure.isEmpty()) {
@@ -219,6 +223,7 @@ public final class DockerService implements AutoCloseable {
           health.report();
           settled = containers.reconcile() && mirrored;
           routes.reconcile();
+          ports.reconcile();
           if (System.nanoTime() - namesCheckedNanos
               > TimeUnit.MILLISECONDS.toNanos(RESYNC_MILLIS)) {
             names.reconcile();
@@ -276,7 +281,7 @@ public final class DockerService implements AutoCloseable {
     server.close();
     claims.close();
     names.close();
-    routes.close();
+    ports.close();
     sandboxes.close();
     HttpExchange stream = events;
     if (stream != null) {

@@ -16,8 +16,6 @@ import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.runtimes.docker.agent.ControlPlane;
-import io.weft.runtimes.docker.containers.Sandboxes;
-import io.weft.runtimes.docker.engine.Engine;
 import io.weft.runtimes.docker.engine.EngineNetwork;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.kernel.Kernel;
@@ -32,7 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Decides how a container leaves its network. If Join names Weft's gateway, the container has one
@@ -40,8 +37,8 @@ import java.util.stream.Stream;
  * second interface on {@code docker_gwbridge}, which is the only way to have {@code docker port}
  * list its ports. Thread-safe.
  */
-public final class DefaultRoutes implements AutoCloseable {
-  private static final String BINDINGS = "/Options/com.docker.network.portmap";
+public final class DefaultRoutes {
+  static final String BINDINGS = "/Options/com.docker.network.portmap";
 
   /** The time to wait for the gateway. Docker gives up on a call after 30 s. */
   private static final long GATEWAY_SECONDS = 20;
@@ -50,26 +47,17 @@ public final class DefaultRoutes implements AutoCloseable {
 
   private final ControlPlane control;
   private final GatewayBridge bridge;
-  private final Sandboxes sandboxes;
-  private final HostPorts ports;
 
   /** The containers that did not get what their network promises. */
   private final Map<Owner, Problem> fallbacks = new ConcurrentHashMap<>();
-
-  /** The calls of a booting engine, to repeat if its settings turn out to have changed. */
-  private final Map<Owner, Provisional> provisional = new ConcurrentHashMap<>();
 
   private volatile List<Problem> found = List.of();
   private volatile BridgeRules firewall = BridgeRules.NONE;
   private volatile long firewallNanos = System.nanoTime() - FIREWALL_NANOS;
 
-  private record Provisional(JsonNode request, OutboundSettings assumed) {}
-
-  public DefaultRoutes(ControlPlane control, GatewayBridge bridge, Sandboxes sandboxes) {
+  public DefaultRoutes(ControlPlane control, GatewayBridge bridge) {
     this.control = control;
     this.bridge = bridge;
-    this.sandboxes = sandboxes;
-    ports = new HostPorts(control);
   }
 
   /** Prepares a Join, and returns the next hops of the container's default routes, if any. */
@@ -212,7 +200,7 @@ public final class DefaultRoutes implements AutoCloseable {
                 .anyMatch(port -> port.path("HostIP").asText("").contains(":")));
   }
 
-  private static List<IpAddress> nextHops(LocalEndpoint gateway, LocalEndpoint client) {
+  static List<IpAddress> nextHops(LocalEndpoint gateway, LocalEndpoint client) {
     boolean ipv6 = client.record().ips().size() > 1 && !client.options().ipv4Only();
     return gateway.record().ips().stream()
         .map(IpAddress::of)
@@ -220,50 +208,9 @@ public final class DefaultRoutes implements AutoCloseable {
         .toList();
   }
 
-  /** Publishes an endpoint's ports, once Docker has chosen it for the container's default route. */
-  public void program(Owner owner, JsonNode request) {
-    LocalEndpoint endpoint = find(owner).filter(LocalEndpoint::usesDockerGateway).orElse(null);
-    if (endpoint == null) {
-      return;
-    }
-    boolean current = bridge.isCurrent();
-    OutboundSettings settings = bridge.outbound();
-    if (!request.at(BINDINGS).isEmpty()) {
-      ports.publish(endpoint, request.at(BINDINGS), settings);
-    }
-    if (settings.mtu() != 0) {
-      gatewayOf(endpoint.record().networkId())
-          .ifPresent(
-              gateway -> sandboxes.limitMtu(endpoint, nextHops(gateway, endpoint), settings.mtu()));
-    }
-    if (!current) {
-      provisional.put(owner, new Provisional(request, settings));
-    }
-  }
-
-  /**
-   * Unpublishes an endpoint's ports when its container stops or another network takes them over.
-   */
-  public void revoke(Owner owner) {
-    provisional.remove(owner);
-    find(owner)
-        .filter(endpoint -> !endpoint.options().portMappings().isEmpty())
-        .ifPresent(
-            endpoint -> ports.publish(endpoint, Engine.JSON.createArrayNode(), bridge.outbound()));
-  }
-
   /** Runs one pass, on the controller's thread. */
   public void reconcile() {
     bridge.reconcile();
-    provisional.forEach(
-        (owner, call) -> {
-          if (bridge.isCurrent()) {
-            if (!call.assumed().equals(bridge.outbound())) {
-              reprogram(owner, call.request());
-            }
-            provisional.remove(owner);
-          }
-        });
     fallbacks
         .keySet()
         .removeIf(
@@ -282,37 +229,7 @@ public final class DefaultRoutes implements AutoCloseable {
     if (!routed.isEmpty()) {
       readFirewall(false);
     }
-    found =
-        Stream.concat(
-                routed.stream().flatMap(network -> bypass(network).stream()).limit(1),
-                ports.reconcile().stream()
-                    .limit(1)
-                    .map(
-                        port ->
-                            Problem.warn(
-                                "port-conflict",
-                                "another program listens on %s, which is published for a container"
-                                    .formatted(port),
-                                "move one of them to another port")))
-            .toList();
-  }
-
-  /**
-   * Publishes an endpoint's ports again, or closes them on failure. Ports that cannot move to the
-   * engine's new address must not stay open on the old one.
-   */
-  private void reprogram(Owner owner, JsonNode request) {
-    try {
-      program(owner, request);
-    } catch (ApiException e) {
-      revoke(owner);
-      fallbacks.put(
-          owner,
-          Problem.fail(
-              "docker-defaults-ignored",
-              "a container's published ports were closed: " + e.line(),
-              "correct the engine's default address, and restart the container"));
-    }
+    found = routed.stream().flatMap(network -> bypass(network).stream()).limit(1).toList();
   }
 
   public void problems(Consumer<Problem> report) {
@@ -334,10 +251,5 @@ public final class DefaultRoutes implements AutoCloseable {
 
   private static ApiException refused(String message) {
     return new ApiException(ErrorKind.REFUSED, message);
-  }
-
-  @Override
-  public void close() {
-    ports.close();
   }
 }

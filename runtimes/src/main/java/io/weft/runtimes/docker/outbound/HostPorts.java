@@ -4,11 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LifecycleView;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.runtimes.docker.agent.ControlPlane;
+import io.weft.runtimes.docker.containers.Sandboxes;
 import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.PortMapping;
 import io.weft.vxlan.desired.PortRange.Protocol;
@@ -19,21 +21,26 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.NetworkChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses and reserves the host ports that Weft publishes for containers. NAT needs no socket, but
- * as in Docker, holding one makes a conflict an error for whichever program comes second.
- * Thread-safe.
+ * Publishes the ports of containers that use Weft's gateway. NAT needs no socket, but as in Docker,
+ * holding one makes a conflict an error for whichever program comes second.
+ *
+ * <p>Thread-safe. One lock orders Docker's calls and the controller's passes, so a pass cannot
+ * reopen revoked ports. The engine is never called under that lock, as it may be waiting for it.
  */
-final class HostPorts implements AutoCloseable {
+public final class HostPorts implements AutoCloseable {
   private static final int MAX_PORTS = 1_024;
   private static final IpAddress ANY_IPV4 = IpAddress.parse("0.0.0.0");
 
@@ -43,14 +50,121 @@ final class HostPorts implements AutoCloseable {
   private static final int LAST_DYNAMIC = 60_999;
 
   private final ControlPlane control;
-  private final Map<Owner, List<NetworkChannel>> sockets = new HashMap<>();
+  private final GatewayBridge bridge;
+  private final Sandboxes sandboxes;
+  private final Map<Reservation, NetworkChannel> sockets = new HashMap<>();
 
-  HostPorts(ControlPlane control) {
+  /** The calls of a booting engine, to repeat if its settings turn out to have changed. */
+  private final Map<Owner, Provisional> provisional = new HashMap<>();
+
+  /** The containers whose ports were closed because that repetition failed. */
+  private final Map<Owner, Problem> closed = new HashMap<>();
+
+  /** The last pass's findings, which status reads without the lock. */
+  private volatile List<Problem> found = List.of();
+
+  private record Reservation(Owner owner, PortMapping mapping) {}
+
+  private record Provisional(JsonNode bindings, OutboundSettings assumed) {}
+
+  public HostPorts(ControlPlane control, GatewayBridge bridge, Sandboxes sandboxes) {
     this.control = control;
+    this.bridge = bridge;
+    this.sandboxes = sandboxes;
+  }
+
+  /** Publishes an endpoint's ports, once Docker has chosen it for the container's default route. */
+  public void program(Owner owner, JsonNode request) {
+    if (find(owner).filter(LocalEndpoint::usesDockerGateway).isEmpty()) {
+      return;
+    }
+    JsonNode bindings = request.at(DefaultRoutes.BINDINGS);
+    boolean current = bridge.isCurrent();
+    OutboundSettings settings = bridge.outbound();
+    synchronized (this) {
+      apply(owner, bindings, settings);
+      if (!current) {
+        provisional.put(owner, new Provisional(bindings, settings));
+      }
+    }
+  }
+
+  /**
+   * Unpublishes an endpoint's ports when its container stops or another network takes them over.
+   */
+  public synchronized void revoke(Owner owner) {
+    provisional.remove(owner);
+    release(owner);
+    find(owner)
+        .filter(endpoint -> !endpoint.options().portMappings().isEmpty())
+        .ifPresent(endpoint -> forward(endpoint, List.of()));
+  }
+
+  /** Runs one pass, on the controller's thread. */
+  public void reconcile() {
+    OutboundSettings settings = bridge.isCurrent() ? bridge.outbound() : null;
+    synchronized (this) {
+      if (settings != null) {
+        Map.copyOf(provisional).forEach((owner, call) -> confirm(owner, call, settings));
+      }
+      closed.keySet().removeIf(owner -> find(owner).isEmpty());
+      found =
+          Stream.concat(
+                  closed.values().stream().min(Comparator.comparing(Problem::message)).stream(),
+                  restoreReservations().stream().limit(1).map(HostPorts::conflict))
+              .toList();
+    }
+  }
+
+  public void problems(Consumer<Problem> report) {
+    found.forEach(report);
+  }
+
+  private static Problem conflict(HostPort port) {
+    return Problem.warn(
+        "port-conflict",
+        "another program listens on %s, which is published for a container".formatted(port),
+        "move one of them to another port");
+  }
+
+  /**
+   * Repeats a booting engine's call if its settings have changed. Ports that cannot move to the
+   * engine's new address must not stay open on the old one.
+   */
+  private void confirm(Owner owner, Provisional call, OutboundSettings settings) {
+    try {
+      if (!call.assumed().equals(settings)) {
+        apply(owner, call.bindings(), settings);
+      }
+      provisional.remove(owner);
+    } catch (ApiException e) {
+      revoke(owner);
+      closed.put(
+          owner,
+          Problem.fail(
+              "docker-defaults-ignored",
+              "a container's published ports were closed: " + e.line(),
+              "correct the engine's default address, and restart the container"));
+    }
+  }
+
+  private void apply(Owner owner, JsonNode bindings, OutboundSettings settings) {
+    LocalEndpoint endpoint = find(owner).orElse(null);
+    if (endpoint == null) {
+      return;
+    }
+    if (!bindings.isEmpty()) {
+      publish(endpoint, bindings, settings);
+    }
+    if (settings.mtu() != 0) {
+      find(Owner.gateway(endpoint.record().networkId()))
+          .map(gateway -> DefaultRoutes.nextHops(gateway, endpoint))
+          .ifPresent(nextHops -> sandboxes.limitMtu(endpoint, nextHops, settings.mtu()));
+    }
   }
 
   /** Replaces an endpoint's published ports with Docker's bindings, and waits for the kernel. */
-  synchronized void publish(LocalEndpoint endpoint, JsonNode bindings, OutboundSettings settings) {
+  private void publish(LocalEndpoint endpoint, JsonNode bindings, OutboundSettings settings) {
     if (bindings.size() > MAX_PORTS) {
       throw new ApiException(
           ErrorKind.USAGE,
@@ -69,15 +183,19 @@ final class HostPorts implements AutoCloseable {
         chosen.add(choose(owner, binding, address(endpoint, binding, settings), taken));
         taken.add(chosen.getLast());
       }
-      ControlPlane.await(
-          control.<LocalEndpoint>step(
-              reply ->
-                  new EndpointRequest.UseGateway(
-                      owner, endpoint.options().ipv4Only(), chosen, reply)));
+      forward(endpoint, chosen);
     } catch (RuntimeException e) {
       release(owner);
       throw e;
     }
+  }
+
+  private void forward(LocalEndpoint endpoint, List<PortMapping> mappings) {
+    ControlPlane.await(
+        control.<LocalEndpoint>step(
+            reply ->
+                new EndpointRequest.UseGateway(
+                    endpoint.owner(), endpoint.options().ipv4Only(), mappings, reply)));
   }
 
   /**
@@ -154,7 +272,7 @@ final class HostPorts implements AutoCloseable {
       socket.close();
       throw e;
     }
-    sockets.computeIfAbsent(owner, _ -> new ArrayList<>()).add(socket);
+    sockets.put(new Reservation(owner, mapping), socket);
   }
 
   /**
@@ -162,39 +280,47 @@ final class HostPorts implements AutoCloseable {
    *
    * @return the ports that another program has taken meanwhile
    */
-  synchronized List<HostPort> reconcile() {
-    Set<Owner> gone = new HashSet<>(sockets.keySet());
+  private List<HostPort> restoreReservations() {
+    List<Reservation> wanted =
+        control.ownedBy(Owner.Kind.DOCKER).stream()
+            .flatMap(
+                e -> e.options().portMappings().stream().map(m -> new Reservation(e.owner(), m)))
+            .toList();
+    Set<Reservation> kept = Set.copyOf(wanted);
+    releaseIf(reservation -> !kept.contains(reservation));
     List<HostPort> conflicts = new ArrayList<>();
-    for (LocalEndpoint endpoint : control.ownedBy(Owner.Kind.DOCKER)) {
-      if (gone.remove(endpoint.owner())) {
-        continue;
-      }
-      for (PortMapping mapping : endpoint.options().portMappings()) {
-        try {
-          reserve(endpoint.owner(), mapping);
-        } catch (IOException _) {
-          conflicts.add(mapping.host());
-          gone.add(endpoint.owner()); // so that the next pass tries again
+    for (Reservation reservation : wanted) {
+      try {
+        if (!sockets.containsKey(reservation)) {
+          reserve(reservation.owner(), reservation.mapping());
         }
+      } catch (IOException _) {
+        conflicts.add(reservation.mapping().host());
       }
     }
-    gone.forEach(this::release);
     return conflicts;
   }
 
   private void release(Owner owner) {
-    for (NetworkChannel socket : sockets.getOrDefault(owner, List.of())) {
+    releaseIf(reservation -> reservation.owner().equals(owner));
+  }
+
+  private void releaseIf(Predicate<Reservation> unwanted) {
+    for (Reservation reservation : sockets.keySet().stream().filter(unwanted).toList()) {
       try {
-        socket.close();
+        Objects.requireNonNull(sockets.remove(reservation)).close();
       } catch (IOException _) {
         // The descriptor is freed anyway.
       }
     }
-    sockets.remove(owner);
+  }
+
+  private Optional<LocalEndpoint> find(Owner owner) {
+    return control.endpoints(local -> local.of(owner));
   }
 
   @Override
   public synchronized void close() {
-    List.copyOf(sockets.keySet()).forEach(this::release);
+    releaseIf(_ -> true);
   }
 }

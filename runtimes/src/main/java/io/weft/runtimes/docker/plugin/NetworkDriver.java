@@ -27,6 +27,7 @@ import io.weft.runtimes.docker.engine.Pool;
 import io.weft.runtimes.docker.networks.Bindings;
 import io.weft.runtimes.docker.networks.NetworkController;
 import io.weft.runtimes.docker.outbound.DefaultRoutes;
+import io.weft.runtimes.docker.outbound.HostPorts;
 import io.weft.vxlan.attach.EndpointInterface;
 import io.weft.vxlan.desired.DeviceNames;
 import java.io.IOException;
@@ -53,6 +54,7 @@ public final class NetworkDriver {
   private final Sandboxes sandboxes;
   private final HostsFiles hostsFiles;
   private final DefaultRoutes defaultRoutes;
+  private final HostPorts ports;
 
   /** Each endpoint's options, which Docker passes to CreateEndpoint but not to Join. */
   private final Map<Owner, AttachmentOptions> attachments = new ConcurrentHashMap<>();
@@ -65,7 +67,8 @@ public final class NetworkDriver {
       IpamDriver ipam,
       Sandboxes sandboxes,
       HostsFiles hostsFiles,
-      DefaultRoutes defaultRoutes) {
+      DefaultRoutes defaultRoutes,
+      HostPorts ports) {
     this.control = control;
     this.releases = releases;
     this.networks = networks;
@@ -74,6 +77,7 @@ public final class NetworkDriver {
     this.sandboxes = sandboxes;
     this.hostsFiles = hostsFiles;
     this.defaultRoutes = defaultRoutes;
+    this.ports = ports;
   }
 
   /**
@@ -245,11 +249,11 @@ public final class NetworkDriver {
   }
 
   void programExternalConnectivity(JsonNode request) {
-    defaultRoutes.program(owner(request), request);
+    ports.program(owner(request), request);
   }
 
   void revokeExternalConnectivity(JsonNode request) {
-    defaultRoutes.revoke(owner(request));
+    ports.revoke(owner(request));
   }
 
   void leave(JsonNode request) {
