@@ -25,6 +25,7 @@ import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.EndpointNamespace;
 import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.VxlanFactory;
 import io.weft.vxlan.manager.ReconcileDepth;
@@ -57,7 +58,7 @@ final class RemoteChange implements AutoCloseable {
       new IncrementalReconciler(new Reconciler(7943, true), kernel, VxlanFactory.IN_PLACE);
   private final Planner planner;
   private ClusterEndpoints endpoints = ClusterEndpoints.NONE;
-  private PersistentMap<String, String> paths = PersistentMap.empty();
+  private PersistentMap<String, EndpointNamespace> paths = PersistentMap.empty();
   private Zone zone = Zone.EMPTY;
   private long index;
 
@@ -78,7 +79,7 @@ final class RemoteChange implements AutoCloseable {
             new PlannerInput(
                 id(0), vtep(0), DriverKind.KERNEL, UdpPeers.NONE, 1400, registry, peers));
     EndpointRecord own = endpoint(0, 0);
-    paths = paths.with(own.id(), "/proc/self/fd/" + namespace.fd());
+    paths = paths.with(own.id(), new EndpointNamespace("/proc/self/fd/" + namespace.fd(), false));
     new PortWiring(kernel).create("eth0", own.id(), own.mac(), 1400);
     apply();
   }

@@ -180,6 +180,8 @@ class ModuleRulesTest {
             "EngineGuard",
             "Interception",
             "QueryRedirect",
+            // Before a container's process starts
+            "AddressHider",
             // In scratch namespaces
             "AgentTraining",
             "Devices",

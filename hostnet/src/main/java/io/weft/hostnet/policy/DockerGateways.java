@@ -3,6 +3,7 @@ package io.weft.hostnet.policy;
 import io.weft.linux.nftables.Field;
 import io.weft.linux.nftables.NamedSet;
 import io.weft.linux.nftables.SetElement;
+import io.weft.vxlan.attach.Uplink;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.FilterNetwork;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
  * endpoint's. Until then any egress policy blocks the port.
  */
 final class DockerGateways {
-  static final String BRIDGE = "docker_gwbridge";
+  static final String BRIDGE = Uplink.BRIDGE;
 
   /**
    * Stores {@link #gatewayOf} for the next agent, since a veth peer may have moved. No rule reads

@@ -7,6 +7,7 @@ import io.weft.linux.nftables.NamedSet;
 import io.weft.linux.nftables.RuleWriter;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.SetElement;
+import io.weft.vxlan.attach.Uplink;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.kernel.LinkState;
@@ -14,7 +15,9 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +38,9 @@ final class DockerSources {
 
   private final Kernel host;
   private final Map<String, List<SetElement>> byDevice = new HashMap<>();
+
+  /** The ports that had no IPv4 address, and are read again. */
+  private final Set<String> provisional = new HashSet<>();
 
   DockerSources(Kernel host, Collection<SetElement> inherited) {
     this.host = host;
@@ -78,18 +84,20 @@ final class DockerSources {
    * failure.
    */
   Optional<String> pin(String device, int peerIndex, String netns) {
-    if (byDevice.containsKey(device) || netns.isEmpty()) {
+    if (arePinned(Set.of(device)) || netns.isEmpty()) {
       return Optional.empty();
     }
     try (Kernel inside = host.enter(netns)) {
       for (LinkState peer : inside.links()) {
         MacAddress mac = peer.mac();
         if (peer.index() == peerIndex && peer.up() && mac != null) {
-          List<InetAddress> addresses =
-              inside.addresses().stream()
-                  .filter(a -> a.device().equals(peer.name()))
-                  .map(a -> a.prefix().address())
-                  .toList();
+          List<InetAddress> addresses = Uplink.sourcesOf(inside, peer);
+          // While it is being hidden, the address is briefly in neither place.
+          if (addresses.stream().allMatch(Inet6Address.class::isInstance)) {
+            provisional.add(device);
+          } else {
+            provisional.remove(device);
+          }
           byDevice.put(device, pins(SetElement.device(device), mac, addresses));
         }
       }
@@ -112,12 +120,13 @@ final class DockerSources {
   }
 
   boolean arePinned(Set<String> devices) {
-    return byDevice.keySet().containsAll(devices);
+    return byDevice.keySet().containsAll(devices) && Collections.disjoint(provisional, devices);
   }
 
   /** Forgets all other devices, and returns the pins of these. */
   List<SetElement> retain(Set<String> devices) {
     byDevice.keySet().retainAll(devices);
+    provisional.retainAll(devices);
     return byDevice.values().stream().flatMap(List::stream).toList();
   }
 }

@@ -15,6 +15,7 @@ import io.weft.vxlan.desired.Bandwidth;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.EndpointNamespace;
 import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.kernel.CachedKernel;
@@ -75,7 +76,9 @@ class BandwidthManagerTest {
   private ApplyReport apply(ReconcileDepth depth, Bandwidth... limits) {
     List<DesiredNetwork> networks = new ArrayList<>();
     for (int vni = 1; vni <= limits.length; vni++) {
-      LocalPort port = new LocalPort("%011d".formatted(vni), MacAddress.ZERO, "", limits[vni - 1]);
+      LocalPort port =
+          new LocalPort(
+              "%011d".formatted(vni), MacAddress.ZERO, EndpointNamespace.NONE, limits[vni - 1]);
       networks.add(new DesiredNetwork(vni, 1500, List.of(port), List.of(), List.of()));
     }
     DesiredState desired =

@@ -124,7 +124,7 @@ class DockerGatewayTest {
     assertThat(one.sh("docker port front")).contains("0.0.0.0:8080");
     awaitOutput(one, fetch("app", "192.0.2.1:8080"), "front");
     assertThat(two.sh("weft explain db front tcp/80"))
-        .contains("front also has 172.", "weft network update blue --docker-interfaces one");
+        .contains("front also has 172.", "weft network update blue --docker-interfaces hidden");
   }
 
   @Test

@@ -130,6 +130,18 @@ public final class NatWriter {
     expressions.numbers("hash", REG, REG, source.bytes(), count, seed, first);
   }
 
+  /** DNAT to one address, keeping the port. */
+  public void to(InetAddress address) {
+    expressions.immediate(address.getAddress());
+    translate(DNAT, address instanceof Inet6Address, false);
+  }
+
+  /** SNAT to one address. */
+  public void from(InetAddress address) {
+    expressions.immediate(address.getAddress());
+    translate(SNAT, address instanceof Inet6Address, false);
+  }
+
   /** DNAT to one address and port. */
   public void to(InetAddress address, int port) {
     boolean ipv6 = address instanceof Inet6Address;

@@ -165,6 +165,9 @@ final class LocalStateFile {
     if (endpoint.options().ipv4Only()) {
       node.put("ipv4Only", true);
     }
+    if (endpoint.options().hidesUplink()) {
+      node.put("hidesUplink", true);
+    }
     for (PortMapping mapping : endpoint.options().portMappings()) {
       node.withArrayProperty("portMappings")
           .addObject()
@@ -318,7 +321,8 @@ final class LocalStateFile {
             node.path("defaultRoute").asBoolean(),
             record.allowedAddresses(),
             node.path("portMappings").valueStream().map(LocalStateFile::portMapping).toList(),
-            node.path("ipv4Only").asBoolean()));
+            node.path("ipv4Only").asBoolean(),
+            node.path("hidesUplink").asBoolean()));
   }
 
   private static PortMapping portMapping(JsonNode node) {

@@ -3,6 +3,7 @@ package io.weft.overlay.endpoint;
 import io.weft.collect.PersistentMap;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.request.Reply;
+import io.weft.vxlan.desired.EndpointNamespace;
 import io.weft.vxlan.desired.RoutedEndpoint;
 import java.util.List;
 import java.util.Optional;
@@ -241,11 +242,11 @@ public final class EndpointController implements LifecycleView {
 
   /** The namespace that holds the endpoint's interface; empty if it has none or was released. */
   public String netnsOf(String id) {
-    return namespaces().getOrDefault(id, "");
+    return namespaces().getOrDefault(id, EndpointNamespace.NONE).path();
   }
 
-  /** The namespace paths of the endpoints whose interfaces are in place, by ID. */
-  public PersistentMap<String, String> namespaces() {
+  /** The namespaces of the endpoints whose interfaces are in place, by ID. */
+  public PersistentMap<String, EndpointNamespace> namespaces() {
     return table.namespaces();
   }
 

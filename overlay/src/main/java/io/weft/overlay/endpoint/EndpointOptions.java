@@ -12,13 +12,15 @@ import java.util.List;
  * @param allowedAddresses further addresses that it may use
  * @param portMappings ports of the host that are forwarded to it
  * @param ipv4Only whether the gateway ignores its IPv6 address
+ * @param hidesUplink whether its container must not see its address on {@code docker_gwbridge}
  */
 public record EndpointOptions(
     boolean dns,
     boolean defaultRoute,
     List<IpPrefix> allowedAddresses,
     List<PortMapping> portMappings,
-    boolean ipv4Only) {
+    boolean ipv4Only,
+    boolean hidesUplink) {
   /** The interface alone. */
   public static final EndpointOptions NONE = new EndpointOptions(false, false);
 
@@ -33,7 +35,7 @@ public record EndpointOptions(
       boolean defaultRoute,
       List<IpPrefix> allowedAddresses,
       List<PortMapping> portMappings) {
-    this(dns, defaultRoute, allowedAddresses, portMappings, false);
+    this(dns, defaultRoute, allowedAddresses, portMappings, false, false);
   }
 
   /** Options without port mappings. */

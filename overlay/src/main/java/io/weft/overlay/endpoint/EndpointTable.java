@@ -8,6 +8,7 @@ import io.weft.overlay.registry.leases.LeaseCommands.ReturnRange;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.EndpointNamespace;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +38,7 @@ final class EndpointTable {
   private PersistentMap<String, LocalEndpoint> byId = PersistentMap.empty();
   private PersistentMap<String, LocalEndpoint> published = PersistentMap.empty();
   private PersistentMap<String, EndpointRecord> records = PersistentMap.empty();
-  private PersistentMap<String, String> namespaces = PersistentMap.empty();
+  private PersistentMap<String, EndpointNamespace> namespaces = PersistentMap.empty();
   private final RoutedEndpoints routed = new RoutedEndpoints();
   private boolean releaseAsked;
   private List<ReturnRange> returns;
@@ -112,7 +113,11 @@ final class EndpointTable {
     published = published.with(id, visible);
     records = records.with(id, visible == null ? null : visible.record());
     namespaces =
-        namespaces.with(id, now != null && now.stage() == Stage.JOINED ? now.netns() : null);
+        namespaces.with(
+            id,
+            now != null && now.stage() == Stage.JOINED
+                ? new EndpointNamespace(now.netns(), now.options().hidesUplink())
+                : null);
     routed.replace(id, old, now);
   }
 
@@ -151,7 +156,7 @@ final class EndpointTable {
     return records;
   }
 
-  PersistentMap<String, String> namespaces() {
+  PersistentMap<String, EndpointNamespace> namespaces() {
     return namespaces;
   }
 

@@ -90,7 +90,12 @@ final class GatewayLifecycle {
     LocalEndpoint after =
         before.with(
             new EndpointOptions(
-                old.dns(), true, old.allowedAddresses(), request.ports(), request.ipv4Only()));
+                old.dns(),
+                true,
+                old.allowedAddresses(),
+                request.ports(),
+                request.ipv4Only(),
+                false));
     if (after.equals(before) || after.netns().isEmpty()) {
       table.put(after); // the join that follows saves it
       request.reply().done(after);

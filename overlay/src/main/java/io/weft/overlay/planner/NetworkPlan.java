@@ -13,6 +13,7 @@ import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredRouting;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.EndpointNamespace;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.RemoteEndpoint;
 import java.net.InetAddress;
@@ -22,7 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 
 /** Maintains one network's ports and forwarding entries as its endpoints and hosts change. */
 final class NetworkPlan {
@@ -37,7 +38,7 @@ final class NetworkPlan {
   private final Set<NodeId> withoutAddress = new TreeSet<>();
   private final Set<NodeId> dirtyHosts = new TreeSet<>();
   private final HostPlan hosts;
-  private final UnaryOperator<String> namespaces;
+  private final Function<String, EndpointNamespace> namespaces;
   private ClusterEndpoints members = ClusterEndpoints.NONE;
   private PersistentMap<String, LocalPort> ports = PersistentMap.empty();
   private PersistentMap<MacAddress, InetAddress> fdb = PersistentMap.empty();
@@ -49,7 +50,7 @@ final class NetworkPlan {
       LocalNetwork network,
       HostPlan hosts,
       ClusterEndpoints all,
-      UnaryOperator<String> namespaces) {
+      Function<String, EndpointNamespace> namespaces) {
     this.namespaces = namespaces;
     this.network = network;
     this.hosts = hosts;

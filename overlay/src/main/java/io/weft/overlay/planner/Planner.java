@@ -11,6 +11,7 @@ import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.EndpointNamespace;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -45,7 +46,7 @@ public final class Planner {
   private final FrameScopes scopes = new FrameScopes();
   private final HostPlan hosts;
   private ClusterEndpoints endpoints = ClusterEndpoints.NONE;
-  private PersistentMap<String, String> namespaces = PersistentMap.empty();
+  private PersistentMap<String, EndpointNamespace> namespaces = PersistentMap.empty();
 
   /** Starts from nothing, so the first plan is a full one. */
   public Planner(PlannerInput input) {
@@ -82,10 +83,10 @@ public final class Planner {
   /**
    * Plans for these endpoints, which include this host's.
    *
-   * @param paths the namespace path of each local endpoint that has one, by ID
+   * @param paths the namespace of each local endpoint that has one, by ID
    */
-  public Plan plan(ClusterEndpoints now, PersistentMap<String, String> paths) {
-    PersistentMap<String, String> before = namespaces;
+  public Plan plan(ClusterEndpoints now, PersistentMap<String, EndpointNamespace> paths) {
+    PersistentMap<String, EndpointNamespace> before = namespaces;
     namespaces = paths;
     now.diff(endpoints, (host, e) -> update(host, e, false), (host, e) -> update(host, e, true));
     endpoints = now;
@@ -107,8 +108,8 @@ public final class Planner {
         placed);
   }
 
-  private String netnsOf(String id) {
-    return namespaces.getOrDefault(id, "");
+  private EndpointNamespace netnsOf(String id) {
+    return namespaces.getOrDefault(id, EndpointNamespace.NONE);
   }
 
   private void update(NodeId host, EndpointRecord endpoint, boolean added) {

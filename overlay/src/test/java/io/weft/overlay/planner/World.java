@@ -18,6 +18,7 @@ import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.security.identity.NodeId;
+import io.weft.vxlan.desired.EndpointNamespace;
 import io.weft.vxlan.desired.TunnelPath;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -191,10 +192,10 @@ final class World {
     return new Planner(input()).plan(endpoints(), namespaces());
   }
 
-  PersistentMap<String, String> namespaces() {
-    PersistentMap<String, String> paths = PersistentMap.empty();
+  PersistentMap<String, EndpointNamespace> namespaces() {
+    PersistentMap<String, EndpointNamespace> paths = PersistentMap.empty();
     for (EndpointRecord local : locals) {
-      paths = paths.with(local.id(), "/run/netns/" + local.id());
+      paths = paths.with(local.id(), new EndpointNamespace("/run/netns/" + local.id(), false));
     }
     return paths;
   }

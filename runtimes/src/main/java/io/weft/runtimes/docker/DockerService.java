@@ -22,6 +22,7 @@ import io.weft.runtimes.docker.engine.EngineNetwork;
 import io.weft.runtimes.docker.networks.AutomaticSubnets;
 import io.weft.runtimes.docker.networks.Bindings;
 import io.weft.runtimes.docker.networks.NetworkController;
+import io.weft.runtimes.docker.outbound.AddressHider;
 import io.weft.runtimes.docker.outbound.DefaultRoutes;
 import io.weft.runtimes.docker.outbound.GatewayBridge;
 import io.weft.runtimes.docker.outbound.HostPorts;
@@ -68,6 +69,7 @@ public final class DockerService implements AutoCloseable {
   private final GatewayBridge gateway;
   private final DefaultRoutes routes;
   private final HostPorts ports;
+  private final AddressHider hider;
   private final ApiServer server;
 
   /** Requests for a pass, each completed once the networks are reconciled. */
@@ -108,14 +110,25 @@ public final class DockerService implements AutoCloseable {
             engine, () -> events != null, stateFile.resolveSibling("docker-defaults.json"));
     routes = new DefaultRoutes(control, gateway);
     ports = new HostPorts(control, gateway, sandboxes);
+    hider = new AddressHider(control, descriptions, () -> events != null);
     NetworkDriver driver =
         new NetworkDriver(
-            control, releases, networks, bindings, ipam, sandboxes, hostsFiles, routes, ports);
+            control,
+            releases,
+            networks,
+            bindings,
+            ipam,
+            sandboxes,
+            hostsFiles,
+            hider,
+            routes,
+            ports);
     try {
       server =
           ApiServer.serve(
               config.pluginSocket(), workers -> new PluginHandler(driver, ipam, workers));
     } catch (ApiException e) {
+      hider.close();
       sandboxes.close();
       throw e;
     }
@@ -156,6 +169,7 @@ public final class DockerService implements AutoCloseable {
       networks.problems(report);
     }
     routes.problems(report);
+    hider.problems(report);
     ports.problems(report);
     gateway.problem().filter(_ -> events != null).ifPresent(report);
     String failure = lastFailure;
@@ -176,12 +190,14 @@ public final class DockerService implements AutoCloseable {
           events = stream;
           control.event("docker-connected", "docker", "the engine's API is available");
           claims.resync();
+          hider.resync();
           names.resync();
           for (String line = "{}";
               !closed && line != null;
               line = stream.readLine(Integer.MAX_VALUE)) {
             claims.observe(line);
             names.observe(line);
+            hider.observe(line);
             health.observe(line);
             discovered.observe(line);
             changed();
@@ -217,6 +233,7 @@ public final class DockerService implements AutoCloseable {
         requests.drainTo(waiting);
         containers.followSelectors();
         if (events != null) {
+          hider.reconcile();
           names.retry();
           boolean mirrored = networks.reconcile();
           waiting.forEach(request -> request.complete(true));
@@ -281,6 +298,7 @@ public final class DockerService implements AutoCloseable {
     server.close();
     claims.close();
     names.close();
+    hider.close();
     ports.close();
     sandboxes.close();
     HttpExchange stream = events;

@@ -64,7 +64,8 @@ public final class EndpointRoutes implements Manager {
     final Set<IpPrefix> planned = new TreeSet<>();
   }
 
-  private record Endpoint(String id, Network network, MacAddress mac, String path, long netns) {
+  private record Endpoint(
+      String id, Network network, MacAddress mac, String path, long netns, boolean sharesAddress) {
     List<PortRange> preserved() {
       return network.endpoints.preserved().getOrDefault(id, List.of());
     }
@@ -188,7 +189,7 @@ public final class EndpointRoutes implements Manager {
             (id, old, port) -> {
               if (old == null
                   || port == null
-                  || !old.port().netns().equals(port.port().netns())
+                  || !old.port().namespace().equals(port.port().namespace())
                   || !old.port().mac().equals(port.port().mac())) {
                 place(id, network);
               }
@@ -212,7 +213,13 @@ public final class EndpointRoutes implements Manager {
     OptionalLong netns = host.namespaceId(port.port().netns());
     if (netns.isPresent()) {
       Endpoint endpoint =
-          new Endpoint(id, network, port.port().mac(), port.port().netns(), netns.getAsLong());
+          new Endpoint(
+              id,
+              network,
+              port.port().mac(),
+              port.port().netns(),
+              netns.getAsLong(),
+              port.port().namespace().sharesAddress());
       endpoints.put(id, endpoint);
       namespace(endpoint.netns).members.add(endpoint);
       touch(id);
@@ -299,7 +306,7 @@ public final class EndpointRoutes implements Manager {
           routes.advertise(
               link, network.target.nextHops(), to -> !settled && !network.planned.contains(to));
           List<IpPrefix> via = endpoint.hasOutsideClients() ? network.target.gateway() : List.of();
-          routes.routeReplies(link, via, endpoint.preserved());
+          routes.routeReplies(link, via, endpoint.preserved(), endpoint.sharesAddress);
         }
       }
       routes.apply();

@@ -74,8 +74,12 @@ final class NamespaceRoutes {
   /**
    * Routes the replies to routed clients, which must not follow a default route on another
    * interface.
+   *
+   * @param shared whether that interface sends from the endpoint's address too, so that only a mark
+   *     tells the replies apart
    */
-  void routeReplies(LinkState link, List<IpPrefix> gateway, List<PortRange> preserved) {
+  void routeReplies(
+      LinkState link, List<IpPrefix> gateway, List<PortRange> preserved, boolean shared) {
     int table = KernelIds.TABLE_REPLY + link.index();
     List<Integer> udp =
         preserved.stream()
@@ -89,7 +93,9 @@ final class NamespaceRoutes {
         wanted.add(Route.byDefault(via.address(), link.name(), 0).in(table, Route.PROTOCOL));
         wanted.add(
             RoutingRule.fromAddress(KernelIds.ENDPOINT_RULE_MAIN, Route.MAIN_TABLE, ip, true));
-        wanted.add(RoutingRule.fromAddress(KernelIds.ENDPOINT_RULE_REPLY, table, ip, false));
+        wanted.add(
+            RoutingRule.fromAddress(KernelIds.ENDPOINT_RULE_REPLY, table, ip, false)
+                .withMark(shared ? KernelIds.ENDPOINT_MARK_REPLY : 0));
         routed.putIfAbsent(own.isIpv6(), own);
       }
       // UDP is routed before it has a source address.
@@ -97,6 +103,9 @@ final class NamespaceRoutes {
       udp.forEach(p -> wanted.add(RoutingRule.udp(KernelIds.ENDPOINT_RULE_UDP, table, any, p, 0)));
     }
     UdpReplies.apply(inside, link.index(), List.copyOf(routed.values()), udp);
+    if (shared) {
+      ReplyMarks.apply(inside, link, List.copyOf(routed.values()));
+    }
   }
 
   private List<IpPrefix> addressesOf(LinkState link) {

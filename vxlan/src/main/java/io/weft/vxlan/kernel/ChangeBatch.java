@@ -94,6 +94,8 @@ final class ChangeBatch {
               change,
               index -> EntryCodec.putNeighbour(index, c.neighbour().ip(), c.neighbour().mac()),
               Leniency.NONE);
+      case KernelChange.ProxyNeighbour c ->
+          indexed(change, index -> EntryCodec.proxyNeighbour(index, c.ip()), Leniency.NONE);
       case KernelChange.RemoveNeighbour c ->
           indexed(change, index -> EntryCodec.removeNeighbour(index, c.ip()), Leniency.ABSENT);
       case KernelChange.PutFdb c ->

@@ -53,6 +53,11 @@ final class EntryCodec {
         .attribute(NDA_LLADDR, mac.octets());
   }
 
+  static MessageWriter proxyNeighbour(int index, InetAddress ip) {
+    return nd(RTM_NEWNEIGH, PUT, family(ip), index, NUD_PERMANENT, NTF_PROXY)
+        .attribute(NDA_DST, ip.getAddress());
+  }
+
   static MessageWriter removeNeighbour(int index, InetAddress ip) {
     return nd(RTM_DELNEIGH, Netlink.ACK, family(ip), index, 0, 0)
         .attribute(NDA_DST, ip.getAddress());

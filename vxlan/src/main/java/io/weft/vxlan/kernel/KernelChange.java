@@ -134,6 +134,9 @@ public sealed interface KernelChange {
     }
   }
 
+  /** Answers neighbour solicitations for an address, until the device goes down. */
+  record ProxyNeighbour(String device, InetAddress ip) implements KernelChange {}
+
   /** Removes a neighbour. */
   record RemoveNeighbour(String device, InetAddress ip) implements KernelChange {}
 

@@ -95,6 +95,11 @@ public final class LinuxKernel implements Kernel {
     return find(LinkCodec.get(name)).map(link -> link.read(this::withMaster));
   }
 
+  /** The device with that index. */
+  public Optional<LinkState> link(int index) {
+    return find(LinkCodec.get(index)).map(link -> link.read(this::withMaster));
+  }
+
   private LinkState withMaster(NetlinkMessage link) {
     int master = LinkCodec.master(link);
     Optional<NetlinkMessage> bridge = master == 0 ? Optional.empty() : find(LinkCodec.get(master));

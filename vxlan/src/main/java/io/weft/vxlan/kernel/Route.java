@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A unicast route.
+ * A unicast route, or in {@link #LOCAL_TABLE} a local one.
  *
  * @param via the next hop; null if the destination is on the link
  * @param metric 0 for the default
@@ -24,6 +24,10 @@ public record Route(
     @Nullable InetAddress source,
     int mtu) {
   public static final int MAIN_TABLE = 254;
+  public static final int LOCAL_TABLE = 255;
+
+  /** RTPROT_BOOT, the default of ip(8) and of Docker. */
+  public static final int BOOT = 3;
 
   /** Identifies Weft's routes in the tables that it shares. */
   public static final int PROTOCOL = 187;

@@ -25,6 +25,8 @@ final class RouteCodec {
   private static final int RTM_DELRULE = 33;
   private static final int RTM_GETRULE = 34;
   private static final int RT_SCOPE_LINK = 253;
+  private static final int RT_SCOPE_HOST = 254;
+  private static final int RTN_LOCAL = 2;
   private static final int RT_SCOPE_NOWHERE = 255;
   private static final int RTNH_F_ONLINK = 4;
   private static final int RTA_GATEWAY = 5;
@@ -67,13 +69,15 @@ final class RouteCodec {
     InetAddress via = route.via();
     InetAddress source = route.source();
     int flags = put ? Netlink.CREATE | Netlink.REPLACE : 0;
-    int scope = via == null && route.protocol() != Route.PROTECTED ? RT_SCOPE_LINK : 0;
+    boolean local = route.table() == Route.LOCAL_TABLE;
+    int unicastScope = via == null && route.protocol() != Route.PROTECTED ? RT_SCOPE_LINK : 0;
+    int scope = local ? RT_SCOPE_HOST : unicastScope;
     MessageWriter message =
         header(put ? RTM_NEWROUTE : RTM_DELROUTE, flags, route.destination())
             .zeros(3)
             .u8(route.protocol())
             .u8(put ? scope : RT_SCOPE_NOWHERE)
-            .u8(RTN_UNICAST)
+            .u8(local ? RTN_LOCAL : RTN_UNICAST)
             .u32(via != null && route.protocol() == Route.PROTOCOL ? RTNH_F_ONLINK : 0)
             .attributeU32(RTA_TABLE, route.table())
             .attributeU32(RTA_PRIORITY, route.metric())
@@ -121,17 +125,17 @@ final class RouteCodec {
         .u8(to.length());
   }
 
-  /** Decodes a route; empty unless it is a unicast route through one known device. */
+  /** Decodes a route; empty unless it is a {@link Route} through one known device. */
   static Optional<Route> decodeRoute(NetlinkMessage message, IntFunction<Optional<String>> names) {
     Attributes all = message.attributes(RTMSG_BYTES);
-    IpPrefix to = prefix(message, RTA_DST, 1);
+    int table = all.u32(RTA_TABLE, 0);
+    IpPrefix to = prefix(message, table == Route.LOCAL_TABLE ? RTN_LOCAL : RTN_UNICAST, RTA_DST, 1);
     int index = all.u32(RTA_OIF, 0);
     if (to == null || index == 0) {
       return Optional.empty();
     }
     int priority = all.u32(RTA_PRIORITY, 0);
     int metric = to.isIpv6() && priority == DEFAULT_IPV6_METRIC ? 0 : priority;
-    int table = all.u32(RTA_TABLE, 0);
     int protocol = Byte.toUnsignedInt(message.payload().get(5));
     InetAddress via = LinkCodec.address(all.octets(RTA_GATEWAY));
     InetAddress source = LinkCodec.address(all.octets(RTA_PREFSRC));
@@ -144,8 +148,8 @@ final class RouteCodec {
   /** Decodes a rule; empty unless it looks up an IPv4 or IPv6 table. */
   static Optional<RoutingRule> decodeRule(NetlinkMessage message) {
     Attributes all = message.attributes(RTMSG_BYTES);
-    IpPrefix to = prefix(message, RTA_DST, 1);
-    IpPrefix from = prefix(message, FRA_SRC, 2);
+    IpPrefix to = prefix(message, RTN_UNICAST, RTA_DST, 1);
+    IpPrefix from = prefix(message, RTN_UNICAST, FRA_SRC, 2);
     if (to == null || from == null) {
       return Optional.empty();
     }
@@ -163,9 +167,10 @@ final class RouteCodec {
             all.u8(FRA_PROTOCOL, 0)));
   }
 
-  private static @Nullable IpPrefix prefix(NetlinkMessage message, int attribute, int lengthAt) {
+  private static @Nullable IpPrefix prefix(
+      NetlinkMessage message, int type, int attribute, int lengthAt) {
     int family = message.payload().get(0);
-    if ((family != AF_INET && family != AF_INET6) || message.payload().get(7) != RTN_UNICAST) {
+    if ((family != AF_INET && family != AF_INET6) || message.payload().get(7) != type) {
       return null;
     }
     byte[] bytes = message.attributes(RTMSG_BYTES).octets(attribute);

@@ -29,6 +29,20 @@ public record RoutingRule(
     return new RoutingRule(priority, table, from, any, "", 0, 0, 0, skipDefault, Route.PROTECTED);
   }
 
+  public RoutingRule withMark(int other) {
+    return new RoutingRule(
+        priority,
+        table,
+        from,
+        to,
+        device,
+        other,
+        sourcePort,
+        destinationPort,
+        skipDefault,
+        protocol);
+  }
+
   public static RoutingRule fromDevice(int priority, int table, boolean ipv6, String device) {
     IpPrefix any = Route.anywhere(ipv6);
     return new RoutingRule(priority, table, any, any, device, 0, 0, 0, false, Route.PROTECTED);

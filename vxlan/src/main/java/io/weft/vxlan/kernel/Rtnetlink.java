@@ -86,6 +86,7 @@ final class Rtnetlink {
   static final int NUD_PERMANENT = 0x80;
   static final int NTF_SELF = 0x02;
   static final int NTF_MASTER = 0x04;
+  static final int NTF_PROXY = 0x08;
   static final int NTF_STICKY = 0x40;
   static final int NDA_DST = 1;
   static final int NDA_LLADDR = 2;

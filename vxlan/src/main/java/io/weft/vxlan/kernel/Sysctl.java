@@ -9,6 +9,8 @@ import java.util.OptionalInt;
 
 /** A per-interface setting; the device may be {@code all} or {@code default}. */
 public record Sysctl(boolean ipv6, String device, String name) {
+  public static final String UNICAST_PROBES = "ucast_solicit";
+  public static final String PROXY_DELAY = "proxy_delay";
   private static final String THRESHOLD = "gc_thresh";
 
   /** Threshold 1, 2 or 3 of a {@link NeighbourTable}. */
@@ -41,7 +43,9 @@ public record Sysctl(boolean ipv6, String device, String name) {
   }
 
   private Path path() {
-    String group = name.startsWith(THRESHOLD) ? "neigh" : "conf";
+    boolean neighbours =
+        name.startsWith(THRESHOLD) || name.equals(UNICAST_PROBES) || name.equals(PROXY_DELAY);
+    String group = neighbours ? "neigh" : "conf";
     return Path.of("/proc/sys/net", ipv6 ? "ipv6" : "ipv4", group, device, name);
   }
 }

@@ -238,6 +238,7 @@ public final class ModelKernel implements Kernel {
         require(device);
         applyToEntries(change);
       }
+      case KernelChange.ProxyNeighbour _ -> require(device);
       case KernelChange.PutFdb _ -> {
         requireKind(device, LinkState.VXLAN);
         applyToEntries(change);

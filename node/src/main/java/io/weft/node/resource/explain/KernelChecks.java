@@ -94,7 +94,7 @@ final class KernelChecks {
                                   "software in " + name + " announces its Weft address")
                               .met(
                                   ("%s also has %s on %s, which other hosts cannot reach; if clustered software announces it,"
-                                          + " run 'weft network update %s --docker-interfaces one' and restart the container")
+                                          + " run 'weft network update %s --docker-interfaces hidden' and restart the container")
                                       .formatted(
                                           name, own.prefix().ip(), own.device(), n.name()))));
     }

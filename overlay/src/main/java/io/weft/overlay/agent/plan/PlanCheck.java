@@ -5,6 +5,7 @@ import io.weft.overlay.planner.Plan;
 import io.weft.overlay.planner.Planner;
 import io.weft.overlay.planner.PlannerInput;
 import io.weft.overlay.records.ClusterEndpoints;
+import io.weft.vxlan.desired.EndpointNamespace;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,9 @@ final class PlanCheck {
   }
 
   void verify(
-      Plan incremental, ClusterEndpoints endpoints, PersistentMap<String, String> namespaces) {
+      Plan incremental,
+      ClusterEndpoints endpoints,
+      PersistentMap<String, EndpointNamespace> namespaces) {
     if (++plans % interval != 0) {
       return;
     }

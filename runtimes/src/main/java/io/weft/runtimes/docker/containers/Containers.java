@@ -3,6 +3,7 @@ package io.weft.runtimes.docker.containers;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.records.WeftLabels;
@@ -13,6 +14,7 @@ import io.weft.vxlan.desired.PortRange;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -264,6 +266,41 @@ public final class Containers {
   @Nullable Description cached(Owner owner) {
     Description plain = known.get(owner);
     return plain == null ? null : discovered.annotate(owner, plain);
+  }
+
+  /** The ID of an endpoint's container, if the engine has described it. */
+  public Optional<String> cachedId(Owner owner) {
+    return Optional.ofNullable(known.get(owner)).map(Description::containerId);
+  }
+
+  /** The ID of a joined endpoint's container, also while the engine boots. */
+  String idOf(LocalEndpoint endpoint) throws IOException {
+    Optional<String> id = cachedId(endpoint.owner());
+    return id.isPresent()
+        ? id.get()
+        : new ContainerIds(engine).containerIn(Path.of(endpoint.netns()));
+  }
+
+  /** Whether a joined endpoint's container can configure its network; empty while unknown. */
+  public Optional<Boolean> hasNetAdmin(LocalEndpoint endpoint) {
+    try {
+      return Optional.of(NamedContainer.hasNetAdmin(configurationOf(endpoint)));
+    } catch (IOException | ApiException _) {
+      return Optional.empty();
+    }
+  }
+
+  private JsonNode configurationOf(LocalEndpoint endpoint) throws IOException {
+    try {
+      return engine.stored(idOf(endpoint));
+    } catch (IOException e) {
+      // An agent in a container may not see the engine's files.
+      Description description = known.get(endpoint.owner());
+      if (description == null || !description.complete()) {
+        throw e;
+      }
+      return engine.inspect(description.containerId(), BOOT_MILLIS);
+    }
   }
 
   /** The endpoints that have a description. Removing one forgets it. */

@@ -149,7 +149,7 @@ public final class Sandboxes implements AutoCloseable {
   }
 
   /** Whether a namespace is mounted on the path, which is an empty file until then. */
-  private static boolean isNamespace(String netns) {
+  public static boolean isNamespace(String netns) {
     Path path = Path.of(netns);
     try {
       return Files.exists(path)

@@ -14,6 +14,8 @@ import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.DockerInterfaces;
+import io.weft.overlay.registry.NetworkKind;
 import io.weft.runtimes.docker.agent.ControlPlane;
 import io.weft.runtimes.docker.containers.AttachmentOptions;
 import io.weft.runtimes.docker.containers.HostsFiles;
@@ -26,6 +28,7 @@ import io.weft.runtimes.docker.engine.NetworkOptions;
 import io.weft.runtimes.docker.engine.Pool;
 import io.weft.runtimes.docker.networks.Bindings;
 import io.weft.runtimes.docker.networks.NetworkController;
+import io.weft.runtimes.docker.outbound.AddressHider;
 import io.weft.runtimes.docker.outbound.DefaultRoutes;
 import io.weft.runtimes.docker.outbound.HostPorts;
 import io.weft.vxlan.attach.EndpointInterface;
@@ -54,6 +57,7 @@ public final class NetworkDriver {
   private final Sandboxes sandboxes;
   private final HostsFiles hostsFiles;
   private final DefaultRoutes defaultRoutes;
+  private final AddressHider hider;
   private final HostPorts ports;
 
   /** Each endpoint's options, which Docker passes to CreateEndpoint but not to Join. */
@@ -67,6 +71,7 @@ public final class NetworkDriver {
       IpamDriver ipam,
       Sandboxes sandboxes,
       HostsFiles hostsFiles,
+      AddressHider hider,
       DefaultRoutes defaultRoutes,
       HostPorts ports) {
     this.control = control;
@@ -76,6 +81,7 @@ public final class NetworkDriver {
     this.ipam = ipam;
     this.sandboxes = sandboxes;
     this.hostsFiles = hostsFiles;
+    this.hider = hider;
     this.defaultRoutes = defaultRoutes;
     this.ports = ports;
   }
@@ -158,6 +164,14 @@ public final class NetworkDriver {
     String macText = given.path("MacAddress").asText("");
     MacAddress mac = macText.isEmpty() ? null : unusedMac(macText, networkId, ips);
     AttachmentOptions options = AttachmentOptions.parse(request.path("Options"));
+    boolean hidden =
+        control
+            .registry(view -> view.networkById(networkId))
+            .filter(
+                n ->
+                    n.kind() == NetworkKind.OVERLAY
+                        && n.dockerInterfaces() == DockerInterfaces.HIDDEN)
+            .isPresent();
     String peer = PEER_PREFIX + owner.id().substring(0, DeviceNames.ENDPOINT_DIGITS);
     LocalEndpoint created =
         ControlPlane.await(
@@ -169,7 +183,8 @@ public final class NetworkDriver {
                         mac,
                         "",
                         peer,
-                        new EndpointOptions(true, false, options.allowed()),
+                        new EndpointOptions(
+                            true, false, options.allowed(), List.of(), false, hidden),
                         reply)));
     attachments.put(owner, options);
     ObjectNode response = Engine.JSON.createObjectNode();
@@ -238,6 +253,12 @@ public final class NetworkDriver {
 
   void endpointInfo(JsonNode request) {
     hostsFiles.correct(owner(request));
+    hider.connected(owner(request));
+  }
+
+  /** Handles the first call of an engine. */
+  void activate() {
+    hider.engineStarting();
   }
 
   private String interfacePrefix(JsonNode join) throws IOException {
@@ -258,8 +279,11 @@ public final class NetworkDriver {
 
   void leave(JsonNode request) {
 
+    Optional<String> netns =
+        control.endpoints(local -> local.of(owner(request))).map(LocalEndpoint::netns);
     hostsFiles.leaving(owner(request));
     sandboxes.leave(owner(request));
+    netns.ifPresent(hider::left);
     revokeExternalConnectivity(request); // Docker 29 omits that call after a live restore
   }
 

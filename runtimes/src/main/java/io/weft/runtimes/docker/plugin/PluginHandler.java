@@ -33,13 +33,15 @@ public final class PluginHandler extends SimpleChannelInboundHandler<FullHttpReq
   }
 
   private final Calls calls;
+  private final Runnable activated;
   private final Executor workers;
 
   public PluginHandler(NetworkDriver network, IpamDriver ipam, Executor workers) {
-    this((path, request) -> drive(network, ipam, path, request), workers);
+    this((path, request) -> drive(network, ipam, path, request), network::activate, workers);
   }
 
-  private PluginHandler(Calls calls, Executor workers) {
+  private PluginHandler(Calls calls, Runnable activated, Executor workers) {
+    this.activated = activated;
     this.calls = calls;
     this.workers = workers;
   }
@@ -55,6 +57,7 @@ public final class PluginHandler extends SimpleChannelInboundHandler<FullHttpReq
                   Engine.JSON.createObjectNode();
               default -> throw new IOException("the agent is down; run 'weft up'");
             },
+        () -> {},
         workers);
   }
 
@@ -84,8 +87,10 @@ public final class PluginHandler extends SimpleChannelInboundHandler<FullHttpReq
   private @Nullable JsonNode call(String path, JsonNode request) throws IOException {
     ObjectNode result = Engine.JSON.createObjectNode();
     switch (path) {
-      case "/Plugin.Activate" ->
-          result.putArray("Implements").add("NetworkDriver").add("IpamDriver");
+      case "/Plugin.Activate" -> {
+        activated.run();
+        result.putArray("Implements").add("NetworkDriver").add("IpamDriver");
+      }
       // Global scope needs Swarm or an external store; NetworkController takes its place.
       case "/NetworkDriver.GetCapabilities" ->
           result.put("Scope", "local").put("ConnectivityScope", "global");

@@ -47,6 +47,13 @@ public final class KernelIds {
   public static final int CHAIN_SERVICE_RETURN = 900; // before policy marks replies
   public static final int CHAIN_PROBES = 1_000; // after NAT and the host's mangle rules
 
+  // Chain priorities in endpoints' namespaces, around the NAT of a nested container engine.
+  public static final int CHAIN_UPLINK_DNAT = -90;
+  public static final int CHAIN_UPLINK_SNAT = 90;
+
+  // The packet mark, in an endpoint's namespace, of a reply to a routed client.
+  public static final int ENDPOINT_MARK_REPLY = 7941;
+
   // Routing rule priorities on the host.
   public static final int HOST_RULE_REVERSE_PATHS = 7938;
   public static final int HOST_RULE_SERVICES = 7940;

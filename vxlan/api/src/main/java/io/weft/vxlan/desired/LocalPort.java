@@ -7,10 +7,10 @@ import io.weft.linux.ip.MacAddress;
  *
  * @param endpointId at least 11 lower-case hexadecimal digits
  * @param mac of the endpoint's side; {@link MacAddress#ZERO} where it was never on another host
- * @param netns its namespace's path; empty until the runtime has moved the interface there
  * @param bandwidth its effective limits, from its labels and its network's default
  */
-public record LocalPort(String endpointId, MacAddress mac, String netns, Bandwidth bandwidth) {
+public record LocalPort(
+    String endpointId, MacAddress mac, EndpointNamespace namespace, Bandwidth bandwidth) {
 
   /** Checks the id. */
   public LocalPort {
@@ -19,7 +19,7 @@ public record LocalPort(String endpointId, MacAddress mac, String netns, Bandwid
 
   /** An unlimited port whose namespace is not known yet. */
   public LocalPort(String endpointId, MacAddress mac) {
-    this(endpointId, mac, "", Bandwidth.UNLIMITED);
+    this(endpointId, mac, EndpointNamespace.NONE, Bandwidth.UNLIMITED);
   }
 
   /** A port whose MAC was never on another host. */
@@ -28,7 +28,12 @@ public record LocalPort(String endpointId, MacAddress mac, String netns, Bandwid
   }
 
   public LocalPort withNetns(String path) {
-    return new LocalPort(endpointId, mac, path, bandwidth);
+    return new LocalPort(endpointId, mac, new EndpointNamespace(path, false), bandwidth);
+  }
+
+  /** Its namespace's path; empty until the runtime has moved the interface there. */
+  public String netns() {
+    return namespace.path();
   }
 
   /** Name of the host side of the endpoint's veth pair. */

@@ -1,0 +1,364 @@
+package io.weft.lab.acceptance;
+
+import static io.weft.lab.acceptance.DockerChecks.address;
+import static io.weft.lab.acceptance.DockerChecks.awaitOutput;
+import static io.weft.lab.acceptance.DockerChecks.createNetwork;
+import static io.weft.lab.acceptance.DockerChecks.eventually;
+import static io.weft.lab.acceptance.DockerChecks.fetch;
+import static io.weft.lab.acceptance.DockerChecks.serve;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weft.lab.acceptance.DockerHosts.Host;
+import io.weft.testing.Prerequisite;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** Containers that leave through docker_gwbridge, but see only their Weft addresses. */
+@Tag("ci")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class DockerHiddenAddressTest {
+  private static final String OUTSIDE = "192.0.2.254";
+  private static final String OUTSIDE6 = "[2001:db8::254]";
+  private static final String LIVE_RESTORE = "--live-restore";
+  private static final String ADDRESSES =
+      "ip -o address show scope global | awk '{print $4}' | cut -d/ -f1";
+
+  /** Serves the host's name, the client's address at /cgi-bin/peer, and 2 MB at /big. */
+  private static final String SITE =
+      """
+      mkdir -p /run/www/cgi-bin; cd /run/www; hostname >index.html; head -c 2000000 /dev/zero >big
+      printf '#!/bin/sh\\necho; echo $REMOTE_ADDR | sed "s/::ffff://; s/[][]//g"' >cgi-bin/peer
+      chmod +x cgi-bin/peer; busybox httpd
+      """;
+
+  private DockerHosts hosts;
+  private Host one;
+  private Host router;
+
+  @BeforeAll
+  void start() throws IOException {
+    hosts = DockerHosts.create("hidden");
+    one = hosts.host(1);
+    router = hosts.router();
+    one.startDocker(LIVE_RESTORE);
+    one.sh(
+        """
+        sysctl -qw net.ipv4.conf.all.rp_filter=1 net.ipv6.conf.all.forwarding=1
+        docker network create --ipv6 --subnet 172.30.0.0/16 --subnet fd00:99::/64 \
+          -o com.docker.network.bridge.name=docker_gwbridge -o com.docker.network.bridge.enable_icc=false \
+          docker_gwbridge
+        docker network create plain
+        """);
+    // Docker 20.10 has no NAT for IPv6.
+    router.sh("ip route add fd00:99::/64 via 2001:db8::1");
+    hosts.host(2).startDocker();
+    hosts.startCluster();
+    List.of(one, router).forEach(host -> host.sh(SITE));
+    createNetwork(hosts, "blue", "");
+    createNetwork(hosts, "dual", "--subnet6 fd00:32::/64");
+  }
+
+  @AfterEach
+  void removeContainers() {
+    assertThat(String.valueOf(one.client().status().warnings())).doesNotContain("docker-address");
+    DockerChecks.assertCleanAfterRemoval(one);
+  }
+
+  @AfterAll
+  void stop() {
+    if (hosts != null) {
+      hosts.close();
+    }
+  }
+
+  private static String in(String container) {
+    return "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' " + container + ") ";
+  }
+
+  private List<String> visible(String container) {
+    return one.sh(in(container) + ADDRESSES).lines().toList();
+  }
+
+  /** The container's addresses on these networks, according to Docker. */
+  private List<String> assigned(String container, String... networks) {
+    StringBuilder format = new StringBuilder();
+    for (String network : networks) {
+      format.append(
+          "{{with .NetworkSettings.Networks.%s}}{{.IPAddress}} {{.GlobalIPv6Address}} {{end}}"
+              .formatted(network));
+    }
+    return List.of(one.sh("docker inspect -f '" + format + "' " + container).split("\\s+", -1));
+  }
+
+  private void assertSees(String container, String... networks) {
+    List<String> expected = assigned(container, networks);
+    eventually(() -> assertThat(visible(container)).containsExactlyInAnyOrderElementsOf(expected));
+  }
+
+  /** Checks both directions and IP versions, after emptying the neighbour caches. */
+  private void assertUsesDockersBridge(String container, int port) {
+    one.sh("ip neighbour flush dev docker_gwbridge; " + in(container) + "ip neighbour flush all");
+    String curl = in(container) + "curl -sSm20 ";
+    assertThat(one.sh(curl + OUTSIDE)).isEqualTo("h254");
+    assertThat(one.sh(curl + "192.0.2.1/cgi-bin/peer")).startsWith("172.30.");
+    eventually(
+        () -> assertThat(one.sh(curl + "[2001:db8::1]/cgi-bin/peer")).startsWith("fd00:99:"));
+    awaitOutput(router, "curl -sSm3 192.0.2.1:" + port, container);
+  }
+
+  @Test
+  void theWeftAddressIsTheOnlyOneWithOrWithoutPorts() {
+    serve(one, "quiet", "--network blue --expose 80");
+    serve(one, "front", "--network dual -p 8080:80 -p 8081:81 -p 8082:82/udp");
+    assertSees("quiet", "blue");
+    assertSees("front", "dual");
+    assertUsesDockersBridge("front", 8080);
+    assertThat(one.sh("docker ps --format '{{.Ports}}'"))
+        .contains("0.0.0.0:8080->80/tcp", "\n80/tcp");
+    assertThat(one.sh("docker exec quiet ip route get " + OUTSIDE))
+        .contains("src " + address(one, "quiet"));
+    for (String name : List.of("quiet", "front")) {
+      awaitOutput(one, fetch(name, OUTSIDE6), "h254");
+      one.sh(in(name) + "ping -c1 -W20 -M do -s 1472 " + OUTSIDE);
+    }
+
+    one.sh("docker exec front httpd -h /tmp -p " + address(one, "front") + ":81");
+    awaitOutput(router, "curl -sSm3 192.0.2.1:8081", "front");
+    one.spawn(
+        "udp",
+        in("front")
+            + "dnsmasq -k -C /dev/null --no-resolv --pid-file= -p 82 --host-record=a.test,203.0.113.7");
+    awaitOutput(router, "dig +short +tries=1 -p 8082 @192.0.2.1 a.test", "203.0.113.7");
+    one.kill("udp");
+    assertThat(one.sh("weft explain quiet " + OUTSIDE + " tcp/80"))
+        .doesNotContain("own-address")
+        .endsWith("no problem found");
+  }
+
+  @Test
+  void fromDocker28TheFirstInstructionSeesNoOtherAddress() {
+    // On older engines the agent races the process, whose connections must survive that.
+    boolean synchronous = one.dockerVersion() >= 28;
+    for (int i = 0; i < 5; i++) {
+      String output =
+          one.sh(
+              "docker run --rm --network blue -p 80 busybox sh -c 'ip -o address; wget -qO- %s/big | wc -c'"
+                  .formatted(OUTSIDE));
+      assertThat(output).endsWith("\n2000000");
+      if (synchronous) {
+        assertThat(output).doesNotContain("172.30.", "fd00:99:");
+      }
+    }
+  }
+
+  @Test
+  void theAddressStaysHiddenAsNetworksComeAndGo() {
+    serve(one, "app", "--network blue -p 8080:80");
+    assertSees("app", "blue");
+    one.sh("docker network connect plain app");
+    assertSees("app", "blue", "plain");
+    awaitOutput(one, fetch("app", OUTSIDE), "h254");
+    one.sh("docker network disconnect plain app");
+    assertSees("app", "blue");
+    assertUsesDockersBridge("app", 8080);
+
+    one.sh("docker network connect dual app");
+    assertSees("app", "blue", "dual");
+    one.sh("docker network disconnect blue app");
+    assertSees("app", "dual");
+    assertUsesDockersBridge("app", 8080);
+
+    createNetwork(hosts, "open", "--docker-interfaces two");
+    one.sh("docker network connect open app");
+    assertThat(visible("app")).anyMatch(ip -> ip.startsWith("172.30."));
+    assertUsesDockersBridge("app", 8080);
+    one.sh("docker network disconnect open app");
+    assertSees("app", "dual");
+    assertUsesDockersBridge("app", 8080);
+
+    one.sh("docker network disconnect dual app; docker network connect blue app");
+    assertSees("app", "blue");
+    one.sh("docker restart app");
+    assertSees("app", "blue");
+    assertUsesDockersBridge("app", 8080);
+  }
+
+  @Test
+  void aLiveRestoreAndAnAbsentAgentChangeNothing() {
+    serve(one, "app", "--network dual -p 8080:80");
+    assertSees("app", "dual");
+    router.spawn("echo", "busybox nc -l -p 7000 -e cat");
+    eventually(() -> assertThat(router.sh("ss -ltn")).contains(":7000"));
+    one.sh("docker exec -d app sh -c 'touch /in; tail -f /in | nc " + OUTSIDE + " 7000 >/out'");
+    List<Runnable> steps =
+        List.of(
+            () -> {},
+            one::killAgent,
+            one::startAgent,
+            () -> {
+              one.stopDocker();
+              one.startDocker(LIVE_RESTORE);
+            });
+    for (int i = 0; i < steps.size(); i++) {
+      steps.get(i).run();
+      assertSees("app", "dual");
+      assertUsesDockersBridge("app", 8080);
+      one.sh("docker exec app sh -c 'echo " + i + " >>/in'");
+      awaitOutput(one, "docker exec app tail -n1 /out", Integer.toString(i));
+    }
+
+    // Both fail if the restored engine has lost track of the interface.
+    assertThat(
+            one.sh(
+                "curl -sSf --unix-socket /run/docker.sock 'localhost/containers/app/stats?stream=0&one-shot=1'"))
+        .contains("\"eth1\"");
+    one.sh("docker network connect plain app");
+    assertThat(one.sh("docker exec app ls /sys/class/net")).doesNotContain("eth1");
+    one.sh("docker network disconnect plain app");
+    assertSees("app", "dual");
+
+    // What a disconnect without the agent leaves, and a sidecar's firewall script.
+    one.killAgent();
+    one.sh(
+        in("app")
+            + "sh -c 'ip route flush root 172.30.0.0/16; ip route del default; nft delete table inet weft-uplink'");
+    one.startAgent();
+    awaitOutput(one, fetch("app", OUTSIDE), "h254");
+    assertSees("app", "dual");
+  }
+
+  @Test
+  void policyFlowsAndLimitsCoverTheUplink() {
+    one.sh(
+        "echo '{name: out, network: dual, select: {app: job}, egress: [{cidr: 192.0.2.0/24, ports: [tcp/80]}, {cidr: \"2001:db8::1/128\"}]}' | weft policy apply -");
+    // A namespace inherits these settings from the machine, where load balancers need them.
+    serve(
+        one,
+        "job",
+        "--network dual -p 8080:80 -l app=job -l weft.egress-bandwidth=5M --sysctl net.ipv4.conf.all.arp_ignore=1 --sysctl net.ipv4.conf.all.arp_announce=2");
+    assertSees("job", "dual");
+    awaitOutput(one, fetch("job", OUTSIDE), "h254");
+    eventually(() -> assertUsesDockersBridge("job", 8080));
+    assertThat(one.succeeds("docker exec job ping -c1 -W1 " + OUTSIDE)).isFalse();
+    assertThat(one.succeeds(in("job") + "curl -sm1 " + OUTSIDE6)).isFalse();
+    eventually(() -> assertThat(one.sh("weft flows")).containsPattern("job.*" + OUTSIDE));
+    eventually(() -> assertThat(one.sh("weft flows --denied")).containsPattern("job.*" + OUTSIDE));
+
+    String sent = "tc -s qdisc | grep -A1 'rate 5Mbit' | grep -oP 'Sent \\K\\d+'";
+    long before = Long.parseLong(one.sh(sent));
+    one.sh("docker exec job sh -c 'head -c 300000 /dev/zero >/tmp/data'");
+    router.sh("curl -sSf -m 60 -o /dev/null 192.0.2.1:8080/data");
+    assertThat(Long.parseLong(one.sh(sent))).isGreaterThan(before + 300_000);
+    one.sh("weft policy rm out");
+  }
+
+  @Test
+  void aBackendThatSeesRoutedClientsKeepsItsOwnWayOut() {
+    serve(
+        one, "web", "--network blue -p 8080:80 -l app=web --sysctl net.ipv4.conf.all.rp_filter=1");
+    one.sh("docker cp /run/www/cgi-bin web:/tmp");
+    one.sh(
+        "weft service create real --network blue --select app=web --port 80 --publish 9000 --preserve-client");
+    for (String host : List.of("192.0.2.1", "192.0.2.2")) {
+      awaitOutput(router, "curl -sSm3 " + host + ":9000/cgi-bin/peer", OUTSIDE);
+    }
+    assertSees("web", "blue");
+    assertUsesDockersBridge("web", 8080);
+    one.sh("weft service rm real");
+  }
+
+  @Test
+  void aWireGuardClientTunnelsEverythingAfterFlushingItsFirewall() {
+    Path programs = Path.of(System.getenv().getOrDefault("HOST_SOFTWARE", ""), "resolvers/usr/bin");
+    new Prerequisite("docker")
+        .require(
+            Files.exists(programs.resolve("wg-quick")),
+            "run testing/host-software/fetch DIR and set HOST_SOFTWARE=DIR");
+    String path = "export PATH=" + programs + ":$PATH; ";
+    String[] keys =
+        router
+            .sh(path + "for _ in 1 2; do key=$(wg genkey); echo $key; echo $key | wg pubkey; done")
+            .split("\n", -1);
+    router.spawn("wireguard", "env PATH=" + programs + ":$PATH wireguard-go -f wg0");
+    eventually(() -> router.sh(path + "wg show wg0"));
+    router.sh(
+        path
+            + """
+            wg set wg0 listen-port 51820 private-key <(echo %s) peer %s allowed-ips 10.200.0.2
+            ip address add 10.200.0.1/24 dev wg0; ip link set wg0 up
+            """
+                .formatted(keys[0], keys[3]));
+    serve(
+        one,
+        "vpn",
+        "--network blue -p 8080:80 --cap-add NET_ADMIN --sysctl net.ipv4.conf.all.src_valid_mark=1");
+    String own = address(one, "vpn");
+    eventually(() -> assertThat(visible("vpn")).containsOnly(own));
+    // VPN images find their way out like this.
+    awaitOutput(
+        one,
+        in("vpn")
+            + "sh -c \"ip -4 -o address show \\$(ip route | grep -oP 'default.* dev \\K\\w+')\" | awk '{print $4}'",
+        own + "/32");
+
+    one.sh(in("vpn") + "nft flush ruleset");
+    assertUsesDockersBridge("vpn", 8080);
+    one.sh(
+        path
+            + """
+            printf '[Interface]\\nPrivateKey=%s\\nAddress=10.200.0.2/24\\n' >/run/wg1.conf
+            printf '[Peer]\\nPublicKey=%s\\nEndpoint=%s:51820\\nAllowedIPs=0.0.0.0/0\\n' >>/run/wg1.conf
+            """
+                .formatted(keys[2], keys[1], OUTSIDE)
+            + in("vpn")
+            + "wg-quick up /run/wg1.conf");
+    awaitOutput(one, fetch("vpn", OUTSIDE + "/cgi-bin/peer"), "10.200.0.2");
+
+    // Without the tunnel's route, a socket that is bound to its address reaches nothing.
+    one.sh(in("vpn") + "ip route flush table 51820");
+    assertThat(one.succeeds(in("vpn") + "curl -sm2 --interface 10.200.0.2 " + OUTSIDE)).isFalse();
+    one.sh(path + in("vpn") + "wg-quick down /run/wg1.conf");
+    router.kill("wireguard");
+    eventually(() -> one.sh(in("vpn") + "nft list table inet weft-uplink"));
+  }
+
+  @Test
+  void aNestedEngineDownloadsAndPublishesPorts() {
+    serve(one, "outer", "--network blue -p 8080:8000 --cap-add NET_ADMIN");
+    String own = address(one, "outer");
+    eventually(() -> assertThat(visible("outer")).containsOnly(own));
+    // Only the network is nested, since a machine need not allow privileged containers.
+    one.spawn(
+        "nested",
+        in("outer")
+            + "dockerd -H unix:///run/nested.sock --pidfile /run/nested.pid --exec-root /run/nested"
+            + " --data-root /var/lib/nested --exec-opt native.cgroupdriver=cgroupfs"
+            + " --cgroup-parent $(cat /run/cgroup-parent)");
+    String docker = "docker -H unix:///run/nested.sock ";
+    eventually(() -> one.sh(docker + "import /run/busybox.tar busybox"));
+    router.sh(
+        "ethtool -K port1 tso off gso off; iptables -I INPUT -p icmp --icmp-type fragmentation-needed -j DROP");
+    try {
+      assertThat(
+              one.sh(docker + "run --rm busybox timeout 60 wget -qO- " + OUTSIDE + "/big | wc -c"))
+          .isEqualTo("2000000");
+      one.sh(docker + "run -d --name inner --hostname inner -p 8000:80" + DockerChecks.SERVER);
+      awaitOutput(router, "curl -sSm3 192.0.2.1:8080", "inner");
+      awaitOutput(
+          hosts.host(2),
+          "docker run --rm --network blue busybox timeout 5 wget -qO- outer:8000",
+          "inner");
+    } finally {
+      one.sh(docker + "rm -f inner; kill $(cat /run/nested.pid)");
+      router.sh("iptables -F INPUT");
+    }
+  }
+}
