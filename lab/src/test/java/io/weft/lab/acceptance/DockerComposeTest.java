@@ -6,14 +6,17 @@ import static io.weft.lab.acceptance.DockerChecks.awaitNetwork;
 import static io.weft.lab.acceptance.DockerChecks.awaitOutput;
 import static io.weft.lab.acceptance.DockerChecks.createNetwork;
 import static io.weft.lab.acceptance.DockerChecks.eventually;
+import static io.weft.lab.acceptance.DockerChecks.serve;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -136,12 +139,74 @@ class DockerComposeTest {
   }
 
   @Test
+  void ipRangeAndAuxiliaryAddressesWorkAsOnABridgeAndAcrossHosts() throws IOException {
+    String config =
+        "config: [{subnet: 10.83.0.0/16, ip_range: 10.83.8.0/29, aux_addresses: {nas: 10.83.8.2, far: 10.83.0.9}},"
+            + " {subnet: 'fd00:83::/64', ip_range: 'fd00:83::800/124', aux_addresses: {nas: 'fd00:83::801'}}]";
+    String inspect = "docker network inspect -f '{{json .IPAM.Config}}' ranged_default";
+    String run = "docker run --rm --network ranged_default ";
+    write(
+        "ranged",
+        "enable_ipv6: true",
+        config,
+        "ipv4_address: 10.83.0.1, ipv6_address: 'fd00:83::10'");
+    String bridge =
+        "sed 's/driver: weft/driver: bridge/; s/driver: weft/driver: default/' /run/compose.yaml | docker compose -f - ";
+    one.sh(bridge + "up -d");
+    String onBridge = one.sh(inspect);
+    assertRefused(one, run + "--ip 10.83.8.2 busybox true", "in use");
+    one.sh(bridge + "down");
+
+    one.sh(UP);
+    assertThat(withoutGateways(one.sh(inspect))).isEqualTo(withoutGateways(onBridge));
+    awaitNetwork(hosts, "ranged_default");
+    assertThat(withoutGateways(two.sh(inspect))).isEqualTo(withoutGateways(onBridge));
+    assertRefused(two, UP, "10.83.0.1 is held by host");
+    assertRefused(two, run + "--ip 10.83.8.2 busybox true", "auxiliary");
+    assertRefused(two, run + "--ip6 fd00:83::10 busybox true", "fd00:83::10 is held by host");
+
+    write("ranged", "enable_ipv6: true", config, "ipv4_address: 10.83.200.11, aliases: [second]");
+    two.sh(UP);
+    eventually(
+        () ->
+            assertThat(one.sh("docker exec ranged-app-1 ping -4 -c1 -W1 second"))
+                .contains("10.83.200.11"));
+    eventually(() -> two.sh("docker exec ranged-app-1 ping -c1 -W1 fd00:83::10"));
+
+    List<String> dynamic = new ArrayList<>();
+    for (Host host : List.of(one, two, two, two, two, one, two)) {
+      String name = "dynamic" + dynamic.size();
+      serve(host, name, "--network ranged_default");
+      dynamic.add(address(host, name));
+      assertThat(host.sh("docker exec " + name + " ip -6 addr"))
+          .containsPattern("fd00:83::80[02-9a-f]/64");
+    }
+    assertThat(dynamic)
+        .containsExactlyInAnyOrderElementsOf(
+            Stream.of(0, 1, 3, 4, 5, 6, 7).map(last -> "10.83.8." + last).toList());
+    assertRefused(one, run + "busybox true", "no free address in 10.83.8.0/29");
+
+    two.sh("docker rm -f $(docker ps -qf name=dynamic)");
+    write("ranged", "enable_ipv6: true", config.replace("8.0/29", "8.0/24"), "");
+    String command = "weft network rm ranged_default";
+    assertRefused(two, redeploy, "ip_range is 10.83.8.0/29, not 10.83.8.0/24", command);
+    write("ranged", "enable_ipv6: true", config.replace("10.83.0.9", "10.83.0.8"), "");
+    assertRefused(two, redeploy, "aux_addresses is [far=10.83.0.9", command);
+    two.sh(DOWN);
+    one.sh("docker rm -f $(docker ps -qf name=dynamic); " + DOWN);
+  }
+
+  /** Docker lists a gateway that nobody asked for on some versions, and on a mirror. */
+  private static String withoutGateways(String config) {
+    return config.replaceAll(",\"Gateway\":\"[^\"]*\"", "");
+  }
+
+  @Test
   void whatCannotWorkIsRefused() {
     Map.of(
             "--subnet 0.0.0.0/24", "specify the whole subnet",
             "--subnet 10.82.0.0/16 --gateway 10.82.0.254", "remove --gateway",
-            "--subnet 10.82.0.0/16 --ip-range 10.82.1.0/24", "reserve",
-            "--subnet 10.82.0.0/16 --aux-address nas=10.82.0.9", "reserve",
+            "--subnet 192.0.0.0/16 --ip-range 192.0.9.0/24", "contains the host address",
             "-o com.docker.network.bridge.name=br0", "has no effect",
             "-o com.docker.network.bridge.gateway_mode_ipv4=routed", "has no effect",
             "-o com.docker.network.host_ipv4=192.0.2.1", "has no effect",

@@ -122,6 +122,21 @@ class DockerFaultsTest {
   }
 
   @Test
+  void aMacAddressStaysTakenWhileItsAgentIsDown() {
+    String mac = "--network blue --mac-address 02:00:00:00:06:06";
+    serve(two, "owner", mac);
+    eventually(() -> assertThat(names(one, "blue")).contains("owner"));
+    two.killAgent();
+    try {
+      eventually(() -> assertThat(one.sh("weft members")).contains("failed"));
+      assertRefused(one, "docker run --rm " + mac + " busybox true", "in use by 'owner'");
+    } finally {
+      two.startAgent();
+      two.sh("docker rm -f owner");
+    }
+  }
+
+  @Test
   void liveRestoreKeepsTraffic() {
     assertLossless(
         () -> {

@@ -103,12 +103,10 @@ final class Subnet {
 
   /** Counts the blocks that contain no reserved address. */
   private long blocks() {
-    long all = range.blockCount(blockLength).longValueExact();
-    IpPrefix kept = network.reserved();
-    if (kept == null || !range.contains(kept)) {
-      return all;
-    }
-    return all - (kept.length() >= blockLength ? 1 : kept.blockCount(blockLength).longValueExact());
+    return network.dynamicRanges(range).stream()
+        .filter(part -> part.length() <= blockLength)
+        .mapToLong(part -> part.blockCount(blockLength).longValueExact())
+        .sum();
   }
 
   long free() {
@@ -130,18 +128,17 @@ final class Subnet {
   /** Whether an address is unleased, or unused at a holder that can return it. */
   boolean hasSpare(Predicate<NodeId> present) {
     BigInteger unavailable =
-        Stream.concat(
-                Stream.ofNullable(network.reserved()),
-                leases.stream()
-                    .filter(
-                        l ->
-                            l.state() != LeaseState.LEASED
-                                || !present.test(l.holder())
-                                || !hasRoom(l.block()))
-                    .map(Lease::block))
+        leases.stream()
+            .filter(
+                l ->
+                    l.state() != LeaseState.LEASED
+                        || !present.test(l.holder())
+                        || !hasRoom(l.block()))
+            .map(Lease::block)
             .map(block -> LocalAddresses.capacity(range, block))
             .reduce(BigInteger.ZERO, BigInteger::add);
-    return !range.isIpv6() && unavailable.compareTo(LocalAddresses.capacity(range, range)) < 0;
+    return network.splitsBlocks(range.isIpv6())
+        && unavailable.compareTo(network.dynamicCapacity(range)) < 0;
   }
 
   SubnetUse use() {

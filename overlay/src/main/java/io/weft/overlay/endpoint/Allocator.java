@@ -18,8 +18,10 @@ import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Allocator {
   static final String LEAVING = "this host is leaving its cluster";
+
+  private static final Set<Families> BOTH = Set.of(Families.IPV4, Families.IPV6);
 
   private final EndpointHost host;
   private final EndpointTable table;
@@ -66,32 +70,58 @@ final class Allocator {
     if (network == null) {
       return;
     }
+    IpAddress wanted6 = request.wanted6();
+    if (wanted6 != null && network.splitsBlocks(true)) {
+      obtain(request, network, wanted6, reply, (now, next) -> allocateIn(request, now, next));
+    } else {
+      allocateIn(request, network, reply);
+    }
+  }
+
+  private void allocateIn(Allocate request, Network network, Reply<LocalEndpoint> reply) {
     IpAddress wanted = request.wanted();
-    if (wanted != null && network.reserves(wanted)) {
-      if (table.taken(network).contains(wanted)) {
-        reply.refused(new Refusal(Refusal.Kind.REFUSED, LocalAddresses.inUseHere(wanted)));
-        return;
+    if (wanted != null && (network.reserves(wanted) || needsLease(request, network, wanted))) {
+      obtain(request, network, wanted, reply, (now, next) -> choose(request, now, BOTH, next));
+    } else if (!network.ranges().isEmpty() || holdsBlocks(network, request.families())) {
+      choose(request, network, BOTH, reply);
+    } else {
+      leaseBlock(request, network, false, reply);
+    }
+  }
+
+  /** Leases a requested address unless this host holds it, and then continues. */
+  private void obtain(
+      Allocate request,
+      Network network,
+      IpAddress wanted,
+      Reply<LocalEndpoint> reply,
+      BiConsumer<Network, Reply<LocalEndpoint>> then) {
+    if (!network.reserves(wanted)) {
+      if (needsLease(request, network, wanted)) {
+        host.lease(
+            network,
+            new LeaseCommands.LeaseBlockAt(network.name(), host.self(), wanted),
+            afterLease(request, reply, then));
+      } else {
+        then.accept(network, reply);
       }
+    } else if (table.taken(network).contains(wanted)) {
+      reply.refused(new Refusal(Refusal.Kind.REFUSED, LocalAddresses.inUseHere(wanted)));
+    } else {
       Reply<LocalEndpoint> guarded = reserved.during(request.id(), network, wanted, reply);
       if (reserved.isHeld(network, wanted)) {
-        choose(request, network, true, guarded);
+        then.accept(network, guarded);
       } else {
         host.submit(
             new LeaseCommands.LeaseAddress(network.name(), host.self(), wanted),
-            afterLease(request, true, guarded));
+            afterLease(request, guarded, then));
       }
-    } else if (wanted != null
-        && (request.owner().isEngine() || isLeasable(network, wanted))
-        && returns.usable(network).stream().noneMatch(block -> block.contains(wanted))) {
-      host.lease(
-          network,
-          new LeaseCommands.LeaseBlockAt(network.name(), host.self(), wanted),
-          afterLease(request, true, reply));
-    } else if (holdsBlocks(network, request.families())) {
-      choose(request, network, true, reply);
-    } else {
-      leaseBlock(request, network, reply);
     }
+  }
+
+  private boolean needsLease(Allocate request, Network network, IpAddress wanted) {
+    return (request.owner().isEngine() || isLeasable(network, wanted))
+        && returns.usable(network).stream().noneMatch(block -> block.contains(wanted));
   }
 
   /**
@@ -201,27 +231,48 @@ final class Allocator {
     return families == Families.IPV6 ? List.of(subnet6) : List.of(network.subnet(), subnet6);
   }
 
-  private void leaseBlock(Allocate request, Network network, Reply<LocalEndpoint> reply) {
-    // A request that waits for another's block may find it full again.
-    boolean more = blocks.isUnderWay(network.name());
-    blocks.ask(network, holdsBlocks(network, request.families()), afterLease(request, more, reply));
+  /**
+   * Leases another block. A network with ranges can run out in either family, so there the block is
+   * only of the family that is needed.
+   */
+  private void leaseBlock(
+      Allocate request, Network network, boolean ipv6, Reply<LocalEndpoint> reply) {
+    Families needed = ipv6 ? Families.IPV6 : Families.IPV4;
+    IpPrefix only = network.ranges().isEmpty() ? null : subnets(network, needed).getFirst();
+    // A request that waits for another's block may find it full again. IPv6 is chosen second.
+    Set<Families> mayLease =
+        blocks.isUnderWay(network, only)
+            ? BOTH
+            : only == null || ipv6 ? Set.of() : Set.of(Families.IPV6);
+    blocks.ask(
+        network,
+        only,
+        holdsBlocks(network, only == null ? request.families() : needed),
+        afterLease(request, reply, (now, next) -> choose(request, now, mayLease, next)));
   }
 
   private Reply<CommandResult.Answer> afterLease(
-      Allocate request, boolean mayLease, Reply<LocalEndpoint> reply) {
+      Allocate request,
+      Reply<LocalEndpoint> reply,
+      BiConsumer<Network, Reply<LocalEndpoint>> then) {
     return Reply.of(
         _ -> {
           // Another request, or the network's removal, may have overtaken the lease.
           Network network = admit(request, reply);
           if (network != null) {
-            choose(request, network, mayLease, reply);
+            then.accept(network, reply);
           }
         },
         reply::refused);
   }
 
+  /**
+   * Allocates from this host's leases.
+   *
+   * @param mayLease the families in which a lack of addresses leads to another lease
+   */
   private void choose(
-      Allocate request, Network network, boolean mayLease, Reply<LocalEndpoint> reply) {
+      Allocate request, Network network, Set<Families> mayLease, Reply<LocalEndpoint> reply) {
     List<InetAddress> ips;
     try {
       ips =
@@ -235,8 +286,8 @@ final class Allocator {
                   preferred(network, request),
                   table.releases().lastResort(network, table.claims().stopped(network))));
     } catch (LocalAddresses.UnavailableException e) {
-      if (mayLease && e.exhausted()) {
-        leaseBlock(request, network, reply);
+      if (e.exhausted() && mayLease.contains(e.ipv6() ? Families.IPV6 : Families.IPV4)) {
+        leaseBlock(request, network, e.ipv6(), reply);
       } else {
         reply.refused(new Refusal(Refusal.Kind.REFUSED, String.valueOf(e.getMessage())));
       }

@@ -13,14 +13,12 @@ import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Returns unused IPv4 addresses to the pool: idle blocks, and parts that other hosts ask for.
+ * Returns unused addresses to the pool: idle IPv4 blocks, and parts that other hosts ask for.
  *
  * <p>A return may commit at any later time. So it is stored before it is proposed, and its range
  * stays unused until the replica shows that the lease has ended (INV-IPAM-2).
@@ -55,32 +53,30 @@ public final class RangeReturns {
     return blocks.toList();
   }
 
-  private List<IpPrefix> returnable(Network network) {
-    return !host.registry().supports(Capability.RANGE_RETURNS)
+  private List<IpPrefix> returnable(Network network, boolean ipv6) {
+    return !host.registry().supports(Capability.RANGE_RETURNS) || !network.splitsBlocks(ipv6)
         ? List.of()
-        : usable(network).stream().filter(b -> !b.isIpv6() && !network.reserves(b)).toList();
+        : usable(network).stream().filter(b -> b.isIpv6() == ipv6 && !network.reserves(b)).toList();
   }
 
   /**
-   * Returns the wanted address to the pool, or any spare range if it is null. Replies false if
-   * nothing suitable is unused.
+   * Returns addresses to the pool. Replies false if nothing suitable is unused.
+   *
+   * @param wanted one address, or one of the network's subnets for any spare range of it
    */
-  public void spare(Network network, @Nullable IpAddress wanted, Reply<Boolean> reply) {
-    List<IpPrefix> blocks = returnable(network);
+  public void spare(Network network, IpPrefix wanted, Reply<Boolean> reply) {
+    List<IpPrefix> blocks = returnable(network, wanted.isIpv6());
     SortedSet<IpAddress> taken = table.taken(network);
-    Optional<IpPrefix> range =
-        wanted == null
-            ? SpareRanges.choose(network.subnet(), blocks, taken)
-            : Optional.of(new IpPrefix(wanted, wanted.bits()))
-                .filter(
-                    one ->
-                        !taken.contains(wanted) && blocks.stream().anyMatch(b -> b.contains(one)));
-    if (range.isPresent()) {
-      begin(network, range.get(), reply);
-    } else if (wanted == null || taken.contains(wanted)) {
+    if (network.subnets().contains(wanted)) {
+      SpareRanges.choose(wanted, blocks, taken)
+          .ifPresentOrElse(range -> begin(network, range, reply), () -> reply.done(false));
+    } else if (taken.contains(wanted.ip())) {
       reply.done(false);
+    } else if (blocks.stream().anyMatch(block -> block.contains(wanted))) {
+      begin(network, wanted, reply);
     } else {
-      reply.refused(new Refusal(Refusal.Kind.NOT_FOUND, wanted + " is not leased to this host"));
+      reply.refused(
+          new Refusal(Refusal.Kind.NOT_FOUND, wanted.ip() + " is not leased to this host"));
     }
   }
 
@@ -155,7 +151,7 @@ public final class RangeReturns {
    * Returns idle blocks to the pool, but keeps enough free addresses to allocate without a quorum.
    */
   private void returnIdle(Network network, Set<Lease> empty) {
-    List<IpPrefix> kept = returnable(network);
+    List<IpPrefix> kept = returnable(network, false);
     if (kept.size() < 2 || !host.hasQuorum()) {
       return;
     }

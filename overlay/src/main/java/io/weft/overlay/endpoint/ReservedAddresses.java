@@ -53,7 +53,7 @@ public final class ReservedAddresses {
   private final TreeMap<Address, Long> keptUntilNanos = new TreeMap<>();
   private final Supplier<List<EndpointRecord>> inUse;
 
-  /** The addresses wanted by pending requests, by request ID. */
+  /** The addresses wanted by pending requests, by request ID and address. */
   private final TreeMap<String, Address> ordered = new TreeMap<>();
 
   private final List<Waiting> waiting = new ArrayList<>();
@@ -103,15 +103,16 @@ public final class ReservedAddresses {
   Reply<LocalEndpoint> during(
       String id, Network network, IpAddress ip, Reply<LocalEndpoint> reply) {
     Address address = new Address(network.id(), ip);
-    ordered.put(id, address);
+    String key = id + " " + ip;
+    ordered.put(key, address);
     keptUntilNanos.remove(address);
     return Reply.of(
         endpoint -> {
-          ordered.remove(id);
+          ordered.remove(key);
           reply.done(endpoint);
         },
         refusal -> {
-          ordered.remove(id);
+          ordered.remove(key);
           look();
           reply.refused(refusal);
         });
@@ -217,7 +218,7 @@ public final class ReservedAddresses {
   }
 
   private @Nullable Lease leftOver() {
-    if (host.registry().networks().stream().allMatch(network -> network.reserved() == null)) {
+    if (host.registry().networks().stream().noneMatch(Network::hasReserved)) {
       return null;
     }
     TreeSet<Address> used = new TreeSet<>(ordered.values());
@@ -226,7 +227,7 @@ public final class ReservedAddresses {
       endpoint.ips().forEach(ip -> used.add(new Address(endpoint.networkId(), IpAddress.of(ip))));
     }
     for (Network network : host.registry().networks()) {
-      if (network.reserved() == null) {
+      if (!network.hasReserved()) {
         continue;
       }
       for (Lease lease : host.registry().leasesOf(network.id(), host.self())) {

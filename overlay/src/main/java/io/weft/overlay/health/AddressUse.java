@@ -1,5 +1,6 @@
 package io.weft.overlay.health;
 
+import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.query.EndpointQueries;
@@ -9,6 +10,7 @@ import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.Network;
 import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,16 +49,21 @@ public record AddressUse(
   /** One entry for each subnet of each network. */
   public static List<AddressUse> count(Input input, long nowMillis) {
     Map<Family, Long> used = new TreeMap<>();
+    Map<Family, Long> dynamic = new TreeMap<>();
+    Map<String, Network> byId = new TreeMap<>();
+    input.networks().forEach(network -> byId.put(network.id(), network));
     for (var ofHost : input.endpoints().byHost().values()) {
       for (EndpointRecord endpoint : ofHost.values()) {
-        endpoint
-            .ips()
-            .forEach(
-                ip ->
-                    used.merge(
-                        new Family(endpoint.networkId(), ip instanceof Inet6Address),
-                        1L,
-                        Long::sum));
+        Network network = byId.get(endpoint.networkId());
+        for (InetAddress ip : endpoint.ips()) {
+          Family family = new Family(endpoint.networkId(), ip instanceof Inet6Address);
+          used.merge(family, 1L, Long::sum);
+          if (network != null
+              && !network.ranges().isEmpty()
+              && !network.reserves(IpAddress.of(ip))) {
+            dynamic.merge(family, 1L, Long::sum);
+          }
+        }
       }
     }
     Map<Family, List<IpPrefix>> taken = new TreeMap<>();
@@ -70,35 +77,48 @@ public record AddressUse(
     }
     List<AddressUse> all = new ArrayList<>();
     for (Network network : input.networks()) {
-      IpPrefix subnet6 = network.subnet6();
-      for (IpPrefix subnet :
-          subnet6 == null ? List.of(network.subnet()) : List.of(network.subnet(), subnet6)) {
+      for (IpPrefix subnet : network.subnets()) {
         Family family = new Family(network.id(), subnet.isIpv6());
         all.add(
             of(
                 network,
                 subnet,
                 used.getOrDefault(family, 0L),
+                dynamic.getOrDefault(family, 0L),
                 taken.getOrDefault(family, List.of())));
       }
     }
     return all;
   }
 
-  private static AddressUse of(Network network, IpPrefix subnet, long used, List<IpPrefix> taken) {
+  private static AddressUse of(
+      Network network, IpPrefix subnet, long used, long dynamic, List<IpPrefix> taken) {
     int length = subnet.isIpv6() ? network.hostBlockLength6() : network.hostBlockLength();
-    IpPrefix reserved = subnet.isIpv6() ? null : network.reserved();
     double blocks =
-        Math.floor(blocksIn(subnet, length) - (reserved == null ? 0 : blocksIn(reserved, length)));
+        Math.floor(
+            network.dynamicRanges(subnet).stream()
+                .mapToDouble(part -> blocksIn(part, length))
+                .sum());
     double leased =
         taken.stream()
             .filter(block -> !network.reserves(block))
             .mapToDouble(block -> blocksIn(block, length))
             .sum();
     int unassignable = subnet.isIpv6() ? 1 : 2;
-    double free = Math.max(0, subnet.size().doubleValue() - unassignable - (double) used);
+    // With an IP range, the warning must come when that range fills.
+    double free =
+        Math.max(
+            0,
+            network.ranges().isEmpty()
+                ? subnet.size().doubleValue() - unassignable - (double) used
+                : network.dynamicCapacity(subnet).doubleValue() - (double) dynamic);
     return new AddressUse(
-        network.name(), subnet.toString(), used, free, blocks, Math.floor(blocks - leased));
+        network.name(),
+        subnet.toString(),
+        used,
+        free,
+        blocks,
+        Math.max(0, Math.floor(blocks - leased)));
   }
 
   private static double blocksIn(IpPrefix range, int blockLength) {

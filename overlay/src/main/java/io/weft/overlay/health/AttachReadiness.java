@@ -59,8 +59,7 @@ public final class AttachReadiness {
         Stream.concat(
             addresses(network, core.lastKnownEndpoints().values().stream().flatMap(List::stream)),
             core.registry().services().stream().map(Service::address));
-    long reserved = network.reserved() == null ? 0 : capacity(network, network.reserved());
-    return dynamic(network, used) + reserved < capacity(network, network.subnet())
+    return dynamic(network, used) < network.dynamicCapacity(network.subnet()).longValue()
         ? Optional.empty()
         : Optional.of("network %s has no free address; remove endpoints".formatted(network.name()));
   }

@@ -2,6 +2,7 @@ package io.weft.overlay.manifest;
 
 import io.weft.overlay.format.ManifestException;
 import io.weft.overlay.format.Resource;
+import io.weft.overlay.registry.AddressRanges;
 import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.ResourceId;
@@ -134,6 +135,11 @@ public record Difference(
           old.hostBlockLength(),
           next.hostBlockLength() == 0 ? old.hostBlockLength() : next.hostBlockLength());
       fixed(id, "reserve", old.reserved(), next.reserved());
+      AddressRanges ranges =
+          next.ranges().normalized(Objects.requireNonNull(old.subnet()), old.subnet6());
+      fixed(id, "ip-range", old.ranges().range(), ranges.range());
+      fixed(id, "ip-range6", old.ranges().range6(), ranges.range6());
+      fixed(id, "aux-addresses", old.ranges().auxiliary(), ranges.auxiliary());
       if (old.kind() == NetworkKind.POOL || next.kind() == NetworkKind.POOL) {
         fixed(id, "kind", old.kind().text(), next.kind().text());
       } else if (old.kind() != next.kind() && !statesKind) {

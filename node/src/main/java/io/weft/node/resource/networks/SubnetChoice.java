@@ -49,6 +49,7 @@ final class SubnetChoice {
                 ? request.hostBlockLength()
                 : SubnetPool.hostBlock(subnet))
         .reserving(request.reserved())
+        .withRanges(request.ranges())
         .withComposeKey(request.composeKey())
         .withDockerInterfaces(request.dockerInterfaces())
         .withBandwidth(request.bandwidth())

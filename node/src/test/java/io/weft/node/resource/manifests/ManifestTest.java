@@ -51,7 +51,8 @@ final class ManifestTest {
         - {name: automatic, ingress-bandwidth: 1.5Mi, egress-bandwidth: unlimited}
         - {name: blue, subnet: 10.32.0.0/16, subnet6: "fd00:1::/64", vni: 7, mtu: 1300, host-block: /26,
            reserve: 10.32.255.0/24, compose-key: default, label-services: yes, docker-interfaces: two}
-        - {name: closed, kind: internal}
+        - {name: closed, kind: internal, subnet: 10.90.0.0/16, subnet6: "fd00:90::/64", ip-range: 10.90.8.0/29,
+           ip-range6: "fd00:90::/112", aux-addresses: {nas: 10.90.8.2, "no": 10.90.0.9}, aux-addresses6: {nas: "fd00:90::2"}}
       services:
         - {name: address, network: blue}
         - {name: web, network: blue, ip: 10.32.255.0, select: {app: "no", v: 1.10, "a\\nb": "é: #"},
@@ -96,7 +97,7 @@ final class ManifestTest {
     assertThat(apply(EVERYTHING)).hasSize(1);
     assertThat(apply(EVERYTHING)).isEmpty();
     String exported = export();
-    assertThat(exported).contains("version=1.10:10,stable:90");
+    assertThat(exported).contains("version=1.10:10,stable:90", "10.90.8.0/29", "fd00:90::2");
     assertThat(apply(exported)).isEmpty();
     emptyCluster();
     apply(exported);
@@ -196,6 +197,8 @@ final class ManifestTest {
     Map.of(
             BLUE.replace("10.1", "10.2"),
             "subnet cannot change from 10.1.0.0/16",
+            BLUE.replace("}", ", ip-range: 10.1.8.0/24}"),
+            "ip-range cannot change from none to 10.1.8.0/24",
             BLUE + services(8000, 8000),
             "service s1: service 's0' already publishes port 8000",
             BLUE + "routes: [{network: blue, subnet: 10.1.2.0/24, host: h}]",

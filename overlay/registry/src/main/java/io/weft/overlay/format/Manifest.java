@@ -7,6 +7,7 @@ import io.weft.overlay.input.Fields;
 import io.weft.overlay.input.InputException;
 import io.weft.overlay.input.Literals;
 import io.weft.overlay.input.YamlNode;
+import io.weft.overlay.registry.AddressRanges;
 import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.ComposeOrigin;
 import io.weft.overlay.registry.DeclaredRoute;
@@ -147,6 +148,10 @@ public final class Manifest {
             "mtu",
             "host-block",
             "reserve",
+            "ip-range",
+            "ip-range6",
+            "aux-addresses",
+            "aux-addresses6",
             "kind",
             "compose-key",
             "label-services",
@@ -185,9 +190,33 @@ public final class Manifest {
                 .orElse(null),
             ComposeOrigin.NONE,
             new BandwidthOptions(
-                rate(fields, BandwidthOptions.INGRESS), rate(fields, BandwidthOptions.EGRESS))),
+                rate(fields, BandwidthOptions.INGRESS), rate(fields, BandwidthOptions.EGRESS)),
+            ranges(fields)),
         flag(fields, "label-services").orElse(null),
         value(fields, "kind", text -> text).isPresent());
+  }
+
+  private static AddressRanges ranges(Fields fields) {
+    List<AddressRanges.Auxiliary> auxiliary = new ArrayList<>();
+    fields.get("aux-addresses").ifPresent(node -> auxiliary.addAll(auxiliary(node, false)));
+    fields.get("aux-addresses6").ifPresent(node -> auxiliary.addAll(auxiliary(node, true)));
+    return new AddressRanges(
+        value(fields, "ip-range", IpPrefix::parseSubnet).orElse(null),
+        value(fields, "ip-range6", IpPrefix::parseSubnet).orElse(null),
+        auxiliary);
+  }
+
+  private static List<AddressRanges.Auxiliary> auxiliary(YamlNode node, boolean ipv6) {
+    List<AddressRanges.Auxiliary> found = new ArrayList<>();
+    for (YamlNode.Entry entry : new Fields(node, "'aux-addresses'").entries()) {
+      IpAddress address = Fields.located(entry.value(), ip -> IpAddress.parse(Fields.text(ip)));
+      if (address.isIpv6() != ipv6) {
+        throw new InputException(
+            entry.line(), "%s belongs in 'aux-addresses%s'".formatted(address, ipv6 ? "" : "6"));
+      }
+      found.add(new AddressRanges.Auxiliary(entry.key(), address));
+    }
+    return found;
   }
 
   private static @Nullable Long rate(Fields fields, String key) {

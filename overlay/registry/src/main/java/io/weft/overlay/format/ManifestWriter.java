@@ -65,6 +65,10 @@ public final class ManifestWriter {
     put("mtu", network.mtu(), 0, RegistryLimits.DEFAULT_MTU);
     put("host-block", network.hostBlockLength(), 0);
     put("reserve", network.reserved());
+    put("ip-range", network.ranges().range());
+    put("ip-range6", network.ranges().range6());
+    put("aux-addresses", network.ranges().auxiliaryTexts(false), Map.of());
+    put("aux-addresses6", network.ranges().auxiliaryTexts(true), Map.of());
     put("kind", network.kind().text(), NetworkKind.OVERLAY.text());
     put("compose-key", network.composeKey(), "");
     put("label-services", labelServices, false);

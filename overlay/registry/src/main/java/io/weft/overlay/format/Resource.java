@@ -52,7 +52,8 @@ public sealed interface Resource {
               n.composeKey(),
               n.dockerInterfaces(),
               ComposeOrigin.NONE,
-              BandwidthOptions.of(n.bandwidth())),
+              BandwidthOptions.of(n.bandwidth()),
+              n.ranges()),
           n.labelServices());
     }
 

@@ -17,10 +17,17 @@ public final class LocalAddresses {
     @Serial private static final long serialVersionUID = 1;
 
     private final boolean exhausted;
+    private final boolean ipv6;
 
-    UnavailableException(boolean exhausted, String message) {
+    UnavailableException(boolean exhausted, IpPrefix subnet, String message) {
       super(message);
       this.exhausted = exhausted;
+      this.ipv6 = subnet.isIpv6();
+    }
+
+    /** Whether the address that could not be allocated is an IPv6 one. */
+    public boolean ipv6() {
+      return ipv6;
     }
 
     /** Whether all of the host's blocks are full, so that leasing another would help. */
@@ -71,6 +78,7 @@ public final class LocalAddresses {
     }
     throw new UnavailableException(
         true,
+        subnet,
         blocks.isEmpty()
             ? "this host holds no block of " + subnet
             : "all addresses of this host's blocks %s are in use".formatted(blocks));
@@ -135,22 +143,24 @@ public final class LocalAddresses {
       throws UnavailableException {
     if (!subnet.contains(wanted)) {
       throw new UnavailableException(
-          false, "%s is outside the network's subnet %s".formatted(wanted, subnet));
+          false, subnet, "%s is outside the network's subnet %s".formatted(wanted, subnet));
     }
     if (isNeverGiven(subnet, wanted)) {
       throw new UnavailableException(
           false,
+          subnet,
           "%s is the first or last address of %s and cannot be assigned".formatted(wanted, subnet));
     }
     if (blocks.stream().noneMatch(block -> block.contains(wanted))) {
       throw new UnavailableException(
           false,
+          subnet,
           "%s is outside this host's blocks %s; choose an address in them, or attach on the"
                   .formatted(wanted, blocks)
               + " host that holds it ('weft leases')");
     }
     if (taken.contains(wanted)) {
-      throw new UnavailableException(false, inUseHere(wanted));
+      throw new UnavailableException(false, subnet, inUseHere(wanted));
     }
     return wanted;
   }

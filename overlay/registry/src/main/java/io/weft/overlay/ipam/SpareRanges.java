@@ -2,6 +2,7 @@ package io.weft.overlay.ipam;
 
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
+import java.math.BigInteger;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +11,9 @@ import java.util.stream.Stream;
 
 /** Chooses which part of its blocks a host gives to another host. */
 public final class SpareRanges {
+  /** Larger ranges, which only IPv6 has, count as this many addresses, so that sums fit a long. */
+  private static final BigInteger PLENTY = BigInteger.ONE.shiftLeft(IpAddress.IPV4_BITS);
+
   private SpareRanges() {}
 
   /** The fewest prefixes that cover a block except for one part of it. */
@@ -43,7 +47,7 @@ public final class SpareRanges {
                     : Optional.of(range));
   }
 
-  /** How many addresses of these IPv4 blocks can still be assigned. */
+  /** How many addresses of these blocks can still be assigned. */
   public static long free(IpPrefix subnet, List<IpPrefix> blocks, SortedSet<IpAddress> taken) {
     return blocks.stream()
         .flatMap(block -> unused(block, taken))
@@ -57,7 +61,7 @@ public final class SpareRanges {
   }
 
   private static long capacity(IpPrefix subnet, IpPrefix range) {
-    return LocalAddresses.capacity(subnet, range).longValueExact();
+    return LocalAddresses.capacity(subnet, range).min(PLENTY).longValueExact();
   }
 
   private static Stream<IpPrefix> unused(IpPrefix block, SortedSet<IpAddress> taken) {

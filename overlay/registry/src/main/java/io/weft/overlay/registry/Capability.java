@@ -59,6 +59,7 @@ public enum Capability {
   TOKEN_EVICTION(5, "replacing a used-up join token"),
   KIND_UPDATES(5, "changing whether a network is internal"),
 
+  ADDRESS_RANGES(6, "an IP range or auxiliary address"),
   HIDDEN_ADDRESSES(6, "docker-interfaces 'hidden'");
 
   private final int level;

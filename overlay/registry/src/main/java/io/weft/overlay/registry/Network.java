@@ -2,8 +2,12 @@ package io.weft.overlay.registry;
 
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.ipam.LocalAddresses;
+import io.weft.overlay.ipam.SpareRanges;
 import io.weft.vxlan.desired.Bandwidth;
+import java.math.BigInteger;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param composeKey its key in the Compose file that created it, or empty
  * @param labelServices whether its endpoints' labels may define services
  * @param bandwidth the limits of each endpoint that has no bandwidth label
+ * @param ranges the limits on dynamic addresses
  */
 public record Network(
     String name,
@@ -36,7 +41,8 @@ public record Network(
     boolean labelServices,
     DockerInterfaces dockerInterfaces,
     ComposeOrigin composeOrigin,
-    Bandwidth bandwidth) {
+    Bandwidth bandwidth,
+    AddressRanges ranges) {
 
   /** A network that Compose did not create. */
   public Network(
@@ -65,7 +71,8 @@ public record Network(
         false,
         DockerInterfaces.TWO,
         ComposeOrigin.NONE,
-        Bandwidth.UNLIMITED);
+        Bandwidth.UNLIMITED,
+        AddressRanges.NONE);
   }
 
   /** An overlay network. */
@@ -115,17 +122,75 @@ public record Network(
         newKind == kind && interfaces == dockerInterfaces && limits.equals(bandwidth)
             ? composeOrigin
             : composeOrigin.withoutHash(),
-        limits);
+        limits,
+        ranges);
   }
 
-  /** Whether all of the block lies in the reserved part. */
+  /** The IPv4 subnet, followed by the IPv6 subnet if there is one. */
+  public List<IpPrefix> subnets() {
+    return subnet6 == null ? List.of(subnet) : List.of(subnet, subnet6);
+  }
+
+  /** The subnet of this address's family, or null. */
+  public @Nullable IpPrefix subnetFor(IpAddress address) {
+    return address.isIpv6() ? subnet6 : subnet;
+  }
+
+  /** Whether any address is reserved. */
+  public boolean hasReserved() {
+    return reserved != null || !ranges.isEmpty();
+  }
+
+  /** Whether the block lies in one of the {@link #reservedRanges}. */
   public boolean reserves(IpPrefix block) {
-    return reserved != null && reserved.contains(block);
+    if (reserved != null && reserved.contains(block)) {
+      return true;
+    }
+    IpPrefix whole = ranges.isEmpty() ? null : subnetFor(block.ip());
+    return whole != null
+        && whole.contains(block)
+        && (!ranges.within(whole).overlaps(block)
+            || (block.length() == block.ip().bits() && ranges.isAuxiliary(block.ip())));
   }
 
-  /** Whether the address lies in the reserved part. */
+  /** Whether the address is assigned only on request, and then leased singly. */
   public boolean reserves(IpAddress address) {
-    return reserved != null && reserved.contains(address);
+    return hasReserved() && reserves(new IpPrefix(address, address.bits()));
+  }
+
+  /** The reserved parts of both subnets. They may overlap. */
+  public List<IpPrefix> reservedRanges() {
+    List<IpPrefix> parts = new ArrayList<>();
+    if (reserved != null) {
+      parts.add(reserved);
+    }
+    subnets().forEach(whole -> parts.addAll(SpareRanges.without(whole, ranges.within(whole))));
+    ranges.auxiliary().forEach(one -> parts.add(new IpPrefix(one.address(), one.address().bits())));
+    return parts;
+  }
+
+  /** The fewest prefixes that cover the dynamic addresses of one of the subnets. */
+  public List<IpPrefix> dynamicRanges(IpPrefix whole) {
+    List<IpPrefix> left = List.of(whole);
+    for (IpPrefix part : reservedRanges()) {
+      left = left.stream().flatMap(range -> SpareRanges.without(range, part).stream()).toList();
+    }
+    return left;
+  }
+
+  /** How many dynamic addresses one of the subnets has. */
+  public BigInteger dynamicCapacity(IpPrefix whole) {
+    return dynamicRanges(whole).stream()
+        .map(range -> LocalAddresses.capacity(whole, range))
+        .reduce(BigInteger.ZERO, BigInteger::add);
+  }
+
+  /**
+   * Whether hosts may hold parts of this family's blocks. IPv6 blocks are split only in a network
+   * with {@link #ranges}, where they can be small enough to fill.
+   */
+  public boolean splitsBlocks(boolean ipv6) {
+    return !ipv6 || !ranges.isEmpty();
   }
 
   /**
@@ -143,7 +208,9 @@ public record Network(
     return range != null
         && range.contains(block)
         && leasedWith(block.base()).equals(block)
-        && (reserved == null || reserves(block) || !reserved.overlaps(block));
+        && (!hasReserved()
+            || reserves(block)
+            || reservedRanges().stream().noneMatch(block::overlaps));
   }
 
   /** Pairs each address with the prefix length of its subnet. */

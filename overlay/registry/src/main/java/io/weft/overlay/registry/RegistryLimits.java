@@ -50,6 +50,9 @@ public final class RegistryLimits {
   /** Prefix length of the smallest IPv4 subnet. */
   public static final int MAX_SUBNET_LENGTH = 28;
 
+  /** The limit on a network's auxiliary addresses. */
+  public static final int MAX_AUXILIARY_ADDRESSES = 256;
+
   public static final int MAX_NETWORKS = 16_384;
 
   public static final int MAX_SERVICES = 4096;

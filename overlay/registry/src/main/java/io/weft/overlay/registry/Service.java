@@ -52,12 +52,16 @@ public record Service(
     return new BackendSetting(endpointId, 0, false);
   }
 
-  /** A network's virtual addresses. An IPv6 one takes its whole block, as those are never split. */
+  /** A network's virtual addresses. One in a block that is never split takes the whole block. */
   public static List<IpPrefix> virtualAddresses(Collection<Service> services, Network network) {
     return services.stream()
         .filter(service -> service.isBalanced() && service.network().equals(network.name()))
         .flatMap(service -> service.addresses().stream())
-        .map(ip -> ip.isIpv6() ? network.leasedWith(ip) : new IpPrefix(ip, ip.bits()))
+        .map(
+            ip ->
+                network.splitsBlocks(ip.isIpv6())
+                    ? new IpPrefix(ip, ip.bits())
+                    : network.leasedWith(ip))
         .distinct()
         .toList();
   }

@@ -3,6 +3,9 @@ package io.weft.overlay.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.format.ServiceOptions;
+import io.weft.overlay.registry.cluster.ClusterCommands.RaiseFeatureLevel;
 import io.weft.overlay.registry.hosts.HostCommands.FenceHost;
 import io.weft.overlay.registry.hosts.HostCommands.RegisterHost;
 import io.weft.overlay.registry.hosts.HostCommands.ReleaseHost;
@@ -16,12 +19,14 @@ import io.weft.overlay.registry.keys.KeyCommands.RemoveGossipKey;
 import io.weft.overlay.registry.keys.KeyCommands.UseGossipKey;
 import io.weft.overlay.registry.leases.LeaseCommands.LeaseAddress;
 import io.weft.overlay.registry.leases.LeaseCommands.LeaseBlock;
+import io.weft.overlay.registry.leases.LeaseCommands.LeaseBlockAt;
 import io.weft.overlay.registry.machine.RegistryCodec;
 import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.networks.NetworkCommands.RemoveNetwork;
 import io.weft.overlay.registry.services.ServiceCommands.CreateService;
 import io.weft.overlay.registry.services.ServiceCommands.RemoveService;
+import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.registry.voters.VoterCommands.SetVoterPolicy;
 import io.weft.overlay.registry.voters.VoterCommands.SetWantedVoters;
@@ -30,6 +35,7 @@ import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -37,6 +43,18 @@ import java.util.TreeMap;
 class RegistryPropertyTest {
   private static final int HOSTS = 6;
   private static final IpAddress RESERVED = IpAddress.parse("10.99.64.0");
+  private static final CreateNetwork RANGED =
+      new CreateNetwork("r", Commands.block("10.98.0.0/16"), Commands.block("fd00:8::/64"), 0, 0, 0)
+          .withRanges(
+              new AddressRanges(
+                  Commands.block("10.98.8.0/29"),
+                  Commands.block("fd00:8::800/125"),
+                  List.of(
+                      new AddressRanges.Auxiliary("a", IpAddress.parse("10.98.8.7")),
+                      new AddressRanges.Auxiliary("a", IpAddress.parse("fd00:8::801")))));
+  private static final ServiceSpec BALANCED =
+      ServiceOptions.parse(
+          new LabelSelector(new TreeMap<>(Map.of("app", "web"))), Map.of("ports", "80"));
 
   /** A command, the time that passes before it, and the key that it may share with another. */
   record Step(RegistryCommand command, long passesMillis, int key) {}
@@ -62,6 +80,7 @@ class RegistryPropertyTest {
         s ->
             new LeaseAddress(
                 "b", Commands.host(hosts.next(s)), RESERVED.plus(Gen.ints(0, 4).next(s)));
+    Gen<RegistryCommand> ranged = ranged(hosts);
     Gen<RegistryCommand> departures =
         Gen.oneOf(
             hosts.map(h -> new RegisterHost(Commands.host(h), "h" + h)),
@@ -87,6 +106,7 @@ class RegistryPropertyTest {
             creates.weight(1),
             reserving.weight(1),
             addresses.weight(3),
+            ranged.weight(8),
             others.weight(2));
     // Mostly little, and now and then just short of a quarantine, or just over one.
     long quarantine = Commands.QUARANTINE_MILLIS;
@@ -98,6 +118,60 @@ class RegistryPropertyTest {
             Gen.longs(-2_000, 0).weight(1));
     Gen<Step> steps = s -> new Step(commands.next(s), passes.next(s), Gen.ints(1, 2_000).next(s));
     return steps.lists(0, 60);
+  }
+
+  /** Commands for a dual-stack network with small IP ranges in the middle of its subnets. */
+  private static Gen<RegistryCommand> ranged(Gen<Integer> hosts) {
+    Gen<IpPrefix> subnets = Gen.of(RANGED.subnet(), RANGED.subnet6());
+    // From just below a range to just above it.
+    Gen<IpAddress> near =
+        s -> RANGED.ranges().within(subnets.next(s)).base().plus(Gen.ints(-2, 9).next(s));
+    return Gen.oneOf(
+        Gen.of(RANGED),
+        s ->
+            new LeaseBlock(
+                "r",
+                Commands.host(hosts.next(s)),
+                List.of(),
+                Gen.booleans().next(s),
+                subnets.next(s)),
+        s -> new LeaseBlock("r", Commands.host(hosts.next(s)), List.of(), true),
+        s -> new LeaseAddress("r", Commands.host(hosts.next(s)), near.next(s)),
+        s -> new LeaseBlockAt("r", Commands.host(hosts.next(s)), near.next(s)),
+        hosts.map(h -> new CreateService("s" + h, "r", null, BALANCED)));
+  }
+
+  @PropertyTest(tries = 300)
+  void blocks_and_services_stay_in_the_ip_range_and_skip_auxiliary_addresses(Inputs inputs) {
+    List<Step> steps = inputs.get("steps", steps());
+    Commands commands = started();
+    assertThat(commands.refused(RANGED).message()).contains("requires feature level 6");
+    raise(commands);
+    String id = commands.network(RANGED).id();
+    AddressRanges ranges = RANGED.ranges();
+    for (Step step : steps) {
+      run(commands, step);
+      List<IpPrefix> dynamic = new ArrayList<>();
+      commands.state.services().stream()
+          .filter(service -> service.network().equals("r"))
+          .forEach(s -> s.addresses().forEach(ip -> dynamic.add(new IpPrefix(ip, ip.bits()))));
+      for (Lease lease : commands.state.leases()) {
+        if (lease.networkId().equals(id)) {
+          assertThat(dynamic).noneMatch(lease.block()::overlaps);
+          if (lease.block().length() < lease.block().ip().bits()) {
+            dynamic.add(lease.block());
+          }
+        }
+      }
+      assertThat(dynamic)
+          .allMatch(block -> ranges.within(block).contains(block))
+          .noneMatch(
+              block -> ranges.auxiliary().stream().anyMatch(a -> block.contains(a.address())));
+    }
+  }
+
+  private static void raise(Commands commands) {
+    commands.done(RaiseFeatureLevel.to(FeatureLevel.SUPPORTED, commands.state));
   }
 
   /** Commands of rotations, in any order and for any epoch near the present one. */
@@ -199,6 +273,10 @@ class RegistryPropertyTest {
     int cut = inputs.get("cut", cuts());
     Commands original = started();
     Commands restored = started();
+    if (inputs.get("newest level", Gen.booleans())) {
+      raise(original);
+      raise(restored);
+    }
     for (int i = 0; i < steps.size(); i++) {
       if (i == Math.min(cut, steps.size() - 1)) {
         restored.state = RegistryState.restore(restored.state.snapshot());

@@ -17,6 +17,7 @@ import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
+import java.math.BigInteger;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -82,15 +83,16 @@ final class LeaseAttempt {
       reply.refused(refusal);
       return;
     }
-    List<Lease> leases = view.leases().stream().filter(this::isInTheWay).toList();
-    if (wanted == null ? !coverSubnet(leases) : leases.stream().noneMatch(this::canBeAsked)) {
+    IpPrefix contested = needed().filter(this::isLeasedAway).findFirst().orElse(null);
+    if (contested == null) {
       reply.refused(refusal);
       return;
     }
+    List<Lease> leases = leasesIn(contested);
     List<Lease> untried =
         leases.stream().filter(this::canBeAsked).filter(l -> !tried.contains(l)).toList();
     if (untried.isEmpty()) {
-      reply.refused(new Refusal(Refusal.Kind.REFUSED, explain(leases)));
+      reply.refused(new Refusal(Refusal.Kind.REFUSED, explain(contested, leases)));
     } else if (cluster.context().now() >= deadlineNanos) {
       reply.refused(
           new Refusal(
@@ -98,15 +100,15 @@ final class LeaseAttempt {
               "network '%s' is nearly full, and no host gave up an address in time; try again"
                   .formatted(network.name())));
     } else {
-      ask(roomiest(untried), untried);
+      ask(roomiest(contested, untried), contested, untried);
     }
   }
 
-  private void ask(NodeId holder, List<Lease> untried) {
+  private void ask(NodeId holder, IpPrefix contested, List<Lease> untried) {
     exchange.ask(
         holder,
         network,
-        wanted,
+        contested,
         outcome -> {
           if (outcome != RangeExchange.Outcome.RETURNED) {
             untried.stream().filter(l -> l.holder().equals(holder)).forEach(tried::add);
@@ -120,11 +122,32 @@ final class LeaseAttempt {
         });
   }
 
-  private boolean isInTheWay(Lease lease) {
-    return lease.networkId().equals(network.id())
-        && !lease.block().isIpv6()
-        && !network.reserves(lease.block())
-        && (wanted == null || lease.block().contains(wanted));
+  /** The address that the command needs, or the subnets in which it needs any address. */
+  private Stream<IpPrefix> needed() {
+    Stream<IpPrefix> needed;
+    if (wanted != null) {
+      needed = Stream.of(new IpPrefix(wanted, wanted.bits()));
+    } else if (command instanceof LeaseCommands.LeaseBlock block && block.subnet() != null) {
+      needed = Stream.of(block.subnet());
+    } else {
+      needed = network.subnets().stream();
+    }
+    return needed.filter(range -> network.splitsBlocks(range.isIpv6()));
+  }
+
+  private boolean isLeasedAway(IpPrefix needed) {
+    List<Lease> leases = leasesIn(needed);
+    return wanted == null ? cover(needed, leases) : leases.stream().anyMatch(this::canBeAsked);
+  }
+
+  private List<Lease> leasesIn(IpPrefix range) {
+    return cluster.replica().view().leases().stream()
+        .filter(
+            lease ->
+                lease.networkId().equals(network.id())
+                    && !network.reserves(lease.block())
+                    && lease.block().overlaps(range))
+        .toList();
   }
 
   private boolean canBeAsked(Lease lease) {
@@ -133,30 +156,30 @@ final class LeaseAttempt {
             || !lease.holder().equals(cluster.context().self));
   }
 
-  private boolean coverSubnet(List<Lease> leases) {
+  /** Whether these leases and the services have all of the subnet's dynamic addresses. */
+  private boolean cover(IpPrefix subnet, List<Lease> leases) {
     long virtual =
         cluster.replica().view().virtualAddresses(network).stream()
-            .filter(ip -> !ip.isIpv6() && !network.reserves(ip))
+            .filter(ip -> subnet.contains(ip) && !network.reserves(ip))
             .count();
-    return virtual
-            + Stream.concat(
-                    leases.stream().map(Lease::block), Stream.ofNullable(network.reserved()))
-                .mapToLong(this::capacity)
-                .sum()
-        == capacity(network.subnet());
-  }
-
-  private long capacity(IpPrefix range) {
-    return LocalAddresses.capacity(network.subnet(), range).longValueExact();
+    return leases.stream()
+        .map(lease -> LocalAddresses.capacity(subnet, lease.block()))
+        .reduce(BigInteger.valueOf(virtual), BigInteger::add)
+        .equals(network.dynamicCapacity(subnet));
   }
 
   /**
    * The holder with the most free addresses. This is an estimate from gossip, since only the holder
    * knows what it has allocated.
    */
-  private NodeId roomiest(List<Lease> leases) {
-    Map<NodeId, Long> room = new TreeMap<>();
-    leases.forEach(lease -> room.merge(lease.holder(), capacity(lease.block()), Long::sum));
+  private NodeId roomiest(IpPrefix contested, List<Lease> leases) {
+    Map<NodeId, Double> room = new TreeMap<>();
+    leases.forEach(
+        lease ->
+            room.merge(
+                lease.holder(),
+                LocalAddresses.capacity(contested, lease.block()).doubleValue(),
+                Double::sum));
     cluster
         .directory()
         .endpoints()
@@ -168,16 +191,18 @@ final class LeaseAttempt {
                     host,
                     (_, size) ->
                         size
-                            - endpoints.values().stream()
-                                .filter(e -> e.networkId().equals(network.id()))
-                                .count()));
+                            - (double)
+                                endpoints.values().stream()
+                                    .filter(e -> e.networkId().equals(network.id()))
+                                    .count()));
     return Collections.max(room.entrySet(), Map.Entry.comparingByValue()).getKey();
   }
 
-  private String explain(List<Lease> leases) {
+  private String explain(IpPrefix contested, List<Lease> leases) {
     String subject =
         wanted == null
-            ? "network '%s' has no free address in %s".formatted(network.name(), network.subnet())
+            ? "network '%s' has no free address in %s"
+                .formatted(network.name(), network.ranges().within(contested))
             : wanted + " is not available";
     if (busy != null) {
       return "%s: host %s cannot give up addresses right now; try again, or see 'weft status' there"
@@ -201,7 +226,9 @@ final class LeaseAttempt {
             .map(l -> Math.ceilDiv(l.reusableAtMillis() - now, 1000))
             .min(Comparator.naturalOrder())
             .map("; retry in %d s, when a departed host's block leaves quarantine"::formatted)
-            .orElse("; detach an endpoint, or create a network with a larger --subnet");
+            .orElse(
+                "; detach an endpoint, or create a network with a larger "
+                    + (network.ranges().isEmpty() ? "--subnet" : "IP range"));
   }
 
   private String nameOf(NodeId host) {

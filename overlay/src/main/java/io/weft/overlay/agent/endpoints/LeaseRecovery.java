@@ -176,7 +176,7 @@ public final class LeaseRecovery implements Controller {
       if (!mayComeFree(network.id(), range)) {
         giveUp(network, range);
       }
-    } else if (range.length() == IpAddress.IPV4_BITS) {
+    } else if (range.length() == range.ip().bits()) {
       replica
           .view()
           .leaseAt(network.id(), range.base())
@@ -185,7 +185,7 @@ public final class LeaseRecovery implements Controller {
                   exchange.ask(
                       lease.holder(),
                       network,
-                      range.base(),
+                      range,
                       outcome -> {
                         if (outcome == RangeExchange.Outcome.NONE_FREE
                             || (outcome == RangeExchange.Outcome.NO_RESPONSE
@@ -204,7 +204,7 @@ public final class LeaseRecovery implements Controller {
     RegistryView view = replica.view();
     return view.isRecovering()
         && view.supports(Capability.RANGE_RETURNS)
-        && !range.isIpv6()
+        && network.splitsBlocks(range.isIpv6())
         && !network.reserves(range);
   }
 
@@ -272,7 +272,8 @@ public final class LeaseRecovery implements Controller {
     return Optional.of(new IpPrefix(ip, ip.bits()))
         .filter(
             one ->
-                network.subnet().contains(one)
+                network.overlaps(one)
+                    && network.splitsBlocks(ip.isIpv6())
                     && replica.view().supports(Capability.RANGE_RETURNS));
   }
 

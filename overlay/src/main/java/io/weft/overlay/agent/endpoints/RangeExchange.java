@@ -2,6 +2,7 @@ package io.weft.overlay.agent.endpoints;
 
 import com.google.protobuf.ByteString;
 import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostInput;
@@ -33,9 +34,8 @@ public final class RangeExchange implements Controller {
     NO_RESPONSE
   }
 
-  /** A peer wants this address, or with null any. */
-  record Requested(Network network, @Nullable IpAddress wanted, Reply<Boolean> reply)
-      implements Signal {}
+  /** A peer wants one address, or any part of one of the subnets. */
+  record Requested(Network network, IpPrefix wanted, Reply<Boolean> reply) implements Signal {}
 
   /** Creates a load-balanced service, asking hosts for its address if that is leased. */
   public record ClaimForService(
@@ -68,7 +68,7 @@ public final class RangeExchange implements Controller {
             () -> cluster.proposer().submit(c.command(), c.reply()));
   }
 
-  void ask(NodeId holder, Network network, @Nullable IpAddress wanted, Consumer<Outcome> then) {
+  void ask(NodeId holder, Network network, IpPrefix wanted, Consumer<Outcome> then) {
     if (holder.equals(cluster.context().self)) {
       Reply<Boolean> reply =
           Reply.of(
@@ -78,8 +78,10 @@ public final class RangeExchange implements Controller {
       return;
     }
     var request = RangeRequest.newBuilder().setNetworkId(network.id());
-    if (wanted != null) {
-      request.setIp(ByteString.copyFrom(wanted.toBytes()));
+    if (network.subnets().contains(wanted)) {
+      request.setIpv6(wanted.isIpv6());
+    } else {
+      request.setIp(ByteString.copyFrom(wanted.ip().toBytes()));
     }
     rpc.call(
         holder,
@@ -98,9 +100,9 @@ public final class RangeExchange implements Controller {
   private void requested(NodeId peer, RangeRequest request) {
     RegistryView view = cluster.replica().view();
     Network network = view.networkById(request.getNetworkId()).orElse(null);
-    byte[] ip = request.getIp().toByteArray();
+    IpPrefix wanted = network == null ? null : wanted(network, request);
     if (network == null
-        || (ip.length != 0 && ip.length != IpAddress.IPV4_BITS / Byte.SIZE)
+        || wanted == null
         || view.host(peer).filter(host -> host.state() == HostState.ACTIVE).isEmpty()) {
       cluster.context().reject("INVALID_RANGE_REQUEST");
       return;
@@ -119,9 +121,18 @@ public final class RangeExchange implements Controller {
             _ ->
                 rpc.send(
                     peer, RegistryMessage.newBuilder().setRangeResponse(response.setBusy(true))));
-    cluster
-        .context()
-        .bus
-        .publish(new Requested(network, ip.length == 0 ? null : IpAddress.ofBytes(ip), reply));
+    cluster.context().bus.publish(new Requested(network, wanted, reply));
+  }
+
+  /** What the request is for, or null if it is malformed. */
+  private static @Nullable IpPrefix wanted(Network network, RangeRequest request) {
+    int bits = request.getIp().size() * Byte.SIZE;
+    if (bits == 0) {
+      return request.getIpv6() ? network.subnet6() : network.subnet();
+    }
+    return network.subnets().stream()
+            .anyMatch(s -> s.ip().bits() == bits && network.splitsBlocks(s.isIpv6()))
+        ? new IpPrefix(IpAddress.ofBytes(request.getIp().toByteArray()), bits)
+        : null;
   }
 }

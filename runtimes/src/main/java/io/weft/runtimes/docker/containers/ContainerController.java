@@ -146,8 +146,8 @@ public final class ContainerController {
       Bindings.Binding binding = bindings.all().get(network.id());
       if ((binding != null && !binding.placeholders().isEmpty())
           || (network.usesWeftIpam()
-              && network.ranges().stream()
-                  .anyMatch(range -> ips.stream().anyMatch(range::contains)))) {
+              && network.subnets().stream()
+                  .anyMatch(subnet -> ips.stream().anyMatch(subnet::contains)))) {
         listed.addAll(engine.endpoints(network.id(), Engine.TIMEOUT_MILLIS));
       }
     }

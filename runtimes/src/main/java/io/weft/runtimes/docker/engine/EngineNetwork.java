@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.registry.AddressRanges;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ public record EngineNetwork(JsonNode json) {
   static final String NETWORK_OPTION = "network";
 
   private static final String MIRROR_LABEL = "io.weft.mirror";
+  private static final String AUXILIARY = "AuxiliaryAddresses";
 
   /** The request that makes a Weft network appear in an engine. */
   public static JsonNode mirrorOf(Network network) {
@@ -33,7 +35,19 @@ public record EngineNetwork(JsonNode json) {
     for (IpPrefix subnet : subnetsOf(network)) {
       // Docker insists on a gateway. It is unused, so it gets the address that no endpoint can
       // have.
-      config.addObject().put("Subnet", subnet.toString()).put("Gateway", subnet.base().toString());
+      ObjectNode family =
+          config
+              .addObject()
+              .put("Subnet", subnet.toString())
+              .put("Gateway", subnet.base().toString());
+      IpPrefix range = network.ranges().within(subnet);
+      if (!range.equals(subnet)) {
+        family.put("IPRange", range.toString());
+      }
+      network
+          .ranges()
+          .auxiliaryTexts(subnet.isIpv6())
+          .forEach((name, ip) -> family.withObjectProperty(AUXILIARY).put(name, ip));
     }
     return spec;
   }
@@ -52,8 +66,7 @@ public record EngineNetwork(JsonNode json) {
   }
 
   public static List<IpPrefix> subnetsOf(Network network) {
-    IpPrefix subnet6 = network.subnet6();
-    return subnet6 == null ? List.of(network.subnet()) : List.of(network.subnet(), subnet6);
+    return network.subnets();
   }
 
   public String id() {
@@ -107,25 +120,70 @@ public record EngineNetwork(JsonNode json) {
 
   /** The address ranges that the network allocates from, IPv4 first. */
   public List<IpPrefix> ranges() {
+    return families().stream().map(EngineNetwork::range).toList();
+  }
+
+  /** The Weft network's subnets, IPv4 first. A pool covers only the ranges. */
+  public List<IpPrefix> subnets() {
+    return kind() == NetworkKind.POOL
+        ? ranges()
+        : families().stream().map(EngineNetwork::subnet).toList();
+  }
+
+  /** The Weft network's limits on dynamic addresses. A pool has none. */
+  public AddressRanges addressRanges() {
+    if (kind() == NetworkKind.POOL) {
+      return AddressRanges.NONE;
+    }
+    IpPrefix range = null;
+    IpPrefix range6 = null;
+    List<AddressRanges.Auxiliary> auxiliary = new ArrayList<>();
+    for (JsonNode family : families()) {
+      IpPrefix part = range(family).equals(subnet(family)) ? null : range(family);
+      if (subnet(family).isIpv6()) {
+        range6 = part;
+      } else {
+        range = part;
+      }
+      family
+          .path(AUXILIARY)
+          .forEachEntry(
+              (name, ip) ->
+                  auxiliary.add(new AddressRanges.Auxiliary(name, Pool.address(ip.asText()))));
+    }
+    return new AddressRanges(range, range6, auxiliary);
+  }
+
+  private List<JsonNode> families() {
     return json.at("/IPAM/Config")
         .valueStream()
-        .map(c -> c.path(c.path("IPRange").asText("").isEmpty() ? "Subnet" : "IPRange").asText())
-        .map(Pool::cidr)
-        .filter(range -> !range.isIpv6() || json.path("EnableIPv6").asBoolean())
-        .sorted(Comparator.comparing(IpPrefix::isIpv6))
+        .filter(family -> !range(family).isIpv6() || json.path("EnableIPv6").asBoolean())
+        .sorted(Comparator.comparing(family -> range(family).isIpv6()))
         .toList();
+  }
+
+  private static IpPrefix subnet(JsonNode family) {
+    return Pool.cidr(family.path("Subnet").asText());
+  }
+
+  private static IpPrefix range(JsonNode family) {
+    String given = family.path("IPRange").asText("");
+    return given.isEmpty() ? subnet(family) : Pool.cidr(given);
   }
 
   /** Gateways and auxiliary addresses, which no container may get. */
   public List<IpAddress> excluded() {
     List<IpAddress> excluded = new ArrayList<>();
-    for (JsonNode config : json.at("/IPAM/Config")) {
-      String gateway = config.path("Gateway").asText("");
-      excluded.add(
-          gateway.isEmpty()
-              ? Pool.defaultGateway(Pool.cidr(config.path("Subnet").asText()))
-              : Pool.address(gateway));
-      config.path("AuxiliaryAddresses").forEach(ip -> excluded.add(Pool.address(ip.asText())));
+    for (JsonNode family : json.at("/IPAM/Config")) {
+      String gateway = family.path("Gateway").asText("");
+      IpAddress usual = Pool.defaultGateway(subnet(family));
+      if (!gateway.isEmpty()) {
+        excluded.add(Pool.address(gateway));
+      } else if (kind() == NetworkKind.POOL || range(family).contains(usual)) {
+        // A bridge takes its gateway from the range, so a file may fix this address outside it.
+        excluded.add(usual);
+      }
+      family.path(AUXILIARY).forEach(ip -> excluded.add(Pool.address(ip.asText())));
     }
     return excluded;
   }

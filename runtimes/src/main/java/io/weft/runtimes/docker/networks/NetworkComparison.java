@@ -4,6 +4,7 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.input.BitRate;
+import io.weft.overlay.registry.AddressRanges;
 import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
@@ -79,7 +80,7 @@ record NetworkComparison(EngineNetwork docker, Network network) {
 
   private List<Difference> subnets(Predicate<IpPrefix> automatic) {
     List<Difference> found = new ArrayList<>();
-    for (IpPrefix range : docker.ranges()) {
+    for (IpPrefix range : docker.subnets()) {
       IpPrefix actual = range.isIpv6() ? network.subnet6() : network.subnet();
       // Other drivers route by Docker's subnet, so only Weft's can work with a placeholder.
       boolean any = docker.kind() != NetworkKind.POOL && automatic.test(range);
@@ -89,6 +90,24 @@ record NetworkComparison(EngineNetwork docker, Network network) {
       }
     }
     return found;
+  }
+
+  private List<Difference> ranges() {
+    AddressRanges wanted = docker.addressRanges();
+    AddressRanges actual = network.ranges();
+    return List.of(
+        fixed("ip_range", wanted.range(), actual.range()),
+        fixed("the IPv6 ip_range", wanted.range6(), actual.range6()),
+        fixed("aux_addresses", wanted.auxiliary(), actual.auxiliary()));
+  }
+
+  private static Difference fixed(
+      String setting, @Nullable Object wanted, @Nullable Object actual) {
+    return new Difference(
+        setting,
+        Objects.requireNonNullElse(wanted, "unset"),
+        Objects.requireNonNullElse(actual, "unset"),
+        "");
   }
 
   private List<Difference> options() {
@@ -119,6 +138,9 @@ record NetworkComparison(EngineNetwork docker, Network network) {
               Objects.requireNonNullElse(given.reserve(), "unset"),
               network.reserved(),
               ""));
+    }
+    if (defines || !docker.addressRanges().isEmpty()) {
+      all.addAll(ranges());
     }
     if (given.vni() != 0) {
       all.add(new Difference("vni", given.vni(), network.vni(), ""));

@@ -168,7 +168,8 @@ public final class NetworkController {
               .filter(
                   n ->
                       n.kind() != NetworkKind.POOL
-                          && EngineNetwork.subnetsOf(n).equals(docker.ranges()));
+                          && n.subnets().equals(docker.subnets())
+                          && n.ranges().equals(docker.addressRanges()));
       if (network.isPresent()) {
         bindings.set(
             docker.id(),
@@ -179,7 +180,7 @@ public final class NetworkController {
     if (binding != null) { // never rebound: its containers would share addresses with a new network
       bindings.fillKind(docker.id(), docker.kind());
       return networkOf(binding)
-          .filter(n -> docker.ranges().contains(n.subnet()) || !binding.placeholders().isEmpty())
+          .filter(n -> docker.subnets().contains(n.subnet()) || !binding.placeholders().isEmpty())
           .isPresent();
     }
     // The list is stale if the network was deleted during this pass.
@@ -236,7 +237,16 @@ public final class NetworkController {
         .filter(b -> pool.isAutomatic() && b.placeholders().contains(pool.range()))
         .findFirst()
         .map(this::networkOf)
-        .orElseGet(() -> withSubnet(pool.range()));
+        .orElseGet(() -> withRange(pool));
+  }
+
+  /** The network whose subnet is the pool's range, or that has the pool's subnet and range. */
+  public Optional<Network> withRange(Pool pool) {
+    return withSubnet(pool.range())
+        .or(
+            () ->
+                withSubnet(pool.subnet())
+                    .filter(n -> n.ranges().within(pool.subnet()).equals(pool.range())));
   }
 
   public Optional<Network> named(String name) {

@@ -68,7 +68,7 @@ public final class PendingNetworks {
 
   /** Forgets the pool request that the agent's own mirror caused. */
   void mirrored(IpPrefix subnet) {
-    finishOne(pool -> !pool.isAutomatic() && pool.range().equals(subnet));
+    finishOne(pool -> !pool.isAutomatic() && pool.subnet().equals(subnet));
   }
 
   /** Forgets the creations that have expired, or whose networks are new in the engine's list. */

@@ -4,6 +4,7 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.registry.AddressRanges;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.ComposeOrigin;
@@ -53,7 +54,7 @@ public record UserNetworks(ControlPlane control, AutomaticSubnets subnets) {
   }
 
   private static Binding binding(EngineNetwork docker, Network network, boolean creator) {
-    List<IpPrefix> placeholders = new ArrayList<>(docker.ranges());
+    List<IpPrefix> placeholders = new ArrayList<>(docker.subnets());
     placeholders.removeAll(EngineNetwork.subnetsOf(network));
     return new Binding(
         network.id(),
@@ -65,7 +66,7 @@ public record UserNetworks(ControlPlane control, AutomaticSubnets subnets) {
   }
 
   private Binding findOrCreate(EngineNetwork docker) {
-    List<IpPrefix> ranges = docker.ranges();
+    List<IpPrefix> ranges = docker.subnets();
     if (ranges.size() > 2 || ranges.stream().filter(r -> !r.isIpv6()).count() != 1) {
       throw new ApiException(
           ErrorKind.USAGE,
@@ -96,6 +97,7 @@ public record UserNetworks(ControlPlane control, AutomaticSubnets subnets) {
             && control.registry(view -> view.supports(Capability.COMPOSE_ORIGINS));
     IpPrefix subnet =
         docker.kind() == NetworkKind.POOL ? ranges.getFirst() : subnets.settle(ranges.getFirst());
+    AddressRanges limits = docker.addressRanges();
     RegistryCommand create =
         new CreateNetwork(
                 name,
@@ -103,8 +105,11 @@ public record UserNetworks(ControlPlane control, AutomaticSubnets subnets) {
                 ranges.size() > 1 ? ranges.getLast() : null,
                 options.vni(),
                 options.mtu(),
-                options.hostBlock() != 0 ? options.hostBlock() : SubnetPool.hostBlock(subnet))
+                options.hostBlock() != 0
+                    ? options.hostBlock()
+                    : SubnetPool.hostBlock(limits.within(subnet)))
             .reserving(options.reserve())
+            .withRanges(limits)
             .withComposeKey(keepsKey ? docker.composeKey() : "")
             .withComposeOrigin(keepsOrigin ? origin : ComposeOrigin.NONE)
             .withDockerInterfaces(options.dockerInterfaces())

@@ -11,7 +11,9 @@ import io.weft.overlay.endpoint.EndpointRequest.Families;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.runtimes.docker.agent.ControlPlane;
@@ -60,6 +62,9 @@ public final class IpamDriver {
   /** Pools that no container has used, whose network the engine may still be creating. */
   private final Set<Pool> unused = ConcurrentHashMap.newKeySet();
 
+  /** The unused pools for which Weft's network driver has had no CreateNetwork yet. */
+  private final Set<Pool> creating = ConcurrentHashMap.newKeySet();
+
   public IpamDriver(
       ControlPlane control,
       Releases releases,
@@ -103,10 +108,11 @@ public final class IpamDriver {
           "%s overlaps a route of this host; pass --subnet %s to use it anyway"
               .formatted(subnet, subnet));
     }
-    if (!pool.isAutomatic() && networks.withSubnet(pool.range()).isEmpty()) {
-      checkNew(pool.range());
+    if (!pool.isAutomatic() && networks.withRange(pool).isEmpty()) {
+      checkNew(pool);
     }
     unused.add(pool);
+    creating.add(pool);
     return pool;
   }
 
@@ -114,7 +120,8 @@ public final class IpamDriver {
    * Validates a new network's range. The registry decides later; this reports the usual mistakes
    * while the user still waits.
    */
-  private void checkNew(IpPrefix range) {
+  private void checkNew(Pool pool) {
+    IpPrefix range = pool.range();
     if (range.base().toInetAddress().isAnyLocalAddress()) {
       throw new ApiException(
           ErrorKind.USAGE,
@@ -126,10 +133,31 @@ public final class IpamDriver {
     }
     int longest =
         range.isIpv6() ? RegistryLimits.MAX_SUBNET6_LENGTH : RegistryLimits.MAX_SUBNET_LENGTH;
-    if (range.length() > longest) {
+    // Only a pool's range has a minimum size, and Docker does not say which driver will use this
+    // one.
+    if (pool.subnet().length() > longest) {
       throw new ApiException(
-          ErrorKind.USAGE, "%s is too small; use a /%d or larger".formatted(range, longest));
+          ErrorKind.USAGE,
+          "%s is too small; use a /%d or larger".formatted(pool.subnet(), longest));
     }
+    Network same = networks.withSubnet(pool.subnet()).orElse(null);
+    if (same != null && same.kind() != NetworkKind.POOL && networks.withRange(pool).isEmpty()) {
+      IpPrefix actual = same.ranges().within(pool.subnet());
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "Weft network '%s' has this subnet, and differs from this Docker network (ip_range is %s, not %s); to apply the change, remove its containers on every host and run 'weft network rm %s', which also removes its policies and services"
+              .formatted(
+                  same.name(),
+                  actual.equals(pool.subnet()) ? "unset" : actual,
+                  range,
+                  same.name()));
+    }
+    if (same == null || same.ranges().isEmpty()) { // else the quorum read brought this network
+      checkFree(range);
+    }
+  }
+
+  private void checkFree(IpPrefix range) {
     for (Network other : control.registry(RegistryView::networks)) {
       if (EngineNetwork.subnetsOf(other).stream()
           .anyMatch(s -> s.overlaps(range) && !s.equals(range))) {
@@ -167,14 +195,32 @@ public final class IpamDriver {
     return Pool.automatic(subnets.offer(ipv6), randomId());
   }
 
-  /** Whether a network that is being created on this subnet has an {@code --ip-range}. */
-  boolean isNarrowed(IpPrefix subnet) {
-    return unused.stream().anyMatch(p -> p.subnet().equals(subnet) && !p.range().equals(subnet));
+  /**
+   * Finishes the checks of a new network, once it is known to use Weft's network driver. It then
+   * occupies its whole subnet, and not only its {@code --ip-range}.
+   */
+  void checkOverlay(IpPrefix subnet, boolean hasAuxiliary) {
+    creating.removeIf(pool -> pool.subnet().equals(subnet));
+    boolean narrowed =
+        unused.stream().anyMatch(p -> p.subnet().equals(subnet) && !p.range().equals(subnet));
+    if (!narrowed && !hasAuxiliary) {
+      return;
+    }
+    if (!control.registry(view -> view.supports(Capability.ADDRESS_RANGES))) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "--ip-range and --aux-address need feature level %d; upgrade every host first, or set addresses aside with the option reserve=CIDR"
+              .formatted(Capability.ADDRESS_RANGES.level()));
+    }
+    if (narrowed && networks.withSubnet(subnet).isEmpty()) {
+      checkFree(subnet);
+    }
   }
 
   public void releasePool(JsonNode request) {
     Pool pool = Pool.parse(request.path("PoolID").asText());
     unused.remove(pool);
+    creating.remove(pool);
     networks.pending().released(pool);
     if (pool.isAutomatic()) {
       subnets.withdraw(pool.range());
@@ -204,6 +250,12 @@ public final class IpamDriver {
 
   private IpAddress assign(Pool pool, @Nullable IpAddress wanted) throws IOException {
     Network network = networks.of(pool).orElse(null);
+    if (wanted != null
+        && network != null
+        && network.ranges().isAuxiliary(wanted)
+        && creating.contains(pool)) {
+      return wanted; // an --aux-address of another Docker network for this one, such as a mirror
+    }
     if (network == null || bound(network).isEmpty() || unused.contains(pool)) {
       NetworkController.Survey survey = networks.bindAll();
       Predicate<EngineNetwork> users = n -> n.usesWeftIpam() && n.ranges().contains(pool.range());
@@ -217,14 +269,17 @@ public final class IpamDriver {
               .orElseThrow(() -> survey.refusal(users));
     }
     unused.remove(pool);
+    creating.remove(pool);
     List<IpAddress> excluded = bound(network).stream().flatMap(b -> b.excluded().stream()).toList();
-    if (wanted != null && excluded.contains(wanted)) {
+    if (wanted != null && (excluded.contains(wanted) || network.ranges().isAuxiliary(wanted))) {
       throw new ApiException(
           ErrorKind.REFUSED,
           wanted + " is the network's gateway or an auxiliary address; choose another");
     }
-    if (wanted != null && !pool.isAutomatic() && !pool.range().contains(wanted)) {
-      return wanted; // outside --ip-range the user manages addresses
+    if (wanted != null
+        && !pool.isAutomatic()
+        && !network.overlaps(new IpPrefix(wanted, wanted.bits()))) {
+      return wanted; // outside a pool's --ip-range the user manages addresses
     }
     List<IpAddress> former =
         wanted != null ? List.of() : returning.formerAddresses(network, pool.range().isIpv6());
@@ -296,5 +351,6 @@ public final class IpamDriver {
   /** Forgets the unused pools, since a stopped engine is not creating any network. */
   public void engineStopped() {
     unused.clear();
+    creating.clear();
   }
 }

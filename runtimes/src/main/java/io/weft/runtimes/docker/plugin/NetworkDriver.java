@@ -108,12 +108,8 @@ public final class NetworkDriver {
     for (JsonNode family : List.of(ipv4, request.path("IPv6Data"))) {
       for (JsonNode data : family) {
         checkGateway(data);
-        if (ipam.isNarrowed(Pool.cidr(data.path("Pool").asText()))
-            || !data.path("AuxAddresses").isEmpty()) {
-          throw new ApiException(
-              ErrorKind.USAGE,
-              "--ip-range and --aux-address are not supported; set addresses aside with -o reserve=CIDR, or in Compose with 'driver_opts: {reserve: CIDR}'");
-        }
+        ipam.checkOverlay(
+            Pool.cidr(data.path("Pool").asText()), !data.path("AuxAddresses").isEmpty());
       }
     }
   }
@@ -211,14 +207,16 @@ public final class NetworkDriver {
       throw new ApiException(
           ErrorKind.USAGE, mac + " is not a unicast MAC address; choose one that starts with 02");
     }
-    for (List<EndpointRecord> host : control.read(EndpointQueries::liveEndpoints).values()) {
+    // A failed host's containers may still run, and would then share the address.
+    for (List<EndpointRecord> host : control.read(EndpointQueries::lastKnownEndpoints).values()) {
       for (EndpointRecord other : host) {
         if (other.networkId().equals(networkId)
             && other.mac().equals(mac)
             && !other.ips().equals(ips)) {
           throw new ApiException(
               ErrorKind.REFUSED,
-              "MAC address %s is in use by '%s'; choose another".formatted(mac, other.name()));
+              "MAC address %s is in use by '%s'; choose another, or run 'weft node remove' if its host is permanently lost"
+                  .formatted(mac, other.name()));
         }
       }
     }

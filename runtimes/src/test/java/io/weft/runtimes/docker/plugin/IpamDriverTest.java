@@ -31,6 +31,7 @@ class IpamDriverTest {
       value = {
         "Pool: 10.41.0.0/31 | too small",
         "Pool: 10.40.1.0/24 | overlaps Weft network 'blue'",
+        "Pool: 10.40.0.0/16, SubPool: 10.40.1.0/24 | ip_range is unset, not 10.40.1.0/24",
         "Pool: 192.0.2.0/24 | contains the host address 192.0.2.1",
         "V6: true, Options: {network: blue} | has no IPv6 subnet"
       })
@@ -86,11 +87,18 @@ class IpamDriverTest {
   @Test
   void addressesOutsideTheRangeAreLeftToTheUser() throws IOException {
     Pool pool = pool("Pool: 10.41.0.0/16, SubPool: 10.41.7.0/24");
-    assertThat(rig.ipam.isNarrowed(pool.subnet())).isTrue();
+
     rig.inDocker("lan", "macvlan", "Subnet: 10.41.0.0/16, IPRange: 10.41.7.0/24");
     assertThat(address(pool, "Address: 10.41.9.9")).isEqualTo("10.41.9.9/16");
     assertThat(held()).isEmpty();
     assertThat(address(pool, "")).startsWith("10.41.7.").endsWith("/16");
+  }
+
+  @Test
+  void anOverlayOccupiesItsWholeSubnetAndNotOnlyItsRange() throws IOException {
+    Pool pool = pool("Pool: 10.40.0.0/15, SubPool: 10.41.7.0/29");
+    assertThatThrownBy(() -> rig.ipam.checkOverlay(pool.subnet(), false))
+        .hasMessageContaining("overlaps Weft network 'blue'");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.weft.overlay.registry.codec;
 
+import io.weft.overlay.registry.AddressRanges;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CaRotation;
 import io.weft.overlay.registry.ComposeOrigin;
@@ -18,6 +19,7 @@ import io.weft.overlay.registry.proto.InstallGossipKey;
 import io.weft.overlay.registry.proto.StoreWrappedCaKey;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.Bandwidth;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -51,6 +53,9 @@ public final class StateCodec {
     if (n.reserved() != null) {
       proto.setReserved(ProtoValues.block(n.reserved()));
     }
+    if (!n.ranges().isEmpty()) {
+      proto.setRanges(ranges(n.ranges()));
+    }
     return proto.build();
   }
 
@@ -71,7 +76,34 @@ public final class StateCodec {
         n.getLabelServices(),
         dockerInterfaces(n.getDockerInterfaces()),
         new ComposeOrigin(n.getComposeProject(), n.getComposeHash()),
-        new Bandwidth(n.getIngressBandwidth(), n.getEgressBandwidth()));
+        new Bandwidth(n.getIngressBandwidth(), n.getEgressBandwidth()),
+        ranges(n.getRanges()));
+  }
+
+  public static io.weft.overlay.registry.proto.AddressRanges ranges(AddressRanges ranges) {
+    var proto = io.weft.overlay.registry.proto.AddressRanges.newBuilder();
+    if (ranges.range() != null) {
+      proto.setRange(ProtoValues.block(ranges.range()));
+    }
+    if (ranges.range6() != null) {
+      proto.setRange6(ProtoValues.block(ranges.range6()));
+    }
+    for (AddressRanges.Auxiliary one : ranges.auxiliary()) {
+      proto.addAuxiliaryBuilder().setName(one.name()).setIp(ProtoValues.ip(one.address()));
+    }
+    return proto.build();
+  }
+
+  public static AddressRanges ranges(io.weft.overlay.registry.proto.AddressRanges proto)
+      throws MalformedRegistryException {
+    List<AddressRanges.Auxiliary> auxiliary = new ArrayList<>();
+    for (var one : proto.getAuxiliaryList()) {
+      auxiliary.add(new AddressRanges.Auxiliary(one.getName(), ProtoValues.ip(one.getIp())));
+    }
+    return new AddressRanges(
+        proto.hasRange() ? ProtoValues.block(proto.getRange()) : null,
+        proto.hasRange6() ? ProtoValues.block(proto.getRange6()) : null,
+        auxiliary);
   }
 
   public static io.weft.overlay.registry.proto.DockerInterfaces dockerInterfaces(

@@ -27,12 +27,27 @@ public final class LeaseCommands {
    * Leases one block per IP family to the host, or returns those that it already holds.
    *
    * @param avoid blocks that the host has seen in use elsewhere
-   * @param additional requests one more IPv4 block
+   * @param additional requests one more IPv4 block, or one more of {@code subnet}
+   * @param subnet the only subnet to lease in; null for both
    */
-  public record LeaseBlock(String network, NodeId host, List<IpPrefix> avoid, boolean additional)
+  public record LeaseBlock(
+      String network,
+      NodeId host,
+      List<IpPrefix> avoid,
+      boolean additional,
+      @Nullable IpPrefix subnet)
       implements RegistryCommand {
     public LeaseBlock {
       avoid = List.copyOf(avoid);
+    }
+
+    public LeaseBlock(String network, NodeId host, List<IpPrefix> avoid, boolean additional) {
+      this(network, host, avoid, additional, null);
+    }
+
+    @Override
+    public Capability requirement() {
+      return subnet == null ? Capability.BASIC : Capability.ADDRESS_RANGES;
     }
 
     @Override
@@ -53,6 +68,9 @@ public final class LeaseCommands {
           .setHost(ProtoValues.node(host))
           .addAllAvoid(avoid.stream().map(ProtoValues::block).toList())
           .setAdditional(additional);
+      if (subnet != null) {
+        envelope.getLeaseBlockBuilder().setSubnet(ProtoValues.block(subnet));
+      }
     }
 
     @Override
@@ -218,7 +236,7 @@ public final class LeaseCommands {
   }
 
   /**
-   * Returns an unused IPv4 lease, or a part of one, to the pool.
+   * Returns an unused lease, or a part of one, to the pool. See {@code Network#splitsBlocks}.
    *
    * @param fence of that lease, so that a delayed copy cannot affect a later one
    */
@@ -229,8 +247,7 @@ public final class LeaseCommands {
       return lease.state() == LeaseState.LEASED
           && lease.holder().equals(host)
           && lease.fence() == fence
-          && lease.block().contains(range)
-          && !range.isIpv6();
+          && lease.block().contains(range);
     }
 
     @Override
@@ -312,7 +329,8 @@ public final class LeaseCommands {
         c.getNetwork(),
         ProtoValues.node(c.getHost()),
         ProtoValues.blocks(c.getAvoidList()),
-        c.getAdditional());
+        c.getAdditional(),
+        c.hasSubnet() ? ProtoValues.block(c.getSubnet()) : null);
   }
 
   private static void reclaimed(CommandOutcome outcome, ReclaimBlocks command) {

@@ -50,13 +50,10 @@ public final class LeaseRules {
     }
     List<Lease> granted = new ArrayList<>();
     Refused none = WorkerQuota.checkNetwork(data, c.host(), network);
-    none =
-        none != null
-            ? none
-            : grant(data, c, network, network.subnet(), network.hostBlockLength(), granted);
-    IpPrefix subnet6 = network.subnet6();
-    if (none == null && subnet6 != null) {
-      none = grant(data, c, network, subnet6, network.hostBlockLength6(), granted);
+    for (IpPrefix subnet : network.subnets()) {
+      if (none == null && (c.subnet() == null || subnet.equals(c.subnet()))) {
+        none = grant(data, c, network, subnet, granted);
+      }
     }
     if (none != null) {
       return none;
@@ -118,7 +115,7 @@ public final class LeaseRules {
             ? "is leased to host %s; run the container there".formatted(holder)
             : "was leased to host %s and is quarantined; retry in %d s"
                 .formatted(holder, Math.ceilDiv(lease.reusableAtMillis() - data.timeMillis, 1000));
-    // Only IPv4 addresses can be reserved.
+    // --reserve takes only IPv4 addresses.
     String alternative =
         c.address().isIpv6()
             ? "choose an address in another block"
@@ -136,17 +133,12 @@ public final class LeaseRules {
 
   /** Adds what the host lacks in one family to {@code granted}. */
   private static @Nullable Refused grant(
-      RegistryData data,
-      LeaseBlock c,
-      Network network,
-      IpPrefix subnet,
-      int blockLength,
-      List<Lease> granted) {
+      RegistryData data, LeaseBlock c, Network network, IpPrefix subnet, List<Lease> granted) {
     boolean held =
         data.heldBy(c.host(), network.id()).stream()
             .anyMatch(l -> subnet.contains(l.block()) && !network.reserves(l.block()));
-    // A host's IPv6 block never fills (2^48 addresses), so a further one is of IPv4 only.
-    if (held && (!c.additional() || subnet.isIpv6())) {
+    // Only the IPv6 blocks of a small range fill, and the host then names that subnet.
+    if (held && (!c.additional() || (subnet.isIpv6() && c.subnet() == null))) {
       return null;
     }
     if (data.isRecovering()) {
@@ -161,8 +153,8 @@ public final class LeaseRules {
                   + " has details")
               .formatted(
                   network.name(),
-                  blockLength,
-                  subnet,
+                  subnet.isIpv6() ? network.hostBlockLength6() : network.hostBlockLength(),
+                  network.ranges().within(subnet),
                   holders(data, network, subnet),
                   data.quarantineMillis / 1000));
     }
@@ -239,9 +231,9 @@ public final class LeaseRules {
     }
     for (IpPrefix block : c.blocks()) {
       boolean single =
-          RangeRules.splits(data, block)
-              && block.length() == IpAddress.IPV4_BITS
-              && network.subnet().contains(block);
+          RangeRules.splits(data, network, block)
+              && block.length() == block.ip().bits()
+              && network.overlaps(block);
       if (!network.mayLease(block) && !single) {
         return Refusals.invalid("%s is not a host block of %s".formatted(block, network.name()));
       }

@@ -2,6 +2,7 @@ package io.weft.overlay.registry.leases;
 
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.ipam.LocalAddresses;
 import io.weft.overlay.ipam.SpareRanges;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
@@ -18,8 +19,9 @@ import io.weft.overlay.registry.state.RegistryData;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** The rules for parts of IPv4 host blocks, which let hosts share a nearly full network. */
+/** The rules for parts of host blocks, which let hosts share a nearly full network. */
 final class RangeRules {
   private RangeRules() {}
 
@@ -29,7 +31,8 @@ final class RangeRules {
    */
   static CommandResult returnRange(RegistryData data, ReturnRange c) {
     Lease lease = data.leases.at(c.networkId(), c.range().base()).filter(c::appliesTo).orElse(null);
-    if (lease != null) {
+    Network network = data.networks.withId(c.networkId());
+    if (lease != null && (!c.range().isIpv6() || (network != null && network.splitsBlocks(true)))) {
       List<IpPrefix> quarantine = SpareRanges.without(lease.block(), c.range());
       if (data.leases.size() - 1 + quarantine.size() > RegistryLimits.MAX_LEASES) {
         return Refusals.leaseLimit();
@@ -55,18 +58,22 @@ final class RangeRules {
       RegistryData data, Network network, IpPrefix subnet, List<IpPrefix> avoid) {
     List<IpPrefix> skipped = new ArrayList<>(avoid);
     skipped.addAll(Service.virtualAddresses(data.services.values(), network));
-    if (network.reserved() != null) {
-      skipped.add(network.reserved());
-    }
-    int length = subnet.isIpv6() ? network.hostBlockLength6() : network.hostBlockLength();
-    Optional<IpPrefix> free = data.leases.lowestFree(network.id(), subnet, length, skipped);
-    while (free.isEmpty() && splits(data, subnet) && length < IpAddress.IPV4_BITS) {
-      if (++length == IpAddress.IPV4_BITS) { // these two are never assigned
-        skipped.add(new IpPrefix(subnet.base(), length));
-        skipped.add(new IpPrefix(subnet.last(), length));
+    skipped.addAll(network.reservedRanges());
+    IpPrefix pool = network.ranges().within(subnet);
+    int bits = subnet.ip().bits();
+    int length =
+        Math.max(
+            pool.length(),
+            subnet.isIpv6() ? network.hostBlockLength6() : network.hostBlockLength());
+    Optional<IpPrefix> free;
+    do {
+      if (length == bits) {
+        Stream.of(subnet.base(), subnet.last())
+            .filter(end -> LocalAddresses.isNeverGiven(subnet, end))
+            .forEach(end -> skipped.add(new IpPrefix(end, bits)));
       }
-      free = data.leases.lowestFree(network.id(), subnet, length, skipped);
-    }
+      free = data.leases.lowestFree(network.id(), pool, length, skipped);
+    } while (free.isEmpty() && splits(data, network, subnet) && ++length <= bits);
     return free;
   }
 
@@ -81,12 +88,12 @@ final class RangeRules {
   }
 
   private static boolean isFree(RegistryData data, Network network, IpPrefix range) {
-    IpPrefix reserved = network.reserved();
-    return (reserved == null || !reserved.overlaps(range))
+    return network.reservedRanges().stream().noneMatch(range::overlaps)
         && data.leases.overlapping(network.id(), range).isEmpty();
   }
 
-  static boolean splits(RegistryData data, IpPrefix range) {
-    return Capability.RANGE_RETURNS.availableAt(data.featureLevel) && !range.isIpv6();
+  static boolean splits(RegistryData data, Network network, IpPrefix range) {
+    return Capability.RANGE_RETURNS.availableAt(data.featureLevel)
+        && network.splitsBlocks(range.isIpv6());
   }
 }

@@ -78,8 +78,16 @@ public final class ReservedRules {
 
   /** Why this address cannot be requested, or null. */
   public static @Nullable Refused checkRequestable(Network network, IpAddress address) {
-    return network.reserves(address) && !LocalAddresses.isNeverGiven(network.subnet(), address)
-        ? null
+    IpPrefix subnet = network.subnetFor(address);
+    if (subnet != null
+        && network.reserves(address)
+        && !LocalAddresses.isNeverGiven(subnet, address)) {
+      return null;
+    }
+    return subnet != null && !network.ranges().isEmpty()
+        ? Refusals.invalid(
+            "%s is not a usable reserved address; choose one inside %s, but outside the IP range"
+                .formatted(address, subnet))
         : Refusals.invalid(
             "%s is not a usable reserved address: network '%s' reserves %s"
                 .formatted(

@@ -1,6 +1,7 @@
 package io.weft.overlay.registry.networks;
 
 import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.registry.AddressRanges;
 import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
@@ -53,7 +54,8 @@ public final class NetworkCommands {
       String composeKey,
       @Nullable DockerInterfaces dockerInterfaces,
       ComposeOrigin composeOrigin,
-      BandwidthOptions bandwidth)
+      BandwidthOptions bandwidth,
+      AddressRanges ranges)
       implements RegistryCommand {
 
     public CreateNetwork {
@@ -83,7 +85,8 @@ public final class NetworkCommands {
           "",
           null,
           ComposeOrigin.NONE,
-          BandwidthOptions.NONE);
+          BandwidthOptions.NONE,
+          AddressRanges.NONE);
     }
 
     /** Creates a network with no subnets to avoid and no reserved addresses. */
@@ -126,6 +129,10 @@ public final class NetworkCommands {
       return copy(next -> next.bandwidth = options);
     }
 
+    public CreateNetwork withRanges(AddressRanges limits) {
+      return copy(next -> next.ranges = limits);
+    }
+
     private CreateNetwork copy(Consumer<Builder> change) {
       Builder next = new Builder();
       change.accept(next);
@@ -142,7 +149,8 @@ public final class NetworkCommands {
           next.composeKey,
           next.dockerInterfaces,
           next.composeOrigin,
-          next.bandwidth);
+          next.bandwidth,
+          next.ranges);
     }
 
     /** The components of a copy, which start as this command's. */
@@ -154,6 +162,7 @@ public final class NetworkCommands {
       @Nullable DockerInterfaces dockerInterfaces = dockerInterfaces();
       ComposeOrigin composeOrigin = composeOrigin();
       BandwidthOptions bandwidth = bandwidth();
+      AddressRanges ranges = ranges();
     }
 
     /** The new network's {@link Network#bandwidth}. */
@@ -183,6 +192,9 @@ public final class NetworkCommands {
     public Capability requirement() {
       if (dockerInterfaces == DockerInterfaces.HIDDEN) {
         return Capability.HIDDEN_ADDRESSES;
+      }
+      if (!ranges.isEmpty()) {
+        return Capability.ADDRESS_RANGES;
       }
       if (limits().isLimited()) {
         return Capability.BANDWIDTH;
@@ -372,6 +384,9 @@ public final class NetworkCommands {
     if (c.dockerInterfaces() != null) {
       network.setDockerInterfaces(StateCodec.dockerInterfaces(c.dockerInterfaces()));
     }
+    if (!c.ranges().isEmpty()) {
+      network.setRanges(StateCodec.ranges(c.ranges()));
+    }
     return network.build();
   }
 
@@ -390,7 +405,8 @@ public final class NetworkCommands {
         c.getComposeKey(),
         c.hasDockerInterfaces() ? StateCodec.dockerInterfaces(c.getDockerInterfaces()) : null,
         new ComposeOrigin(c.getComposeProject(), c.getComposeHash()),
-        BandwidthOptions.of(new Bandwidth(c.getIngressBandwidth(), c.getEgressBandwidth())));
+        BandwidthOptions.of(new Bandwidth(c.getIngressBandwidth(), c.getEgressBandwidth())),
+        StateCodec.ranges(c.getRanges()));
   }
 
   private static UpdateNetwork updateNetwork(io.weft.overlay.registry.proto.UpdateNetwork c)

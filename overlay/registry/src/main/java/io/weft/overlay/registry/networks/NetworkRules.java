@@ -1,8 +1,10 @@
 package io.weft.overlay.registry.networks;
 
+import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.input.BitRate;
 import io.weft.overlay.ipam.BlockPool;
+import io.weft.overlay.registry.AddressRanges;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.CommandResult.Done;
@@ -88,7 +90,13 @@ final class NetworkRules {
     if (vni == 0) {
       return new Refused(RefusalCode.EXHAUSTED, "no automatic VNI is left; specify one with --vni");
     }
-    int blockLength = hostBlock(c, subnet);
+    IpPrefix subnet6 = c.subnet6();
+    AddressRanges ranges = c.ranges().normalized(subnet, subnet6);
+    bad = checkRanges(c);
+    if (bad != null) {
+      return bad;
+    }
+    int blockLength = hostBlock(c, ranges.within(subnet));
     if (blockLength < subnet.length() || blockLength > RegistryLimits.MAX_HOST_BLOCK_LENGTH) {
       return Refusals.invalid(
           "a host block of /%d does not fit %s: choose /%d to /%d"
@@ -100,7 +108,6 @@ final class NetworkRules {
     if (bad != null) {
       return bad;
     }
-    IpPrefix subnet6 = c.subnet6();
     Network network =
         new Network(
             c.name(),
@@ -110,14 +117,22 @@ final class NetworkRules {
             subnet6,
             c.mtu() != 0 ? c.mtu() : RegistryLimits.DEFAULT_MTU,
             blockLength,
-            subnet6 == null ? 0 : subnet6.length() + RegistryLimits.HOST_BITS_IPV6,
+            subnet6 == null ? 0 : hostBlock6(subnet6, ranges),
             reserved,
             c.kind(),
             c.composeKey(),
             false,
             dockerInterfaces(data, c),
             c.composeOrigin(),
-            c.limits());
+            c.limits(),
+            ranges);
+    for (IpPrefix whole : network.subnets()) {
+      if (network.dynamicCapacity(whole).signum() == 0) {
+        return Refusals.invalid(
+            "%s has no address left to assign; choose a larger IP range, or reserve less of it"
+                .formatted(ranges.within(whole)));
+      }
+    }
     data.networks.add(network);
     return new Done(new NetworkAnswer(network));
   }
@@ -145,6 +160,54 @@ final class NetworkRules {
     return kind == NetworkKind.POOL && interfaces != DockerInterfaces.TWO
         ? Refusals.invalid("a pool provides no interfaces; omit docker-interfaces")
         : null;
+  }
+
+  private static @Nullable Refused checkRanges(CreateNetwork c) {
+    AddressRanges ranges = c.ranges();
+    if (c.kind() == NetworkKind.POOL && !ranges.isEmpty()) {
+      return Refusals.invalid(
+          "a pool's subnet is its IP range; omit ranges and auxiliary addresses");
+    }
+    Refused bad = checkPart(ranges.range(), c.subnet());
+    bad = bad != null ? bad : checkPart(ranges.range6(), c.subnet6());
+    if (bad != null) {
+      return bad;
+    }
+    if (ranges.auxiliary().size() > RegistryLimits.MAX_AUXILIARY_ADDRESSES) {
+      return Refusals.invalid(
+          "a network has at most %d auxiliary addresses; leave them out of its IP range instead"
+              .formatted(RegistryLimits.MAX_AUXILIARY_ADDRESSES));
+    }
+    for (AddressRanges.Auxiliary one : ranges.auxiliary()) {
+      IpAddress address = one.address();
+      bad =
+          one.name().matches("[^\\p{Cntrl}]{1,255}")
+              ? checkPart(
+                  new IpPrefix(address, address.bits()),
+                  address.isIpv6() ? c.subnet6() : c.subnet())
+              : Refusals.invalid("the name of %s must have 1 to 255 characters".formatted(address));
+      if (bad != null) {
+        return bad;
+      }
+    }
+    return null;
+  }
+
+  private static @Nullable Refused checkPart(@Nullable IpPrefix part, @Nullable IpPrefix subnet) {
+    return part == null || (subnet != null && subnet.contains(part))
+        ? null
+        : Refusals.invalid(
+            "%s is outside the network's subnet; specify a subnet that contains it"
+                .formatted(part));
+  }
+
+  /** A small IPv6 range spends half of its bits on blocks, and half on addresses. */
+  private static int hostBlock6(IpPrefix subnet6, AddressRanges ranges) {
+    IpPrefix range = ranges.range6();
+    return range == null
+        ? subnet6.length() + RegistryLimits.HOST_BITS_IPV6
+        : range.length()
+            + Math.min(RegistryLimits.HOST_BITS_IPV6, (range.ip().bits() - range.length()) / 2);
   }
 
   private static int hostBlock(CreateNetwork c, IpPrefix subnet) {

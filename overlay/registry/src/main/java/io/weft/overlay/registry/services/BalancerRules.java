@@ -157,14 +157,18 @@ final class BalancerRules {
     return address != null ? address : highestFree(data, network, network.subnet(), named);
   }
 
-  /** Finds a free address from the top of the subnet, because hosts lease from the bottom. */
+  /** Finds a free address from the top of the IP range, because hosts lease from the bottom. */
   private static @Nullable IpAddress highestFree(
       RegistryData data, Network network, IpPrefix subnet, Set<IpAddress> named) {
     IpAddress above = subnet.last().plus(subnet.isIpv6() ? 1 - ANYCAST_ADDRESSES : 0);
-    IpAddress lowest = subnet.base().plus(1);
+    IpPrefix range = network.ranges().within(subnet);
+    if (range.last().compareTo(above) < 0 || range.base().compareTo(above) >= 0) {
+      above = range.last().plus(range.last().equals(subnet.last()) ? 0 : 1);
+    }
+    IpAddress lowest = range.base().plus(range.base().equals(subnet.base()) ? 1 : 0);
     while (above.compareTo(lowest) > 0) {
       above = above.plus(-1);
-      if (!named.contains(above)) {
+      if (!named.contains(above) && !network.ranges().isAuxiliary(above)) {
         Optional<Lease> lease = data.leases.at(network.id(), above);
         if (lease.isEmpty()) {
           return above;

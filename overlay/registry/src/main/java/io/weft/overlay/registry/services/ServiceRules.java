@@ -46,7 +46,7 @@ public final class ServiceRules {
       return BalancerRules.create(data, network, c, spec);
     }
     IpPrefix reserved = network.reserved();
-    if (reserved == null) {
+    if (reserved == null && (c.address() == null || !network.hasReserved())) {
       return Refusals.invalid(
           "network '%s' reserves no addresses for services: create one with 'weft network create --reserve'"
               .formatted(network.name()));
@@ -59,14 +59,19 @@ public final class ServiceRules {
           data,
           "an address that seems free may be in use: specify one with --ip, or wait for %d s");
     }
-    address = address != null ? address : lowestFree(data, network, reserved, named.keySet());
+    if (address == null && reserved != null) {
+      address = lowestFree(data, network, reserved, named.keySet());
+    }
     if (address == null) {
       return new Refused(
           RefusalCode.EXHAUSTED,
           "no address of %s is free; 'weft service ls' and 'weft leases' show who has them"
               .formatted(reserved));
     }
-    bad = ReservedRules.checkRequestable(network, address);
+    bad =
+        address.isIpv6() && network.reserves(address)
+            ? Refusals.invalid("a service's address must be IPv4; choose another")
+            : ReservedRules.checkRequestable(network, address);
     if (bad != null) {
       return bad;
     }
@@ -102,6 +107,7 @@ public final class ServiceRules {
         .filter(
             address ->
                 !named.contains(address)
+                    && !network.ranges().isAuxiliary(address)
                     && ReservedRules.checkRequestable(network, address) == null)
         .filter(address -> data.leases.at(network.id(), address).isEmpty())
         .findFirst()
