@@ -1,5 +1,6 @@
 package io.weft.hostnet.managers;
 
+import io.weft.vxlan.attach.NextHopMover;
 import io.weft.hostnet.gateway.BridgeSysctls;
 import io.weft.hostnet.gateway.ForwardingState;
 import io.weft.hostnet.gateway.GatewayBridges;
@@ -56,6 +57,8 @@ public final class ManagerChain {
     // A reused address loses its permissions before any entry leads to it.
     all.add(policy);
     all.add(driver);
+    // A gateway's former address is known only while the bridge has it.
+    all.add(new NextHopMover(kernel));
     // A bridge opens to the host only once the access rules guard it.
     all.add(access);
     all.add(new HostInterfaces(kernel, access));

@@ -1,5 +1,6 @@
 package io.weft.overlay.endpoint;
 
+import java.util.function.Supplier;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.endpoint.EndpointRequest.Allocate;
@@ -40,6 +41,10 @@ final class Allocator {
   private final ReservedAddresses reserved;
   private final BlockRequests blocks;
   private final RangeReturns returns;
+
+/** A supplier, because a move itself allocates. */
+private final Supplier<GatewayMoves> moves;
+
   private boolean closed;
 
   Allocator(
@@ -47,8 +52,7 @@ final class Allocator {
       EndpointTable table,
       AddressRing ring,
       ReservedAddresses reserved,
-      RangeReturns returns) {
-    this.returns = returns;
+      RangeReturns returns, Supplier<GatewayMoves> moves) { this.moves = moves; this.returns = returns;
     this.host = host;
     this.table = table;
     this.ring = ring;
@@ -101,7 +105,7 @@ final class Allocator {
         host.lease(
             network,
             new LeaseCommands.LeaseBlockAt(network.name(), host.self(), wanted),
-            afterLease(request, reply, then));
+            afterWait(request, reply, then));
       } else {
         then.accept(network, reply);
       }
@@ -114,7 +118,7 @@ final class Allocator {
       } else {
         host.submit(
             new LeaseCommands.LeaseAddress(network.name(), host.self(), wanted),
-            afterLease(request, guarded, then));
+            afterWait(request, guarded, then));
       }
     }
   }
@@ -194,15 +198,6 @@ final class Allocator {
             || (wanted != null && wanted.isIpv6()))) {
       return new Refusal(Refusal.Kind.INVALID, "network " + network.name() + " has no IPv6 subnet");
     }
-    LocalEndpoint gateway = table.of(Owner.gateway(network.id()));
-    if (wanted != null
-        && gateway != null
-        && gateway.record().ips().contains(wanted.toInetAddress())) {
-      return new Refusal(
-          Refusal.Kind.REFUSED,
-          wanted
-              + " is in use by this host's gateway; choose another, or keep fixed addresses in a reserved range");
-    }
     for (LocalEndpoint other : table.rivals(request.id(), request.metadata().name())) {
       Refusal taken = AttachValidator.taken(request, other);
       if (taken != null) {
@@ -248,16 +243,16 @@ final class Allocator {
         network,
         only,
         holdsBlocks(network, only == null ? request.families() : needed),
-        afterLease(request, reply, (now, next) -> choose(request, now, mayLease, next)));
+        afterWait(request, reply, (now, next) -> choose(request, now, mayLease, next)));
   }
 
-  private Reply<CommandResult.Answer> afterLease(
+  private <T> Reply<T> afterWait(
       Allocate request,
       Reply<LocalEndpoint> reply,
       BiConsumer<Network, Reply<LocalEndpoint>> then) {
     return Reply.of(
         _ -> {
-          // Another request, or the network's removal, may have overtaken the lease.
+          // Another request, or the network's removal, may have overtaken this one.
           Network network = admit(request, reply);
           if (network != null) {
             then.accept(network, reply);
@@ -273,6 +268,14 @@ final class Allocator {
    */
   private void choose(
       Allocate request, Network network, Set<Families> mayLease, Reply<LocalEndpoint> reply) {
+    List<IpAddress> wanted =
+        Stream.of(request.wanted(), request.wanted6()).filter(Objects::nonNull).toList();
+    for (IpAddress address : wanted) {
+      if (moves.get().holds(network, address)) {
+        moves.get().vacate(network, address, afterWait(request, reply, (now, next) -> choose(request, now, mayLease, next)));
+        return;
+      }
+    }
     List<InetAddress> ips;
     try {
       ips =
@@ -281,8 +284,7 @@ final class Allocator {
               subnets(network, request.families()),
               returns.usable(network),
               unavailable(network),
-              new AddressRing.Preference(
-                  Stream.of(request.wanted(), request.wanted6()).filter(Objects::nonNull).toList(),
+              new AddressRing.Preference(wanted,
                   preferred(network, request),
                   table.releases().lastResort(network, table.claims().stopped(network))));
     } catch (LocalAddresses.UnavailableException e) {
@@ -320,23 +322,26 @@ final class Allocator {
   }
 
   /**
-   * A gateway beside Docker containers takes the end of a block. Compose files often fix
-   * consecutive addresses, so the next free one would be the next container's.
+   * The addresses to try first. A gateway takes those that users are least likely to fix, so that
+   * it rarely has to move: the one that a bridge's gateway has, or else the end of a block. Compose
+   * files often fix consecutive addresses, so the next free one would be the next container's.
    */
   private List<IpAddress> preferred(Network network, Allocate request) {
     if (request.owner().runtime() != Owner.Kind.GATEWAY
-        || table.all().stream()
-            .noneMatch(e -> e.owner().isEngine() && e.record().networkId().equals(network.id()))) {
+        || table.all().stream().noneMatch(e -> (e.owner().isEngine() || e.record().gateway() != null) && e.record().networkId().equals(network.id()))) {
       return table.claims().preferred(network, request);
     }
     List<IpAddress> claimed =
         table.claims().idle(network.id()).stream().map(AddressClaim::address).toList();
-    return returns.usable(network).stream()
-        .sorted(Comparator.comparingInt(IpPrefix::length))
-        .flatMap(block -> Stream.of(block.last(), block.last().plus(-1)).filter(block::contains))
+    Stream<IpAddress> ends =
+        returns.usable(network).stream()
+            .sorted(Comparator.comparingInt(IpPrefix::length))
+            .flatMap(
+                block -> Stream.of(block.last(), block.last().plus(-1)).filter(block::contains));
+    return Stream.concat(network.subnets().stream().map(subnet -> subnet.base().plus(1)), ends)
         .filter(
             ip ->
-                subnets(network, Families.ALL).stream()
+                network.subnets().stream()
                     .anyMatch(s -> s.contains(ip) && !LocalAddresses.isNeverGiven(s, ip)))
         .filter(ip -> !claimed.contains(ip))
         .toList();

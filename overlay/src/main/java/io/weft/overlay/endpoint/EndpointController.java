@@ -1,5 +1,6 @@
 package io.weft.overlay.endpoint;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.collect.PersistentMap;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.request.Reply;
@@ -22,6 +23,7 @@ public final class EndpointController implements LifecycleView {
   private final Lifecycle lifecycle;
   private final Attachments attachments;
   private final GatewayLifecycle gateways;
+private final GatewayMoves moves;
 
   /** Resumes from the stored state. */
   public EndpointController(EndpointHost host, LocalState stored) {
@@ -31,11 +33,16 @@ public final class EndpointController implements LifecycleView {
     table = new EndpointTable(host, stored, ring, detachments);
     returns = new RangeReturns(host, table);
     reserved = new ReservedAddresses(host, returns, table::inUse);
-    allocator = new Allocator(host, table, ring, reserved, returns);
+    allocator = new Allocator(host, table, ring, reserved, returns, this::moves);
     plans = new PlanWait(host);
     lifecycle = new Lifecycle(host, table, detachments, plans);
     attachments = new Attachments(host, table, allocator, lifecycle);
     gateways = new GatewayLifecycle(host, table, allocator, lifecycle, plans);
+    moves = new GatewayMoves(host, table, allocator, lifecycle, plans);
+  }
+
+  private GatewayMoves moves() {
+    return moves;
   }
 
   /** Rolls back what the last run left incomplete, and publishes the rest again. */
@@ -288,9 +295,17 @@ public final class EndpointController implements LifecycleView {
     of(owner).ifPresent(endpoint -> reserved.keep(endpoint.record()));
   }
 
-  /** The component that returns unused addresses to the pool. */
-  public RangeReturns returns() {
-    return returns;
+  /**
+   * Returns addresses to the pool for another host; see {@link RangeReturns#spare}.
+   *
+   * @param mayMoveGateway whether the gateway gives up the wanted address if it has it
+   */
+  public void spare(Network network, IpPrefix wanted, boolean mayMoveGateway, Reply<Boolean> reply) {
+    if (mayMoveGateway && moves.holds(network, wanted.ip())) {
+      moves.vacate(network, wanted.ip(), Reply.of(_ -> returns.spare(network, wanted, reply), reply::refused));
+    } else {
+      returns.spare(network, wanted, reply);
+    }
   }
 
   /** Whether no endpoint or interface is left. */
@@ -320,6 +335,7 @@ public final class EndpointController implements LifecycleView {
     plans.runDue();
     attachments.runDue();
     gateways.runDue();
+moves.runDue();
     reserved.runDue();
     returns.runDue();
   }
@@ -333,7 +349,7 @@ public final class EndpointController implements LifecycleView {
   public long nextDeadlineNanos() {
     long next = Math.min(detachments.nextDeadlineNanos(), plans.nextDeadlineNanos());
     next = Math.min(next, Math.min(lifecycle.nextDeadlineNanos(), attachments.nextDeadlineNanos()));
-    next = Math.min(next, gateways.nextDeadlineNanos());
+    next = Math.min(next, Math.min(gateways.nextDeadlineNanos(), moves.nextDeadlineNanos()));
     return Math.min(next, Math.min(reserved.nextDeadlineNanos(), returns.nextDeadlineNanos()));
   }
 }

@@ -64,7 +64,7 @@ public final class RangeReturns {
    *
    * @param wanted one address, or one of the network's subnets for any spare range of it
    */
-  public void spare(Network network, IpPrefix wanted, Reply<Boolean> reply) {
+  void spare(Network network, IpPrefix wanted, Reply<Boolean> reply) {
     List<IpPrefix> blocks = returnable(network, wanted.isIpv6());
     SortedSet<IpAddress> taken = table.taken(network);
     if (network.subnets().contains(wanted)) {

@@ -88,6 +88,12 @@ public record EndpointRecord(
         gateway);
   }
 
+  /** This endpoint with another's IP and MAC addresses. */
+  public EndpointRecord withAddressesOf(EndpointRecord other) {
+    return new EndpointRecord(
+        id, name, networkId, vni, other.ips, other.mac, labels, other.fence, aliases, ports, allowedAddresses, gateway);
+  }
+
   public EndpointRecord withRole(GatewayRole role) {
     return new EndpointRecord(
         id, name, networkId, vni, ips, mac, labels, fence, aliases, ports, allowedAddresses, role);

@@ -63,7 +63,7 @@ public final class LocalEndpoints implements Controller, EndpointHost {
         RangeExchange.Requested.class,
         r ->
             whenMayAllocate(
-                () -> lifecycle.returns().spare(r.network(), r.wanted(), r.reply()),
+                () -> lifecycle.spare(r.network(), r.wanted(), r.mayMoveGateway(), r.reply()),
                 r.reply()::refused));
     bus.on(Signal.RegistryChanged.class, _ -> lifecycle.registryChanged());
     bus.on(HostInput.EndpointStep.class, s -> lifecycle.handle(s.request()));

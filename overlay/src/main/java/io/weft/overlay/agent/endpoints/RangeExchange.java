@@ -34,8 +34,12 @@ public final class RangeExchange implements Controller {
     NO_RESPONSE
   }
 
-  /** A peer wants one address, or any part of one of the subnets. */
-  record Requested(Network network, IpPrefix wanted, Reply<Boolean> reply) implements Signal {}
+  /**
+   * A peer wants one address, or any part of one of the subnets.
+   *
+   * @param mayMoveGateway false for a worker, since a move ends the connections that the gateway translates
+   */
+  record Requested(Network network, IpPrefix wanted, boolean mayMoveGateway, Reply<Boolean> reply) implements Signal {}
 
   /** Creates a load-balanced service, asking hosts for its address if that is leased. */
   public record ClaimForService(
@@ -74,8 +78,8 @@ public final class RangeExchange implements Controller {
           Reply.of(
               returned -> then.accept(returned ? Outcome.RETURNED : Outcome.NONE_FREE),
               _ -> then.accept(Outcome.BUSY));
-      cluster.context().bus.publish(new Requested(network, wanted, reply));
-      return;
+      cluster.context().bus.publish(new Requested(network, wanted, true, reply));
+return;
     }
     var request = RangeRequest.newBuilder().setNetworkId(network.id());
     if (network.subnets().contains(wanted)) {
@@ -121,7 +125,7 @@ public final class RangeExchange implements Controller {
             _ ->
                 rpc.send(
                     peer, RegistryMessage.newBuilder().setRangeResponse(response.setBusy(true))));
-    cluster.context().bus.publish(new Requested(network, wanted, reply));
+    cluster.context().bus.publish(new Requested(network, wanted, view.isAdmin(peer), reply));
   }
 
   /** What the request is for, or null if it is malformed. */
