@@ -15,7 +15,6 @@ import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.PolicyPeer;
 import io.weft.overlay.registry.RegistryLimits;
-import io.weft.overlay.registry.policies.PolicyCommands;
 import io.weft.vxlan.desired.DomainPeer;
 import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.PolicyDirection;
@@ -31,7 +30,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -47,14 +45,13 @@ final class PolicySuggester {
   private final Network network;
   private final boolean domains;
   private final boolean shortEgress;
-  private final boolean reject;
   private final PolicyIndex existing;
   private final List<IpPrefix> subnets;
   private final List<PolicyDirection> directions;
   private final Set<SortedMap<String, String>> labelSets = new HashSet<>();
   private final Map<Map<String, String>, LabelSelector> selectors = new HashMap<>();
   private final Map<LabelSelector, Subject> subjects = new LinkedHashMap<>();
-  private final Set<String> names = new HashSet<>();
+  private final PolicyPacker packer;
   private final Set<String> notes = new TreeSet<>();
 
   /** Flows that work now, and that the suggestion would deny. */
@@ -77,7 +74,6 @@ final class PolicySuggester {
       Predicate<Capability> supports,
       PolicyIndex existing) {
     shortEgress = supports.test(Capability.EGRESS_RULES);
-    reject = supports.test(Capability.REJECTION);
     this.domains = domains;
     this.existing = existing;
     this.network = network;
@@ -85,6 +81,7 @@ final class PolicySuggester {
         Stream.concat(Stream.of(network.subnet()), Stream.ofNullable(network.subnet6())).toList();
     directions =
         egress || domains ? List.of(PolicyDirection.values()) : List.of(PolicyDirection.INGRESS);
+    packer = new PolicyPacker(network.name(), directions, supports.test(Capability.REJECTION));
   }
 
   SuggestionView suggest(WorkloadFlowsView observed, List<WorkloadView> running) {
@@ -108,16 +105,13 @@ final class PolicySuggester {
         .filter(workload -> workload.endpoint() && !active.contains(workload))
         .forEach(idle -> notes.add(idle.name() + " had no flows, so no rule is written for it"));
     flows.forEach(this::allow);
-    List<Policy> policies = new ArrayList<>();
     subjects.values().stream()
         .sorted(Comparator.comparing(Subject::stem).thenComparing(s -> s.selector().toString()))
-        .forEach(subject -> write(subject, policies));
+        .forEach(this::write);
     // Last, since a long list is applied in several batches.
-    policies.add(
-        closed(
-            directions.size() == 1 ? "default-deny-ingress" : "default-deny",
-            LabelSelector.ALL,
-            true));
+    packer.start(
+        directions.size() == 1 ? "default-deny-ingress" : "default-deny", LabelSelector.ALL, true);
+    List<Policy> policies = packer.policies();
     Set<String> others = new TreeSet<>(existing.in(network.name()).ids().toList());
     policies.forEach(policy -> others.remove(policy.id()));
     if (!others.isEmpty()) {
@@ -377,51 +371,44 @@ final class PolicySuggester {
     return slug.substring(0, Math.min(slug.length(), MAX_STEM)).replaceAll("-$", "");
   }
 
-  private void write(Subject subject, List<Policy> policies) {
+  private void write(Subject subject) {
     if (!subject.ports().isEmpty()) {
-      policies.add(closed(subject.stem(), subject.selector(), true));
+      packer.start(subject.stem(), subject.selector(), true);
     }
     subject
         .ports()
         .forEach(
             (peers, ports) -> {
               for (List<PortRange> some : DomainRules.split(ports, RegistryLimits.MAX_RULE_PORTS)) {
-                append(
-                    policies,
-                    subject.stem(),
-                    peers.direction(),
-                    new Policy.Rule(peers.list(), some, List.of()));
+                packer.add(peers.direction(), new Policy.Rule(peers.list(), some, List.of()));
               }
             });
-    writePings(subject, policies);
-    writeDomains(subject, policies);
+    writePings(subject);
+    writeDomains(subject);
   }
 
-  private void writePings(Subject subject, List<Policy> policies) {
+  private void writePings(Subject subject) {
     if (subject.pings().isEmpty()) {
       return;
     }
-    String stem = startShortPolicy(subject, "-ping", policies);
+    startShortPolicy(subject, "-ping");
     for (Peers peers : subject.pings()) {
       peers
           .list()
           .forEach(
               peer ->
-                  append(
-                      policies,
-                      stem,
-                      peers.direction(),
-                      new Policy.Rule(List.of(peer), List.of(ICMP), List.of())));
+                  packer.add(
+                      peers.direction(), new Policy.Rule(List.of(peer), List.of(ICMP), List.of())));
     }
   }
 
-  private void writeDomains(Subject subject, List<Policy> policies) {
+  private void writeDomains(Subject subject) {
     List<Policy.Rule> rules = subject.domains().rules();
     if (rules.isEmpty()) {
       return;
     }
-    String stem = startShortPolicy(subject, "-sites", policies);
-    rules.forEach(rule -> append(policies, stem, PolicyDirection.EGRESS, rule));
+    startShortPolicy(subject, "-sites");
+    rules.forEach(rule -> packer.add(PolicyDirection.EGRESS, rule));
     if (subject.domains().hasLookupOnlyNames()) {
       notes.add(
           "names that were only looked up get the unused port "
@@ -431,43 +418,13 @@ final class PolicySuggester {
   }
 
   /** Starts a policy in Weft's format, which has cluster-wide names and no expressions. */
-  private String startShortPolicy(Subject subject, String suffix, List<Policy> policies) {
+  private void startShortPolicy(Subject subject, String suffix) {
     String stem = slug(network.name() + "-" + subject.stem()) + suffix;
-    policies.add(closed(stem, new LabelSelector(subject.selector().labels()), false));
+    String name = packer.start(stem, new LabelSelector(subject.selector().labels()), false);
     if (!subject.selector().expressions().isEmpty()) {
       notes.add(
-          policies.getLast().name()
+          name
               + " also selects other workloads, which have its labels and more; give its own a distinct label");
     }
-    return stem;
-  }
-
-  /** Starts another policy whenever the last would exceed the registry's limits. */
-  private void append(
-      List<Policy> policies, String stem, PolicyDirection direction, Policy.Rule rule) {
-    Policy last = policies.getLast();
-    if (PolicyCommands.defect(with(last, direction, rule).withAudit(true)).isPresent()) {
-      policies.add(closed(stem, last.select(), last.kubernetes()));
-    }
-    policies.add(with(policies.removeLast(), direction, rule));
-  }
-
-  private Policy with(Policy policy, PolicyDirection direction, Policy.Rule rule) {
-    Map<PolicyDirection, List<Policy.Rule>> rules = new TreeMap<>(policy.directions());
-    rules.put(direction, Stream.concat(policy.rules(direction).stream(), Stream.of(rule)).toList());
-    return new Policy(policy.name(), policy.network(), policy.select(), rules, policy.kubernetes())
-        .withReject(policy.reject() || (reject && rule.hasDomains()));
-  }
-
-  private Policy closed(String stem, LabelSelector selector, boolean kubernetes) {
-    String name = stem;
-    for (int n = 2; !names.add(name); n++) {
-      name = stem + "-" + n;
-    }
-    Map<PolicyDirection, List<Policy.Rule>> none = new TreeMap<>();
-    if (kubernetes) {
-      directions.forEach(direction -> none.put(direction, List.of()));
-    }
-    return new Policy(name, network.name(), selector, none, kubernetes);
   }
 }
