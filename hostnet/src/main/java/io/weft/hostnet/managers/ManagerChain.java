@@ -1,6 +1,5 @@
 package io.weft.hostnet.managers;
 
-import io.weft.vxlan.attach.NextHopMover;
 import io.weft.hostnet.gateway.BridgeSysctls;
 import io.weft.hostnet.gateway.ForwardingState;
 import io.weft.hostnet.gateway.GatewayBridges;
@@ -11,6 +10,7 @@ import io.weft.hostnet.gateway.PublishedPorts;
 import io.weft.vxlan.attach.EndpointMtus;
 import io.weft.vxlan.attach.EndpointRoutes;
 import io.weft.vxlan.attach.NeighbourLimits;
+import io.weft.vxlan.attach.NextHopMover;
 import io.weft.vxlan.attach.PortMonitor;
 import io.weft.vxlan.driver.Managers;
 import io.weft.vxlan.kernel.Kernel;

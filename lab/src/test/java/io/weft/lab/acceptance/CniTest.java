@@ -123,6 +123,27 @@ final class CniTest {
   }
 
   @Test
+  void theGatewayGivesUpAnAddressThatAContainerRequests() throws Exception {
+    SharedHosts.createNetwork(two, "fixed", "10.179.0.0/24", "fd00:179::/64");
+    ObjectNode config = config().put("name", "fixed");
+    JsonNode last = add(two, "early", config);
+    for (int family : List.of(0, 1)) {
+      String taken = last.at("/ips/" + family + "/gateway").asText();
+      config.withObject("/args/cni").putArray("ips").add(taken);
+      String name = "late" + family;
+      last = add(two, name, config);
+      assertThat(ip(last, family)).isEqualTo(taken);
+      assertThat(last.at("/ips/" + family + "/gateway").asText()).isNotEqualTo(taken);
+      for (String container : List.of("early", name)) {
+        two.sh(in(container) + "ping -c1 -W5 " + ROUTER);
+        until(
+            "IPv6 leaves",
+            () -> seenBy("[2001:db8::254]", two, in(container)).equals("2001:db8::2"));
+      }
+    }
+  }
+
+  @Test
   void checkFindsDamageAndDelIsIdempotent() throws Exception {
     ObjectNode config = config();
     config.set("prevResult", add(two, "c", config));

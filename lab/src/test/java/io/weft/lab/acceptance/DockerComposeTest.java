@@ -6,6 +6,7 @@ import static io.weft.lab.acceptance.DockerChecks.awaitNetwork;
 import static io.weft.lab.acceptance.DockerChecks.awaitOutput;
 import static io.weft.lab.acceptance.DockerChecks.createNetwork;
 import static io.weft.lab.acceptance.DockerChecks.eventually;
+import static io.weft.lab.acceptance.DockerChecks.fetch;
 import static io.weft.lab.acceptance.DockerChecks.serve;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -194,6 +195,37 @@ class DockerComposeTest {
     assertRefused(two, redeploy, "aux_addresses is [far=10.83.0.9", command);
     two.sh(DOWN);
     one.sh("docker rm -f $(docker ps -qf name=dynamic); " + DOWN);
+  }
+
+  @Test
+  void theGatewayLeavesEveryAddressToTheContainers() throws IOException {
+    String network = "driver_opts: {docker-interfaces: auto}";
+    write("fixed", network, "config: [{subnet: 10.73.1.0/24}]", "ipv4_address: 10.73.1.10");
+    one.sh(UP);
+    assertThat(nextHop(one, "fixed-app-1")).as("as on a bridge").isEqualTo("10.73.1.1");
+    serve(one, "next", "--network fixed_default --ip 10.73.1.15");
+    awaitNetwork(hosts, "fixed_default");
+    serve(two, "early", "--network fixed_default");
+    String outside = "docker exec early ping -c1 -W5 192.0.2.254";
+    for (Host host : List.of(two, one)) {
+      String taken = nextHop(two, "early");
+      serve(host, "late", "--network fixed_default --ip " + taken);
+      assertThat(nextHop(two, "early")).isNotEqualTo(taken);
+      two.sh(outside);
+      host.sh("docker exec late ping -c1 -W5 192.0.2.254");
+      awaitOutput(two, fetch("early", taken), "late");
+      awaitOutput(one, fetch("next", taken), "late");
+    }
+    // Docker still remembers the first next hop.
+    two.sh("docker network connect bridge early; " + outside);
+    two.sh("docker network disconnect bridge early");
+    eventually(() -> two.sh(outside));
+    two.sh("docker rm -f early late");
+    one.sh("docker rm -f next late; " + DOWN);
+  }
+
+  private static String nextHop(Host host, String container) {
+    return host.sh("docker exec " + container + " ip route | awk '/^default/ {print $3}'");
   }
 
   /** Docker lists a gateway that nobody asked for on some versions, and on a mirror. */

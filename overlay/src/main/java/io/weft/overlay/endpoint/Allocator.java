@@ -1,6 +1,5 @@
 package io.weft.overlay.endpoint;
 
-import java.util.function.Supplier;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.endpoint.EndpointRequest.Allocate;
@@ -9,7 +8,6 @@ import io.weft.overlay.ipam.LocalAddresses;
 import io.weft.overlay.records.EndpointMac;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Capability;
-import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.leases.LeaseCommands;
@@ -23,6 +21,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,8 +41,8 @@ final class Allocator {
   private final BlockRequests blocks;
   private final RangeReturns returns;
 
-/** A supplier, because a move itself allocates. */
-private final Supplier<GatewayMoves> moves;
+  /** A supplier, because a move itself allocates. */
+  private final Supplier<GatewayMoves> moves;
 
   private boolean closed;
 
@@ -52,7 +51,10 @@ private final Supplier<GatewayMoves> moves;
       EndpointTable table,
       AddressRing ring,
       ReservedAddresses reserved,
-      RangeReturns returns, Supplier<GatewayMoves> moves) { this.moves = moves; this.returns = returns;
+      RangeReturns returns,
+      Supplier<GatewayMoves> moves) {
+    this.moves = moves;
+    this.returns = returns;
     this.host = host;
     this.table = table;
     this.ring = ring;
@@ -272,7 +274,12 @@ private final Supplier<GatewayMoves> moves;
         Stream.of(request.wanted(), request.wanted6()).filter(Objects::nonNull).toList();
     for (IpAddress address : wanted) {
       if (moves.get().holds(network, address)) {
-        moves.get().vacate(network, address, afterWait(request, reply, (now, next) -> choose(request, now, mayLease, next)));
+        moves
+            .get()
+            .vacate(
+                network,
+                address,
+                afterWait(request, reply, (now, next) -> choose(request, now, mayLease, next)));
         return;
       }
     }
@@ -284,7 +291,8 @@ private final Supplier<GatewayMoves> moves;
               subnets(network, request.families()),
               returns.usable(network),
               unavailable(network),
-              new AddressRing.Preference(wanted,
+              new AddressRing.Preference(
+                  wanted,
                   preferred(network, request),
                   table.releases().lastResort(network, table.claims().stopped(network))));
     } catch (LocalAddresses.UnavailableException e) {
@@ -328,7 +336,11 @@ private final Supplier<GatewayMoves> moves;
    */
   private List<IpAddress> preferred(Network network, Allocate request) {
     if (request.owner().runtime() != Owner.Kind.GATEWAY
-        || table.all().stream().noneMatch(e -> (e.owner().isEngine() || e.record().gateway() != null) && e.record().networkId().equals(network.id()))) {
+        || table.all().stream()
+            .noneMatch(
+                e ->
+                    (e.owner().isEngine() || e.record().gateway() != null)
+                        && e.record().networkId().equals(network.id()))) {
       return table.claims().preferred(network, request);
     }
     List<IpAddress> claimed =

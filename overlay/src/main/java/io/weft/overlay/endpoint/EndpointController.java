@@ -1,8 +1,9 @@
 package io.weft.overlay.endpoint;
 
-import io.weft.linux.ip.IpPrefix;
 import io.weft.collect.PersistentMap;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Network;
 import io.weft.overlay.request.Reply;
 import io.weft.vxlan.desired.EndpointNamespace;
 import io.weft.vxlan.desired.RoutedEndpoint;
@@ -23,7 +24,7 @@ public final class EndpointController implements LifecycleView {
   private final Lifecycle lifecycle;
   private final Attachments attachments;
   private final GatewayLifecycle gateways;
-private final GatewayMoves moves;
+  private final GatewayMoves moves;
 
   /** Resumes from the stored state. */
   public EndpointController(EndpointHost host, LocalState stored) {
@@ -300,9 +301,13 @@ private final GatewayMoves moves;
    *
    * @param mayMoveGateway whether the gateway gives up the wanted address if it has it
    */
-  public void spare(Network network, IpPrefix wanted, boolean mayMoveGateway, Reply<Boolean> reply) {
+  public void spare(
+      Network network, IpPrefix wanted, boolean mayMoveGateway, Reply<Boolean> reply) {
     if (mayMoveGateway && moves.holds(network, wanted.ip())) {
-      moves.vacate(network, wanted.ip(), Reply.of(_ -> returns.spare(network, wanted, reply), reply::refused));
+      moves.vacate(
+          network,
+          wanted.ip(),
+          Reply.of(_ -> returns.spare(network, wanted, reply), reply::refused));
     } else {
       returns.spare(network, wanted, reply);
     }
@@ -335,7 +340,7 @@ private final GatewayMoves moves;
     plans.runDue();
     attachments.runDue();
     gateways.runDue();
-moves.runDue();
+    moves.runDue();
     reserved.runDue();
     returns.runDue();
   }

@@ -26,7 +26,8 @@ final class GatewayMoves {
   private static final long TIMEOUT_MILLIS = 10_000;
   private static final long POLL_MILLIS = 50;
 
-  private record Move(Network network, IpAddress address, long deadlineNanos, Reply<Boolean> reply) {}
+  private record Move(
+      Network network, IpAddress address, long deadlineNanos, Reply<Boolean> reply) {}
 
   private final EndpointHost host;
   private final EndpointTable table;
@@ -106,8 +107,7 @@ final class GatewayMoves {
   private void allocateSpare(Move move, LocalEndpoint gateway) {
     // A core has no randomness, so the ID is a hash.
     String id =
-        HexFormat.of()
-            .formatHex(EndpointMac.of(gateway.record().id() + " " + host.now()).octets());
+        HexFormat.of().formatHex(EndpointMac.of(gateway.record().id() + " " + host.now()).octets());
     allocator.allocate(
         new EndpointRequest.Allocate(
             spareOwner(move.network()),
@@ -125,7 +125,8 @@ final class GatewayMoves {
     return !plans.isWaiting(gateway)
         && table.all().stream()
             .filter(e -> e.record().networkId().equals(gateway.record().networkId()))
-            .filter(e -> e.usesDockerGateway() || (e.owner().isPlugin() && e.options().defaultRoute()))
+            .filter(
+                e -> e.usesDockerGateway() || (e.owner().isPlugin() && e.options().defaultRoute()))
             .allMatch(e -> e.stage() == Stage.JOINED);
   }
 

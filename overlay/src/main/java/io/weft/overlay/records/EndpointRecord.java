@@ -91,7 +91,18 @@ public record EndpointRecord(
   /** This endpoint with another's IP and MAC addresses. */
   public EndpointRecord withAddressesOf(EndpointRecord other) {
     return new EndpointRecord(
-        id, name, networkId, vni, other.ips, other.mac, labels, other.fence, aliases, ports, allowedAddresses, gateway);
+        id,
+        name,
+        networkId,
+        vni,
+        other.ips,
+        other.mac,
+        labels,
+        other.fence,
+        aliases,
+        ports,
+        allowedAddresses,
+        gateway);
   }
 
   public EndpointRecord withRole(GatewayRole role) {

@@ -8,8 +8,11 @@ import io.weft.overlay.agent.endpoints.NetworkUseController.Purpose;
 import io.weft.overlay.agent.endpoints.NetworkUseController.RequireUnused;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.registry.BandwidthOptions;
+import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.networks.NetworkCommands;
@@ -23,6 +26,8 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class GatewayTest {
   private static final IpPrefix LAN = IpPrefix.parse("192.168.10.0/24");
@@ -98,6 +103,48 @@ final class GatewayTest {
                 1, world.order("blue", block.block(32, BigInteger.TEN).ip().toString())))
         .granted();
     assertThat(Objects.requireNonNull(routing(1).gateway()).blocks()).hasSize(2).contains(block);
+  }
+
+  @Test
+  void aGatewayGivesUpItsAddressToAnEndpointOnAnyHost() {
+    world.attached(3, "blue");
+    InetAddress address = advertise(1, 100);
+    for (int host : List.of(1, 2)) {
+      awaitNextHop(address);
+      LocalEndpoint fixed = world.await(attachAt(host, address)).granted();
+      assertThat(fixed.record().ips()).containsExactly(address);
+      EndpointRecord gateway = set(1, role -> role).record();
+      assertThat(gateway.ips()).doesNotContain(address);
+      assertThat(gateway.mac()).isNotEqualTo(fixed.record().mac());
+      address = gateway.ips().getFirst();
+    }
+    awaitNextHop(address);
+    assertThat(world.get(1).core().allocations()).hasSize(2);
+
+    world.joinedAs(4, Grant.WORKER);
+    assertThat(world.await(attachAt(4, address)).refusal().message()).contains("in use on host");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 5, 20, 100})
+  void aCrashDuringAMoveLeavesOneGateway(int millis) {
+    InetAddress address = advertise(1, 100);
+    attachAt(1, address);
+    world.run(millis);
+    SimHost host = world.get(1);
+    host.crash();
+    host.saved = host.saved.found(host.interfaces);
+    host.restart();
+    world.run(10_000);
+    assertThat(host.core().allocations())
+        .filteredOn(e -> e.owner().runtime() == Owner.Kind.GATEWAY)
+        .singleElement()
+        .matches(e -> e.record().gateway() != null);
+    assertThat(host.core().allocations()).flatMap(e -> e.record().ips()).doesNotHaveDuplicates();
+  }
+
+  private Answer<LocalEndpoint> attachAt(int host, InetAddress address) {
+    return world.attaching(host, world.order("blue", address.getHostAddress()));
   }
 
   private InetAddress advertise(int host, int metric) {

@@ -157,6 +157,34 @@ class LifecycleTest {
   }
 
   @Test
+  void aGatewayMovesOnlyOnceTheContainersThatWereToldItsAddressHaveJoined() {
+    created();
+    Network blue = host.registry().network("blue").orElseThrow();
+    LocalEndpoint gateway =
+        granted(
+            step(
+                r ->
+                    new EndpointRequest.SetGateway(
+                        world.order("blue").id(), blue, role -> role.withDocker(true), r)));
+    granted(
+        this.<LocalEndpoint>step(
+            r -> new EndpointRequest.UseGateway(CONTAINER, true, List.of(), r)));
+    String ip = gateway.record().ips().getFirst().getHostAddress();
+    Owner next = new Owner(Owner.Kind.DOCKER_IPAM, "pool", "next");
+    assertThat(world.await(allocate(next, Families.IPV4, ip)).refusal().message())
+        .contains("still starting");
+    assertThat(host.saved.endpoints()).hasSize(2).contains(gateway);
+
+    Answer<LocalEndpoint> fixed = allocate(next, Families.IPV4, ip);
+    world.run(1_000);
+    granted(join(Stage.JOINED));
+    assertThat(granted(fixed).record().ips()).containsExactly(gateway.record().ips().getFirst());
+    assertThat(host.applied.networks().getFirst().routing().gateway().addresses())
+        .hasSize(2)
+        .noneMatch(own -> gateway.record().ips().contains(own.address()));
+  }
+
+  @Test
   void everyStepCanBeRepeatedAlsoWhileItIsPending() {
     Answer<LocalEndpoint> first = allocate(V4, Families.IPV4, null);
     assertThat(granted(allocate(V4, Families.IPV4, null))).isEqualTo(granted(first));

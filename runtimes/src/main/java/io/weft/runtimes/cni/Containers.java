@@ -97,10 +97,10 @@ record Containers(CoreClient calls, DnsService dns) {
     Network network = request.network();
     Owner owner = request.owner();
     boolean routed = request.defaultRoute() && network.kind() == NetworkKind.OVERLAY;
-    List<InetAddress> routers =
-        routed
-            ? new Gateways(calls).change(network, role -> role.withDefaultRoute(true)).ips()
-            : List.of();
+    Gateways gateways = new Gateways(calls);
+    if (routed) {
+      var _ = gateways.change(network, role -> role.withDefaultRoute(true));
+    }
     String id = EndpointIds.next();
     Metadata given = request.metadata();
     Metadata fitted =
@@ -125,6 +125,9 @@ record Containers(CoreClient calls, DnsService dns) {
     if (request.resolver()) {
       dns.serveNow(request.netns());
     }
+    // Read last, since the gateway moves if the container asks for its address.
+    List<InetAddress> routers =
+        gateways.of(network).filter(_ -> routed).map(EndpointRecord::ips).orElse(List.of());
     return new Attached(record, network.interfaceAddresses(record.ips()), routers);
   }
 

@@ -1,17 +1,19 @@
 package io.weft.vxlan.attach;
 
-import java.net.Inet6Address;
-import io.weft.vxlan.kernel.LinkState;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
+import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.Route;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 
 /** An MTU for the default route that a runtime has given an endpoint, through {@code via}. */
 public record RouteLimit(String netns, MacAddress mac, InetAddress via, int mtu) {
-  /** Does nothing if the interface's own MTU is low enough, and the route leads through {@code via}. */
+  /**
+   * Does nothing if the interface's own MTU is low enough, and the route leads through {@code via}.
+   */
   public void apply(Kernel host) {
     try (Kernel inside = host.enter(netns)) {
       EndpointInterface.find(inside, mac)
@@ -20,7 +22,8 @@ public record RouteLimit(String netns, MacAddress mac, InetAddress via, int mtu)
               link ->
                   inside.change(
                       new KernelChange.PutRoute(
-                          Route.byDefault(via, link.name(), 0).withMtu(mtu < link.mtu() ? mtu : 0))));
+                          Route.byDefault(via, link.name(), 0)
+                              .withMtu(mtu < link.mtu() ? mtu : 0))));
     }
   }
 
@@ -28,6 +31,10 @@ public record RouteLimit(String netns, MacAddress mac, InetAddress via, int mtu)
   private boolean leadsElsewhere(Kernel inside, LinkState link) {
     IpPrefix anywhere = Route.anywhere(via instanceof Inet6Address);
     return inside.routes(Route.MAIN_TABLE).stream()
-        .anyMatch(r -> r.destination().equals(anywhere) && r.device().equals(link.name()) && !via.equals(r.via()));
+        .anyMatch(
+            r ->
+                r.destination().equals(anywhere)
+                    && r.device().equals(link.name())
+                    && !via.equals(r.via()));
   }
 }

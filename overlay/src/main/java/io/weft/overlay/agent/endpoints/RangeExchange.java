@@ -37,9 +37,11 @@ public final class RangeExchange implements Controller {
   /**
    * A peer wants one address, or any part of one of the subnets.
    *
-   * @param mayMoveGateway false for a worker, since a move ends the connections that the gateway translates
+   * @param mayMoveGateway false for a worker, since a move ends the connections that the gateway
+   *     translates
    */
-  record Requested(Network network, IpPrefix wanted, boolean mayMoveGateway, Reply<Boolean> reply) implements Signal {}
+  record Requested(Network network, IpPrefix wanted, boolean mayMoveGateway, Reply<Boolean> reply)
+      implements Signal {}
 
   /** Creates a load-balanced service, asking hosts for its address if that is leased. */
   public record ClaimForService(
@@ -79,7 +81,7 @@ public final class RangeExchange implements Controller {
               returned -> then.accept(returned ? Outcome.RETURNED : Outcome.NONE_FREE),
               _ -> then.accept(Outcome.BUSY));
       cluster.context().bus.publish(new Requested(network, wanted, true, reply));
-return;
+      return;
     }
     var request = RangeRequest.newBuilder().setNetworkId(network.id());
     if (network.subnets().contains(wanted)) {

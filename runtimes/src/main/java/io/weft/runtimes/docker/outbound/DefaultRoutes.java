@@ -181,11 +181,12 @@ public final class DefaultRoutes {
                     .completeOnTimeout(Optional.empty(), GATEWAY_SECONDS, TimeUnit.SECONDS))
             .orElseThrow(
                 () -> refused("this host got no gateway address in time; check 'weft status'"));
-    return nextHops(
-        gateway,
+    LocalEndpoint client =
         ControlPlane.await(
             control.<LocalEndpoint>step(
-                reply -> new EndpointRequest.UseGateway(owner, !ipv6, List.of(), reply))));
+                reply -> new EndpointRequest.UseGateway(owner, !ipv6, List.of(), reply)));
+    // The gateway may have moved meanwhile. From now on it waits for this container.
+    return nextHops(gatewayOf(network.id()).orElse(gateway), client);
   }
 
   /**

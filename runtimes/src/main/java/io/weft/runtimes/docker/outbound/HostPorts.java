@@ -9,6 +9,7 @@ import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LifecycleView;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.endpoint.Stage;
 import io.weft.runtimes.docker.agent.ControlPlane;
 import io.weft.runtimes.docker.containers.Sandboxes;
 import io.weft.vxlan.desired.HostPort;
@@ -79,6 +80,7 @@ public final class HostPorts implements AutoCloseable {
       return;
     }
     JsonNode bindings = request.at(DefaultRoutes.BINDINGS);
+    find(owner).filter(e -> e.stage() == Stage.JOINED).ifPresent(this::correctNextHops);
     boolean current = bridge.isCurrent();
     OutboundSettings settings = bridge.outbound();
     synchronized (this) {
@@ -157,10 +159,22 @@ public final class HostPorts implements AutoCloseable {
       publish(endpoint, bindings, settings);
     }
     if (settings.mtu() != 0) {
-      find(Owner.gateway(endpoint.record().networkId()))
-          .map(gateway -> DefaultRoutes.nextHops(gateway, endpoint))
-          .ifPresent(nextHops -> sandboxes.limitMtu(endpoint, nextHops, settings.mtu()));
+      limitRoutes(endpoint, settings.mtu());
     }
+  }
+
+  /**
+   * When a running container leaves another network, Docker 20.10 to 28 restores the default route
+   * from its Join, although the gateway may have moved since.
+   */
+  private void correctNextHops(LocalEndpoint endpoint) {
+    limitRoutes(endpoint, Integer.MAX_VALUE);
+  }
+
+  private void limitRoutes(LocalEndpoint endpoint, int mtu) {
+    find(Owner.gateway(endpoint.record().networkId()))
+        .map(gateway -> DefaultRoutes.nextHops(gateway, endpoint))
+        .ifPresent(nextHops -> sandboxes.limitMtu(endpoint, nextHops, mtu));
   }
 
   /** Replaces an endpoint's published ports with Docker's bindings, and waits for the kernel. */
