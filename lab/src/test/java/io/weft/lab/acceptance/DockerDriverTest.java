@@ -177,10 +177,7 @@ class DockerDriverTest {
   }
 
   @Test
-  void publishedPortsAndOutboundTrafficWorkUnlessTheNetworkIsInternal() {
-    assertThat(hosts.router().sh("curl -sSm10 http://192.0.2.2:8080")).isEqualTo("db");
-    assertThat(one.succeeds("docker exec app ping -c1 -W5 192.0.2.254")).isTrue();
-
+  void anInternalNetworkSpansHostsButHasNoDefaultRoute() {
     createNetwork(hosts, "inner", "--internal");
     serve(two, "vault", "--network inner");
     serve(one, "clerk", "--network inner");

@@ -198,6 +198,11 @@ final class DockerHosts implements AutoCloseable {
       control("heal");
     }
 
+    /** Mounts the network namespace of another host, N, at {@code /run/hN.net}. */
+    void mountNetworkOf(Host other) {
+      control("share", Integer.toString(other.number));
+    }
+
     /** Loses all processes and kernel state, keeps /etc and /var/lib, and starts nothing. */
     void reboot() {
       control("reboot");

@@ -1,0 +1,75 @@
+package io.weft.lab.acceptance;
+
+import static io.weft.lab.acceptance.ParityProbe.NO_RESPONSE;
+import static java.util.stream.Collectors.joining;
+
+import java.util.List;
+import java.util.Set;
+
+/**
+ * An accepted difference between a new Weft network and a Docker bridge, and the list of all of
+ * them. The list generates "Differences from a bridge" in the Docker guide.
+ */
+record ParityDifference(String onWeft, String why, List<Evidence> evidence) {
+  /**
+   * What a probe shows on Weft.
+   *
+   * @param lostSince the releases in which the probe still agreed with a bridge
+   */
+  record Evidence(String probe, String value, Set<String> lostSince) {}
+
+  static final List<ParityDifference> ALL =
+      List.of(
+          difference(
+              "A container has a second interface, `eth1`, which carries the default route unless another network has a gateway. `docker inspect` shows no gateway",
+              "Outside traffic uses Docker's own `docker_gwbridge`, so that the host's rules for Docker apply",
+              shows("interfaces", "eth0; eth1", "0.5.0"),
+              shows("default-route", "different"),
+              shows("default-route-with-macvlan", "different", "0.5.0"),
+              shows("inspect-gateway", "different", "0.5.0")),
+          difference(
+              "A container with `NET_ADMIN` sees its Weft address on `eth1` too",
+              "VPN clients and nested engines need an address on the default route's interface",
+              shows("addresses-with-net-admin", "eth0 <admin>; eth1 <admin>", "0.5.0")),
+          difference(
+              "A server on the host sees an address of `docker_gwbridge`, not the container's Weft address",
+              "The host's allow lists for Docker's address pool must keep matching",
+              shows("host-sees", "h1 saw <Docker pool>", "0.5.0")),
+          difference(
+              "The host reaches a container's Weft address only after [`weft expose`](host-access.md)",
+              "Access is opt-in, because it covers the network's containers on every host",
+              shows("from-host", NO_RESPONSE)),
+          difference(
+              "The MTU of `eth0` is lower",
+              "VXLAN and encryption add headers",
+              shows("mtu", "lower")),
+          difference(
+              "Containers on different hosts can have the same name, which resolves to all of them",
+              "Each engine checks only its own names",
+              shows("name-on-two-hosts", "A; A")),
+          difference(
+              "[DNS](dns.md#records) has a TTL of 5 seconds, and a second name for each container under `weft`",
+              "Replicas come and go with their hosts, and a host's resolver needs a zone to forward",
+              shows("name-ttl", "5"),
+              shows("name-in-weft-zone", "1"),
+              shows(
+                  "reverse-names", "STACK-web-1.STACK_default.; STACK-web-1.STACK_default.weft.")),
+          difference(
+              "The upstream DNS server receives a query for an outside name twice",
+              "A known fault in Weft's resolver. It halves the lookups that a rate-limited server allows",
+              shows("upstream-queries", "203.0.113.9; 2")));
+
+  static String markdown() {
+    return ALL.stream()
+        .map(row -> "| " + row.onWeft + " | " + row.why + " |\n")
+        .collect(joining("", "| On Weft | Why |\n|---|---|\n", ""));
+  }
+
+  static ParityDifference difference(String onWeft, String why, Evidence... evidence) {
+    return new ParityDifference(onWeft, why, List.of(evidence));
+  }
+
+  static Evidence shows(String probe, String value, String... lostSince) {
+    return new Evidence(probe, value, Set.of(lostSince));
+  }
+}
