@@ -15,6 +15,7 @@ import java.util.List;
 public record Table(int family, String name) {
   static final int SUBSYSTEM = 10;
   private static final int GETTABLE = 1;
+  private static final int GETRULE = 7;
   private static final int FLAGS = 2;
   private static final int DORMANT = 1;
   private static final int INET = 1;
@@ -58,6 +59,15 @@ public record Table(int family, String name) {
         return List.of();
       }
       throw e;
+    }
+  }
+
+  /** Whether the table exists in the calling thread's namespace, and has a rule. */
+  public boolean hasRules() {
+    try (NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_NETFILTER)) {
+      return !socket.dump(message(GETRULE, Netlink.DUMP), TableState.MAX_DUMP_BYTES).isEmpty();
+    } catch (NetlinkException e) {
+      return e.errno() != Errno.ENOENT;
     }
   }
 

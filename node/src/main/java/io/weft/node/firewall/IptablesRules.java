@@ -3,63 +3,36 @@ package io.weft.node.firewall;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.firewall.Rule.Action;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Reads the output of iptables-save. */
 final class IptablesRules {
-  private static final Pattern WORD = Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|\\S+");
-
-  private record Option(boolean negated, String name, String value) {}
-
   private IptablesRules() {}
 
-  static void read(String program, String family, List<String> lines, Chains into) {
-    String table = "";
-    for (String line : lines) {
-      if (line.startsWith("*")) {
-        table = program + (line.equals("*filter") ? " " : " -t " + line.substring(1) + " ");
-      } else if (!table.endsWith(" nat ")) {
-        List<String> words = WORD.matcher(line).results().map(MatchResult::group).toList();
-        if (line.startsWith("-A ")) {
-          into.add(
-              table + words.get(1), rule(table, line, options(words.subList(2, words.size()))));
-        } else if (line.startsWith(":") && !words.get(1).equals("-")) {
-          String chain = words.getFirst().substring(1);
-          String policy = words.get(1).equals("DROP") ? table + "-P " + chain + " DROP" : null;
-          into.add(new Chains.Base(table + chain, family, chain.toLowerCase(Locale.ROOT), policy));
-        }
+  static void read(DumpedTable dumped, Chains into) {
+    String table = dumped.describe("", "");
+    for (DumpedTable.Chain chain : dumped.chains()) {
+      if (!chain.hook().isEmpty()) {
+        DumpedTable.Line policy = chain.dropPolicy();
+        into.add(
+            new Chains.Base(
+                table + chain.name(),
+                dumped.family(),
+                chain.hook(),
+                policy == null ? null : table + policy.text()));
       }
+      chain.rules().forEach(line -> into.add(table + chain.name(), rule(table, line.text())));
     }
   }
 
-  private static List<Option> options(List<String> words) {
-    List<Option> options = new ArrayList<>();
-    int next = 0;
-    while (next < words.size()) {
-      boolean negated = words.get(next).equals("!");
-      int name = negated ? next + 1 : next;
-      next = name + (words.get(name).equals("--comment") ? 2 : 1);
-      while (next < words.size()
-          && !words.get(next).startsWith("-")
-          && !words.get(next).equals("!")) {
-        next++;
-      }
-      options.add(
-          new Option(negated, words.get(name), String.join(" ", words.subList(name + 1, next))));
-    }
-    return options;
-  }
-
-  private static Rule rule(String table, String line, List<Option> options) {
-    List<Option> matches =
-        options.stream().takeWhile(o -> !o.name().equals("-j") && !o.name().equals("-g")).toList();
-    Option target =
-        matches.size() < options.size() ? options.get(matches.size()) : new Option(false, "", "");
+  private static Rule rule(String table, String line) {
+    List<IptablesOption> options = IptablesOption.parse(line);
+    List<IptablesOption> matches = options.stream().takeWhile(o -> !o.isTarget()).toList();
+    IptablesOption target =
+        matches.size() < options.size()
+            ? options.get(matches.size())
+            : new IptablesOption(false, "", "");
     Action action =
         switch (target.value()) {
           case "ACCEPT" -> Action.ACCEPT;
@@ -85,7 +58,7 @@ final class IptablesRules {
         table + target.value());
   }
 
-  private static Match test(Option option, Packet packet, boolean marked) {
+  private static Match test(IptablesOption option, Packet packet, boolean marked) {
     String value = option.value();
     return switch (option.name()) {
       case "-m" ->

@@ -15,8 +15,6 @@ import java.util.stream.Stream;
 
 /** Reads one table in the format of libnftables-json(5). */
 final class NftRules {
-  private static final Set<String> IPTABLES_CHAINS =
-      Set.of("PREROUTING", "INPUT", "FORWARD", "OUTPUT", "POSTROUTING");
   private static final Set<String> OTHER_HEADERS =
       Set.of(
           "ip", "ip6", "tcp", "udp", "icmp", "icmpv6", "igmp", "sctp", "dccp", "esp", "ah", "arp");
@@ -46,7 +44,7 @@ final class NftRules {
         case "set", "map" -> sets.put("@" + name, body.path("elem"));
         case "chain" -> {
           if (body.has("hook")
-              && !(savedByIptables && IPTABLES_CHAINS.contains(name))
+              && !(savedByIptables && DumpedTable.IPTABLES_CHAINS.contains(name))
               && !body.path("type").asText().equals("nat")) {
             String policy =
                 body.path("policy").asText().equals("drop") ? table + name + " policy drop" : null;

@@ -1,4 +1,4 @@
-/** Predicts from the rules of other programs whether the host's firewall passes a packet. */
+/** Reads the firewall rules of other programs, and predicts whether they pass a packet. */
 @NullMarked
 package io.weft.node.firewall;
 
