@@ -143,6 +143,27 @@ final class HostSoftwareTest {
   }
 
   @Test
+  void doctorsCommandMakesAServiceWorkUnderStrictForwardPorts() throws Exception {
+    Host host = hosts.host(2);
+    String strict = "sed -i '/^StrictForwardPorts/d' /etc/firewalld/firewalld.conf";
+    host.sh(strict + "; echo StrictForwardPorts=yes >>/etc/firewalld/firewalld.conf");
+    try {
+      host.sh(SERVICE + "start firewalld");
+      host.sh("firewall-cmd --permanent --add-service=weft; firewall-cmd --reload");
+      until("containers reach each other", () -> reaches(host, "blue", address(1, "blue", 4)));
+      assertThat(reaches(host, "blue", "10.81.255.200")).isFalse();
+      String doctor = host.run("weft doctor").out();
+      assertThat(doctor).containsPattern("services +fail .* web on 80/tcp");
+      String command = doctor.substring(doctor.indexOf("firewall-cmd --permanent --zone=weft"));
+      host.sh(command.lines().findFirst().orElseThrow());
+      awaitTraffic(2);
+      assertThat(host.run("weft doctor").out()).containsPattern("services +ok");
+    } finally {
+      host.sh(strict + "; rm -f /etc/firewalld/zones/weft.xml* /etc/firewalld/zones/public.xml*");
+    }
+  }
+
+  @Test
   void ufw() throws Exception {
     try {
       one.sh("ufw --force enable");

@@ -5,6 +5,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.QuorumView;
+import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TunnelCountsView;
 import io.weft.node.api.view.WarningView;
@@ -98,12 +99,14 @@ public record AgentProbe(
     HostFiles files = new HostFiles(config.dataDir());
     List<Check> all = new ArrayList<>();
     List<NetworkView> networks = List.of();
+    List<ServiceView> services = List.of();
     try {
       networks = responsive ? promptly(client::networks).networks() : networks;
+      services = responsive ? promptly(client::services).services() : services;
     } catch (ApiException e) {
       all.add(Check.warn("networks", "not checked against the firewall", e.line()));
     }
-    all.addAll(Doctor.examine(config, running, networks).checks());
+    all.addAll(Doctor.examine(config, running, networks, services).checks());
     if (!running && files.ranBefore()) {
       all.add(
           Check.fail(

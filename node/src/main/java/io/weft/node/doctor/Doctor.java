@@ -4,6 +4,7 @@ import io.weft.gossip.PeerAddress;
 import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.NetworkView;
+import io.weft.node.api.view.ServiceView;
 import io.weft.node.config.Underlay;
 import io.weft.node.datadir.HostFiles;
 import io.weft.overlay.agent.control.KnownPeer;
@@ -26,10 +27,14 @@ public final class Doctor {
    * @param agentRuns if true, its bound ports and existing devices are expected
    */
   public static Diagnosis examine(WeftConfig config, boolean agentRuns) {
-    return examine(config, agentRuns, List.of());
+    return examine(config, agentRuns, List.of(), List.of());
   }
 
-  static Diagnosis examine(WeftConfig config, boolean agentRuns, List<NetworkView> networks) {
+  static Diagnosis examine(
+      WeftConfig config,
+      boolean agentRuns,
+      List<NetworkView> networks,
+      List<ServiceView> services) {
     Permissions permissions = new Permissions();
     List<Check> checks = new ArrayList<>(List.of(permissions.capabilities()));
     Optional<DriverKind> kind = Optional.empty();
@@ -48,6 +53,7 @@ public final class Doctor {
                 peers.stream().map(peer -> IpAddress.of(peer.ip())).toList(),
                 kind.equals(Optional.of(DriverKind.KERNEL))));
         checks.add(firewall.bridged(networks));
+        checks.addAll(firewall.services(networks, services));
         checks.addAll(firewall.outbound());
         checks.add(PolicyCheck.examine());
       }

@@ -3,7 +3,9 @@ package io.weft.node.doctor;
 import io.weft.hostnet.gateway.HostLinks;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
+import io.weft.node.api.view.BalancerView;
 import io.weft.node.api.view.NetworkView;
+import io.weft.node.api.view.ServiceView;
 import io.weft.node.firewall.BridgeHooks;
 import io.weft.node.firewall.Drop;
 import io.weft.node.firewall.HostFirewall;
@@ -148,6 +150,67 @@ final class FirewallChecks {
         found,
         present.isEmpty() ? Level.WARN : Level.FAIL,
         forwardingRemedy(found, "from wfb* to wfb*"));
+  }
+
+  /**
+   * Checks that the firewall passes connections to the load-balanced services of this host's
+   * networks, whose destination Weft translates. Empty if there are none.
+   */
+  List<Check> services(List<NetworkView> networks, List<ServiceView> services) {
+    List<Finding> found = new ArrayList<>();
+    String remedy = "accept forwarded traffic from wfb* to wfb* ahead of that rule";
+    boolean any = false;
+    for (ServiceView service : services) {
+      BalancerView balancer = service.balancer();
+      NetworkView network =
+          networks.stream()
+              .filter(n -> n.name().equals(service.network()))
+              .findFirst()
+              .orElse(null);
+      if (balancer == null
+          || network == null
+          || !links.containsKey(DeviceNames.bridge(network.vni()))) {
+        continue;
+      }
+      any = true;
+      String bridge = DeviceNames.bridge(network.vni());
+      IpAddress base = IpPrefix.parse(network.subnet()).base();
+      for (String mapping : balancer.ports()) {
+        String[] parts = mapping.split("[:/]", -1); // PORT:TARGET/PROTOCOL
+        Packet plain =
+            Packet.opening(
+                bridge, bridge, base.plus(1), base.plus(2), parts[2], Integer.parseInt(parts[0]));
+        List<Drop> drops = new ArrayList<>(firewall.drops(plain.translated()));
+        drops.removeAll(firewall.drops(plain)); // the check br_netfilter covers those
+        if (found.isEmpty()
+            && drops.stream().anyMatch(drop -> drop.rule().contains("FORWARD_dnat"))) {
+          remedy = strictForwardPortsRemedy(service.ip(), parts[0], parts[2]);
+        }
+        note(
+            found,
+            "connections to the service %s on %s/%s".formatted(service.name(), parts[0], parts[2]),
+            drops);
+      }
+    }
+    return any
+        ? List.of(
+            verdict(
+                "services",
+                "this host's rules allow connections to services",
+                found,
+                Level.FAIL,
+                remedy))
+        : List.of();
+  }
+
+  /**
+   * In that mode, firewalld 2.3 and later exempts only the port numbers that it forwards itself.
+   */
+  private static String strictForwardPortsRemedy(String address, String port, String protocol) {
+    return ("set StrictForwardPorts=no in firewalld.conf; or exempt this port number, also where Docker publishes it: "
+            + "firewall-cmd --permanent --zone=weft --add-rich-rule='rule family=ipv4 destination address=%1$s"
+            + " forward-port port=%2$s protocol=%3$s to-addr=%1$s' && firewall-cmd --reload")
+        .formatted(address, port, protocol);
   }
 
   private List<Drop> within(int vni, IpPrefix subnet) {

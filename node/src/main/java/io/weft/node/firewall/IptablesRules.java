@@ -80,7 +80,11 @@ final class IptablesRules {
                   || value.equals(packet.protocol().equals("tcp") ? "6" : "17"));
       case "--sport", "--sports" -> ports(value, packet.sourcePort());
       case "--dport", "--dports" -> ports(value, packet.port());
-      case "--state", "--ctstate" -> listed(value, packet.state());
+      case "--state", "--ctstate" ->
+          packet.isTranslated() && value.contains("DNAT")
+              ? Match.YES
+              : listed(value, packet.state());
+      case "--ctorigdstport" -> packet.isTranslated() ? ports(value, packet.port()) : Match.MAYBE;
       case "--src-type" -> listed(value, packet.sourceType());
       case "--dst-type" -> listed(value, packet.destinationType());
       case "--pkt-type" -> listed(value, "unicast");

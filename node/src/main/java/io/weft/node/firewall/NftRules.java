@@ -135,7 +135,8 @@ final class NftRules {
       case "ct" ->
           switch (body.path("key").asText()) {
             case "state" -> packet.state();
-            case "status" -> packet.isReply() ? "confirmed" : "";
+            case "status" -> packet.isTranslated() ? "dnat" : packet.isReply() ? "confirmed" : "";
+            case "proto-dst" -> packet.isTranslated() ? packet.port() : Special.UNKNOWN;
             default -> Special.UNKNOWN;
           };
       case "&" -> value(chain, body.path(0), packet, marked).equals(0) ? 0 : Special.UNKNOWN;

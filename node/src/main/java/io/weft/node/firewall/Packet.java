@@ -8,6 +8,7 @@ import java.util.List;
  *
  * @param in the device it arrives on; empty if the host sends it
  * @param out the device it leaves by; empty if the host receives it
+ * @param isTranslated whether destination NAT has changed its address
  */
 public record Packet(
     String in,
@@ -17,16 +18,22 @@ public record Packet(
     String protocol,
     int sourcePort,
     int port,
-    boolean isReply) {
+    boolean isReply,
+    boolean isTranslated) {
   private static final int EPHEMERAL_PORT = 49_999;
 
   public static Packet opening(
       String in, String out, IpAddress source, IpAddress destination, String protocol, int port) {
-    return new Packet(in, out, source, destination, protocol, EPHEMERAL_PORT, port, false);
+    return new Packet(in, out, source, destination, protocol, EPHEMERAL_PORT, port, false, false);
   }
 
   public Packet reply() {
-    return new Packet(out, in, destination, source, protocol, port, sourcePort, true);
+    return new Packet(out, in, destination, source, protocol, port, sourcePort, true, isTranslated);
+  }
+
+  /** This packet as the result of destination NAT that kept the port. */
+  public Packet translated() {
+    return new Packet(in, out, source, destination, protocol, sourcePort, port, isReply, true);
   }
 
   /** Whether the packet passes between two ports of one bridge. */

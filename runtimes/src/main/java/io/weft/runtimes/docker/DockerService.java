@@ -108,7 +108,7 @@ public final class DockerService implements AutoCloseable {
     gateway =
         new GatewayBridge(
             engine, () -> events != null, stateFile.resolveSibling("docker-defaults.json"));
-    routes = new DefaultRoutes(control, gateway);
+    routes = new DefaultRoutes(control, gateway, this::changed);
     ports = new HostPorts(control, gateway, sandboxes);
     hider = new AddressHider(control, descriptions, () -> events != null);
     NetworkDriver driver =
@@ -298,6 +298,7 @@ public final class DockerService implements AutoCloseable {
     server.close();
     claims.close();
     names.close();
+    routes.close();
     hider.close();
     ports.close();
     sandboxes.close();

@@ -16,20 +16,22 @@ import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.runtimes.docker.agent.ControlPlane;
-import io.weft.runtimes.docker.engine.EngineNetwork;
-import io.weft.vxlan.desired.DeviceNames;
+import io.weft.runtimes.docker.firewall.RuleCache;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.RouteTables;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Decides how a container leaves its network. If Join names Weft's gateway, the container has one
@@ -37,25 +39,28 @@ import java.util.function.Consumer;
  * second interface on {@code docker_gwbridge}, which is the only way to have {@code docker port}
  * list its ports. Thread-safe.
  */
-public final class DefaultRoutes {
+public final class DefaultRoutes implements AutoCloseable {
   static final String BINDINGS = "/Options/com.docker.network.portmap";
 
   /** The time to wait for the gateway. Docker gives up on a call after 30 s. */
   private static final long GATEWAY_SECONDS = 20;
 
-  private static final long FIREWALL_NANOS = TimeUnit.MINUTES.toNanos(1);
+  /** How long after a Join the rules are kept up to date, even if no container is left. */
+  private static final long WARM_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final ControlPlane control;
   private final GatewayBridge bridge;
+  private final RuleCache rules;
 
   /** The containers that did not get what their network promises. */
   private final Map<Owner, Problem> fallbacks = new ConcurrentHashMap<>();
 
   private volatile List<Problem> found = List.of();
-  private volatile BridgeRules firewall = BridgeRules.NONE;
-  private volatile long firewallNanos = System.nanoTime() - FIREWALL_NANOS;
+  private volatile long joinedNanos = System.nanoTime() - WARM_NANOS;
 
-  public DefaultRoutes(ControlPlane control, GatewayBridge bridge) {
+  /** The callback asks for a {@link #reconcile} pass. */
+  public DefaultRoutes(ControlPlane control, GatewayBridge bridge, Runnable changed) {
+    rules = new RuleCache(changed);
     this.control = control;
     this.bridge = bridge;
   }
@@ -68,30 +73,44 @@ public final class DefaultRoutes {
     }
     DockerInterfaces mode = network.dockerInterfaces();
     boolean publishes = !request.at(BINDINGS).isEmpty();
-    if (mode == DockerInterfaces.ONE || (mode == DockerInterfaces.AUTO && !publishes)) {
-      try {
-        check(network, publishes);
-        return route(owner, network, routesIpv6(request));
-      } catch (ApiException e) {
-        if (mode == DockerInterfaces.ONE) {
-          throw e;
+    if (mode == DockerInterfaces.ONE || (mode != DockerInterfaces.TWO && !publishes)) {
+      joinedNanos = System.nanoTime();
+      FirewallGuard guard =
+          new FirewallGuard(
+              rules.current(), network, network.subnet6() != null && routesIpv6(request));
+      if (mode != DockerInterfaces.HIDDEN || guard.needsGateway()) {
+        try {
+          check(network);
+          Problem objection = guard.objection(publishes).orElse(null);
+          if (objection != null) {
+            throw refused(objection.message() + "; " + objection.remedy());
+          }
+          return route(owner, network, routesIpv6(request));
+        } catch (ApiException e) {
+          if (mode == DockerInterfaces.ONE) {
+            throw e;
+          }
+          if (mode == DockerInterfaces.AUTO) { // for 'hidden', reconcile reports the bypassed rule
+            fallbacks.put(owner, secondInterface(network, e));
+          }
         }
-        fallbacks.put(
-            owner,
-            Problem.warn(
-                "docker-two-interfaces",
-                "containers on '%s' got a second interface, whose address other hosts cannot reach: %s"
-                    .formatted(network.name(), e.line()),
-                "remove the cause and restart them, or run 'weft network update %s --docker-interfaces two'"
-                    .formatted(network.name())));
       }
     }
     bridge.admit(request);
     return List.of();
   }
 
+  private static Problem secondInterface(Network network, ApiException cause) {
+    return Problem.warn(
+        "docker-two-interfaces",
+        "containers on '%s' got a second interface, whose address other hosts cannot reach: %s"
+            .formatted(network.name(), cause.line()),
+        "remove the cause and restart them, or run 'weft network update %s --docker-interfaces two'"
+            .formatted(network.name()));
+  }
+
   /** Throws if Weft's gateway would not do what {@code docker_gwbridge} does on this host. */
-  private void check(Network network, boolean publishes) {
+  private void check(Network network) {
     OutboundSettings settings = bridge.outbound();
     if (!settings.unsupported().isEmpty()) {
       throw refused(
@@ -99,7 +118,7 @@ public final class DefaultRoutes {
               .formatted(String.join(", ", settings.unsupported())));
     }
     if (settings.ipv6()
-        && network.dockerInterfaces() == DockerInterfaces.AUTO
+        && network.dockerInterfaces() != DockerInterfaces.ONE
         && (network.subnet6() == null || !HostAccess.canRouteIpv6())) {
       throw refused(
           "the engine gives containers outbound IPv6, which needs a dual-stack network; to do without, use --docker-interfaces one");
@@ -107,18 +126,12 @@ public final class DefaultRoutes {
     boolean first = gatewayOf(network.id()).isEmpty();
     if (first) {
       Gateways.checkOverlap(network);
-      if (network.dockerInterfaces() == DockerInterfaces.AUTO) {
+      if (network.dockerInterfaces() != DockerInterfaces.ONE) {
         checkRoutes(network);
       }
       if (control.hostAddresses().stream().anyMatch(network.subnet()::contains)) {
         throw refused("the network contains a host's address; use another subnet");
       }
-    }
-    // Reading the rules starts several processes, which most containers need not wait for.
-    readFirewall(first || publishes || bypass(network).isPresent());
-    Problem bypass = bypass(network).orElse(null);
-    if (bypass != null) {
-      throw refused(bypass.message() + "; " + bypass.remedy());
     }
   }
 
@@ -146,26 +159,6 @@ public final class DefaultRoutes {
     } catch (NetlinkException e) {
       throw refused("cannot read this host's routes: " + e.getMessage());
     }
-  }
-
-  private void readFirewall(boolean force) {
-    if (force || System.nanoTime() - firewallNanos >= FIREWALL_NANOS) {
-      firewall = BridgeRules.read();
-      firewallNanos = System.nanoTime();
-    }
-  }
-
-  private Optional<Problem> bypass(Network network) {
-    return firewall
-        .bypassedBy(network.vni(), EngineNetwork.subnetsOf(network))
-        .map(
-            rule ->
-                Problem.warn(
-                    "docker-firewall-bypassed",
-                    "the firewall rule '%s' covers docker_gwbridge, but not Weft's gateway on '%s'"
-                        .formatted(rule, network.name()),
-                    "add the same rule with %s in place of that bridge, or %s in place of its subnet"
-                        .formatted(DeviceNames.bridge(network.vni()), network.subnet())));
   }
 
   private List<IpAddress> route(Owner owner, Network network, boolean ipv6) {
@@ -220,17 +213,44 @@ public final class DefaultRoutes {
                     .flatMap(e -> network(e.record().networkId()))
                     .filter(n -> n.dockerInterfaces() != DockerInterfaces.TWO)
                     .isEmpty());
-    List<Network> routed =
-        control.ownedBy(Owner.Kind.DOCKER).stream()
-            .filter(LocalEndpoint::usesDockerGateway)
-            .map(e -> e.record().networkId())
-            .distinct()
-            .flatMap(id -> network(id).stream())
-            .toList();
-    if (!routed.isEmpty()) {
-      readFirewall(false);
+    found = inspectRules();
+  }
+
+  /** What the host's rules mean for the running containers; one problem of each kind. */
+  private List<Problem> inspectRules() {
+    if (System.nanoTime() - joinedNanos < WARM_NANOS) {
+      var _ = rules.latest();
     }
-    found = routed.stream().flatMap(network -> bypass(network).stream()).limit(1).toList();
+    Map<String, Problem> problems = new LinkedHashMap<>();
+    Consumer<Problem> add = problem -> problems.putIfAbsent(problem.code(), problem);
+    Map<String, List<LocalEndpoint>> byNetwork =
+        control.ownedBy(Owner.Kind.DOCKER).stream()
+            .collect(
+                Collectors.groupingBy(
+                    e -> e.record().networkId(), TreeMap::new, Collectors.toList()));
+    byNetwork.forEach(
+        (id, endpoints) -> {
+          Network network = network(id).filter(n -> n.kind() == NetworkKind.OVERLAY).orElse(null);
+          boolean hidden = network != null && network.dockerInterfaces() == DockerInterfaces.HIDDEN;
+          List<LocalEndpoint> routed =
+              endpoints.stream().filter(LocalEndpoint::usesDockerGateway).toList();
+          if (network == null || (!hidden && routed.isEmpty())) {
+            return;
+          }
+          boolean ipv6 =
+              bridge.outbound().ipv6() || routed.stream().anyMatch(e -> !e.options().ipv4Only());
+          FirewallGuard guard = new FirewallGuard(rules.latest(), network, ipv6);
+          if (!routed.isEmpty()) {
+            guard.bypassedOnGateway().ifPresent(add);
+            guard.gatewayKept().filter(_ -> hidden).ifPresent(add);
+          }
+          if (hidden
+              && endpoints.stream().anyMatch(e -> !e.usesDockerGateway() && !e.netns().isEmpty())) {
+            guard.bypassedOnBridge().ifPresent(add);
+          }
+          guard.unreadable().ifPresent(add);
+        });
+    return List.copyOf(problems.values());
   }
 
   public void problems(Consumer<Problem> report) {
@@ -252,5 +272,10 @@ public final class DefaultRoutes {
 
   private static ApiException refused(String message) {
     return new ApiException(ErrorKind.REFUSED, message);
+  }
+
+  @Override
+  public void close() {
+    rules.close();
   }
 }
