@@ -44,7 +44,7 @@ enum Author {
    */
   private static final Pattern FIREWALLD_RULES =
       Pattern.compile(
-          "(?i)\\w+_(POLICIES|ZONES)\\w* (.*(jump|goto|-g) \\S+|.*return|.*\\blog\\b.*"
+          "(?i)(?-i:\\w+_(POLICIES|ZONES)\\w*) (.*(jump|goto|-g) \\S+|.*return|.*\\blog\\b.*"
               + "|.*(iifname \"|-i )docker.* accept|.*(iifname \"|-i )wf.* reject\\b.*)"
               + "|(filter_)?(IN|FWD[IO]?)_(docker (.* )?accept|weft .*(icmp.* accept|\\breject\\b.*|\\blog\\b.*))"
               + "|(filter_)?FWD_(docker|weft)_allow (oifname|-A \\S+ -o) \\S+ (-j )?accept"
