@@ -164,7 +164,9 @@ class DockerComposeTest {
     assertThat(withoutGateways(two.sh(inspect))).isEqualTo(withoutGateways(onBridge));
     assertRefused(two, UP, "10.83.0.1 is held by host");
     assertRefused(two, run + "--ip 10.83.8.2 busybox true", "auxiliary");
-    assertRefused(two, run + "--ip6 fd00:83::10 busybox true", "fd00:83::10 is held by host");
+    // Docker 20.10 keeps the IPv4 address of this failed start, so that must not be a dynamic one.
+    assertRefused(
+        two, run + "--ip 10.83.0.77 --ip6 fd00:83::10 busybox true", "fd00:83::10 is held by host");
 
     write("ranged", "enable_ipv6: true", config, "ipv4_address: 10.83.200.11, aliases: [second]");
     two.sh(UP);

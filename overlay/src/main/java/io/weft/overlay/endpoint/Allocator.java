@@ -236,11 +236,10 @@ final class Allocator {
       Allocate request, Network network, boolean ipv6, Reply<LocalEndpoint> reply) {
     Families needed = ipv6 ? Families.IPV6 : Families.IPV4;
     IpPrefix only = network.ranges().isEmpty() ? null : subnets(network, needed).getFirst();
-    // A request that waits for another's block may find it full again. IPv6 is chosen second.
-    Set<Families> mayLease =
-        blocks.isUnderWay(network, only)
-            ? BOTH
-            : only == null || ipv6 ? Set.of() : Set.of(Families.IPV6);
+    // The IPv6 address is chosen second, so it may need a block next.
+    Set<Families> unleased = only != null && !ipv6 ? Set.of(Families.IPV6) : Set.of();
+    // A request that waits for another's block may find it full again.
+    Set<Families> mayLease = blocks.isUnderWay(network, only) ? BOTH : unleased;
     blocks.ask(
         network,
         only,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.transport.Channel;
+import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
@@ -12,6 +13,7 @@ import io.weft.overlay.agent.endpoints.LeaseRecovery;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.StateSnapshot;
 import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.registry.AddressRanges;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Grant;
@@ -32,6 +34,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -217,6 +220,42 @@ class RecoveryTest {
     assertThat(world.thrown).isEmpty();
   }
 
+  @Test
+  void anIpRangeAndItsEndpointsSurviveARestore() throws Exception {
+    world.grown(3);
+    AddressRanges ranges =
+        new AddressRanges(
+            IpPrefix.parseSubnet("10.40.8.0/29"),
+            IpPrefix.parseSubnet("fd00:4::800/125"),
+            List.of(
+                new AddressRanges.Auxiliary("nas", IpAddress.parse("10.40.8.2")),
+                new AddressRanges.Auxiliary("nas", IpAddress.parse("fd00:4::801"))));
+    world.submit(
+        1,
+        new CreateNetwork("blue", RED.subnet(), IpPrefix.parseSubnet("fd00:4::/64"), 0, 0, 0)
+            .withRanges(ranges));
+    world.run(2_000);
+    LocalEndpoint one = world.attached(1, "blue");
+    world.run(2_000);
+    Blob backup = copy(world.get(3));
+    List<LocalEndpoint> later = Stream.generate(() -> world.attached(2, "blue")).limit(5).toList();
+    LocalEndpoint fixed =
+        world.await(world.attaching(3, world.order("blue", "10.40.0.10"))).granted();
+    world.run(2_000);
+    world.get(3).crash();
+    recover(world.get(3), backup);
+    world.get(3).restart();
+    sameRegistryEverywhere();
+
+    world.until(
+        "each holds its addresses",
+        () -> holds(1, one) && holds(3, fixed) && later.stream().allMatch(e -> holds(2, e)));
+    world.run(HostWorld.QUARANTINE_MILLIS);
+    assertThat(world.get(2).registry().network("blue").orElseThrow().ranges()).isEqualTo(ranges);
+    assertThat(world.live()).noneMatch(host -> host.saw("endpoint-given-up"));
+    assertThat(world.thrown).isEmpty();
+  }
+
   private record Backup(Blob state, LocalEndpoint former) {}
 
   /** By the backup a block is 3's, which was removed since; now 1 has it. */
@@ -361,7 +400,7 @@ class RecoveryTest {
   }
 
   private boolean holds(int host, LocalEndpoint endpoint) {
-    var address = io.weft.linux.ip.IpAddress.of(endpoint.record().ips().getFirst());
+    var address = IpAddress.of(endpoint.record().ips().getFirst());
     return world
         .get(3)
         .registry()

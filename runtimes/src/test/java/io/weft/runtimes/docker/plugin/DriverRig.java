@@ -19,7 +19,7 @@ import java.nio.file.Path;
 
 /** The IPAM driver and the network controller, between a fake engine and a real registry. */
 public final class DriverRig implements AutoCloseable {
-  public final LocalControlPlane control = new LocalControlPlane();
+  public final LocalControlPlane control;
   public final FakeEngine engine;
   public final Bindings bindings;
   public final AutomaticSubnets subnets;
@@ -29,6 +29,11 @@ public final class DriverRig implements AutoCloseable {
   public final Releases releases;
 
   public DriverRig(Path directory) throws IOException {
+    this(directory, new LocalControlPlane());
+  }
+
+  DriverRig(Path directory, LocalControlPlane control) throws IOException {
+    this.control = control;
     Path socket = directory.resolve("engine");
     engine = new FakeEngine(socket);
     Engine client = new Engine(socket);
