@@ -147,7 +147,7 @@ public record LegacyTable(String family, String name) {
   }
 
   private static String text(ByteBuffer table, int at, int length) {
-    return new String(table.array(), at, length, StandardCharsets.ISO_8859_1);
+    return StandardCharsets.ISO_8859_1.decode(table.slice(at, length)).toString();
   }
 
   private static String string(ByteBuffer table, int at) {

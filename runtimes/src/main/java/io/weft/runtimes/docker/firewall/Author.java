@@ -20,12 +20,13 @@ enum Author {
       Pattern.compile("docker-bridges|netavark|kube-proxy|libvirt_network|cni_.*");
   private static final Pattern CHAINS =
       Pattern.compile(
-          "DOCKER(?!-USER$)(-.*)?|(KUBE-|CNI-(?!ADMIN)|NETAVARK|LIBVIRT_|FLANNEL-|CILIUM_|cali-|ts-).*");
+          "DOCKER(-(ISOLATION.*|FORWARD|BRIDGE|CT|INTERNAL|INGRESS))?"
+              + "|(KUBE-|CNI-(?!ADMIN)|NETAVARK|LIBVIRT_|FLANNEL-|CILIUM_|cali-|ts-).*");
 
   /** Docker before 28 writes these for each bridge, and every version masquerades. */
   private static final Pattern DOCKER_RULES =
       Pattern.compile(
-          "filter -A FORWARD (-i (\\S+) (! )?-o \\2 -j (ACCEPT|DROP)"
+          "filter -A FORWARD (-i (?!wf)(\\S+) ((! )?-o \\2 -j ACCEPT|-o \\2 -j DROP)"
               + "|-o (docker|br-)\\S+ -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT)"
               + "|nat -A POSTROUTING (-s \\S+ ! )?-o (docker|br-)\\S+ (-m addrtype --src-type LOCAL )?-j MASQUERADE");
 

@@ -166,7 +166,7 @@ final class NftSyntax {
       }
       choices.add(new Draft(conditions, entry.length == 1 ? List.of() : words(entry[1])));
     }
-    return choices;
+    return List.copyOf(choices);
   }
 
   /**
