@@ -154,12 +154,12 @@ final class HostSoftwareTest {
       assertThat(reaches(host, "blue", "10.81.255.200")).isFalse();
       String doctor = host.run("weft doctor").out();
       assertThat(doctor).containsPattern("services +fail .* web on 80/tcp");
-      String command = doctor.substring(doctor.indexOf("firewall-cmd --permanent --zone=weft"));
+      String command = doctor.substring(doctor.indexOf("sed -i"));
       host.sh(command.lines().findFirst().orElseThrow());
       awaitTraffic(2);
       assertThat(host.run("weft doctor").out()).containsPattern("services +ok");
     } finally {
-      host.sh(strict + "; rm -f /etc/firewalld/zones/weft.xml* /etc/firewalld/zones/public.xml*");
+      host.sh(strict + "; rm -f /etc/firewalld/zones/public.xml*");
     }
   }
 

@@ -158,7 +158,6 @@ final class FirewallChecks {
    */
   List<Check> services(List<NetworkView> networks, List<ServiceView> services) {
     List<Finding> found = new ArrayList<>();
-    String remedy = "accept forwarded traffic from wfb* to wfb* ahead of that rule";
     boolean any = false;
     for (ServiceView service : services) {
       BalancerView balancer = service.balancer();
@@ -182,16 +181,18 @@ final class FirewallChecks {
                 bridge, bridge, base.plus(1), base.plus(2), parts[2], Integer.parseInt(parts[0]));
         List<Drop> drops = new ArrayList<>(firewall.drops(plain.translated()));
         drops.removeAll(firewall.drops(plain)); // the check br_netfilter covers those
-        if (found.isEmpty()
-            && drops.stream().anyMatch(drop -> drop.rule().contains("FORWARD_dnat"))) {
-          remedy = strictForwardPortsRemedy(service.ip(), parts[0], parts[2]);
-        }
         note(
             found,
             "connections to the service %s on %s/%s".formatted(service.name(), parts[0], parts[2]),
             drops);
       }
     }
+    // With StrictForwardPorts, firewalld 2.3 and later rejects these before any zone or policy.
+    String remedy =
+        found.stream().anyMatch(finding -> finding.drop().rule().contains("FORWARD_dnat"))
+            ? "bind containers' published ports to 127.0.0.1 if they must stay closed, then run: "
+                + "sed -i 's/^StrictForwardPorts=.*/StrictForwardPorts=no/' /etc/firewalld/firewalld.conf && firewall-cmd --reload"
+            : "accept translated connections from wfb* to wfb* ahead of that rule";
     return any
         ? List.of(
             verdict(
@@ -201,16 +202,6 @@ final class FirewallChecks {
                 Level.FAIL,
                 remedy))
         : List.of();
-  }
-
-  /**
-   * In that mode, firewalld 2.3 and later exempts only the port numbers that it forwards itself.
-   */
-  private static String strictForwardPortsRemedy(String address, String port, String protocol) {
-    return ("set StrictForwardPorts=no in firewalld.conf; or exempt this port number, also where Docker publishes it: "
-            + "firewall-cmd --permanent --zone=weft --add-rich-rule='rule family=ipv4 destination address=%1$s"
-            + " forward-port port=%2$s protocol=%3$s to-addr=%1$s' && firewall-cmd --reload")
-        .formatted(address, port, protocol);
   }
 
   private List<Drop> within(int vni, IpPrefix subnet) {

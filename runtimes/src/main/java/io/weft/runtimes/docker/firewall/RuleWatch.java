@@ -119,7 +119,8 @@ final class RuleWatch implements AutoCloseable {
     }
     String chain = all.string(RULE_CHAIN, "");
     return !Author.generatesChain(chain)
-        && !(chain.equals("FORWARD") && Author.WEFT_COMMENT.matcher(text(message.payload())).find())
+        && !(chain.matches("FORWARD|POSTROUTING")
+            && Author.WEFT_COMMENT.matcher(text(message.payload())).find())
         && !isForOneContainer(table + " " + chain, all.nested(RULE_EXPRESSIONS).items());
   }
 
@@ -177,8 +178,10 @@ final class RuleWatch implements AutoCloseable {
     if (!entry.chain().isEmpty()) {
       return Author.generatesChain(entry.chain());
     }
+    if (Author.WEFT_COMMENT.matcher(entry.bytes()).find()) {
+      return true;
+    }
     return switch (table) {
-      case "filter" -> Author.WEFT_COMMENT.matcher(entry.bytes()).find();
       case "nat" -> !entry.source().isEmpty() && entry.source().equals(entry.destination());
       case "raw" ->
           entry.anySource()
