@@ -54,9 +54,9 @@ def retry(command: str, before: str = "") -> str:
 
 
 @contextmanager
-def docker_hosts(name: str, count: int) -> Iterator[str]:
+def docker_hosts(name: str, count: int, launcher: str = "") -> Iterator[str]:
     """Yields the directory of new hosts, whose logs are kept in target/bench-NAME."""
-    launcher = os.environ.get("WEFT_LAUNCHER") or str(ROOT / "weft")
+    launcher = launcher or os.environ.get("WEFT_LAUNCHER") or str(ROOT / "weft")
     execute(launcher, "version")  # build now: the hosts have no route out
     logs = ROOT / f"target/bench-{name}"
     shutil.rmtree(logs, ignore_errors=True)

@@ -6,6 +6,7 @@ services:
       java -Dhazelcast.phone.home.enabled=false
       -Dhazelcast.merge.first.run.delay.seconds=10 -Dhazelcast.merge.next.run.delay.seconds=10
       com.hazelcast.core.server.HazelcastMemberStarter
+    ports: ["5701:5701"]
     environment:
       # Auto-detection would query the cloud providers' metadata services.
       HZ_NETWORK_JOIN_AUTODETECTION_ENABLED: "false"

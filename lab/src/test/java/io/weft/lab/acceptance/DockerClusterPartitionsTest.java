@@ -55,6 +55,24 @@ final class DockerClusterPartitionsTest {
   }
 
   @Test
+  void etcdTakesItsWeftAddressFromTheDefaultRoute() {
+    try (var etcd = new ClusteredProgram("etcd", all)) {
+      Host host = all.getFirst();
+      host.sh("weft network create lone");
+      DockerChecks.awaitOutput(host, "docker network inspect -f '{{.Driver}}' lone", "weft");
+      host.sh(
+          """
+          docker run -d --name lone --network lone -p 2379 -v /usr:/usr:ro -v '%s':/program:ro programs \
+            /program/usr/bin/etcd --name lone --data-dir /tmp --listen-peer-urls http://0.0.0.0:2380
+          """
+              .formatted(etcd.directory()));
+      String members = "docker exec lone /program/usr/bin/etcdctl member list";
+      String url = "http://" + DockerChecks.address(host, "lone") + ":2380";
+      eventually(() -> assertThat(host.sh(members)).contains(url));
+    }
+  }
+
+  @Test
   void kafkaKeepsAcknowledgedWrites() {
     try (var kafka = new ClusteredProgram("kafka", all)) {
       all.forEach(kafka::startMember);

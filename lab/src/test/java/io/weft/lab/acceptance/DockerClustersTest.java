@@ -46,6 +46,8 @@ final class DockerClustersTest {
       String entry = "localhost:5701/hazelcast/rest/maps/shared/greeting";
       eventually(() -> hazelcast.curl(both.getFirst(), entry + " -d hello"));
       eventually(() -> assertThat(hazelcast.curl(both.getLast(), entry)).isEqualTo("hello"));
+      assertThat(hosts.router().sh("curl -sSf -m 60 " + entry.replace("localhost", "192.0.2.2")))
+          .isEqualTo("hello");
     }
   }
 
