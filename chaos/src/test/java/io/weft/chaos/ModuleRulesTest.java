@@ -181,7 +181,7 @@ class ModuleRulesTest {
             "Interception",
             "QueryRedirect",
             // Before a container's process starts
-            "AddressHider",
+            "ContainerUplink",
             // In scratch namespaces
             "AgentTraining",
             "Devices",

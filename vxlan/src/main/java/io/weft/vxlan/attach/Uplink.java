@@ -1,12 +1,20 @@
 package io.weft.vxlan.attach;
 
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ffi.MissingCapabilityException;
 import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.netlink.NetlinkException;
+import io.weft.linux.netns.NetworkNamespace;
+import io.weft.vxlan.kernel.DefaultRouteWatch;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
+import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
+import io.weft.vxlan.kernel.Route;
 import io.weft.vxlan.kernel.Sysctl;
+import io.weft.vxlan.kernel.VethSpec;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,6 +33,8 @@ public final class Uplink {
   public static final String BRIDGE = "docker_gwbridge";
 
   private static final List<String> ARP_RESTRICTIONS = List.of("arp_ignore", "arp_announce");
+
+  private static boolean warm;
 
   private final Kernel inside;
   private final LinkState link;
@@ -46,6 +56,41 @@ public final class Uplink {
         .findFirst()
         .map(link -> new Uplink(host, inside, link))
         .filter(uplink -> uplink.addresses.stream().allMatch(HiddenAddress::isConfigured));
+  }
+
+  /**
+   * Hides an address in a scratch namespace, once. That loads the classes and the kernel modules,
+   * which would take longer than a container needs to start.
+   */
+  public static synchronized void warmUp() {
+    if (warm) {
+      return;
+    }
+    warm = true;
+    IpPrefix own = IpPrefix.parse("192.0.2.2/24");
+    try (NetworkNamespace scratch = NetworkNamespace.createPrivate()) {
+      scratch.run(
+          () -> {
+            try (LinuxKernel kernel = LinuxKernel.open();
+                var routes = new DefaultRouteWatch()) {
+              kernel.changeAll(
+                  List.of(
+                      new KernelChange.CreateVeth(
+                          new VethSpec("eth1", "", 1500, "eth0", null, VethSpec.SAME_NAMESPACE)),
+                      new KernelChange.PutAddress("eth0", own),
+                      new KernelChange.PutAddress("eth1", IpPrefix.parse("198.51.100.2/24")),
+                      new KernelChange.SetUp("eth1", true),
+                      new KernelChange.PutRoute(
+                          Route.byDefault(InetAddress.ofLiteral("198.51.100.1"), "eth1", 0))));
+              var _ = routes.await(0);
+              var _ = find(kernel, kernel);
+              new Uplink(kernel, kernel, kernel.link("eth1").orElseThrow())
+                  .hide(List.of(own.address()), false);
+            }
+          });
+    } catch (KernelException | LibcException | NetlinkException | MissingCapabilityException _) {
+      // The same failure in a container's namespace is reported.
+    }
   }
 
   private static boolean leadsToBridge(LinuxKernel host, LinkState inner) {
@@ -83,9 +128,8 @@ public final class Uplink {
    * @param netAdmin whether it can configure its network. VPN clients and similar software read the
    *     uplink's address, so it gets the Weft address too. Their scripts may also flush the rules,
    *     which are then protected for as long as {@code inside} stays open
-   * @return false if no Weft interface is configured yet
    */
-  public boolean hide(List<InetAddress> weft, boolean netAdmin) {
+  public void hide(List<InetAddress> weft, boolean netAdmin) {
     List<InetAddress> present =
         inside.addresses().stream()
             .filter(address -> !address.device().equals(link.name()))
@@ -94,7 +138,7 @@ public final class Uplink {
             .filter(weft::contains)
             .toList();
     if (present.isEmpty()) {
-      return false;
+      return;
     }
     Map<InetAddress, InetAddress> own = new LinkedHashMap<>();
     List<KernelChange> changes = new ArrayList<>();
@@ -113,7 +157,6 @@ public final class Uplink {
     addresses.forEach(address -> tuneNeighbours(address.outer().isIpv6()));
     new UplinkNat(link.index(), own).apply(inside, netAdmin);
     inside.changeAll(changes);
-    return true;
   }
 
   /** Makes the uplink resolve, and answer for, an address that it does not have. */

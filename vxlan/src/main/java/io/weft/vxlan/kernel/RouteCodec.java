@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes and rules, which share a header layout and several attribute numbers. */
 final class RouteCodec {
-  private static final int RTM_NEWROUTE = 24;
+  static final int RTM_NEWROUTE = 24;
   private static final int RTM_DELROUTE = 25;
   private static final int RTM_NEWRULE = 32;
   private static final int RTM_DELRULE = 33;

@@ -1,10 +1,6 @@
 package io.weft.runtimes.docker.outbound;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.weft.linux.ffi.LibcException;
-import io.weft.linux.ffi.MissingCapabilityException;
-import io.weft.linux.netlink.NetlinkException;
-import io.weft.node.api.ApiException;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
@@ -13,34 +9,23 @@ import io.weft.runtimes.docker.agent.ControlPlane;
 import io.weft.runtimes.docker.containers.Containers;
 import io.weft.runtimes.docker.containers.Sandboxes;
 import io.weft.runtimes.docker.engine.Engine;
-import io.weft.vxlan.attach.Uplink;
-import io.weft.vxlan.kernel.Kernel;
-import io.weft.vxlan.kernel.KernelException;
-import io.weft.vxlan.kernel.LinuxKernel;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when to hide a container's address on {@code docker_gwbridge}; {@link Uplink} does it.
- * Docker reports nothing about that interface, so this follows the driver's calls and the engine's
- * events. It writes from the calling thread, because before Docker 28 it races the container's
- * process. Thread-safe.
+ * Decides when to hide a container's address on {@code docker_gwbridge}. Docker reports nothing
+ * about that interface, so this follows the driver's calls and the engine's events. It bypasses the
+ * kernel worker, because before Docker 28 it races the container's process. Thread-safe.
  */
 public final class AddressHider implements AutoCloseable {
-  private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(30);
-  private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
   private static final long AUDIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** Bounds the idle cost on a host with many containers. */
@@ -49,10 +34,9 @@ public final class AddressHider implements AutoCloseable {
   private final ControlPlane control;
   private final Containers containers;
   private final BooleanSupplier engineReady;
-  private final LinuxKernel host = LinuxKernel.open();
 
-  /** The namespaces that have an endpoint of a {@code hidden} network, by path. */
-  private final Map<String, Sandbox> sandboxes = new ConcurrentHashMap<>();
+  /** The containers that have an endpoint of a {@code hidden} network, by namespace path. */
+  private final Map<String, ContainerUplink> uplinks = new ConcurrentHashMap<>();
 
   /** The containers whose networks have changed since the last pass. */
   private final Set<String> reconnected = ConcurrentHashMap.newKeySet();
@@ -66,29 +50,25 @@ public final class AddressHider implements AutoCloseable {
   }
 
   /**
-   * Handles EndpointOperInfo, which follows each change of a container's networks. From Docker 28
-   * the first call also precedes the process. Older engines have no namespace yet.
+   * Handles EndpointOperInfo, which follows each connection to a network. From Docker 28 the first
+   * call also precedes the process. Older engines have no namespace yet.
    */
   public void connected(Owner owner) {
     LocalEndpoint endpoint = control.endpoints(local -> local.of(owner)).orElse(null);
-    if (endpoint == null
-        || endpoint.netns().isEmpty()
-        || !(hides(endpoint) || sandboxes.containsKey(endpoint.netns()))) {
+    if (endpoint == null || !(hides(endpoint) || uplinks.containsKey(endpoint.netns()))) {
       return;
     }
-    Sandbox sandbox = sandboxes.computeIfAbsent(endpoint.netns(), Sandbox::new);
-    if (Sandboxes.isNamespace(sandbox.netns)) {
-      var _ = sandbox.reconcileCurrent();
-    } else {
-      sandbox.startWatching();
+    ContainerUplink uplink = uplinkOf(endpoint.netns());
+    if (uplink.reconcile() && !Sandboxes.isNamespace(endpoint.netns())) {
+      uplink.hideOnceRouted();
     }
   }
 
   /** Handles Leave, while the interface is still there: routes would go with their source. */
   public void left(String netns) {
-    Sandbox sandbox = sandboxes.get(netns);
-    if (sandbox != null) {
-      sandbox.left();
+    ContainerUplink uplink = uplinks.get(netns);
+    if (uplink != null && !uplink.reconcile() && uplinks.remove(netns, uplink)) {
+      uplink.close();
     }
   }
 
@@ -98,9 +78,7 @@ public final class AddressHider implements AutoCloseable {
    */
   public void engineStarting() {
     if (!engineReady.getAsBoolean()) {
-      byNamespace()
-          .keySet()
-          .forEach(path -> sandboxes.computeIfAbsent(path, Sandbox::new).reveal());
+      byNamespace().keySet().forEach(netns -> uplinkOf(netns).reveal());
     }
   }
 
@@ -120,39 +98,39 @@ public final class AddressHider implements AutoCloseable {
 
   /** Rechecks all containers in the next pass, since events were missed. */
   public void resync() {
-    sandboxes.values().forEach(sandbox -> sandbox.dirty = true);
+    uplinks.values().forEach(ContainerUplink::markDirty);
   }
 
   /** Runs one pass, on the controller's thread. */
   public void reconcile() {
     Set<String> changed = Set.copyOf(reconnected);
     reconnected.removeAll(changed);
-    List<Sandbox> known = List.copyOf(sandboxes.values());
     Map<String, List<LocalEndpoint>> wanted = byNamespace();
-    known.stream().filter(s -> !wanted.containsKey(s.netns)).forEach(Sandbox::left);
-    if (System.nanoTime() - auditedNanos >= AUDIT_NANOS) {
-      auditedNanos = System.nanoTime();
-      known.stream()
-          .map(sandbox -> Map.entry(sandbox, sandbox.checkedNanos - auditedNanos))
+    uplinks.keySet().stream().filter(netns -> !wanted.containsKey(netns)).forEach(this::left);
+    long now = System.nanoTime();
+    if (now - auditedNanos >= AUDIT_NANOS) {
+      auditedNanos = now;
+      uplinks.values().stream()
+          .map(uplink -> Map.entry(uplink, uplink.checkedNanos() - now))
           .sorted(Map.Entry.comparingByValue())
           .limit(AUDITS_PER_PASS)
-          .forEach(oldest -> oldest.getKey().dirty = true);
+          .forEach(oldest -> oldest.getKey().markDirty());
     }
     wanted.forEach(
-        (path, endpoints) -> {
-          Sandbox sandbox = sandboxes.computeIfAbsent(path, Sandbox::new);
-          if (sandbox.dirty
+        (netns, endpoints) -> {
+          ContainerUplink uplink = uplinkOf(netns);
+          if (uplink.isDirty()
               || endpoints.stream()
                   .flatMap(e -> containers.cachedId(e.owner()).stream())
                   .anyMatch(changed::contains)) {
-            var _ = sandbox.reconcileCurrent();
+            var _ = uplink.reconcile();
           }
         });
   }
 
   public void problems(Consumer<Problem> report) {
-    sandboxes.values().stream()
-        .flatMap(sandbox -> Optional.ofNullable(sandbox.failure).stream())
+    uplinks.values().stream()
+        .flatMap(uplink -> uplink.failure().stream())
         .min(Comparator.naturalOrder())
         .ifPresent(
             failure ->
@@ -163,10 +141,15 @@ public final class AddressHider implements AutoCloseable {
                         "remove the cause, or run 'weft network update NAME --docker-interfaces two'; then restart the container")));
   }
 
+  private ContainerUplink uplinkOf(String netns) {
+    return uplinks.computeIfAbsent(
+        netns, _ -> new ContainerUplink(netns, () -> members(netns), containers));
+  }
+
   /** The endpoints that want the address hidden, by namespace. */
   private Map<String, List<LocalEndpoint>> byNamespace() {
     return control.ownedBy(Owner.Kind.DOCKER).stream()
-        .filter(endpoint -> hides(endpoint) && !endpoint.netns().isEmpty())
+        .filter(AddressHider::hides)
         .collect(Collectors.groupingBy(LocalEndpoint::netns));
   }
 
@@ -186,140 +169,11 @@ public final class AddressHider implements AutoCloseable {
   }
 
   private static boolean hides(LocalEndpoint endpoint) {
-    return endpoint.options().hidesUplink();
+    return endpoint.options().hidesUplink() && !endpoint.netns().isEmpty();
   }
 
   @Override
   public void close() {
-    sandboxes.values().forEach(Sandbox::forget);
-    synchronized (host) {
-      host.close();
-    }
-  }
-
-  private final class Sandbox {
-    final String netns;
-    volatile boolean dirty = true;
-    volatile long checkedNanos = System.nanoTime();
-    volatile @Nullable String failure;
-    private @Nullable Boolean netAdmin;
-    private boolean watching;
-
-    /** Stays open for a container with NET_ADMIN, to protect its rules. */
-    private @Nullable Kernel inside;
-
-    Sandbox(String netns) {
-      this.netns = netns;
-    }
-
-    synchronized void startWatching() {
-      if (!watching) {
-        watching = true;
-        Thread.ofPlatform().name("weft-docker-uplink").daemon().start(this::watch);
-      }
-    }
-
-    private void watch() {
-      long start = System.nanoTime();
-      try {
-        for (long waited = 0;
-            waited < WATCH_NANOS && sandboxes.containsValue(this);
-            waited = System.nanoTime() - start) {
-          if (Sandboxes.isNamespace(netns) && reconcileCurrent()) {
-            return;
-          }
-          // A container that is also on a bridge never gets an uplink, so polling slows down.
-          LockSupport.parkNanos(POLL_NANOS + waited / 500);
-        }
-      } catch (ApiException _) {
-        // The agent is stopping.
-      }
-    }
-
-    synchronized void left() {
-      List<LocalEndpoint> members = members(netns);
-      var _ = reconcile(members);
-      if (members.stream().noneMatch(AddressHider::hides)) {
-        forget();
-      }
-    }
-
-    synchronized boolean reconcileCurrent() {
-      return reconcile(members(netns));
-    }
-
-    /** Returns false while the uplink or the Weft interface is missing. */
-    private boolean reconcile(List<LocalEndpoint> members) {
-      if (!Sandboxes.isNamespace(netns)) {
-        return false;
-      }
-      dirty = false;
-      checkedNanos = System.nanoTime();
-      try {
-        Uplink uplink = find().orElse(null);
-        failure = null;
-        if (uplink == null) {
-          return false;
-        }
-        // A network that says "two" keeps its meaning for all of its containers.
-        if (members.isEmpty() || !members.stream().allMatch(AddressHider::hides)) {
-          uplink.restore();
-          return true;
-        }
-        List<InetAddress> ips = members.stream().flatMap(e -> e.record().ips().stream()).toList();
-        return uplink.hide(ips, hasNetAdmin(members.getFirst()));
-      } catch (KernelException | LibcException | NetlinkException | MissingCapabilityException e) {
-        if (!members.isEmpty()) {
-          failure = members.getFirst().record().name() + ": " + e.getMessage();
-        }
-        dirty = true;
-        return true;
-      } finally {
-        if (!Boolean.TRUE.equals(netAdmin)) {
-          release();
-        }
-      }
-    }
-
-    synchronized void reveal() {
-      dirty = true;
-      try {
-        if (Sandboxes.isNamespace(netns)) {
-          find().ifPresent(Uplink::reveal);
-        }
-      } catch (KernelException | LibcException | NetlinkException | MissingCapabilityException _) {
-        // The engine must boot anyway. The next pass reports a lasting failure.
-      }
-    }
-
-    private Optional<Uplink> find() {
-      synchronized (host) {
-        if (inside == null) {
-          inside = host.enter(netns);
-        }
-        return Uplink.find(host, inside);
-      }
-    }
-
-    private boolean hasNetAdmin(LocalEndpoint endpoint) {
-      if (netAdmin == null) {
-        netAdmin = containers.hasNetAdmin(endpoint).orElse(null);
-        dirty = netAdmin == null;
-      }
-      return Boolean.TRUE.equals(netAdmin);
-    }
-
-    synchronized void forget() {
-      sandboxes.remove(netns, this);
-      release();
-    }
-
-    /** Closing can wait for an RCU grace period, which must not delay the container. */
-    private void release() {
-      if (inside != null) {
-        Thread.ofPlatform().name("weft-docker-uplink-close").daemon().start(inside::close);
-        inside = null;
-      }
-    }
+    uplinks.values().forEach(ContainerUplink::close);
   }
 }
