@@ -7,7 +7,6 @@ import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.runtimes.docker.agent.ControlPlane;
 import io.weft.runtimes.docker.containers.Containers;
-import io.weft.runtimes.docker.containers.Sandboxes;
 import io.weft.runtimes.docker.engine.Engine;
 import java.io.IOException;
 import java.util.Comparator;
@@ -49,19 +48,22 @@ public final class AddressHider implements AutoCloseable {
     this.engineReady = engineReady;
   }
 
+  /** Handles a Join after which Docker adds the uplink, unless another network has a gateway. */
+  public void joined(LocalEndpoint endpoint) {
+    if (hides(endpoint)) {
+      uplinkOf(endpoint.netns()).hideOnceRouted();
+    }
+  }
+
   /**
-   * Handles EndpointOperInfo, which follows each connection to a network. From Docker 28 the first
-   * call also precedes the process. Older engines have no namespace yet.
+   * Handles EndpointOperInfo. From Docker 28.0.1 it follows each connection to a network, and
+   * precedes the container's process.
    */
   public void connected(Owner owner) {
-    LocalEndpoint endpoint = control.endpoints(local -> local.of(owner)).orElse(null);
-    if (endpoint == null || !(hides(endpoint) || uplinks.containsKey(endpoint.netns()))) {
-      return;
-    }
-    ContainerUplink uplink = uplinkOf(endpoint.netns());
-    if (uplink.reconcile() && !Sandboxes.isNamespace(endpoint.netns())) {
-      uplink.hideOnceRouted();
-    }
+    control
+        .endpoints(local -> local.of(owner))
+        .map(endpoint -> uplinks.get(endpoint.netns()))
+        .ifPresent(ContainerUplink::reconcile);
   }
 
   /** Handles Leave, while the interface is still there: routes would go with their source. */

@@ -81,6 +81,7 @@ final class ContainerUplink {
    * starts some milliseconds later, so all that can be done earlier is.
    */
   synchronized void hideOnceRouted() {
+    members = endpoints.get();
     if (!watching) {
       watching = true;
       Uplink.warmUp();
@@ -91,12 +92,13 @@ final class ContainerUplink {
   private void watch() {
     long deadline = System.nanoTime() + WATCH_NANOS;
     try {
+      readCapabilities();
       while (watching && System.nanoTime() - deadline < 0 && !Sandboxes.isNamespace(netns)) {
         LockSupport.parkNanos(POLL_NANOS);
       }
       try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(netns));
           DefaultRouteWatch routes = namespace.visit(DefaultRouteWatch::new)) {
-        readCapabilities();
+        readCapabilities(); // a booting engine's container is known only by its namespace
         // A container that is also on a bridge never gets an uplink.
         for (boolean done = apply(); !done && watching && System.nanoTime() - deadline < 0; ) {
           done = routes.await(WAIT_MILLIS) && apply();

@@ -246,6 +246,7 @@ public final class NetworkDriver {
       }
     }
     hostsFiles.joined(joined.owner());
+    hider.joined(joined);
     return response;
   }
 
