@@ -192,6 +192,20 @@ class DockerHiddenAddressTest {
   }
 
   @Test
+  void aBridgeHasTheDefaultRouteUnlessAPriorityIsGiven() {
+    if (one.dockerVersion() >= 28) {
+      serve(one, "app", "--network plain --network name=blue,gw-priority=1");
+    } else {
+      serve(one, "app", "--network plain");
+      one.sh("docker network connect blue app");
+    }
+    assertThat(one.sh("docker exec app ip route get " + OUTSIDE))
+        .contains(
+            "src " + assigned("app", one.dockerVersion() >= 28 ? "blue" : "plain").getFirst());
+    assertSees("app", "blue", "plain");
+  }
+
+  @Test
   void aLiveRestoreAndAnAbsentAgentChangeNothing() {
     serve(one, "app", "--network dual -p 8080:80");
     assertSees("app", "dual");

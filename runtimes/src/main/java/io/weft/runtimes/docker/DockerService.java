@@ -118,6 +118,7 @@ public final class DockerService implements AutoCloseable {
             networks,
             bindings,
             ipam,
+            descriptions,
             sandboxes,
             hostsFiles,
             hider,

@@ -154,20 +154,23 @@ public final class Uplink {
                 changes.addAll(address.hide(visible, netAdmin));
               });
     }
-    addresses.forEach(address -> tuneNeighbours(address.outer().isIpv6()));
+    if (addresses.stream().anyMatch(address -> address.outer().isIpv6())) {
+      enableProxyNdp();
+    }
     new UplinkNat(link.index(), own).apply(inside, netAdmin);
     inside.changeAll(changes);
+    relaxArp(); // last, since it is slow and the defaults work
   }
 
-  /** Makes the uplink resolve, and answer for, an address that it does not have. */
-  private void tuneNeighbours(boolean ipv6) {
+  private void enableProxyNdp() {
+    inside.ensure(new Sysctl(true, link.name(), "forwarding"), 1); // only "all" forwards packets
+    inside.ensure(new Sysctl(true, link.name(), "proxy_ndp"), 1);
+    inside.ensure(new Sysctl(true, link.name(), Sysctl.PROXY_DELAY), 0);
+  }
+
+  /** Lets the uplink use ARP for an address that it does not have. */
+  private void relaxArp() {
     String device = link.name();
-    if (ipv6) {
-      inside.ensure(new Sysctl(true, device, "forwarding"), 1); // only "all" forwards packets
-      inside.ensure(new Sysctl(true, device, "proxy_ndp"), 1);
-      inside.ensure(new Sysctl(true, device, Sysctl.PROXY_DELAY), 0);
-      return;
-    }
     // A unicast probe would carry the Weft address, which the host may take for a forgery.
     inside.ensure(new Sysctl(false, device, Sysctl.UNICAST_PROBES), 0);
     for (String name : ARP_RESTRICTIONS) {

@@ -2,7 +2,6 @@ package io.weft.runtimes.docker.containers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.api.ApiException;
-import io.weft.node.api.ErrorKind;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.Owner;
@@ -66,7 +65,7 @@ public final class Containers {
   }
 
   /** Caches a joining container's names and labels, and returns its ID, if the engine responds. */
-  Optional<String> identify(Owner owner) {
+  public Optional<String> identify(Owner owner) {
     int timeout = engineReady.getAsBoolean() || engine.hasClients() ? JOIN_MILLIS : BOOT_MILLIS;
     try {
       JsonNode network = engine.network(owner.slot(), timeout);
@@ -138,35 +137,30 @@ public final class Containers {
   }
 
   /**
-   * Checks {@code gw_priority} on a network that offers the container no gateway. Docker would
-   * ignore the priority, and route through another driver's network, where no egress policy
-   * applies.
+   * A network of another driver to which a starting container gives a lower {@code gw_priority}.
+   * Unless this network offers a gateway, Docker ignores the priority and routes through that one,
+   * where no egress policy applies.
    */
-  void checkGatewayPriority(String containerId, String networkId) {
+  public Optional<String> outrankedNetwork(String containerId, String networkId) {
     try {
       JsonNode attached = engine.stored(containerId).at("/NetworkSettings/Networks");
       if (attached.valueStream().allMatch(n -> n.path("GwPriority").asInt() == 0)) {
-        return;
+        return Optional.empty();
       }
       EngineNetwork own = new EngineNetwork(engine.network(networkId, JOIN_MILLIS));
       int priority = attached.path(own.name()).path("GwPriority").asInt();
-      Optional<EngineNetwork> winner =
-          engine.networks().stream()
-              .filter(
-                  n ->
-                      attached.has(n.name())
-                          && n.kind() == NetworkKind.POOL
-                          && !n.json().path("Internal").asBoolean())
-              .filter(n -> attached.path(n.name()).path("GwPriority").asInt() < priority)
-              .findFirst();
-      if (own.kind() == NetworkKind.OVERLAY && winner.isPresent()) {
-        throw new ApiException(
-            ErrorKind.REFUSED,
-            "despite gw_priority, '%s' would get the default route; run 'weft network update %s --docker-interfaces one'"
-                .formatted(winner.get().name(), own.name()));
-      }
+      return engine.networks().stream()
+          .filter(
+              n ->
+                  attached.has(n.name())
+                      && n.kind() == NetworkKind.POOL
+                      && !n.json().path("Internal").asBoolean())
+          .map(EngineNetwork::name)
+          .filter(name -> attached.path(name).path("GwPriority").asInt() < priority)
+          .findFirst();
     } catch (IOException _) {
       // The check for unfiltered interfaces still reports a route that avoids a policy.
+      return Optional.empty();
     }
   }
 

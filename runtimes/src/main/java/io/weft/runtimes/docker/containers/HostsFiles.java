@@ -47,11 +47,18 @@ public final class HostsFiles {
     joining.add(owner);
   }
 
+  /** Docker 28.0 omits EndpointOperInfo for a container on {@code docker_gwbridge}. */
+  public void moved(Owner owner) {
+    if (engine.release().startsWith("28.0.")) {
+      correct(owner);
+    }
+  }
+
   /**
    * Corrects the endpoint's hosts entry. Never fails the engine's call: most programs work with the
    * wrong entry.
    */
-  public void correct(Owner owner) {
+  public synchronized void correct(Owner owner) {
     boolean first = joining.remove(owner);
     if (!isAffected() && !(first && engine.release().isEmpty())) {
       return;

@@ -65,29 +65,32 @@ public final class Sandboxes implements AutoCloseable {
     this.dns = dns;
   }
 
-  public LocalEndpoint join(Owner owner, String netns, boolean hasGateway) {
+  /**
+   * Handles a Join.
+   *
+   * @param container its ID, if the engine has told it
+   * @param moved runs once Docker has moved the interface
+   */
+  public LocalEndpoint join(Owner owner, String netns, Optional<String> container, Runnable moved) {
     dns.prepare();
-    Optional<String> container = containers.identify(owner);
     container.stream()
         .flatMap(id -> containers.linkLocalAddresses(id, owner.slot()).stream())
         .forEach(ip -> AttachmentOptions.requireAllowed(control, owner, ip));
-    if (!hasGateway) {
-      container.ifPresent(id -> containers.checkGatewayPriority(id, owner.slot()));
-    }
     LocalEndpoint joined = advance(owner, netns);
     container.ifPresent(id -> names.joined(id, joined));
     watched.add(owner);
     serveDns(joined);
-    Thread.ofPlatform().name("weft-docker-join").daemon().start(() -> watch(joined));
+    Thread.ofPlatform().name("weft-docker-join").daemon().start(() -> watch(joined, moved));
     return joined;
   }
 
-  private void watch(LocalEndpoint endpoint) {
+  private void watch(LocalEndpoint endpoint, Runnable moved) {
     Owner owner = endpoint.owner();
     try {
       // The resolver comes first: the container's process starts right after the move.
       if (await(owner, () -> serveDns(endpoint) || isMoved(endpoint))
           && await(owner, () -> isMoved(endpoint))) {
+        moved.run();
         advance(owner, "");
       }
     } catch (InterruptedException | RuntimeException e) {

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 /**
  * Decides when to hide a container's address on {@code docker_gwbridge}. Docker reports nothing
  * about that interface, so this follows the driver's calls and the engine's events. It bypasses the
- * kernel worker, because before Docker 28 it races the container's process. Thread-safe.
+ * kernel worker, because before Docker 28.1 it races the container's process. Thread-safe.
  */
 public final class AddressHider implements AutoCloseable {
   private static final long AUDIT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -56,7 +56,7 @@ public final class AddressHider implements AutoCloseable {
   }
 
   /**
-   * Handles EndpointOperInfo. From Docker 28.0.1 it follows each connection to a network, and
+   * Handles EndpointOperInfo. From Docker 28.1 it follows each connection to a network, and
    * precedes the container's process.
    */
   public void connected(Owner owner) {

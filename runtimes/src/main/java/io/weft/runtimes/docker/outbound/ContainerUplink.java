@@ -77,7 +77,7 @@ final class ContainerUplink {
   }
 
   /**
-   * Hides the address as soon as Docker has added the default route. Before Docker 28 the process
+   * Hides the address as soon as Docker has added the default route. Before Docker 28.1 the process
    * starts some milliseconds later, so all that can be done earlier is.
    */
   synchronized void hideOnceRouted() {

@@ -35,9 +35,8 @@ import java.util.stream.Collectors;
 
 /**
  * Decides how a container leaves its network. If Join names Weft's gateway, the container has one
- * interface, so any program finds the address that its peers can reach. Otherwise Docker adds a
- * second interface on {@code docker_gwbridge}, which is the only way to have {@code docker port}
- * list its ports. Thread-safe.
+ * interface. Otherwise Docker adds a second one on {@code docker_gwbridge}, where it lists the
+ * container's ports and the host's rules for Docker apply. Thread-safe.
  */
 public final class DefaultRoutes implements AutoCloseable {
   static final String BINDINGS = "/Options/com.docker.network.portmap";
@@ -65,8 +64,12 @@ public final class DefaultRoutes implements AutoCloseable {
     this.bridge = bridge;
   }
 
-  /** Prepares a Join, and returns the next hops of the container's default routes, if any. */
-  public List<IpAddress> join(Owner owner, JsonNode request) {
+  /**
+   * Prepares a Join, and returns the next hops of the container's default routes, if any.
+   *
+   * @param outranked another driver's network that must not get the default route
+   */
+  public List<IpAddress> join(Owner owner, JsonNode request, Optional<String> outranked) {
     Network network = find(owner).flatMap(e -> network(e.record().networkId())).orElse(null);
     if (network == null || network.kind() != NetworkKind.OVERLAY) {
       return List.of();
@@ -78,7 +81,7 @@ public final class DefaultRoutes implements AutoCloseable {
       FirewallGuard guard =
           new FirewallGuard(
               rules.current(), network, network.subnet6() != null && routesIpv6(request));
-      if (mode != DockerInterfaces.HIDDEN || guard.needsGateway()) {
+      if (mode != DockerInterfaces.HIDDEN || outranked.isPresent() || guard.needsGateway()) {
         try {
           check(network);
           Problem objection = guard.objection(publishes).orElse(null);
@@ -95,6 +98,11 @@ public final class DefaultRoutes implements AutoCloseable {
           }
         }
       }
+    }
+    if (outranked.isPresent()) {
+      throw refused(
+          "despite gw_priority, '%s' would get the default route; run 'weft network update %s --docker-interfaces one'"
+              .formatted(outranked.get(), network.name()));
     }
     bridge.admit(request);
     return List.of();

@@ -18,6 +18,7 @@ import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.runtimes.docker.agent.ControlPlane;
 import io.weft.runtimes.docker.containers.AttachmentOptions;
+import io.weft.runtimes.docker.containers.Containers;
 import io.weft.runtimes.docker.containers.HostsFiles;
 import io.weft.runtimes.docker.containers.Releases;
 import io.weft.runtimes.docker.containers.Sandboxes;
@@ -54,6 +55,7 @@ public final class NetworkDriver {
   private final NetworkController networks;
   private final Bindings bindings;
   private final IpamDriver ipam;
+  private final Containers containers;
   private final Sandboxes sandboxes;
   private final HostsFiles hostsFiles;
   private final DefaultRoutes defaultRoutes;
@@ -69,6 +71,7 @@ public final class NetworkDriver {
       NetworkController networks,
       Bindings bindings,
       IpamDriver ipam,
+      Containers containers,
       Sandboxes sandboxes,
       HostsFiles hostsFiles,
       AddressHider hider,
@@ -79,6 +82,7 @@ public final class NetworkDriver {
     this.networks = networks;
     this.bindings = bindings;
     this.ipam = ipam;
+    this.containers = containers;
     this.sandboxes = sandboxes;
     this.hostsFiles = hostsFiles;
     this.hider = hider;
@@ -225,10 +229,17 @@ public final class NetworkDriver {
 
   ObjectNode join(JsonNode request) throws IOException {
     String prefix = interfacePrefix(request);
-    List<IpAddress> nextHops = defaultRoutes.join(owner(request), request);
+    Owner owner = owner(request);
+    Optional<String> container = containers.identify(owner);
+    List<IpAddress> nextHops =
+        defaultRoutes.join(
+            owner, request, container.flatMap(id -> containers.outrankedNetwork(id, owner.slot())));
     LocalEndpoint joined =
         sandboxes.join(
-            owner(request), request.required("SandboxKey").asText(), !nextHops.isEmpty());
+            owner,
+            request.required("SandboxKey").asText(),
+            container,
+            () -> hostsFiles.moved(owner));
     ObjectNode response = Engine.JSON.createObjectNode();
     response.putObject("InterfaceName").put("SrcName", joined.ifName()).put("DstPrefix", prefix);
     nextHops.forEach(via -> response.put(via.isIpv6() ? "GatewayIPv6" : "Gateway", via.toString()));
