@@ -1,5 +1,5 @@
 # The containers that the parity probes observe. Every subject runs one copy, on the driver DRIVER.
-# Each serves "NAME saw CLIENT" on port 80. Host 2 runs only "twin".
+# Each serves "NAME saw CLIENT" on port 80.
 x-server: &server
   image: busybox
   stop_signal: SIGKILL

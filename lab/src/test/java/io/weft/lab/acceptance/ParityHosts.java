@@ -92,7 +92,7 @@ final class ParityHosts implements AutoCloseable {
 
   void up(Stack stack) {
     sh(one, variables(stack) + "compose up -d --pull never");
-    sh(two, variables(stack) + "compose up -d --pull never twin");
+    sh(two, variables(stack) + "docker compose -p $STACK -f $PARITY/peer.yaml up -d --pull never");
   }
 
   void downAndUp(Stack stack) {
