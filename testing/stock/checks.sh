@@ -100,6 +100,13 @@ fetches() { # SERVER CLIENT...: the client is a command prefix, such as "pod 2 d
   eventually "${@:2}" busybox sh -c "timeout 10 wget -O- http://$1/busybox | cmp - /bin/busybox"
 }
 
+# The gateway's rules need xt_connmark, conntrack marks and MSS clamping.
+follows_no_nat_rule() { # HOST POD
+  on "$1" iptables -t nat -A POSTROUTING -d 203.0.113.0/24 -j ACCEPT &&
+    eventually prints 'weft-routed-nat.*ACCEPT.*weft-routed-nat' on "$1" iptables -t nat -S POSTROUTING &&
+    fetches 198.51.100.1 pod "$1" "$2"
+}
+
 # The name must resolve and the connection must time out: any other failure is no denial.
 is_denied() { # SERVER CLIENT...
   eventually prints 'Connecting to.*status 143' \

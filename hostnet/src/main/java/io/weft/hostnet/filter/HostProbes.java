@@ -61,6 +61,14 @@ public final class HostProbes {
     // An exposed address is an endpoint like any other.
     List<IpPrefix> own = List.of(IpPrefix.host(gateway.address()));
     rules.rule(OUTPUT).to(subnet).within(Field.source(ipv6), subnet, own).accept();
+    // So is a host that only calls a Docker container back.
+    int screened = KernelIds.MARK_NOT_EXEMPT;
+    rules
+        .rule(OUTPUT)
+        .to(subnet)
+        .has(Field.MARK, screened, screened)
+        .setTtl(ipv6, MAX_TTL - 1)
+        .accept();
     rules.rule(OUTPUT).to(subnet).setTtl(ipv6, MAX_TTL).accept();
     // Masquerading comes later, so this is a neighbour that forges the host's address.
     rules

@@ -4,6 +4,7 @@ import static io.weft.vxlan.desired.DeviceNames.EXPOSED;
 import static io.weft.vxlan.desired.DeviceNames.GATEWAY;
 
 import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.nftables.Field;
 import io.weft.linux.nftables.RuleWriter;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.TableChange;
@@ -16,6 +17,7 @@ import java.util.List;
  *
  * @param gateway whether any endpoint has a gateway link
  * @param uplinks indexes of the interfaces that outbound traffic may leave by
+ * @param untranslated whether any endpoint is in a {@link GatewayRules#untranslated} set
  */
 record AccessRules(
     boolean gateway,
@@ -23,6 +25,7 @@ record AccessRules(
     List<RepliesOnly> repliesOnly,
     List<Exposed> exposed,
     List<GatewayRules> bridges,
+    boolean untranslated,
     int vxlanPort) {
   /** An uplink that forwards only because Weft enabled it. */
   record RepliesOnly(int device, boolean ipv6, boolean bridge) {}
@@ -37,6 +40,8 @@ record AccessRules(
   private static final String INBOUND = "inbound";
   static final String SOURCES = "sources";
   static final String NAT = "postrouting";
+  static final String MASQUERADE = "masquerading";
+  private static final String UNMARK = "unmark";
   private static final String DROPPED = "dropped";
   static final int LOOPBACK = 1;
   static final int UDP = 17;
@@ -55,8 +60,9 @@ record AccessRules(
       outbound(table);
       inbound(table);
       masquerade(table);
-      bridges.forEach(bridge -> bridge.fill(table, uplinks, vxlanPort));
+      bridges.forEach(bridge -> bridge.fill(table, uplinks, vxlanPort, untranslated));
       guardUplinks(table);
+      unmark(table);
     }
   }
 
@@ -95,6 +101,7 @@ record AccessRules(
   private void outbound(Ruleset table) {
     table.chain(OUTBOUND);
     table.rule(FORWARD).inByName(GATEWAY).jump(OUTBOUND);
+    table.rule(OUTBOUND).clampMss().end();
     drop(table.rule(OUTBOUND).invalid()); // would leave without NAT
     // Once masqueraded, it would pass for this host's own tunnel traffic.
     drop(table.rule(OUTBOUND).protocol(UDP).toPorts(vxlanPort, vxlanPort));
@@ -108,6 +115,7 @@ record AccessRules(
   private void inbound(Ruleset table) {
     table.chain(INBOUND);
     table.rule(FORWARD).outByName(GATEWAY).jump(INBOUND);
+    table.rule(INBOUND).clampMss().end();
     table.rule(INBOUND).reply().accept();
     table.rule(INBOUND).related().accept();
     drop(table.rule(INBOUND));
@@ -123,10 +131,26 @@ record AccessRules(
     }
   }
 
+  /** The first NAT chain that translates a connection wins, so this one follows the operator's. */
   private static void masquerade(Ruleset table) {
-    table.natChain(NAT, TableChange.POSTROUTING, KernelIds.CHAIN_ACCESS_SNAT);
-    table.rule(NAT).from(GatewayLink.RANGE_V4).masquerade();
-    table.rule(NAT).from(GatewayLink.RANGE_V6).masquerade();
+    table.natChain(MASQUERADE, TableChange.POSTROUTING, KernelIds.CHAIN_MASQUERADE);
+    table.rule(MASQUERADE).from(GatewayLink.RANGE_V4).masquerade();
+    table.rule(MASQUERADE).from(GatewayLink.RANGE_V6).masquerade();
+  }
+
+  /** Clears the no-NAT mark after use, as the operator may route by the whole connection mark. */
+  private void unmark(Ruleset table) {
+    int bit = KernelIds.CONNMARK_NO_NAT;
+    for (GatewayRules bridge : bridges) {
+      if (table.chain(UNMARK)) {
+        table.chain("translated", TableChange.POSTROUTING, KernelIds.CHAIN_MASQUERADE);
+        table.rule("translated").has(Field.CONNECTION_MARK, bit, bit).jump(UNMARK);
+        table.rule(UNMARK).reply().accept();
+      }
+      for (IpPrefix subnet : bridge.gateway().subnets()) {
+        table.rule(UNMARK).from(subnet).nat().markConnection(bit, 0).accept();
+      }
+    }
   }
 
   static void drop(RuleWriter rule) {

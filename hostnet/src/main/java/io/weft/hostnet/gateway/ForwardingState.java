@@ -1,5 +1,6 @@
 package io.weft.hostnet.gateway;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.vxlan.kernel.Sysctl;
 import io.weft.vxlan.manager.ApplyReport;
 import java.util.List;
@@ -14,7 +15,10 @@ public interface ForwardingState {
 
   /**
    * Adds or removes the iptables rules that exempt gateway links and routed bridges from a drop
-   * policy.
+   * policy, and those that follow the operator's no-NAT rules.
+   *
+   * @param subnets those of the routed bridges
+   * @param marks whether some of the bridges' packets are marked as not exempt
    */
-  ApplyReport accept(boolean links, boolean bridges);
+  ApplyReport accept(boolean links, List<IpPrefix> subnets, boolean marks);
 }

@@ -3,6 +3,7 @@ package io.weft.hostnet.gateway;
 import static io.weft.hostnet.gateway.AccessRules.FORWARD;
 import static io.weft.hostnet.gateway.AccessRules.INPUT;
 import static io.weft.hostnet.gateway.AccessRules.LOOPBACK;
+import static io.weft.hostnet.gateway.AccessRules.MASQUERADE;
 import static io.weft.hostnet.gateway.AccessRules.NAT;
 import static io.weft.hostnet.gateway.AccessRules.OUTPUT;
 import static io.weft.hostnet.gateway.AccessRules.SOURCES;
@@ -14,6 +15,7 @@ import io.weft.linux.nftables.Field;
 import io.weft.linux.nftables.NamedSet;
 import io.weft.linux.nftables.RuleWriter;
 import io.weft.linux.nftables.Ruleset;
+import io.weft.linux.nftables.TableChange;
 import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.IpBlock;
@@ -36,15 +38,19 @@ record GatewayRules(
   static final List<PortRange> DNS = List.of(PortRange.parse("udp/53"), PortRange.parse("tcp/53"));
   static final IpPrefix LOOPBACK_RANGE = IpPrefix.parse("127.0.0.0/8");
 
-  void fill(Ruleset table, List<Integer> uplinks, int vxlanPort) {
+  void fill(Ruleset table, List<Integer> uplinks, int vxlanPort, boolean anyUntranslated) {
     checkSources(table);
     toHost(table, vxlanPort);
     fromHost(table);
     // Bridged frames under br_netfilter, and connections that DNAT turns back into the network.
     table.rule(FORWARD).inBy(bridge).outBy(bridge).accept();
+    if (anyUntranslated) {
+      leaveToOperator(table);
+    }
     outbound(table, uplinks, vxlanPort);
     inbound(table, uplinks);
-    masquerade(table, uplinks);
+    masquerade(table, uplinks, anyUntranslated);
+    masqueradeHost(table);
   }
 
   /**
@@ -105,6 +111,8 @@ record GatewayRules(
   }
 
   private void fromHost(Ruleset table) {
+    // Another program may use the same bit.
+    table.rule(OUTPUT).outBy(bridge).setMark(KernelIds.MARK_NOT_EXEMPT, 0).end();
     if (gateway.defaultRoute()) {
       return;
     }
@@ -113,16 +121,42 @@ record GatewayRules(
     acceptReplies(table, chain);
     table.rule(chain).afterDnat().accept();
     for (IpPrefix own : gateway.addresses()) {
-      drop(table.rule(chain).from(IpPrefix.host(own.address())));
+      // An exposed address is an endpoint like any other.
+      table
+          .rule(chain)
+          .family(own.isIpv6())
+          .within(
+              Field.source(own.isIpv6()),
+              IpPrefix.around(own.ip(), own.length()),
+              List.of(IpPrefix.host(own.address())))
+          .accept();
+      // Conntrack takes a call-back, or a response from another address or port, for a new
+      // connection. Only local endpoints get those, and only if their ingress policy allows.
+      toClient(table.rule(chain), own.isIpv6())
+          .setMark(KernelIds.MARK_NOT_EXEMPT, KernelIds.MARK_NOT_EXEMPT)
+          .accept();
     }
-    gateway.subnets().forEach(subnet -> table.rule(chain).from(subnet).accept()); // if exposed
     drop(table.rule(chain));
+  }
+
+  /** Keeps Weft's iptables rule from accepting the outbound traffic of untranslated endpoints. */
+  private void leaveToOperator(Ruleset table) {
+    for (IpPrefix subnet : gateway.subnets()) {
+      table
+          .rule(chain(table, "to-uplink"))
+          .from(subnet)
+          .in(untranslated(subnet.isIpv6()))
+          .setMark(KernelIds.MARK_NOT_EXEMPT, KernelIds.MARK_NOT_EXEMPT)
+          .end();
+    }
   }
 
   private void outbound(Ruleset table, List<Integer> uplinks, int vxlanPort) {
     String chain = chain(table, "outbound");
     String uplink = chain(table, "to-uplink");
     table.rule(FORWARD).inBy(bridge).jump(chain);
+    // A nested bridge or VPN may assume a larger MTU, and many sites ignore ICMP.
+    table.rule(chain).clampMss().end();
     drop(table.rule(chain).protocol(UDP).toPorts(vxlanPort, vxlanPort));
     acceptReplies(table, chain);
     gateway.subnets().forEach(subnet -> fromClient(table.rule(chain), subnet).afterDnat().accept());
@@ -143,6 +177,7 @@ record GatewayRules(
   private void inbound(Ruleset table, List<Integer> uplinks) {
     String chain = chain(table, "inbound");
     table.rule(FORWARD).outBy(bridge).jump(chain);
+    table.rule(chain).clampMss().end();
     acceptReplies(table, chain);
     table.rule(chain).afterDnat().accept();
     drop(
@@ -156,19 +191,46 @@ record GatewayRules(
     drop(table.rule(chain));
   }
 
-  private void masquerade(Ruleset table, List<Integer> uplinks) {
+  private void masquerade(Ruleset table, List<Integer> uplinks, boolean anyUntranslated) {
     String chain = chain(table, "nat");
     table.rule(chain).outBy(bridge).accept();
     for (IpPrefix subnet : gateway.subnets()) {
-      table.rule(NAT).from(subnet).jump(chain);
+      table.rule(MASQUERADE).from(subnet).jump(chain);
       lans(false, subnet).forEach(lan -> table.rule(chain).to(lan).accept());
       lans(true, subnet).forEach(lan -> table.rule(chain).to(lan).masquerade());
       // The owner of a published port may be on this network too, and would reply past the NAT.
       table.rule(chain).from(subnet).in(clients(subnet.isIpv6())).afterDnat().masquerade();
+      if (anyUntranslated) {
+        table.rule(chain).from(subnet).in(untranslated(subnet.isIpv6())).accept();
+      }
     }
+    int exempt = KernelIds.CONNMARK_NO_NAT;
+    table.rule(chain).has(Field.CONNECTION_MARK, exempt, exempt).accept();
     uplinks.forEach(device -> table.rule(chain).outBy(device).masquerade());
-    // A reply to another address of this host would cross the underlay in plaintext.
-    table.rule(NAT).outBy(bridge).fromHost().masquerade();
+  }
+
+  /**
+   * Gives the host's packets a source in the network. A remote endpoint's reply to another address
+   * of this host would cross the underlay in plaintext.
+   */
+  private void masqueradeHost(Ruleset table) {
+    String chain = chain(table, "host-nat");
+    table.natChain(NAT, TableChange.POSTROUTING, KernelIds.CHAIN_ACCESS_SNAT);
+    table.rule(NAT).outBy(bridge).fromHost().jump(chain);
+    gateway.subnets().forEach(subnet -> table.rule(chain).from(subnet).accept());
+    table.rule(chain).afterDnat().masquerade();
+    // A local client replies through this gateway, and expects the address that it called.
+    gateway.subnets().forEach(subnet -> toClient(table.rule(chain), subnet.isIpv6()).accept());
+    table.rule(chain).masquerade();
+  }
+
+  /** The addresses of the clients for which only the operator's rules forward and translate. */
+  static NamedSet untranslated(boolean ipv6) {
+    return NamedSet.of(ipv6 ? "untranslated.v6" : "untranslated.v4", Field.source(ipv6));
+  }
+
+  private static RuleWriter toClient(RuleWriter rule, boolean ipv6) {
+    return rule.family(ipv6).in(NamedSet.of(clients(ipv6).name(), Field.destination(ipv6)));
   }
 
   /** The addresses of the local endpoints that have their own outbound access. */

@@ -26,11 +26,13 @@ import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
 import io.weft.vxlan.manager.ReconcileDepth;
 import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,14 +107,18 @@ public final class HostAccess implements Manager {
   }
 
   private static List<SetElement> clientElements(@Nullable RoutedEndpoint endpoint) {
-    return endpoint == null || !endpoint.outbound()
-        ? List.of()
-        : endpoint.addresses().stream()
-            .map(
-                ip ->
-                    SetElement.of(
-                        GatewayRules.clients(ip instanceof Inet6Address).name(), ip.getAddress()))
-            .toList();
+    if (endpoint == null || !endpoint.outbound()) {
+      return List.of();
+    }
+    List<SetElement> elements = new ArrayList<>();
+    for (InetAddress ip : endpoint.addresses()) {
+      boolean ipv6 = ip instanceof Inet6Address;
+      elements.add(SetElement.of(GatewayRules.clients(ipv6).name(), ip.getAddress()));
+      if (!endpoint.nat().has(ipv6)) {
+        elements.add(SetElement.of(GatewayRules.untranslated(ipv6).name(), ip.getAddress()));
+      }
+    }
+    return elements;
   }
 
   /** The gateways whose rules are in force. Only their bridges may be opened to the host. */
@@ -183,7 +189,7 @@ public final class HostAccess implements Manager {
     GatewayBridges.removeStale(host, routed, links);
     boolean forwards = !links.gateways().isEmpty() || !routed.isEmpty();
     if (!forwards) {
-      state.accept(false, false); // before the state file goes
+      state.accept(false, List.of(), false); // before the state file goes
     }
     List<Boolean> families = families(links, routed);
     List<Sysctl> owned =
@@ -206,7 +212,11 @@ public final class HostAccess implements Manager {
     routed.forEach(bridge -> own.add(DeviceNames.bridge(bridge.vni())));
     forwarding.enableOnGateways(own, families);
     links.exposed().forEach(this::configureExposed);
-    ApplyReport accepted = state.accept(!links.gateways().isEmpty(), !routed.isEmpty());
+    ApplyReport accepted =
+        state.accept(
+            !links.gateways().isEmpty(),
+            routed.stream().flatMap(bridge -> bridge.gateway().subnets().stream()).toList(),
+            rules.untranslated());
     repaired.addAll(accepted.damage());
     return ApplyReport.repaired(repaired).and(accepted.failures());
   }
@@ -297,6 +307,8 @@ public final class HostAccess implements Manager {
         repliesOnly,
         exposed,
         routed,
+        Stream.of(false, true)
+            .anyMatch(ipv6 -> !clients.of(GatewayRules.untranslated(ipv6).name()).isEmpty()),
         vxlanPort);
   }
 

@@ -1,7 +1,9 @@
 package io.weft.hostnet.gateway;
 
 import io.weft.linux.files.StateFiles;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.vxlan.driver.BridgeFirewall;
+import io.weft.vxlan.driver.NatExemptions;
 import io.weft.vxlan.kernel.Sysctl;
 import io.weft.vxlan.manager.ApplyReport;
 import java.io.IOException;
@@ -13,6 +15,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,14 +25,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LinuxForwardingState implements ForwardingState, AutoCloseable {
   private final Path file;
-  private final Rules linkRules;
-  private final Rules bridgeRules;
+  private final Rules<BridgeFirewall> linkRules;
+  private final Rules<BridgeFirewall> bridgeRules;
+  private final Rules<NatExemptions> natRules;
 
   /** Stores the state in a file, which should last until the next boot. */
   public LinuxForwardingState(Path file) {
     this.file = file;
-    linkRules = new Rules(BridgeFirewall::forGateway, Files.exists(file));
-    bridgeRules = new Rules(BridgeFirewall::forRoutedBridges, Files.exists(file));
+    boolean inherited = Files.exists(file);
+    linkRules = new Rules<>(BridgeFirewall::forGateway, BridgeFirewall::close, inherited);
+    bridgeRules = new Rules<>(BridgeFirewall::forRoutedBridges, BridgeFirewall::close, inherited);
+    natRules = new Rules<>(NatExemptions::new, NatExemptions::close, inherited);
   }
 
   @Override
@@ -61,8 +68,12 @@ public final class LinuxForwardingState implements ForwardingState, AutoCloseabl
   }
 
   @Override
-  public ApplyReport accept(boolean links, boolean bridges) {
-    return linkRules.apply(links).and(bridgeRules.apply(bridges));
+  public ApplyReport accept(boolean links, List<IpPrefix> subnets, boolean marks) {
+    boolean bridges = !subnets.isEmpty();
+    return linkRules
+        .apply(links, rules -> rules.apply(links))
+        .and(bridgeRules.apply(bridges, rules -> rules.apply(bridges, marks)))
+        .and(natRules.apply(bridges, rules -> rules.apply(subnets)));
   }
 
   /** Stops watching iptables, and leaves the rules in place. */
@@ -70,24 +81,27 @@ public final class LinuxForwardingState implements ForwardingState, AutoCloseabl
   public void close() {
     linkRules.close();
     bridgeRules.close();
+    natRules.close();
   }
 
-  private static final class Rules {
-    private final Supplier<BridgeFirewall> factory;
-    private @Nullable BridgeFirewall firewall;
+  private static final class Rules<T> {
+    private final Supplier<T> factory;
+    private final Consumer<T> closer;
+    private @Nullable T firewall;
     private boolean present;
 
-    Rules(Supplier<BridgeFirewall> factory, boolean present) {
+    Rules(Supplier<T> factory, Consumer<T> closer, boolean present) {
       this.factory = factory;
+      this.closer = closer;
       this.present = present;
     }
 
-    ApplyReport apply(boolean wanted) {
+    ApplyReport apply(boolean wanted, Function<T, ApplyReport> update) {
       if (!wanted && !present) {
         return ApplyReport.UNCHANGED;
       }
       firewall = Objects.requireNonNullElseGet(firewall, factory);
-      ApplyReport report = firewall.apply(wanted);
+      ApplyReport report = update.apply(firewall);
       present = wanted;
       if (!wanted) {
         close();
@@ -97,7 +111,7 @@ public final class LinuxForwardingState implements ForwardingState, AutoCloseabl
 
     void close() {
       if (firewall != null) {
-        firewall.close();
+        closer.accept(firewall);
         firewall = null;
       }
     }

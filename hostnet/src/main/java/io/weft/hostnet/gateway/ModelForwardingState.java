@@ -1,5 +1,6 @@
 package io.weft.hostnet.gateway;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.vxlan.kernel.Sysctl;
 import io.weft.vxlan.manager.ApplyReport;
 import java.util.List;
@@ -20,7 +21,7 @@ public final class ModelForwardingState implements ForwardingState {
   }
 
   @Override
-  public ApplyReport accept(boolean links, boolean bridges) {
+  public ApplyReport accept(boolean links, List<IpPrefix> subnets, boolean marks) {
     return ApplyReport.UNCHANGED;
   }
 }

@@ -186,6 +186,11 @@ public final class PublishedPorts implements Manager {
     table.natChain("postrouting", TableChange.POSTROUTING, KernelIds.CHAIN_PORT_SNAT);
     // A neighbour could otherwise reach a port that is published on localhost.
     table.rule("prerouting").to(GatewayRules.LOOPBACK_RANGE).accept();
+    for (boolean ipv6 : List.of(false, true)) {
+      if (!endpoint.nat().has(ipv6)) { // other hosts' connections go through INPUT to a proxy
+        table.rule("prerouting").family(ipv6).accept();
+      }
+    }
     table.rule("prerouting").toHost().jump(PORTS);
     table.rule("output").toHost().jump(PORTS);
     table.rule(PORTS).to(InetAddress.ofLiteral("::1")).accept(); // cannot be routed

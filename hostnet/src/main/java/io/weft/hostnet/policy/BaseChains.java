@@ -161,7 +161,7 @@ final class BaseChains {
 
   /**
    * Marks the replies that are routed into a gateway's subnet. The host's own packets pass as
-   * replies, as Kubernetes requires for a node and its pods.
+   * replies, as Kubernetes requires for a node and its pods, unless the gateway has marked them.
    */
   private void markRouted(IpPrefix gateway) {
     IpPrefix subnet = IpPrefix.around(gateway.ip(), gateway.length());
@@ -174,6 +174,8 @@ final class BaseChains {
         .to(subnet)
         .within(Field.source(subnet.isIpv6()), subnet, List.of(IpPrefix.host(gateway.address())))
         .jump(marking);
+    int screened = KernelIds.MARK_NOT_EXEMPT;
+    rules.rule(output).to(subnet).has(Field.MARK, screened, screened).jump(marking);
     rules.rule(output).to(subnet).setMark(KernelIds.MARK_REPLY, KernelIds.MARK_REPLY).accept();
   }
 

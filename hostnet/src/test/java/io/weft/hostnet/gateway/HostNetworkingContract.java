@@ -8,6 +8,7 @@ import io.weft.linux.ip.AddressOrder;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
+import io.weft.linux.nftables.SetElement;
 import io.weft.linux.nftables.Table;
 import io.weft.linux.nftables.TableEditor;
 import io.weft.linux.nftables.TableReconciler;
@@ -24,6 +25,7 @@ import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.desired.NatFamilies;
 import io.weft.vxlan.desired.PortFilter;
 import io.weft.vxlan.desired.PortMapping;
 import io.weft.vxlan.desired.PortRange;
@@ -75,7 +77,7 @@ abstract class HostNetworkingContract {
   int insideFd;
   String insidePath;
   DesiredRouting routing = PLAIN;
-  private final ForwardingState forwarding = new ModelForwardingState();
+  ForwardingState forwarding = new ModelForwardingState();
   private PersistentMap<String, FilterNetwork.Port> ports = PersistentMap.empty();
   private PersistentMap<String, List<PortRange>> preserved = PersistentMap.empty();
   private Optional<List<ServiceNetwork>> services = Optional.of(List.of());
@@ -369,6 +371,40 @@ abstract class HostNetworkingContract {
                         80))));
     apply(ReconcileDepth.CHANGES);
     return Table.inet("weft-ports-" + DeviceNames.port(id));
+  }
+
+  /** Makes the first endpoint the only client of a gateway that serves Docker. */
+  void serveDocker(String id, NatFamilies nat) {
+    var gateway =
+        new DesiredGateway(
+            GATEWAY.endpointId(),
+            GATEWAY.mac(),
+            GATEWAY.addresses(),
+            false,
+            List.of(),
+            0,
+            List.of());
+    routing = new DesiredRouting(gateway, Map.of(), GATEWAY.subnets());
+    var addresses = List.of(InetAddress.ofLiteral("10.7.0.1"), InetAddress.ofLiteral("fd07::1"));
+    published =
+        published.with(id, new RoutedEndpoint(7, addresses, List.of(), true, List.of(), nat));
+  }
+
+  @Test
+  void anEndpointIsUntranslatedOnlyInItsEnginesFamilies() {
+    String id = attach(1);
+    Table table = Table.inet("weft-access");
+    serveDocker(id, new NatFamilies(true, false));
+    apply(ReconcileDepth.CHANGES);
+    restart();
+    apply(ReconcileDepth.RESYNC);
+    assertThat(host.nftables().elements(table, set -> set.startsWith("untranslated")))
+        .containsExactly(
+            SetElement.of("untranslated.v6", InetAddress.ofLiteral("fd07::1").getAddress()));
+    serveDocker(id, NatFamilies.ALL);
+    apply(ReconcileDepth.CHANGES);
+    assertThat(host.nftables().list(table).orElseThrow().sets())
+        .containsExactlyInAnyOrder("clients.v4", "clients.v6");
   }
 
   @Test

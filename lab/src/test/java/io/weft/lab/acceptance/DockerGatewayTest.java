@@ -25,6 +25,15 @@ import org.junit.jupiter.api.TestInstance;
 class DockerGatewayTest {
   private static final String OUTSIDE = "192.0.2.254";
 
+  /** Echoes datagrams on the port that follows. With a second argument, from a new port. */
+  static final String UDP_ECHO =
+      """
+      python3 -c 'import socket, sys
+      udp = lambda: socket.socket(type=socket.SOCK_DGRAM)
+      main = udp(); main.bind(("", int(sys.argv[1])))
+      while True: (udp() if sys.argv[2:] else main).sendto(*main.recvfrom(99))'\
+      """;
+
   private DockerHosts hosts;
   private Host one;
   private Host two;
@@ -63,7 +72,7 @@ class DockerGatewayTest {
     return one.sh("docker exec " + container + " ip route | awk '/^default/ {print $3}'");
   }
 
-  private static String in(String container) {
+  static String in(String container) {
     return "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' " + container + ") ";
   }
 
@@ -102,7 +111,6 @@ class DockerGatewayTest {
       assertUnreachable(one, in(stranger), app);
       assertUnreachable(one, in("app"), address(one, stranger));
     }
-    assertUnreachable(one, "", app);
     assertUnreachable(one, "", address(two, "db"));
     hosts.router().sh("ip route add " + app + " via 192.0.2.1");
     assertUnreachable(hosts.router(), "", app);
@@ -116,6 +124,50 @@ class DockerGatewayTest {
     assertUnreachable(one, SharedHosts.in("plain"), gateway);
     assertUnreachable(one, SharedHosts.in("plain"), OUTSIDE);
     one.sh("ip netns del plain");
+  }
+
+  @Test
+  void theHostRespondsFromAnyAddressAndCallsBackUnlessIngressPolicyForbids() {
+    serve(one, "caller", "--network blue -l role=caller");
+    one.spawn("same", UDP_ECHO + " 5151");
+    one.spawn("other", UDP_ECHO + " 5152 new-port");
+    String call =
+        in("caller")
+            + "python3 -c 'import socket; s = socket.socket(type=socket.SOCK_DGRAM); s.settimeout(2);"
+            + " s.sendto(b\"ok\", (\"192.0.2.1\", %d)); print(s.recv(9).decode())'";
+    awaitOutput(one, call.formatted(5151), "ok");
+    awaitOutput(one, call.formatted(5152), "ok");
+    String caller = address(one, "caller");
+    assertThat(one.sh("curl -sSm20 --interface 192.0.2.1 " + caller)).isEqualTo("caller");
+    assertUnreachable(two, "", caller);
+    assertUnreachable(one, "", "--interface 192.0.2.1 " + address(two, "db"));
+
+    String policy = "name: callers, network: blue, select: {role: caller}, allow: [{ports: [%s]}]";
+    applyPolicy(policy.formatted("tcp/81"));
+    try {
+      eventually(() -> assertUnreachable(one, "", caller));
+      assertUnreachable(one, "", "--interface 192.0.2.1 " + caller);
+      assertThat(one.sh(fetch("caller", "192.0.2.1"))).isEqualTo("h1");
+      applyPolicy(policy.formatted("tcp/80"));
+      awaitOutput(one, "curl -sSm3 " + caller, "caller");
+    } finally {
+      one.sh("weft policy rm callers");
+    }
+  }
+
+  @Test
+  void theKernelChoosesDynamicPorts() {
+    String sysctls =
+        "cd /proc/sys/net/ipv4; echo %s >ip_local_port_range; echo %s >ip_local_reserved_ports";
+    one.sh(sysctls.formatted("41000 41999", "41000-41499"));
+    try {
+      serve(one, "many", "--network solo -p 7000-7011 -p 7000/udp");
+    } finally {
+      one.sh(sysctls.formatted("32768 60999", ""));
+    }
+    assertThat(one.sh("weft endpoint inspect many | grep -oP '0.0.0.0:\\K\\d+'").lines())
+        .hasSize(13)
+        .allMatch(port -> port.matches("41[5-9].."));
   }
 
   @Test
@@ -253,7 +305,7 @@ class DockerGatewayTest {
 
   @Test
   void connectionsAndPortsSurviveTheAgentsRestart() {
-    serve(one, "steady", "--network solo -p 8095:80");
+    serve(one, "steady", "--network solo -p 8095:80 -p 8097:80");
     hosts.router().spawn("echo", "busybox nc -l -p 7000 -e cat");
     eventually(() -> assertThat(hosts.router().sh("ss -ltn")).contains(":7000"));
     one.sh("docker exec -d steady sh -c 'touch /in; tail -f /in | nc " + OUTSIDE + " 7000 >/out'");
@@ -266,5 +318,14 @@ class DockerGatewayTest {
     }
     eventually(() -> assertThat(one.sh("ss -ltn")).contains(":8095"));
     awaitOutput(one, fetch("app", "db"), "db");
+
+    one.killAgent();
+    one.spawn("squatter", "busybox httpd -f -p 0.0.0.0:8097");
+    eventually(() -> assertThat(one.sh("ss -ltn")).contains(":8097"));
+    one.startAgent();
+    eventually(() -> assertThat(warnings()).contains("port-conflict"));
+    assertThat(one.sh("ss -ltn")).as("one conflict frees no other port").contains(":8095");
+    one.kill("squatter");
+    eventually(() -> assertThat(warnings()).doesNotContain("port-conflict"));
   }
 }

@@ -71,6 +71,9 @@ public final class RuleWriter {
   private static final int TCP = 6;
   private static final int TCP_SYN = 0x02;
   private static final int TCP_SYN_RST_ACK = 0x16;
+  private static final int TCP_OPTION_MSS = 2;
+  private static final int EXTHDR_TCP_OPTION = 1;
+  private static final int RT_TCPMSS = 3;
   private static final int REJECT_TCP_RST = 1;
   private static final int UDP = 17;
   private static final int ICMPV6 = 58;
@@ -179,6 +182,22 @@ public final class RuleWriter {
   public RuleWriter log(int group, String prefix, int bytes) {
     expressions.log(group, prefix, bytes);
     return this;
+  }
+
+  /** Matches SYN segments, and lowers their MSS to fit the routes in both directions. */
+  public RuleWriter clampMss() {
+    return protocol(TCP)
+        .has(Field.TCP_FLAGS, TCP_SYN, TCP_SYN)
+        .numbers("rt", REG, RT_TCPMSS)
+        .numbers("byteorder", REG, REG, BYTEORDER_HTON, Short.BYTES, Short.BYTES)
+        .expression(
+            "exthdr",
+            () ->
+                rule.attributeU8(2, TCP_OPTION_MSS)
+                    .attributeBe32(3, 2)
+                    .attributeBe32(4, Short.BYTES)
+                    .attributeBe32(6, EXTHDR_TCP_OPTION)
+                    .attributeBe32(7, REG));
   }
 
   /** Sets the masked bits of the packet mark. */

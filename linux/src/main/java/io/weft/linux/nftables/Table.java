@@ -21,6 +21,7 @@ public record Table(int family, String name) {
   private static final int INET = 1;
   private static final int IPV4 = 2;
   private static final int BRIDGE = 7;
+  private static final int IPV6 = 10;
 
   /** A table that sees IPv4 and IPv6 packets. */
   public static Table inet(String name) {
@@ -30,6 +31,11 @@ public record Table(int family, String name) {
   /** A table that sees IPv4 packets. Some kernels refuse iptables matches in an inet table. */
   public static Table ipv4(String name) {
     return new Table(IPV4, name);
+  }
+
+  /** A table for IPv6 only. */
+  public static Table ipv6(String name) {
+    return new Table(IPV6, name);
   }
 
   /** A table that sees the frames of all bridges. Its devices are their ports. */

@@ -23,6 +23,7 @@ import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.registry.leases.LeaseCommands.ReturnRange;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.HostPort;
+import io.weft.vxlan.desired.NatFamilies;
 import io.weft.vxlan.desired.PortMapping;
 import io.weft.vxlan.desired.PortRange;
 import java.io.IOException;
@@ -167,6 +168,10 @@ final class LocalStateFile {
     }
     if (endpoint.options().hidesUplink()) {
       node.put("hidesUplink", true);
+    }
+    NatFamilies nat = endpoint.options().nat();
+    if (!nat.equals(NatFamilies.ALL)) {
+      node.put("nat4", nat.ipv4()).put("nat6", nat.ipv6());
     }
     for (PortMapping mapping : endpoint.options().portMappings()) {
       node.withArrayProperty("portMappings")
@@ -322,7 +327,8 @@ final class LocalStateFile {
             record.allowedAddresses(),
             node.path("portMappings").valueStream().map(LocalStateFile::portMapping).toList(),
             node.path("ipv4Only").asBoolean(),
-            node.path("hidesUplink").asBoolean()));
+            node.path("hidesUplink").asBoolean(),
+            new NatFamilies(node.path("nat4").asBoolean(true), node.path("nat6").asBoolean(true))));
   }
 
   private static PortMapping portMapping(JsonNode node) {

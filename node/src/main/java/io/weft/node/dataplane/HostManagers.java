@@ -7,6 +7,7 @@ import io.weft.hostnet.managers.ManagerChain;
 import io.weft.hostnet.policy.BrNetfilterModule;
 import io.weft.hostnet.policy.PolicyEnforcer;
 import io.weft.hostnet.service.ServiceManager;
+import io.weft.node.services.ContainerProxy;
 import io.weft.node.services.Ipv6Proxy;
 import io.weft.node.services.TrafficSampler;
 import io.weft.overlay.agent.control.HostInput;
@@ -32,6 +33,7 @@ public final class HostManagers implements AutoCloseable {
   private final LinuxForwardingState forwarding;
   private final TrafficSampler sampler;
   private final Ipv6Proxy proxy;
+  private final ContainerProxy containerProxy;
   private final PortWirer ports;
   private final Managers managers;
 
@@ -51,13 +53,18 @@ public final class HostManagers implements AutoCloseable {
     ports = new VethWirer(new PortWiring(kernel), policy, chain.access(), chain.published());
     sampler = new TrafficSampler(inputs);
     proxy = new Ipv6Proxy(kernel, Ipv6Proxy.MAX_FLOWS);
+    containerProxy = new ContainerProxy(kernel);
     managers =
         chain.with(
             id -> inputs.accept(new HostInput.Vanished(id)),
             List.of(new BandwidthManager(kernel)),
             policy,
             new DriverManager(plane, enforcer::rulesInherited),
-            List.of(new ServiceManager(kernel, BrNetfilterModule.onDemand()), proxy, sampler));
+            List.of(
+                new ServiceManager(kernel, BrNetfilterModule.onDemand()),
+                proxy,
+                containerProxy,
+                sampler));
   }
 
   /** Reports the failures that do not fail a plan. Thread-safe. */
@@ -90,6 +97,7 @@ public final class HostManagers implements AutoCloseable {
   public void close() {
     enforcer.stopRejecting();
     proxy.close();
+    containerProxy.close();
     sampler.close();
     forwarding.close();
   }

@@ -1,11 +1,5 @@
 package io.weft.node.services;
 
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.EventLoop;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.weft.linux.ip.IpAddress;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
@@ -18,23 +12,18 @@ import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
 import io.weft.vxlan.manager.ReconcileDepth;
-import java.io.IOException;
-import java.net.BindException;
-import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the published ports that NAT cannot, as docker-proxy does. It listens on ephemeral ports,
- * so that a container can still bind the published one, and on each address separately, since a
- * wildcard socket would send UDP replies from any address.
+ * so that a container can still bind the published one.
  */
 public final class Ipv6Proxy implements Manager, AutoCloseable {
   /** The flow limit per protocol, so that clients cannot exhaust memory or file descriptors. */
@@ -42,17 +31,43 @@ public final class Ipv6Proxy implements Manager, AutoCloseable {
 
   private static final List<String> OWN_DEVICES = List.of(DeviceNames.BRIDGE, DeviceNames.GATEWAY);
 
+  private static final IpAddress FIRST_SOURCE = IpAddress.parse("127.1.0.0");
+
   private final Kernel host;
-  private final Map<ProxyFlows.Port, Channel> listeners = new HashMap<>();
-  private final ProxyFlows flows;
+  private final ProxyListeners listeners;
   private final ProxyRedirect redirect;
   private final Map<Protocol, List<HostPort>> servers = new EnumMap<>(Protocol.class);
   private Map<ProxyFlows.Port, Frontend> applied = Map.of();
-  private @Nullable EventLoop loop;
+
+  private record Upstream(Frontend frontend) implements ProxyFlows.Target {
+    @Override
+    public InetSocketAddress address() {
+      return new InetSocketAddress(frontend.address().ip(), frontend.address().port());
+    }
+
+    @Override
+    public boolean admits(IpAddress client) {
+      return frontend.admits(client);
+    }
+
+    /** Without backends there is no policy to check yet. */
+    @Override
+    public boolean isReady() {
+      return !frontend.slots().isEmpty();
+    }
+
+    /**
+     * A loopback source cannot leave by an uplink, and source hashing needs one for each client.
+     */
+    @Override
+    public IpAddress source(IpAddress client) {
+      return FIRST_SOURCE.plus(Arrays.hashCode(client.toBytes()) & 0xffff);
+    }
+  }
 
   public Ipv6Proxy(Kernel host, int maxFlows) {
     this.host = host;
-    flows = new ProxyFlows(maxFlows);
+    listeners = new ProxyListeners(maxFlows);
     redirect = new ProxyRedirect(host);
   }
 
@@ -81,22 +96,15 @@ public final class Ipv6Proxy implements Manager, AutoCloseable {
       servers.clear();
     }
     if (!wanted.equals(applied)) {
-      for (ProxyFlows.Port port : List.copyOf(listeners.keySet())) {
-        if (!wanted.containsKey(port)) {
-          stopListening(port);
-        }
-      }
-      loop().submit(() -> flows.route(wanted)).syncUninterruptibly();
+      Map<ProxyFlows.Port, ProxyFlows.Target> targets = new HashMap<>();
+      wanted.forEach((port, frontend) -> targets.put(port, new Upstream(frontend)));
+      listeners.route(targets);
       applied = wanted;
     }
     List<ApplyFailure> failures = new ArrayList<>();
     wanted.forEach((port, frontend) -> listen(port, frontend.service(), failures));
-    Map<ProxyFlows.Port, Integer> targets = new HashMap<>();
-    listeners.forEach(
-        (port, listener) ->
-            targets.put(port, ((InetSocketAddress) listener.localAddress()).getPort()));
-    failures.addAll(redirect.apply(targets, depth));
-    if (flows.isFull()) {
+    failures.addAll(redirect.apply(listeners.localPorts(), depth));
+    if (listeners.isFull()) {
       failures.add(
           new ApplyFailure(
               null, "the proxy has too many connections; a dual-stack network needs no proxy"));
@@ -137,24 +145,11 @@ public final class Ipv6Proxy implements Manager, AutoCloseable {
 
   private void listen(ProxyFlows.Port port, String service, List<ApplyFailure> failures) {
     if (isTaken(port)) {
-      stopListening(port);
+      listeners.stop(port);
       failures.add(cannotListen(port, service, "a container or program uses the port"));
       return;
     }
-    Channel open = listeners.get(port);
-    if (open != null && open.isOpen()) {
-      return;
-    }
-    listeners.remove(port);
-    ChannelFuture bound =
-        port.protocol() == Protocol.TCP
-            ? TcpProxy.listen(loop(), port, flows)
-            : UdpProxy.listen(loop(), port, flows);
-    if (bound.awaitUninterruptibly().isSuccess()) {
-      listeners.put(port, bound.channel());
-    } else if (!isTentative(port.ip())) {
-      failures.add(cannotListen(port, service, String.valueOf(bound.cause().getMessage())));
-    }
+    listeners.listen(port, 0).ifPresent(cause -> failures.add(cannotListen(port, service, cause)));
   }
 
   /**
@@ -166,13 +161,6 @@ public final class Ipv6Proxy implements Manager, AutoCloseable {
         .anyMatch(server -> server.port() == port.number() && server.covers(port.ip()));
   }
 
-  private void stopListening(ProxyFlows.Port port) {
-    Channel listener = listeners.remove(port);
-    if (listener != null) {
-      var _ = listener.close().addListener(_ -> flows.closeUdp(port));
-    }
-  }
-
   private static ApplyFailure cannotListen(ProxyFlows.Port port, String service, String cause) {
     return new ApplyFailure(
         null,
@@ -180,37 +168,9 @@ public final class Ipv6Proxy implements Manager, AutoCloseable {
             .formatted(service, port.ip(), port.number(), cause));
   }
 
-  /**
-   * Whether the address cannot be bound yet. The end of duplicate address detection causes another
-   * pass.
-   */
-  private static boolean isTentative(IpAddress address) {
-    try (var _ = new DatagramSocket(0, address.toInetAddress())) {
-      return false;
-    } catch (IOException e) {
-      return e instanceof BindException;
-    }
-  }
-
-  /**
-   * The proxy's event loop. Its thread starts on first use, and inherits the caller's network
-   * namespace.
-   */
-  private EventLoop loop() {
-    if (loop == null) {
-      loop =
-          new MultiThreadIoEventLoopGroup(
-                  1, new DefaultThreadFactory("weft-proxy", true), NioIoHandler.newFactory())
-              .next();
-    }
-    return loop;
-  }
-
   @Override
   public void close() {
-    if (loop != null) {
-      loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
-    }
+    listeners.close();
     redirect.close();
   }
 }

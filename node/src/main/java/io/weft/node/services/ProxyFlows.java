@@ -3,11 +3,8 @@ package io.weft.node.services;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelFuture;
 import io.weft.linux.ip.IpAddress;
-import io.weft.linux.ip.IpPort;
-import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.PortRange.Protocol;
 import java.net.InetSocketAddress;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,18 +15,30 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Admits the proxy's clients and tracks their connections to services. Use it on the event loop.
- */
+/** Admits the proxy's clients and tracks their upstream connections. Use it on the event loop. */
 final class ProxyFlows {
-  private static final IpAddress FIRST_SOURCE = IpAddress.parse("127.1.0.0");
-
   /** A published port on one address. */
   record Port(Protocol protocol, IpAddress ip, int number) {}
 
+  /** Where a port leads. */
+  interface Target {
+    InetSocketAddress address();
+
+    /** Whether policy lets this client through. */
+    boolean admits(IpAddress client);
+
+    /** Whether it takes new connections. */
+    default boolean isReady() {
+      return true;
+    }
+
+    /** The source address of a client's upstream connection. */
+    IpAddress source(IpAddress client);
+  }
+
   private record Key(Port port, InetSocketAddress client) {}
 
-  private record Flow(Key key, IpPort service, ChannelFuture upstream) {}
+  private record Flow(Key key, InetSocketAddress address, ChannelFuture upstream) {}
 
   private final Set<Flow> tcp = new HashSet<>();
 
@@ -38,18 +47,18 @@ final class ProxyFlows {
 
   private final int limit;
   private volatile boolean full;
-  private Map<Port, Frontend> frontends = Map.of();
+  private Map<Port, Target> targets = Map.of();
 
   ProxyFlows(int limit) {
     this.limit = limit;
   }
 
   /** Sets where the ports lead, and cuts the flows that this no longer allows (INV-POL-1). */
-  void route(Map<Port, Frontend> next) {
-    frontends = next;
+  void route(Map<Port, Target> next) {
+    targets = next;
     for (Flow flow : Stream.concat(tcp.stream(), udp.values().stream()).toList()) {
-      Frontend frontend = admitting(flow.key());
-      if (frontend == null || !frontend.address().equals(flow.service())) {
+      Target target = admitting(flow.key());
+      if (target == null || !target.address().equals(flow.address())) {
         var _ = flow.upstream().channel().close();
       }
     }
@@ -109,26 +118,18 @@ final class ProxyFlows {
   }
 
   private @Nullable Flow open(Key key, Bootstrap upstream) {
-    Frontend frontend = admitting(key);
-    // Without backends there is no policy to check yet.
-    if (frontend == null || frontend.slots().isEmpty()) {
+    Target target = admitting(key);
+    if (target == null || !target.isReady()) {
       return null;
     }
-    IpPort service = frontend.address();
-    // A loopback source cannot leave by an uplink, and source hashing needs one for each client.
-    IpAddress source =
-        FIRST_SOURCE.plus(Arrays.hashCode(key.client().getAddress().getAddress()) & 0xffff);
+    IpAddress source = target.source(IpAddress.of(key.client().getAddress()));
     ChannelFuture connected =
-        upstream.connect(
-            new InetSocketAddress(service.ip(), service.port()),
-            new InetSocketAddress(source.toInetAddress(), 0));
-    return connected.cause() == null ? new Flow(key, service, connected) : null;
+        upstream.connect(target.address(), new InetSocketAddress(source.toInetAddress(), 0));
+    return connected.cause() == null ? new Flow(key, target.address(), connected) : null;
   }
 
-  private @Nullable Frontend admitting(Key key) {
-    Frontend frontend = frontends.get(key.port());
-    return frontend != null && frontend.admits(IpAddress.of(key.client().getAddress()))
-        ? frontend
-        : null;
+  private @Nullable Target admitting(Key key) {
+    Target target = targets.get(key.port());
+    return target != null && target.admits(IpAddress.of(key.client().getAddress())) ? target : null;
   }
 }

@@ -26,7 +26,8 @@ final class TcpProxy extends ChannelInboundHandlerAdapter {
     this.peer = peer;
   }
 
-  static ChannelFuture listen(EventLoop loop, ProxyFlows.Port port, ProxyFlows flows) {
+  static ChannelFuture listen(
+      EventLoop loop, ProxyFlows.Port port, int localPort, ProxyFlows flows) {
     return new ServerBootstrap()
         .group(loop)
         .channel(NioServerSocketChannel.class)
@@ -37,7 +38,7 @@ final class TcpProxy extends ChannelInboundHandlerAdapter {
                 connect(client, port, flows);
               }
             })
-        .bind(port.ip().toInetAddress(), 0);
+        .bind(port.ip().toInetAddress(), localPort);
   }
 
   private static void connect(SocketChannel client, ProxyFlows.Port port, ProxyFlows flows) {

@@ -33,10 +33,11 @@ final class UdpProxy extends SimpleChannelInboundHandler<DatagramPacket> {
     this.receiver = receiver;
   }
 
-  static ChannelFuture listen(EventLoop loop, ProxyFlows.Port port, ProxyFlows flows) {
+  static ChannelFuture listen(
+      EventLoop loop, ProxyFlows.Port port, int localPort, ProxyFlows flows) {
     return socket(loop)
         .handler(new UdpProxy((listener, request) -> forward(listener, request, port, flows)))
-        .bind(port.ip().toInetAddress(), 0);
+        .bind(port.ip().toInetAddress(), localPort);
   }
 
   private static void forward(

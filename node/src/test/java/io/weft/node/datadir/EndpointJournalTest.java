@@ -15,6 +15,7 @@ import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.vxlan.desired.HostPort;
+import io.weft.vxlan.desired.NatFamilies;
 import io.weft.vxlan.desired.PortMapping;
 import io.weft.vxlan.desired.PortRange;
 import java.io.IOException;
@@ -139,7 +140,10 @@ class EndpointJournalTest {
             List.of(
                 new PortMapping(PortRange.Protocol.TCP, new HostPort(null, 8080), 80),
                 new PortMapping(
-                    PortRange.Protocol.UDP, new HostPort(IpAddress.parse("::"), 5353), 53)));
+                    PortRange.Protocol.UDP, new HostPort(IpAddress.parse("::"), 5353), 53)),
+            true,
+            false,
+            new NatFamilies(true, false));
     LocalState state =
         LocalState.NONE.with(
             List.of(

@@ -1,6 +1,7 @@
 package io.weft.overlay.endpoint;
 
 import io.weft.linux.ip.IpPrefix;
+import io.weft.vxlan.desired.NatFamilies;
 import io.weft.vxlan.desired.PortMapping;
 import java.util.List;
 
@@ -20,13 +21,25 @@ public record EndpointOptions(
     List<IpPrefix> allowedAddresses,
     List<PortMapping> portMappings,
     boolean ipv4Only,
-    boolean hidesUplink) {
+    boolean hidesUplink,
+    NatFamilies nat) {
   /** The interface alone. */
   public static final EndpointOptions NONE = new EndpointOptions(false, false);
 
   /** Options without allowed addresses. */
   public EndpointOptions(boolean dns, boolean defaultRoute) {
     this(dns, defaultRoute, List.of());
+  }
+
+  /** Options with Weft's own NAT. */
+  public EndpointOptions(
+      boolean dns,
+      boolean defaultRoute,
+      List<IpPrefix> allowedAddresses,
+      List<PortMapping> portMappings,
+      boolean ipv4Only,
+      boolean hidesUplink) {
+    this(dns, defaultRoute, allowedAddresses, portMappings, ipv4Only, hidesUplink, NatFamilies.ALL);
   }
 
   /** Options for both IP versions. */

@@ -5,6 +5,7 @@ import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.request.Reply;
+import io.weft.vxlan.desired.NatFamilies;
 import io.weft.vxlan.desired.PortMapping;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -94,7 +95,11 @@ public sealed interface EndpointRequest {
    * ports. Docker reveals both only after it has created the endpoint.
    */
   record UseGateway(
-      Owner owner, boolean ipv4Only, List<PortMapping> ports, Reply<LocalEndpoint> reply)
+      Owner owner,
+      boolean ipv4Only,
+      NatFamilies nat,
+      List<PortMapping> ports,
+      Reply<LocalEndpoint> reply)
       implements EndpointRequest {}
 
   /** Names the container that has an address, so that it can get it back. */

@@ -95,7 +95,8 @@ final class GatewayLifecycle {
                 old.allowedAddresses(),
                 request.ports(),
                 request.ipv4Only(),
-                false));
+                false,
+                request.nat()));
     if (after.equals(before) || after.netns().isEmpty()) {
       table.put(after); // the join that follows saves it
       request.reply().done(after);

@@ -64,7 +64,8 @@ final class RoutedEndpoints {
                         .toList(),
                     mappings,
                     outbound,
-                    siblingsOf(endpoint).stream().map(other -> other.record().id()).toList())
+                    siblingsOf(endpoint).stream().map(other -> other.record().id()).toList(),
+                    endpoint.options().nat())
                 : null);
   }
 }

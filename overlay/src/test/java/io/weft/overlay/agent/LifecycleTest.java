@@ -28,6 +28,7 @@ import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.policies.PolicyCommands;
 import io.weft.overlay.request.Reply;
 import io.weft.vxlan.desired.LocalPort;
+import io.weft.vxlan.desired.NatFamilies;
 import io.weft.vxlan.desired.PortRange;
 import java.nio.file.Path;
 import java.util.List;
@@ -139,7 +140,7 @@ class LifecycleTest {
     assertThat(gateway.record().ips().getFirst().getHostAddress()).isEqualTo("10.9.0.255");
     granted(
         this.<LocalEndpoint>step(
-            r -> new EndpointRequest.UseGateway(CONTAINER, true, List.of(), r)));
+            r -> new EndpointRequest.UseGateway(CONTAINER, true, NatFamilies.ALL, List.of(), r)));
     granted(join(Stage.JOINED));
 
     restart();
@@ -168,7 +169,7 @@ class LifecycleTest {
                         world.order("blue").id(), blue, role -> role.withDocker(true), r)));
     granted(
         this.<LocalEndpoint>step(
-            r -> new EndpointRequest.UseGateway(CONTAINER, true, List.of(), r)));
+            r -> new EndpointRequest.UseGateway(CONTAINER, true, NatFamilies.ALL, List.of(), r)));
     String ip = gateway.record().ips().getFirst().getHostAddress();
     Owner next = new Owner(Owner.Kind.DOCKER_IPAM, "pool", "next");
     assertThat(world.await(allocate(next, Families.IPV4, ip)).refusal().message())

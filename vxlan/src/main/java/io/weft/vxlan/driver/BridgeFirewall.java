@@ -1,25 +1,17 @@
 package io.weft.vxlan.driver;
 
-import io.weft.linux.ffi.LibcException;
-import io.weft.linux.netlink.Netlink;
-import io.weft.linux.netlink.NetlinkException;
-import io.weft.linux.netlink.NetlinkMessage;
-import io.weft.linux.netlink.NetlinkSubscription;
-import io.weft.linux.netlink.NetlinkWatch;
-import io.weft.linux.netns.NetworkNamespace;
-import io.weft.linux.nftables.Table;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.manager.ApplyFailure;
+import io.weft.vxlan.desired.KernelIds;
+import io.weft.vxlan.driver.IptablesWatch.Backend;
 import io.weft.vxlan.manager.ApplyReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the host's firewall accept frames within Weft's networks. Where br_netfilter is loaded, as
@@ -28,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>There is one rule per family. It matches frames between two ports of a bridge, and never
  * routed traffic. It exists only where iptables has rules, and outlives the agent, as the networks
- * do. It is set in each backend that is in use. Outside changes are detected by kernel
- * notifications or a {@link LegacyFilter}, or else within half a minute.
+ * do.
  *
  * <p>{@link #forGateway} maintains the rules for endpoints' default routes in the same way.
  */
@@ -61,43 +52,20 @@ public final class BridgeFirewall implements AutoCloseable {
           "-A FORWARD -j REJECT --reject-with icmp-host-prohibited",
           "-A FORWARD -j REJECT --reject-with icmp6-adm-prohibited");
 
-  /** Seconds to wait for the xtables lock. */
-  private static final String LOCK_WAIT_SECONDS = "5";
+  /** The chains in which ufw logs and applies its default policy. */
+  private static final Pattern UFW_POLICY =
+      Pattern.compile("-A FORWARD -j ufw6?-(after-logging|reject|track)-forward");
 
-  private static final long LOOK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
-  private static final int NFGENMSG_BYTES = 4;
-  private static final int NFTA_TABLE = 1;
+  /** An unconditional last rule, which stands for a drop policy. */
+  private static final Pattern CATCH_ALL =
+      Pattern.compile("-A FORWARD (-m comment --comment .* )?-j (DROP|REJECT --reject-with \\S+)");
+
+  /** Rules whose order does not matter: they accept too, or name two foreign interfaces. */
+  private static final Pattern UNRELATED =
+      Pattern.compile(".* -j ACCEPT|-A FORWARD -i (?!w)[^ +]+ -o (?!w)[^ +]+ .*");
+
+  private static final String FILTER = "filter";
   private static final Path SWITCHES = Path.of("/proc/sys/net/bridge");
-
-  private enum Family {
-    IPV4("iptables", LegacyFilter.IPV4),
-    IPV6("ip6tables", LegacyFilter.IPV6);
-
-    private final String program;
-    private final LegacyFilter legacy;
-
-    Family(String program, LegacyFilter legacy) {
-      this.program = program;
-      this.legacy = legacy;
-    }
-
-    /**
-     * The iptables backends that have a filter table. Either backend can drop a packet, and an
-     * image's default need not be the host's.
-     */
-    List<FirewallProgram> backends() {
-      return Stream.concat(
-              FirewallProgram.find(program + "-nft")
-                  .or(() -> FirewallProgram.find(program))
-                  .filter(_ -> hasNftFilter())
-                  .stream(),
-              FirewallProgram.find(program + "-legacy")
-                  .or(() -> FirewallProgram.find(program))
-                  .filter(_ -> legacy.exists())
-                  .stream())
-          .toList();
-    }
-  }
 
   /** A rule, and the comment by which it is found. */
   private record Rule(String mark, boolean bridged, List<String> words) {
@@ -107,25 +75,25 @@ public final class BridgeFirewall implements AutoCloseable {
     }
   }
 
-  private final NetworkNamespace host = NetworkNamespace.current();
-  private final @Nullable NetlinkSubscription rules;
-  private final List<Rule> accepted;
-  private String legacy = "";
-  private List<ApplyFailure> failures = List.of();
-  private boolean changed = true;
-  private boolean wanted;
+  private final IptablesWatch watch =
+      new IptablesWatch(FILTER, _ -> true, "this host's firewall may drop endpoint traffic");
+  private final List<Rule> usual;
+
+  /** The rules to use while some packets carry {@link KernelIds#MARK_NOT_EXEMPT}. */
+  private final List<Rule> selective;
+
   private boolean moduleLoaded;
-  private long lookedNanos;
 
   /**
    * Whether bridged frames pass through a filter table, and iptables is missing to accept Weft's.
    */
   public static boolean isOutOfReach() {
-    for (Family family : Family.values()) {
+    for (LegacyOutline family : LegacyOutline.values()) {
       try {
         if (isAsked(family)
-            && (hasNftFilter() || family.legacy.exists())
-            && FirewallProgram.find(family.program).isEmpty()) {
+            && (IptablesWatch.hasNftTable(FILTER, family == LegacyOutline.IPV6)
+                || family.exists(FILTER))
+            && FirewallProgram.find(family.program()).isEmpty()) {
           return true;
         }
       } catch (IOException e) {
@@ -140,9 +108,13 @@ public final class BridgeFirewall implements AutoCloseable {
     this(List.of(new Rule(MARK, true, RULE)));
   }
 
-  private BridgeFirewall(List<Rule> accepted) {
-    this.accepted = accepted;
-    rules = watch();
+  private BridgeFirewall(List<Rule> rules) {
+    this(rules, rules);
+  }
+
+  private BridgeFirewall(List<Rule> usual, List<Rule> selective) {
+    this.usual = usual;
+    this.selective = selective;
   }
 
   /** Adds the rule at once, before br_netfilter is enabled on a bridge that carries traffic. */
@@ -154,10 +126,12 @@ public final class BridgeFirewall implements AutoCloseable {
 
   /** Accepts what the host routes for its networks; the table weft-access filters that. */
   public static BridgeFirewall forRoutedBridges() {
+    String out = "-i " + DeviceNames.ALL_BRIDGES;
+    String unmarked = " -m mark ! --mark 0x%1$x/0x%1$x".formatted(KernelIds.MARK_NOT_EXEMPT);
+    Rule in = Rule.routed("weft-routed-in", "-o " + DeviceNames.ALL_BRIDGES);
     return new BridgeFirewall(
-        List.of(
-            Rule.routed("weft-routed-out", "-i " + DeviceNames.ALL_BRIDGES),
-            Rule.routed("weft-routed-in", "-o " + DeviceNames.ALL_BRIDGES)));
+        List.of(Rule.routed("weft-routed-out", out), in),
+        List.of(Rule.routed("weft-routed-unmarked", out + unmarked), in));
   }
 
   /** Accepts traffic from gateway links and its replies, in the calling thread's namespace. */
@@ -170,144 +144,102 @@ public final class BridgeFirewall implements AutoCloseable {
                 "weft-replies", "-o " + links + " -m conntrack --ctstate RELATED,ESTABLISHED")));
   }
 
-  private @Nullable NetlinkSubscription watch() {
-    try {
-      return new NetlinkSubscription(Netlink.PROTOCOL_NETFILTER, NetlinkWatch.NFTABLES);
-    } catch (LibcException e) {
-      return null; // a kernel without nftables: then its rules are looked at from time to time
-    }
-  }
-
   /**
-   * Installs the rule while there are networks, and removes it otherwise.
+   * Installs the rules while there are networks, and removes them otherwise.
    *
    * @return the differences found, and any failures
    */
   public ApplyReport apply(boolean networks) {
-    long now = System.nanoTime();
-    if (rules != null
-        && rules.take(() -> changed = true).stream().anyMatch(BridgeFirewall::isOfIptables)) {
-      changed = true;
-    }
+    return apply(networks, false);
+  }
+
+  /** With {@code marks}, leaves packets with {@link KernelIds#MARK_NOT_EXEMPT} to the policy. */
+  public ApplyReport apply(boolean networks, boolean marks) {
     if (moduleLoaded != Files.exists(SWITCHES)) {
       moduleLoaded = !moduleLoaded;
-      changed = true;
+      watch.invalidate();
     }
-    String legacyBefore = legacy;
-    legacy = networks ? host.call(LegacyFilter::outlines) : "";
-    if (!changed
-        && legacy.equals(legacyBefore)
-        && networks == wanted
-        && now - lookedNanos < LOOK_AGAIN_NANOS) {
-      return new ApplyReport(List.of(), failures);
-    }
-    changed = false;
-    boolean wantedBefore = networks && wanted;
-    wanted = networks;
-    lookedNanos = now;
-    List<String> found = new ArrayList<>();
-    List<ApplyFailure> failed = new ArrayList<>();
-    host.run(
-        () -> {
-          for (FirewallProgram program :
-              Stream.of(Family.values()).flatMap(family -> family.backends().stream()).toList()) {
-            try {
-              synchronized (BridgeFirewall.class) { // or two threads could add the same rule
-                see(program, networks, found);
-              }
-            } catch (IOException e) {
-              failed.add(
-                  new ApplyFailure(
-                      null, "this host's firewall may drop endpoint traffic: " + e.getMessage()));
-            }
-          }
-        });
-    if (!found.isEmpty()) {
-      changed = true; // a second flush would bring back the outline of before the fix
-    }
-    failures = networks ? failed : List.of(); // a rule that is left over opens nothing
-    return new ApplyReport(found, wantedBefore ? found : List.of(), failures);
+    List<Rule> wanted = !networks ? List.of() : marks ? selective : usual;
+    return watch.apply(wanted, (backend, found) -> repair(backend, wanted, found));
   }
 
-  /**
-   * Whether a notification concerns a table of iptables. Other tables, such as Weft's own, change
-   * too often to run iptables each time.
-   */
-  private static boolean isOfIptables(NetlinkMessage notification) {
-    return notification.attributes(NFGENMSG_BYTES).string(NFTA_TABLE, "").equals("filter");
-  }
-
-  private void see(FirewallProgram program, boolean networks, List<String> found)
-      throws IOException {
+  private void repair(Backend backend, List<Rule> wanted, List<String> found) throws IOException {
     // Whatever the sysctl says, since policy may enable br_netfilter on single bridges.
-    if (accepted.stream().allMatch(Rule::bridged) && !Files.exists(SWITCHES)) {
+    if (usual.stream().allMatch(Rule::bridged) && !moduleLoaded) {
       return;
     }
-    List<String> present = run(program, "-S", List.of("FORWARD"));
-    for (Rule rule : accepted) {
-      // The policy is listed first, so an index is a rule number.
-      int number = indexOf(present, line -> line.contains(rule.mark()));
-      int reject = indexOf(present, STOCK_REJECTS::contains);
-      boolean there = number >= 0;
-      boolean shadowed = !rule.bridged() && reject > 0 && number > reject;
-      if (there && (shadowed || !networks)) {
-        run(program, "-D", rule.words());
+    List<String> present = backend.list("FORWARD");
+    if (present.equals(NO_RULES)) {
+      return;
+    }
+    for (Rule rule : wanted) {
+      int number = numberOf(rule, present);
+      int place = rule.bridged() ? Math.max(1, number) : placeOfRouted(present, number);
+      if (place == number) {
+        continue;
       }
-      if (networks && (!there || shadowed) && !present.equals(NO_RULES)) {
-        add(program, rule, reject);
-        found.add(
-            program.path().getFileName().toString().replace("-nft", "")
-                + " lacked the FORWARD rule "
-                + rule.mark());
+      // A deletion takes the first match, so it can follow the insertion only if that is lower.
+      if (number > place) {
+        backend.run("-D", rule.words());
+      }
+      if (place < present.size()) {
+        backend.run("-I", Backend.numbered(rule.words(), place));
+      } else {
+        backend.run("-A", rule.words());
+      }
+      if (number < 0) {
+        found.add(backend.name() + " lacked the FORWARD rule " + rule.mark());
+      } else if (number < place) {
+        backend.run("-D", rule.words());
+      }
+      present = backend.list("FORWARD");
+    }
+    for (Rule rule : Stream.concat(usual.stream(), selective.stream()).distinct().toList()) {
+      if (!wanted.contains(rule) && numberOf(rule, present) >= 0) {
+        backend.run("-D", rule.words());
       }
     }
   }
 
   /**
-   * Adds a rule: at the head of the chain for bridged frames, and otherwise at its end or before a
-   * stock reject rule. Routed traffic thus stays subject to the operator's rules, such as those in
-   * DOCKER-USER.
+   * The rule number for routed traffic: after the operator's rules, such as DOCKER-USER and {@code
+   * ufw route}, and before those that stand for the chain's policy.
+   *
+   * @param number the rule's current number, which is returned if it will do; -1 if it is missing
    */
-  private static void add(FirewallProgram program, Rule rule, int reject) throws IOException {
-    if (rule.bridged() || reject < 0) {
-      run(program, rule.bridged() ? "-I" : "-A", rule.words());
-      return;
-    }
-    List<String> numbered = new ArrayList<>(rule.words());
-    numbered.add(1, Integer.toString(reject));
-    run(program, "-I", numbered);
+  private static int placeOfRouted(List<String> present, int number) {
+    int reject = first(present, 1, present.size(), STOCK_REJECTS::contains);
+    // A saved ruleset may have Weft's rules before a final drop, which would cut endpoints off.
+    int own = first(present, 1, reject, line -> line.contains(" --comment weft-routed-"));
+    int end = first(present, number < 0 ? own : number, reject, CATCH_ALL.asMatchPredicate());
+    int lastOfOperator =
+        IntStream.range(1, end)
+            .filter(i -> !UNRELATED.matcher(present.get(i)).matches())
+            .filter(i -> !UFW_POLICY.matcher(present.get(i)).matches())
+            .max()
+            .orElse(0);
+    int limit = first(present, lastOfOperator, end, UFW_POLICY.asMatchPredicate());
+    return number > lastOfOperator && number < limit ? number : limit;
   }
 
-  private static int indexOf(List<String> lines, Predicate<String> test) {
-    return lines.stream().filter(test).findFirst().map(lines::indexOf).orElse(-1);
+  private static int numberOf(Rule rule, List<String> present) {
+    int number = first(present, 1, present.size(), line -> line.contains(rule.mark()));
+    return number < present.size() ? number : -1;
+  }
+
+  /** The index of the first match in a range, or the range's end. */
+  private static int first(List<String> lines, int from, int to, Predicate<String> test) {
+    return IntStream.range(from, to).filter(i -> test.test(lines.get(i))).findFirst().orElse(to);
   }
 
   /** Whether bridged frames go through iptables in this namespace. */
-  private static boolean isAsked(Family family) throws IOException {
-    Path file = SWITCHES.resolve("bridge-nf-call-" + family.program);
+  private static boolean isAsked(LegacyOutline family) throws IOException {
+    Path file = SWITCHES.resolve("bridge-nf-call-" + family.program());
     return Files.exists(file) && Files.readString(file).strip().equals("1");
-  }
-
-  private static boolean hasNftFilter() {
-    try {
-      return Table.all().stream()
-          .anyMatch(table -> table.name().equals("filter") && !table.equals(Table.inet("filter")));
-    } catch (LibcException | NetlinkException _) {
-      return true; // iptables will report what is wrong
-    }
-  }
-
-  private static List<String> run(FirewallProgram program, String action, List<String> rule)
-      throws IOException {
-    return program.run(
-        Stream.concat(Stream.of("-w", LOCK_WAIT_SECONDS, action), rule.stream()).toList());
   }
 
   @Override
   public void close() {
-    if (rules != null) {
-      rules.close();
-    }
-    host.close();
+    watch.close();
   }
 }

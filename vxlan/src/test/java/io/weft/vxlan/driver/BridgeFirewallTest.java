@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Hosts whose iptables is not made of nftables, and so tells nobody of a change. */
+/** Weft's rules in FORWARD, with real iptables. */
 class BridgeFirewallTest {
   @ParameterizedTest
   @ValueSource(strings = {"iptables-legacy", "ip6tables-legacy"})
@@ -32,6 +32,33 @@ class BridgeFirewallTest {
           assertThat(firewall.apply(true).found()).isEmpty();
         }
       }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"iptables-nft", "iptables-legacy", "ip6tables-nft", "ip6tables-legacy"})
+  void routedTrafficIsAcceptedAfterRulesThatCameLater(String iptables) throws Exception {
+    String append = iptables + " -w -A FORWARD ";
+    String targets =
+        iptables + " -w -S FORWARD | grep -oP 'weft-routed-\\K\\w+|j \\K(DROP|REJECT)' | xargs";
+    try (NetworkNamespace host = Namespaces.create();
+        BridgeFirewall firewall = host.call(BridgeFirewall::forRoutedBridges)) {
+      sh(host, iptables + " -w -P FORWARD DROP");
+      assertThat(firewall.apply(true).complete()).isTrue();
+
+      sh(host, append + "-o eth0 -p tcp -j REJECT");
+      assertThat(firewall.apply(true).damage()).isEmpty();
+      assertThat(sh(host, targets).strip()).isEqualTo("REJECT out in");
+
+      // Docker's own last rule cannot match, and a final drop stands for the policy.
+      sh(host, append + "-i docker_gwbridge -o docker_gwbridge -j DROP; " + append + "-j DROP");
+      assertThat(firewall.apply(true).complete()).isTrue();
+      assertThat(sh(host, targets).strip()).isEqualTo("REJECT out in DROP DROP");
+      assertThat(firewall.apply(true, true).complete()).isTrue();
+      assertThat(sh(host, targets).strip()).isEqualTo("REJECT in DROP unmarked DROP");
+
+      assertThat(firewall.apply(false).complete()).isTrue();
+      assertThat(sh(host, targets).strip()).isEqualTo("REJECT DROP DROP");
     }
   }
 }

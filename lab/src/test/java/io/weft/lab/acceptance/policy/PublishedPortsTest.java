@@ -34,9 +34,11 @@ import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.IpBlock;
+import io.weft.vxlan.desired.NatFamilies;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.desired.PortRange.Protocol;
 import io.weft.vxlan.desired.ReturnPaths;
+import io.weft.vxlan.desired.RoutedEndpoint;
 import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.driver.DataPlaneConfig;
 import io.weft.vxlan.driver.Managers;
@@ -190,6 +192,30 @@ class PublishedPortsTest {
     rig.store();
     publish(false);
     assertThat(rig.two.sh("nft list tables")).doesNotContain("weft-ttl");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void ingressPolicyAppliesToAHostThatCallsADockerContainerBack(boolean inEndpoints)
+      throws IOException {
+    if (inEndpoints) {
+      rig.two.enforcer = new PolicyEnforcer(rig.two.kernel, () -> KernelSupport.NONE);
+    }
+    Host own = hosts.get(1);
+    var routed =
+        new RoutedEndpoint(
+            vni, backend.record().ips(), List.of(), true, List.of(), NatFamilies.ALL);
+    own.clients = own.clients.with(backend.record().id(), routed);
+    publish(false);
+    assertSeen(own.netns(), "10.32.0.1", TestBackend.PORT, "10.32.1.2");
+    assertSeen(own.netns(), "fd00::1", TestBackend.PORT, "fd00::1:2");
+
+    rig.store("{podSelector: {}}");
+    publish(false);
+    assertThat(rig.two.enforcer.hostSide()).isNotEqualTo(inEndpoints);
+    for (String address : List.of("10.32.0.1", "fd00::1")) {
+      assertThat(probe(own.netns(), address, TestBackend.PORT)).isEqualTo(ServiceRig.TIMEOUT);
+    }
   }
 
   @Test
@@ -425,6 +451,7 @@ class PublishedPortsTest {
     final EndpointRoutes routes;
     Ipv6Proxy proxy;
     List<ApplyFailure> proxyFailures = List.of();
+    PersistentMap<String, RoutedEndpoint> clients = PersistentMap.empty();
 
     Host(PolicyRig.Node node, int number, Path state) {
       this.node = node;
@@ -480,6 +507,7 @@ class PublishedPortsTest {
                   new DesiredRouting(gateway, Map.of(), gateway.subnets())));
       DesiredState desired =
           new DesiredState(InetAddress.getLoopbackAddress(), networks, List.of())
+              .withPublished(clients)
               .withServices(Optional.of(List.of(services(frontends, preserve))));
       assertThat(gateways.apply(desired, ReconcileDepth.DRIFT).failures()).isEmpty();
       node.hairpin();

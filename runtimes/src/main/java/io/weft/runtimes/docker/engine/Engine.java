@@ -254,6 +254,11 @@ public final class Engine {
     }
   }
 
+  /** One of dockerd's boolean settings, if given. Throws if the agent cannot see that process. */
+  public Optional<Boolean> toggle(String name) throws IOException {
+    return EngineProcess.of(socket.resolveSibling("docker.pid")).toggle(name);
+  }
+
   /** The summaries of all containers. */
   public JsonNode all() throws IOException {
     return get("/containers/json?all=1", TIMEOUT_MILLIS);

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -40,8 +41,17 @@ record EngineProcess(Path directory, List<String> words) {
         Files.exists(config)
             ? Engine.JSON.readTree(config.toFile()).path(name)
             : Engine.JSON.missingNode();
-    Stream<JsonNode> values = value.isTextual() ? Stream.of(value) : value.valueStream();
+    Stream<JsonNode> values =
+        value.isTextual() || value.isBoolean() ? Stream.of(value) : value.valueStream();
     return Stream.concat(flags(name), values.map(JsonNode::asText));
+  }
+
+  /** A boolean setting, if it is given. A flag without a value is followed by another word. */
+  Optional<Boolean> toggle(String name) throws IOException {
+    if (words.stream().noneMatch(word -> word.contains("dockerd"))) {
+      throw new IOException(directory + " is not the Docker engine");
+    }
+    return setting(name).reduce((_, last) -> last).map(value -> !value.matches("(?i)0|f|false"));
   }
 
   /**

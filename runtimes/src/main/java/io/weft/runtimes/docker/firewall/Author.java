@@ -13,7 +13,7 @@ enum Author {
   /** Weft or a container runtime, for traffic that the comparison leaves out. */
   OTHER;
 
-  /** The comments of the rules that Weft adds to iptables' FORWARD chain. */
+  /** The comments of the rules that Weft adds to iptables' FORWARD and POSTROUTING chains. */
   static final Pattern WEFT_COMMENT = Pattern.compile("weft-(bridged|outbound|replies|routed)");
 
   private static final Pattern TABLES =
@@ -64,7 +64,7 @@ enum Author {
   static Author of(String table, String chain, String rule) {
     String inTable = table + " " + rule;
     if (OTHER_RULES.matcher(inTable).matches()
-        || (chain.equals("FORWARD") && WEFT_COMMENT.matcher(rule).find())) {
+        || (chain.matches("FORWARD|POSTROUTING") && WEFT_COMMENT.matcher(rule).find())) {
       return OTHER;
     }
     if (DOCKER_RULES.matcher(inTable).matches()) {

@@ -182,10 +182,11 @@ public final class DefaultRoutes implements AutoCloseable {
                     .completeOnTimeout(Optional.empty(), GATEWAY_SECONDS, TimeUnit.SECONDS))
             .orElseThrow(
                 () -> refused("this host got no gateway address in time; check 'weft status'"));
+    var nat = bridge.nat();
     LocalEndpoint client =
         ControlPlane.await(
             control.<LocalEndpoint>step(
-                reply -> new EndpointRequest.UseGateway(owner, !ipv6, List.of(), reply)));
+                reply -> new EndpointRequest.UseGateway(owner, !ipv6, nat, List.of(), reply)));
     // The gateway may have moved meanwhile. From now on it waits for this container.
     return nextHops(gatewayOf(network.id()).orElse(gateway), client);
   }

@@ -6,6 +6,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.runtimes.docker.engine.Engine;
 import io.weft.runtimes.docker.engine.EngineNetwork;
+import io.weft.vxlan.desired.NatFamilies;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
@@ -37,6 +38,9 @@ public final class GatewayBridge {
   private volatile @Nullable Map<String, String> defaults;
   private volatile @Nullable Problem problem;
 
+  /** Read once for each run of the engine, as daemon.json may be edited long before a restart. */
+  private volatile @Nullable NatFamilies nat;
+
   /** Until this time, Docker may still attach a container that the network does not list yet. */
   private long attachingUntilNanos = System.nanoTime();
 
@@ -50,6 +54,7 @@ public final class GatewayBridge {
   /** Forgets the cached defaults, since the engine may restart with others. */
   public synchronized void engineStopped() {
     defaults = null;
+    nat = null;
   }
 
   public Optional<Problem> problem() {
@@ -62,6 +67,12 @@ public final class GatewayBridge {
       reconcile();
     }
     return outbound;
+  }
+
+  /** The IP versions for which the engine writes NAT rules, also while it boots. */
+  NatFamilies nat() {
+    NatFamilies known = nat;
+    return known != null ? known : EngineNat.read(engine, outbound.ipv6());
   }
 
   /** Whether {@link #outbound} comes from the running engine. */
@@ -107,6 +118,9 @@ public final class GatewayBridge {
     Map<String, String> known = defaults;
     try {
       BridgeSettings settings = inspect(known != null ? known : readDefaults());
+      if (nat == null || settings.outbound().ipv6() != outbound.ipv6()) {
+        nat = EngineNat.read(engine, settings.outbound().ipv6());
+      }
       if (!settings.outbound().equals(outbound)) {
         outbound = settings.outbound();
         outbound.save(file);

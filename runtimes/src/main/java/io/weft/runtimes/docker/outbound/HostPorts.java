@@ -13,6 +13,7 @@ import io.weft.overlay.endpoint.Stage;
 import io.weft.runtimes.docker.agent.ControlPlane;
 import io.weft.runtimes.docker.containers.Sandboxes;
 import io.weft.vxlan.desired.HostPort;
+import io.weft.vxlan.desired.NatFamilies;
 import io.weft.vxlan.desired.PortMapping;
 import io.weft.vxlan.desired.PortRange.Protocol;
 import java.io.IOException;
@@ -45,10 +46,8 @@ public final class HostPorts implements AutoCloseable {
   private static final int MAX_PORTS = 1_024;
   private static final IpAddress ANY_IPV4 = IpAddress.parse("0.0.0.0");
 
-  /** Linux's default range of ephemeral ports. */
-  private static final int FIRST_DYNAMIC = 32_768;
-
-  private static final int LAST_DYNAMIC = 60_999;
+  /** How often to ask the kernel for a port. It cannot know those that only NAT rules use. */
+  private static final int DYNAMIC_ATTEMPTS = 32;
 
   private final ControlPlane control;
   private final GatewayBridge bridge;
@@ -105,21 +104,48 @@ public final class HostPorts implements AutoCloseable {
   /** Runs one pass, on the controller's thread. */
   public void reconcile() {
     OutboundSettings settings = bridge.isCurrent() ? bridge.outbound() : null;
+    Stream<Problem> outdated = settings == null ? Stream.empty() : outdated(bridge.nat());
     synchronized (this) {
       if (settings != null) {
         Map.copyOf(provisional).forEach((owner, call) -> confirm(owner, call, settings));
       }
       closed.keySet().removeIf(owner -> find(owner).isEmpty());
       found =
-          Stream.concat(
+          Stream.of(
                   closed.values().stream().min(Comparator.comparing(Problem::message)).stream(),
+                  outdated,
                   restoreReservations().stream().limit(1).map(HostPorts::conflict))
+              .flatMap(problems -> problems)
               .toList();
     }
   }
 
   public void problems(Consumer<Problem> report) {
     found.forEach(report);
+  }
+
+  /** Reports containers that kept their NAT across an upgrade or a live restore. */
+  private Stream<Problem> outdated(NatFamilies engine) {
+    return control.ownedBy(Owner.Kind.DOCKER).stream()
+        .filter(LocalEndpoint::usesDockerGateway)
+        .filter(
+            endpoint -> {
+              NatFamilies own = endpoint.options().nat();
+              return (own.ipv4() && !engine.ipv4())
+                  || (own.ipv6() && !engine.ipv6() && hasIpv6(endpoint));
+            })
+        .limit(1)
+        .map(
+            endpoint ->
+                Problem.warn(
+                    "docker-defaults-ignored",
+                    "the engine has iptables or ip6tables off, but '%s' still has NAT, which bypasses the host's INPUT rules"
+                        .formatted(endpoint.record().name()),
+                    "restart that container"));
+  }
+
+  private static boolean hasIpv6(LocalEndpoint endpoint) {
+    return endpoint.record().ips().size() > 1 && !endpoint.options().ipv4Only();
   }
 
   private static Problem conflict(HostPort port) {
@@ -187,6 +213,9 @@ public final class HostPorts implements AutoCloseable {
     }
     Owner owner = endpoint.owner();
     release(owner);
+    if (endpoint.options().portMappings().stream().anyMatch(own -> isProxied(endpoint, own))) {
+      forward(endpoint, List.of()); // so that the proxy frees them
+    }
     List<PortMapping> taken = new ArrayList<>();
     control.endpoints(LifecycleView::known).stream()
         .filter(other -> !other.owner().equals(owner))
@@ -194,9 +223,10 @@ public final class HostPorts implements AutoCloseable {
     List<PortMapping> chosen = new ArrayList<>();
     try {
       for (JsonNode binding : bindings) {
-        chosen.add(choose(owner, binding, address(endpoint, binding, settings), taken));
+        chosen.add(choose(endpoint, binding, address(endpoint, binding, settings), taken));
         taken.add(chosen.getLast());
       }
+      releaseIf(held -> held.owner().equals(owner) && isProxied(endpoint, held.mapping()));
       forward(endpoint, chosen);
     } catch (RuntimeException e) {
       release(owner);
@@ -209,7 +239,11 @@ public final class HostPorts implements AutoCloseable {
         control.<LocalEndpoint>step(
             reply ->
                 new EndpointRequest.UseGateway(
-                    endpoint.owner(), endpoint.options().ipv4Only(), mappings, reply)));
+                    endpoint.owner(),
+                    endpoint.options().ipv4Only(),
+                    endpoint.options().nat(),
+                    mappings,
+                    reply)));
   }
 
   /**
@@ -225,10 +259,7 @@ public final class HostPorts implements AutoCloseable {
       return settings.ipv6() ? null : ANY_IPV4;
     }
     IpAddress address = IpAddress.parse(text);
-    if (address.isIpv6()
-        && (endpoint.record().ips().size() < 2
-            || address.equals(HostPort.IPV6_LOOPBACK)
-            || endpoint.options().ipv4Only())) {
+    if (address.isIpv6() && (!hasIpv6(endpoint) || address.equals(HostPort.IPV6_LOOPBACK))) {
       throw new ApiException(
           ErrorKind.USAGE,
           "cannot publish a port on [%s]: that needs a dual-stack network, IPv6 forwarding and an address other than ::1; give -p an IPv4 address"
@@ -238,24 +269,35 @@ public final class HostPorts implements AutoCloseable {
   }
 
   private PortMapping choose(
-      Owner owner, JsonNode binding, @Nullable IpAddress address, List<PortMapping> taken) {
+      LocalEndpoint endpoint,
+      JsonNode binding,
+      @Nullable IpAddress address,
+      List<PortMapping> taken) {
     Protocol protocol =
         Stream.of(Protocol.TCP, Protocol.UDP, Protocol.SCTP)
             .filter(p -> p.number() == binding.path("Proto").asInt())
             .findFirst()
             .orElseThrow(() -> new ApiException(ErrorKind.USAGE, "-p takes tcp, udp or sctp"));
-    int wanted = binding.path("HostPort").asInt();
-    int first = wanted == 0 ? FIRST_DYNAMIC : wanted;
-    int last = wanted == 0 ? LAST_DYNAMIC : Math.max(wanted, binding.path("HostPortEnd").asInt());
+    NatFamilies nat = endpoint.options().nat();
+    if (protocol == Protocol.SCTP
+        && Stream.of(false, true)
+            .anyMatch(ipv6 -> !nat.has(ipv6) && new HostPort(address, 0).hasFamily(ipv6))) {
+      throw new ApiException(
+          ErrorKind.USAGE,
+          "Weft cannot publish SCTP ports while the engine has iptables off; use a network with --docker-interfaces auto");
+    }
+    int first = binding.path("HostPort").asInt();
+    int attempts =
+        first == 0
+            ? DYNAMIC_ATTEMPTS
+            : Math.max(1, binding.path("HostPortEnd").asInt() - first + 1);
     String cause = "port is already allocated";
-    for (int port = first; port <= last; port++) {
-      PortMapping mapping =
-          new PortMapping(protocol, new HostPort(address, port), binding.path("Port").asInt());
+    for (int i = 0; i < attempts; i++) {
       try {
-        if (taken.stream()
-            .noneMatch(
-                other -> other.protocol() == protocol && other.host().overlaps(mapping.host()))) {
-          reserve(owner, mapping);
+        HostPort host = new HostPort(address, first == 0 ? freePort(protocol, address) : first + i);
+        if (taken.stream().noneMatch(o -> o.protocol() == protocol && o.host().overlaps(host))) {
+          PortMapping mapping = new PortMapping(protocol, host, binding.path("Port").asInt());
+          reserve(endpoint.owner(), mapping);
           return mapping;
         }
       } catch (IOException e) {
@@ -268,25 +310,40 @@ public final class HostPorts implements AutoCloseable {
             .formatted(new HostPort(address, first), cause));
   }
 
-  private void reserve(Owner owner, PortMapping mapping) throws IOException {
-    IpAddress address = Objects.requireNonNullElse(mapping.host().address(), ANY_IPV4);
-    // Java's socket on :: would also take the IPv4 port.
-    if (mapping.protocol() == Protocol.SCTP
-        || (address.isIpv6() && mapping.host().boundTo().isEmpty())) {
-      return;
+  /**
+   * Lets the kernel choose, from the host's ephemeral range less its reserved ports. Docker counts
+   * up from the start of that range, and gives up after ten ports in a row that others hold.
+   */
+  private static int freePort(Protocol protocol, @Nullable IpAddress address) throws IOException {
+    try (NetworkChannel socket = bind(protocol, new HostPort(address, 0))) {
+      return ((InetSocketAddress) socket.getLocalAddress()).getPort();
     }
+  }
+
+  private void reserve(Owner owner, PortMapping mapping) throws IOException {
+    // Java's socket on :: would also take the IPv4 port.
+    if (mapping.protocol() != Protocol.SCTP
+        && (mapping.host().hasFamily(false) || mapping.host().boundTo().isPresent())) {
+      sockets.put(new Reservation(owner, mapping), bind(mapping.protocol(), mapping.host()));
+    }
+  }
+
+  private static NetworkChannel bind(Protocol protocol, HostPort port) throws IOException {
+    IpAddress address = Objects.requireNonNullElse(port.address(), ANY_IPV4);
     var family = address.isIpv6() ? StandardProtocolFamily.INET6 : StandardProtocolFamily.INET;
     NetworkChannel socket =
-        mapping.protocol() == Protocol.TCP
-            ? ServerSocketChannel.open(family)
-            : DatagramChannel.open(family);
+        protocol == Protocol.UDP ? DatagramChannel.open(family) : ServerSocketChannel.open(family);
     try {
-      socket.bind(new InetSocketAddress(address.toInetAddress(), mapping.host().port()));
+      return socket.bind(new InetSocketAddress(address.toInetAddress(), port.port()));
     } catch (IOException e) {
       socket.close();
       throw e;
     }
-    sockets.put(new Reservation(owner, mapping), socket);
+  }
+
+  /** Whether the proxy listens where this class would hold the port. */
+  private static boolean isProxied(LocalEndpoint endpoint, PortMapping mapping) {
+    return !endpoint.options().nat().has(!mapping.host().hasFamily(false));
   }
 
   /**
@@ -298,7 +355,10 @@ public final class HostPorts implements AutoCloseable {
     List<Reservation> wanted =
         control.ownedBy(Owner.Kind.DOCKER).stream()
             .flatMap(
-                e -> e.options().portMappings().stream().map(m -> new Reservation(e.owner(), m)))
+                e ->
+                    e.options().portMappings().stream()
+                        .filter(m -> !isProxied(e, m))
+                        .map(m -> new Reservation(e.owner(), m)))
             .toList();
     Set<Reservation> kept = Set.copyOf(wanted);
     releaseIf(reservation -> !kept.contains(reservation));

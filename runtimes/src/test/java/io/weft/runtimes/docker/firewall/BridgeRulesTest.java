@@ -50,6 +50,7 @@ class BridgeRulesTest {
       COMMIT
       *nat
       :DOCKER -
+      -A POSTROUTING -s 10.32.0.0/16 ! -o wfb+ -m comment --comment weft-routed-nat -j CONNMARK --set-xmark 0x0/0x800000
       -A POSTROUTING -s 172.18.0.0/16 ! -o docker_gwbridge -j MASQUERADE
       COMMIT
       *raw

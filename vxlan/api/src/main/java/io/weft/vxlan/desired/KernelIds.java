@@ -12,12 +12,16 @@ public final class KernelIds {
   public static final int MARK_KNOWN_GATEWAY = 0x20; // from a known port of docker_gwbridge
   public static final int MARK_ADMITTED = 0x40; // policy admits it to a gateway
   public static final int MARK_IN_SCOPE = 0x80; // a worker's frame, for its IPsec policy
+  public static final int MARK_NOT_EXEMPT = 0x100; // ingress policy, or FORWARD's policy, decides
   public static final int MARK_REPLY = 0x1000; // carries conntrack state to bridge rules
 
   // Connection mark bits of services.
   public static final int CONNMARK_OPEN = 0x0010_0000; // counts for least connections
   public static final int CONNMARK_PUBLISHED = 0x0020_0000;
   public static final int CONNMARK_PRESERVED = 0x0040_0000; // keeps the client's address
+
+  // The connection mark bit of a first packet that an iptables rule has exempted from NAT.
+  public static final int CONNMARK_NO_NAT = 0x0080_0000;
 
   // Chain priorities on the host, in order. Defragmentation is at -400, and would mix the networks'
   // fragments without their zones. Conntrack is at -200, and most firewalls are at 0.
@@ -40,6 +44,7 @@ public final class KernelIds {
   public static final int CHAIN_SERVICE_SNAT = 90;
   public static final int CHAIN_PORT_SNAT = 99;
   public static final int CHAIN_ACCESS_SNAT = 100;
+  public static final int CHAIN_MASQUERADE = 200; // the operator's source NAT goes first
   public static final int CHAIN_HOLD = 400; // a denied frame opens no tunnel
   public static final int CHAIN_GUARD = 500; // after rules that reroute or translate
   public static final int CHAIN_SCOPES = 505;

@@ -17,9 +17,10 @@ public record RoutedEndpoint(
     List<InetAddress> addresses,
     List<PortMapping> mappings,
     boolean outbound,
-    List<String> siblings) {
+    List<String> siblings,
+    NatFamilies nat) {
   /** An endpoint that only has published ports. */
   public RoutedEndpoint(int vni, List<InetAddress> addresses, List<PortMapping> mappings) {
-    this(vni, addresses, mappings, false, List.of());
+    this(vni, addresses, mappings, false, List.of(), NatFamilies.ALL);
   }
 }
