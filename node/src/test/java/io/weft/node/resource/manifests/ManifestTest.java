@@ -112,7 +112,7 @@ final class ManifestTest {
   @Test
   void onlyAStatedKeySwitchesANetwork() throws Exception {
     apply(BLUE);
-    assertThat(export()).contains("docker-interfaces: auto");
+    assertThat(export()).contains("docker-interfaces: hidden");
     String two = "networks: [{name: blue, docker-interfaces: two}]";
     assertThat(warnings("default", two)).contains("when it next starts");
     apply(two);
