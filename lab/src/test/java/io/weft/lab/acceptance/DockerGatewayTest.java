@@ -241,6 +241,7 @@ class DockerGatewayTest {
     one.sh("ip route add 10.90.0.128/25 via " + OUTSIDE);
     one.sh("weft network update legacy --docker-interfaces auto; docker restart old");
     eventually(() -> assertThat(warnings()).contains("route to 10.90.0.128/25"));
+    awaitOutput(one, "docker exec old ip -o -4 address | grep -c eth", "1");
     one.sh("ip route del 10.90.0.128/25; docker restart old");
     assertThat(interfaces("old")).isOne();
     one.sh("for n in 1 3; do docker run --rm --network legacy --ip 10.90.0.$n busybox true; done");

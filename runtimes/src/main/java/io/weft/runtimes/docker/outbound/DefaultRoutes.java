@@ -12,6 +12,7 @@ import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
@@ -65,6 +66,26 @@ public final class DefaultRoutes implements AutoCloseable {
   }
 
   /**
+   * Whether a new endpoint's container must not see its address on {@code docker_gwbridge}. That
+   * includes one to which {@code auto} promises a single address, in case it cannot use the
+   * gateway.
+   */
+  public boolean hidesUplink(String networkId, JsonNode request) {
+    return network(networkId)
+        .filter(network -> network.kind() == NetworkKind.OVERLAY)
+        .map(
+            network ->
+                switch (network.dockerInterfaces()) {
+                  case HIDDEN -> true;
+                  case AUTO ->
+                      request.at(BINDINGS).isEmpty()
+                          && control.registry(view -> view.supports(Capability.HIDDEN_ADDRESSES));
+                  case ONE, TWO -> false;
+                })
+        .orElse(false);
+  }
+
+  /**
    * Prepares a Join, and returns the next hops of the container's default routes, if any.
    *
    * @param outranked another driver's network that must not get the default route
@@ -111,9 +132,9 @@ public final class DefaultRoutes implements AutoCloseable {
   private static Problem secondInterface(Network network, ApiException cause) {
     return Problem.warn(
         "docker-two-interfaces",
-        "containers on '%s' got a second interface, whose address other hosts cannot reach: %s"
+        "containers on '%s' got a second interface, on docker_gwbridge: %s"
             .formatted(network.name(), cause.line()),
-        "remove the cause and restart them, or run 'weft network update %s --docker-interfaces two'"
+        "remove the cause and restart them, or run 'weft network update %s --docker-interfaces hidden'"
             .formatted(network.name()));
   }
 
@@ -220,7 +241,10 @@ public final class DefaultRoutes implements AutoCloseable {
             owner ->
                 find(owner)
                     .flatMap(e -> network(e.record().networkId()))
-                    .filter(n -> n.dockerInterfaces() != DockerInterfaces.TWO)
+                    .filter(
+                        n ->
+                            n.dockerInterfaces() == DockerInterfaces.AUTO
+                                || n.dockerInterfaces() == DockerInterfaces.ONE)
                     .isEmpty());
     found = inspectRules();
   }

@@ -14,8 +14,6 @@ import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.records.EndpointRecord;
-import io.weft.overlay.registry.DockerInterfaces;
-import io.weft.overlay.registry.NetworkKind;
 import io.weft.runtimes.docker.agent.ControlPlane;
 import io.weft.runtimes.docker.containers.AttachmentOptions;
 import io.weft.runtimes.docker.containers.Containers;
@@ -164,14 +162,7 @@ public final class NetworkDriver {
     String macText = given.path("MacAddress").asText("");
     MacAddress mac = macText.isEmpty() ? null : unusedMac(macText, networkId, ips);
     AttachmentOptions options = AttachmentOptions.parse(request.path("Options"));
-    boolean hidden =
-        control
-            .registry(view -> view.networkById(networkId))
-            .filter(
-                n ->
-                    n.kind() == NetworkKind.OVERLAY
-                        && n.dockerInterfaces() == DockerInterfaces.HIDDEN)
-            .isPresent();
+    boolean hidden = defaultRoutes.hidesUplink(networkId, request);
     String peer = PEER_PREFIX + owner.id().substring(0, DeviceNames.ENDPOINT_DIGITS);
     LocalEndpoint created =
         ControlPlane.await(
