@@ -65,7 +65,8 @@ final class DockerParityTest {
             Files.exists(Path.of(System.getenv().getOrDefault("HOST_SOFTWARE", ""), "complete")),
             "run testing/host-software/fetch DIR and set HOST_SOFTWARE=DIR");
     probes = probes();
-    compare(each, LAST, true);
+    // Where 0.5.0's gateway bypassed a host's rules, a kept network must change to follow them.
+    compare(each, LAST, each.isPlain());
   }
 
   @Test

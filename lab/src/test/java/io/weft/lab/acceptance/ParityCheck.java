@@ -69,12 +69,14 @@ final class ParityCheck {
     if (entry == null) {
       return Optional.empty();
     }
-    boolean agreed = sameAsBridge(probe, value).isEmpty();
+    boolean named = entry.lostSince().contains(version);
+    if (sameAsBridge(probe, value).isEmpty()) {
+      return unless(named, "agrees with a bridge, so the listed difference is a regression");
+    }
+    // Under some firewall rules, 0.5.0 gives a container two interfaces instead of one.
     return unless(
-        agreed == entry.lostSince().contains(version),
-        agreed
-            ? "agrees with a bridge, so the listed difference is a regression"
-            : "shows '%s', but the list says that it agreed with a bridge".formatted(value));
+        !named || !setUp.isPlain(),
+        "shows '%s', but the list says that it agreed with a bridge".formatted(value));
   }
 
   /** Where a set-up changes a probe, Weft must follow it, so no entry applies. */

@@ -127,6 +127,10 @@ record ParitySetUp(String name, String boot, String rules, Map<String, String> o
         name + "+" + other.name, boot + "\n" + other.boot, rules + "\n" + other.rules, both);
   }
 
+  boolean isPlain() {
+    return onBridge.isEmpty();
+  }
+
   String onBridge(ParityProbe probe) {
     return onBridge.getOrDefault(probe.name(), probe.onBridge());
   }
