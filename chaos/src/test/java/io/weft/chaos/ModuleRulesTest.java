@@ -164,6 +164,7 @@ class ModuleRulesTest {
     assertThat(writers)
         .containsExactlyInAnyOrder(
             // On the worker
+            "ContainerProxy",
             "DataPlaneWorker",
             "DomainAccess",
             "HostManagers",
