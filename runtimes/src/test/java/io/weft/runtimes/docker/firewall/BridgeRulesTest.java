@@ -191,14 +191,16 @@ class BridgeRulesTest {
   @ValueSource(strings = {"iptables", "iptables-legacy"})
   void theWatchReportsTheOperatorsChangesButNotThoseForEachContainer(String iptables) {
     String define = "t() { " + iptables + " -t \"$@\"; }; ";
-    sh(define + "for n in filter nat raw; do t $n -N DOCKER-X; done; t filter -A INPUT -j DROP");
+    sh(
+        define
+            + "for n in filter nat raw; do t $n -N DOCKER-INGRESS; done; t filter -A INPUT -j DROP");
     try (RuleWatch watch = host.call(RuleWatch::new)) {
       for (String change : List.of("-A", "-D")) {
         sh(
             define
                 + """
-                t nat %1$s DOCKER-X -p tcp --dport 80 -j DNAT --to 172.18.0.2
-                t filter %1$s DOCKER-X -d 172.18.0.2 -j ACCEPT
+                t nat %1$s DOCKER-INGRESS -p tcp --dport 80 -j DNAT --to 172.18.0.2
+                t filter %1$s DOCKER-INGRESS -d 172.18.0.2 -j ACCEPT
                 t nat %1$s POSTROUTING -s 172.18.0.2 -d 172.18.0.2 -p tcp --dport 80 -j MASQUERADE
                 t raw %1$s PREROUTING -d 172.18.0.2 ! -i docker_gwbridge -j DROP
                 t raw %1$s PREROUTING -d 127.0.0.1 ! -i lo -p tcp --dport 80 -j DROP
