@@ -11,6 +11,7 @@ import io.weft.linux.nftables.Table;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +29,10 @@ final class IptablesWatch implements AutoCloseable {
   private static final String LOCK_WAIT_SECONDS = "5";
 
   private static final long LOOK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** The pause after iptables has hung, so that the kernel worker does not mostly wait for it. */
+  private static final long HUNG_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
   private static final int NFGENMSG_BYTES = 4;
   private static final int NFTA_TABLE = 1;
   private static final int NFTA_RULE_CHAIN = 2;
@@ -73,6 +78,7 @@ final class IptablesWatch implements AutoCloseable {
   private boolean changed = true;
   private List<?> wanted = List.of();
   private long lookedNanos;
+  private long pausedUntilNanos = System.nanoTime();
 
   /**
    * Watches the calling thread's network namespace.
@@ -106,6 +112,9 @@ final class IptablesWatch implements AutoCloseable {
    */
   ApplyReport apply(List<?> next, Repair repair) {
     long now = System.nanoTime();
+    if (now - pausedUntilNanos < 0) {
+      return new ApplyReport(List.of(), failures);
+    }
     if (notifications != null
         && notifications.take(this::invalidate).stream().anyMatch(this::matters)) {
       changed = true;
@@ -129,6 +138,10 @@ final class IptablesWatch implements AutoCloseable {
               }
             } catch (IOException e) {
               failed.add(new ApplyFailure(null, consequence + ": " + e.getMessage()));
+              if (e instanceof InterruptedIOException) {
+                pausedUntilNanos = System.nanoTime() + HUNG_PAUSE_NANOS;
+                break;
+              }
             }
           }
         });
