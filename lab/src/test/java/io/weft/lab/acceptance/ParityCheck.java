@@ -60,7 +60,9 @@ final class ParityCheck {
   /** A network that a release created may also keep what it showed then. */
   Optional<String> keptNetwork(ParityProbe probe, String value, String released) {
     return unless(
-        value.equals(released) || sameAsBridge(probe, value).isEmpty(),
+        value.equals(released)
+            || sameAsBridge(probe, value).isEmpty()
+            || newNetwork(probe, value).isEmpty(),
         "shows '%s', but showed '%s' before the upgrade".formatted(value, released));
   }
 

@@ -57,6 +57,7 @@ final class ParityCheckTest {
     assertThat(check(PLAIN).keptNetwork(MTU, "1400", "1400")).isEmpty();
     assertThat(check(PLAIN).keptNetwork(MTU, "1500", "1400")).isEmpty();
     assertThat(check(PLAIN).keptNetwork(MTU, "1400", "1500")).isPresent();
+    assertThat(check(PLAIN, shows("mtu", "1400")).keptNetwork(MTU, "1400", "1300")).isEmpty();
   }
 
   @Test

@@ -57,7 +57,7 @@ record ParityDifference(String onWeft, String why, List<Evidence> evidence) {
           difference(
               "The upstream DNS server receives a query for an outside name twice",
               "A known fault in Weft's resolver. It halves the lookups that a rate-limited server allows",
-              shows("upstream-queries", "203.0.113.9; 2")));
+              shows("upstream-queries", "203.0.113.9; 2", "0.4.0")));
 
   static String markdown() {
     return ALL.stream()
