@@ -140,6 +140,25 @@ class DockerComposeTest {
   }
 
   @Test
+  void aGatewayNextToAnIpRangeIsKeptFromContainersOnEveryHost() throws IOException {
+    write(
+        "gated",
+        "attachable: true",
+        "config: [{subnet: 10.84.0.0/16, ip_range: 10.84.5.0/24, gateway: 10.84.5.254}]",
+        "");
+    one.sh(UP);
+    awaitNetwork(hosts, "gated_default");
+    String run = "docker run --rm --network gated_default --ip 10.84.5.254 busybox true";
+    assertRefused(two, run, "gateway");
+    two.sh(UP);
+    for (Host host : List.of(one, two)) {
+      assertThat(address(host, "gated-app-1")).startsWith("10.84.5.");
+    }
+    two.sh(DOWN);
+    one.sh(DOWN);
+  }
+
+  @Test
   void ipRangeAndAuxiliaryAddressesWorkAsOnABridgeAndAcrossHosts() throws IOException {
     String config =
         "config: [{subnet: 10.83.0.0/16, ip_range: 10.83.8.0/29, aux_addresses: {nas: 10.83.8.2, far: 10.83.0.9}},"

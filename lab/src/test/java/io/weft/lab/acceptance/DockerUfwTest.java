@@ -104,6 +104,12 @@ class DockerUfwTest {
                 .containsPattern("-c 0 0 .*UFW BLOCK");
           });
     }
+
+    one.sh("ufw default reject routed");
+    eventually(() -> assertThat(getsOut("app")).isFalse());
+    one.sh("ufw route allow in on wfb+");
+    awaitOutput(one, fetch("app", OUTSIDE), "site");
+    one.sh("ufw default deny routed");
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -55,6 +56,9 @@ public final class BridgeFirewall implements AutoCloseable {
   /** The chains in which ufw logs and applies its default policy. */
   private static final Pattern UFW_POLICY =
       Pattern.compile("-A FORWARD -j ufw6?-(after-logging|reject|track)-forward");
+
+  /** A policy of "reject" is a rule in this chain. Unlike "deny", it applies to endpoints. */
+  private static final Pattern UFW_REJECT = Pattern.compile("-A FORWARD -j (ufw6?-reject-forward)");
 
   /** An unconditional last rule, which stands for a drop policy. */
   private static final Pattern CATCH_ALL =
@@ -172,9 +176,10 @@ public final class BridgeFirewall implements AutoCloseable {
     if (present.equals(NO_RULES)) {
       return;
     }
+    boolean ufwRejects = !wanted.stream().allMatch(Rule::bridged) && ufwRejects(backend, present);
     for (Rule rule : wanted) {
       int number = numberOf(rule, present);
-      int place = rule.bridged() ? Math.max(1, number) : placeOfRouted(present, number);
+      int place = rule.bridged() ? Math.max(1, number) : placeOfRouted(present, number, ufwRejects);
       if (place == number) {
         continue;
       }
@@ -201,13 +206,23 @@ public final class BridgeFirewall implements AutoCloseable {
     }
   }
 
+  private static boolean ufwRejects(Backend backend, List<String> present) throws IOException {
+    for (String line : present) {
+      Matcher jump = UFW_REJECT.matcher(line);
+      if (jump.matches()) {
+        return backend.list(jump.group(1)).size() > 1;
+      }
+    }
+    return false;
+  }
+
   /**
    * The rule number for routed traffic: after the operator's rules, such as DOCKER-USER and {@code
    * ufw route}, and before those that stand for the chain's policy.
    *
    * @param number the rule's current number, which is returned if it will do; -1 if it is missing
    */
-  private static int placeOfRouted(List<String> present, int number) {
+  private static int placeOfRouted(List<String> present, int number, boolean ufwRejects) {
     int reject = first(present, 1, present.size(), STOCK_REJECTS::contains);
     // A saved ruleset may have Weft's rules before a final drop, which would cut endpoints off.
     int own = first(present, 1, reject, line -> line.contains(" --comment weft-routed-"));
@@ -215,10 +230,10 @@ public final class BridgeFirewall implements AutoCloseable {
     int lastOfOperator =
         IntStream.range(1, end)
             .filter(i -> !UNRELATED.matcher(present.get(i)).matches())
-            .filter(i -> !UFW_POLICY.matcher(present.get(i)).matches())
+            .filter(i -> ufwRejects || !UFW_POLICY.matcher(present.get(i)).matches())
             .max()
             .orElse(0);
-    int limit = first(present, lastOfOperator, end, UFW_POLICY.asMatchPredicate());
+    int limit = first(present, lastOfOperator + 1, end, UFW_POLICY.asMatchPredicate());
     return number > lastOfOperator && number < limit ? number : limit;
   }
 

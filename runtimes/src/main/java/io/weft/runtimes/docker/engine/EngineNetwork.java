@@ -23,6 +23,9 @@ public record EngineNetwork(JsonNode json) {
   private static final String MIRROR_LABEL = "io.weft.mirror";
   private static final String AUXILIARY = "AuxiliaryAddresses";
 
+  /** Reserves a custom gateway's address on every host, as an auxiliary one. */
+  private static final String GATEWAY_NAME = "io.weft.gateway";
+
   /** The request that makes a Weft network appear in an engine. */
   public static JsonNode mirrorOf(Network network) {
     ObjectNode spec =
@@ -150,6 +153,12 @@ public record EngineNetwork(JsonNode json) {
           .forEachEntry(
               (name, ip) ->
                   auxiliary.add(new AddressRanges.Auxiliary(name, Pool.address(ip.asText()))));
+      String gateway = family.path("Gateway").asText("");
+      if (part != null
+          && !gateway.isEmpty()
+          && !Pool.isUsualGateway(subnet(family), Pool.address(gateway))) {
+        auxiliary.add(new AddressRanges.Auxiliary(GATEWAY_NAME, Pool.address(gateway)));
+      }
     }
     return new AddressRanges(range, range6, auxiliary);
   }

@@ -40,6 +40,11 @@ public record Pool(IpPrefix subnet, IpPrefix range, String nonce) {
     return subnet.base().plus(1);
   }
 
+  /** Whether it is Docker's default gateway, which many files spell out, or that of a mirror. */
+  public static boolean isUsualGateway(IpPrefix subnet, IpAddress gateway) {
+    return gateway.equals(subnet.base()) || gateway.equals(defaultGateway(subnet));
+  }
+
   /** Reads an address with or without a prefix length. */
   public static IpAddress address(String text) {
     return IpAddress.parse(text.split("/", 2)[0]);

@@ -201,8 +201,7 @@ public final class IpamDriver {
    */
   void checkOverlay(IpPrefix subnet, boolean hasAuxiliary) {
     creating.removeIf(pool -> pool.subnet().equals(subnet));
-    boolean narrowed =
-        unused.stream().anyMatch(p -> p.subnet().equals(subnet) && !p.range().equals(subnet));
+    boolean narrowed = isNarrowed(subnet);
     if (!narrowed && !hasAuxiliary) {
       return;
     }
@@ -215,6 +214,11 @@ public final class IpamDriver {
     if (narrowed && networks.withSubnet(subnet).isEmpty()) {
       checkFree(subnet);
     }
+  }
+
+  /** Whether a network that is being created on this subnet has an {@code --ip-range}. */
+  boolean isNarrowed(IpPrefix subnet) {
+    return unused.stream().anyMatch(p -> p.subnet().equals(subnet) && !p.range().equals(subnet));
   }
 
   public void releasePool(JsonNode request) {

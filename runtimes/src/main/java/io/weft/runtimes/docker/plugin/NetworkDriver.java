@@ -116,12 +116,13 @@ public final class NetworkDriver {
     }
   }
 
-  /** Accepts Docker's default gateway, which many files spell out, and that of a mirror. */
-  private static void checkGateway(JsonNode data) {
+  /** Accepts a custom gateway only next to an {@code ip_range}, where files routinely name one. */
+  private void checkGateway(JsonNode data) {
     IpPrefix subnet = Pool.cidr(data.path("Pool").asText());
     String given = data.path("Gateway").asText("");
     if (!given.isEmpty()
-        && !List.of(subnet.base(), Pool.defaultGateway(subnet)).contains(Pool.address(given))) {
+        && !Pool.isUsualGateway(subnet, Pool.address(given))
+        && !ipam.isNarrowed(subnet)) {
       throw new ApiException(
           ErrorKind.USAGE,
           "the gateway cannot be %s, because each host is its own containers' gateway; remove --gateway, or 'gateway' in Compose"
