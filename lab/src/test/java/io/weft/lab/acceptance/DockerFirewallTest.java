@@ -166,8 +166,11 @@ class DockerFirewallTest {
         "nft 'table inet mine { chain c { type filter hook forward priority 0; counter; }; }'; touch /run/nft-broken; ip rule add to 198.51.100.1 lookup 99");
     try {
       assertThat(run("auto")).startsWith(BRIDGE);
-      assertThat(run("one")).startsWith(GATEWAY);
+      assertRefused(host, "docker run --rm --network one-net busybox true", "table inet mine");
       awaitWarning("docker-two-interfaces", "docker-firewall-unreadable", "table inet mine");
+      host.sh("ip rule add from 10.70.0.0/16 lookup 98");
+      assertThat(run("hidden")).as("a known rule needs the gateway").startsWith(GATEWAY);
+      host.sh("ip rule del lookup 98");
       host.sh("rm /run/nft-broken");
       assertThat(run("auto")).startsWith(GATEWAY);
     } finally {

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.TestInstance;
 class DockerHiddenAddressTest {
   private static final String OUTSIDE = "192.0.2.254";
   private static final String OUTSIDE6 = "[2001:db8::254]";
-  private static final String LIVE_RESTORE = "--live-restore";
+
+  /** Weft goes by a runtime's name alone. */
+  private static final String[] FLAGS = {"--live-restore", "--add-runtime", "runsc=runc"};
+
   private static final String ADDRESSES =
       "ip -o address show scope global | awk '{print $4}' | cut -d/ -f1";
 
@@ -48,7 +51,7 @@ class DockerHiddenAddressTest {
     hosts = DockerHosts.create("hidden");
     one = hosts.host(1);
     router = hosts.router();
-    one.startDocker(LIVE_RESTORE);
+    one.startDocker(FLAGS);
     one.sh(
         """
         sysctl -qw net.ipv4.conf.all.rp_filter=1 net.ipv6.conf.all.forwarding=1
@@ -130,6 +133,13 @@ class DockerHiddenAddressTest {
       one.sh(in(name) + "ping -c1 -W20 -M do -s 1472 " + OUTSIDE);
     }
 
+    String uplinkAddress = "ip -o -6 address show eth1 | awk '{print $4}' | cut -d/ -f1";
+    String linkLocal = "[" + one.sh(in("front") + uplinkAddress) + "%25eth1]";
+    one.sh("ip6tables -I FORWARD -j ACCEPT"); // as with an engine that has ip6tables off
+    awaitOutput(one, in("front") + "curl -sSm3 " + linkLocal, "front");
+    assertThat(one.succeeds(in("quiet") + "curl -sm1 " + linkLocal)).isFalse();
+    one.sh("ip6tables -D FORWARD -j ACCEPT");
+
     one.sh("docker exec front httpd -h /tmp -p " + address(one, "front") + ":81");
     awaitOutput(router, "curl -sSm3 192.0.2.1:8081", "front");
     one.spawn(
@@ -206,6 +216,16 @@ class DockerHiddenAddressTest {
   }
 
   @Test
+  void aRuntimeWithItsOwnStackGetsAnAddressOnEveryInterface() {
+    serve(one, "quiet", "--network blue --runtime runsc");
+    serve(one, "front", "--network blue --runtime runsc -p 8080:80");
+    assertThat(one.sh("docker exec quiet ls /sys/class/net")).doesNotContain("eth1");
+    awaitOutput(router, "curl -sSm3 192.0.2.1:8080", "front");
+    awaitOutput(one, fetch("quiet", "front"), "front");
+    assertThat(visible("front")).anyMatch(ip -> ip.startsWith("172.30."));
+  }
+
+  @Test
   void aLiveRestoreAndAnAbsentAgentChangeNothing() {
     serve(one, "app", "--network dual -p 8080:80");
     assertSees("app", "dual");
@@ -219,7 +239,7 @@ class DockerHiddenAddressTest {
             one::startAgent,
             () -> {
               one.stopDocker();
-              one.startDocker(LIVE_RESTORE);
+              one.startDocker(FLAGS);
             });
     for (int i = 0; i < steps.size(); i++) {
       steps.get(i).run();

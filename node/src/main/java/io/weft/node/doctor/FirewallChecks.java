@@ -168,6 +168,7 @@ final class FirewallChecks {
               .orElse(null);
       if (balancer == null
           || network == null
+          || network.subnet() == null
           || !links.containsKey(DeviceNames.bridge(network.vni()))) {
         continue;
       }

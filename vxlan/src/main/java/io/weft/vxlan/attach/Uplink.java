@@ -36,11 +36,13 @@ public final class Uplink {
 
   private static boolean warm;
 
+  private final LinuxKernel host;
   private final Kernel inside;
   private final LinkState link;
   private final List<HiddenAddress> addresses;
 
-  private Uplink(Kernel host, Kernel inside, LinkState link) {
+  private Uplink(LinuxKernel host, Kernel inside, LinkState link) {
+    this.host = host;
     this.inside = inside;
     this.link = link;
     addresses =
@@ -159,7 +161,19 @@ public final class Uplink {
     }
     new UplinkNat(link.index(), own).apply(inside, netAdmin);
     inside.changeAll(changes);
+    isolate();
     relaxArp(); // last, since it is slow and the defaults work
+  }
+
+  /**
+   * Keeps the containers of different networks apart. Docker does that with its firewall rules,
+   * which it lacks for an IP version that has iptables off.
+   */
+  private void isolate() {
+    LinkState outer = link.peer() == null ? null : host.link(link.peer().index()).orElse(null);
+    if (outer != null && outer.port() != null && !outer.port().isolated()) {
+      host.change(new KernelChange.TunePort(outer.name(), outer.port().withIsolation(true)));
+    }
   }
 
   private void enableProxyNdp() {

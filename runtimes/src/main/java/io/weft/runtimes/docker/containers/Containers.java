@@ -275,10 +275,19 @@ public final class Containers {
         : new ContainerIds(engine).containerIn(Path.of(endpoint.netns()));
   }
 
-  /** Whether a joined endpoint's container can configure its network; empty while unknown. */
-  public Optional<Boolean> hasNetAdmin(LocalEndpoint endpoint) {
+  /** Whether a starting container has {@link NetworkAccess#ownStack}. */
+  public boolean hasOwnStack(String containerId) {
     try {
-      return Optional.of(NamedContainer.hasNetAdmin(configurationOf(endpoint)));
+      return NetworkAccess.of(engine.stored(containerId)).ownStack();
+    } catch (IOException | ApiException _) {
+      return false;
+    }
+  }
+
+  /** A joined endpoint's container's access to its network; empty while unknown. */
+  public Optional<NetworkAccess> accessOf(LocalEndpoint endpoint) {
+    try {
+      return Optional.of(NetworkAccess.of(configurationOf(endpoint)));
     } catch (IOException | ApiException _) {
       return Optional.empty();
     }

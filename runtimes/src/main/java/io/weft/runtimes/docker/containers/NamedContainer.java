@@ -68,15 +68,7 @@ record NamedContainer(
             .sorted(PRECEDENCE)
             .toList(),
         NameServers.ofContainer(details),
-        hasNetAdmin(details));
-  }
-
-  static boolean hasNetAdmin(JsonNode details) {
-    return details.at("/HostConfig/Privileged").asBoolean()
-        || details
-            .at("/HostConfig/CapAdd")
-            .valueStream()
-            .anyMatch(added -> added.asText().matches("(?i)(CAP_)?(NET_ADMIN|ALL)"));
+        NetworkAccess.of(details).netAdmin());
   }
 
   /**

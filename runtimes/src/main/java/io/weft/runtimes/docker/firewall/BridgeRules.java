@@ -5,6 +5,7 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.netlink.NetlinkException;
 import io.weft.node.firewall.FirewallDump;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.NatFamilies;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
@@ -29,7 +30,7 @@ public final class BridgeRules {
 
   private static final String DOCKER_POOL_V6 = "fd00::/8";
 
-  private record Question(int vni, List<IpPrefix> subnets, boolean onGateway) {}
+  private record Question(int vni, List<IpPrefix> subnets, NatFamilies nat, boolean onGateway) {}
 
   private final List<HostChain> chains;
   private final List<IpPrefix> bridge;
@@ -93,13 +94,13 @@ public final class BridgeRules {
   }
 
   /** The gravest rule for the bridge that these subnets' traffic bypasses on Weft's gateway. */
-  public Optional<Bypass> bypassedOnGateway(int vni, List<IpPrefix> subnets) {
-    return answers.computeIfAbsent(new Question(vni, subnets, true), this::answer);
+  public Optional<Bypass> bypassedOnGateway(int vni, List<IpPrefix> subnets, NatFamilies nat) {
+    return answers.computeIfAbsent(new Question(vni, subnets, nat, true), this::answer);
   }
 
   /** The gravest rule for a Weft network that these subnets' traffic bypasses on the bridge. */
-  public Optional<Bypass> bypassedOnBridge(int vni, List<IpPrefix> subnets) {
-    return answers.computeIfAbsent(new Question(vni, subnets, false), this::answer);
+  public Optional<Bypass> bypassedOnBridge(int vni, List<IpPrefix> subnets, NatFamilies nat) {
+    return answers.computeIfAbsent(new Question(vni, subnets, nat, false), this::answer);
   }
 
   private Optional<Bypass> answer(Question question) {
@@ -111,13 +112,14 @@ public final class BridgeRules {
               Value.parse(subnet.toString()),
               true);
       WayOut docker = docker(subnet.isIpv6());
+      boolean nat = question.nat().has(subnet.isIpv6());
       for (Flow flow : Flow.values()) {
         if (question.onGateway()) {
-          new Comparison(chains, docker, gateway, flow, subnet.isIpv6())
+          new Comparison(chains, docker, gateway, flow, subnet.isIpv6(), nat)
               .bypasses()
               .forEach(found::add);
         } else if (flow != Flow.TO_PUBLISHED_PORT) { // 'auto' publishes on the bridge too
-          new Comparison(chains, gateway, docker, flow, subnet.isIpv6())
+          new Comparison(chains, gateway, docker, flow, subnet.isIpv6(), nat)
               .bypasses()
               .forEach(found::add);
         }

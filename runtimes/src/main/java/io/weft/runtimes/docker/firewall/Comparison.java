@@ -44,10 +44,13 @@ final class Comparison {
   private final WayOut covered;
   private final WayOut taken;
   private final Flow flow;
+  private final boolean managed;
   private final Map<String, Value> fixed;
 
   /** Compares the way out that rules may cover with the one that traffic takes. */
-  Comparison(List<HostChain> all, WayOut covered, WayOut taken, Flow flow, boolean ipv6) {
+  Comparison(
+      List<HostChain> all, WayOut covered, WayOut taken, Flow flow, boolean ipv6, boolean managed) {
+    this.managed = managed;
     this.covered = covered;
     this.taken = taken;
     this.flow = flow;
@@ -189,7 +192,7 @@ final class Comparison {
    * any rule for the bridge counts, even one that Docker's rules shadow.
    */
   private Walk walk(HostChain base, Map<String, Value> sample, WayOut way) {
-    return new Walk(base, packet(sample, way), way.isBridge() && way.equals(taken));
+    return new Walk(base, packet(sample, way), way.isBridge() && way.equals(taken), managed);
   }
 
   private Optional<Bypass> compare(HostChain base, Site suspect, Map<String, Value> sample) {

@@ -24,19 +24,24 @@ final class Walk {
    *
    * @param dockerDecides whether Docker's own rules apply. Otherwise the packet passes all of the
    *     operator's rules, and is then accepted or masqueraded, as on Weft's gateway.
+   * @param managed false if the engine has iptables off, so that only the operator's rules accept
+   *     and masquerade
    */
-  Walk(HostChain base, Map<String, Value> packet, boolean dockerDecides) {
+  Walk(HostChain base, Map<String, Value> packet, boolean dockerDecides, boolean managed) {
     this.base = base;
     this.packet = packet;
     this.dockerDecides = dockerDecides;
     String found = follow(base.name());
-    boolean sourceNat = base.isNat() && base.hook().equals("postrouting");
+    boolean sourceNat = managed && base.isNat() && base.hook().equals("postrouting");
     // Only in iptables can a rule stop the masquerading, which nftables does in another chain.
     boolean exempt =
         base.kind() == Kind.IPTABLES_NAT
             && (found != null || matched.stream().anyMatch(this::returnsFromBase));
     if (found == null) {
-      found = base.dropsByPolicy() && (dockerDecides || !base.isForward()) ? DROPPED : ACCEPTED;
+      found =
+          base.dropsByPolicy() && (dockerDecides || !managed || !base.isForward())
+              ? DROPPED
+              : ACCEPTED;
     }
     result = sourceNat && !exempt && found.equals(ACCEPTED) ? HostRule.MASQUERADE : found;
   }

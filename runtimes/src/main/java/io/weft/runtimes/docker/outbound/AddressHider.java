@@ -140,7 +140,7 @@ public final class AddressHider implements AutoCloseable {
                     Problem.warn(
                         "docker-address-visible",
                         "cannot hide the docker_gwbridge address of container " + failure,
-                        "remove the cause, or run 'weft network update NAME --docker-interfaces two'; then restart the container")));
+                        "remove the cause, or run 'weft network update NAME --docker-interfaces one'; then restart the container")));
   }
 
   private ContainerUplink uplinkOf(String netns) {

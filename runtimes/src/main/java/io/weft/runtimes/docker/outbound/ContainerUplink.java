@@ -5,7 +5,9 @@ import io.weft.linux.ffi.MissingCapabilityException;
 import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.Stage;
 import io.weft.runtimes.docker.containers.Containers;
+import io.weft.runtimes.docker.containers.NetworkAccess;
 import io.weft.runtimes.docker.containers.Sandboxes;
 import io.weft.vxlan.attach.Uplink;
 import io.weft.vxlan.kernel.DefaultRouteWatch;
@@ -37,7 +39,9 @@ final class ContainerUplink {
   private volatile long checkedNanos = System.nanoTime();
   private volatile @Nullable String failure;
   private List<LocalEndpoint> members = List.of();
-  private @Nullable Boolean netAdmin;
+  private NetworkAccess access = NetworkAccess.ORDINARY;
+  private boolean accessKnown;
+  private boolean closed;
 
   /** Stays open for a container with NET_ADMIN, to protect its rules. */
   private @Nullable Kernel inside;
@@ -71,7 +75,7 @@ final class ContainerUplink {
     dirty = false;
     checkedNanos = System.nanoTime();
     members = endpoints.get();
-    readCapabilities();
+    readAccess();
     var _ = apply();
     return members.stream().anyMatch(endpoint -> endpoint.options().hidesUplink());
   }
@@ -92,13 +96,13 @@ final class ContainerUplink {
   private void watch() {
     long deadline = System.nanoTime() + WATCH_NANOS;
     try {
-      readCapabilities();
+      readAccess();
       while (watching && System.nanoTime() - deadline < 0 && !Sandboxes.isNamespace(netns)) {
         LockSupport.parkNanos(POLL_NANOS);
       }
       try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(netns));
           DefaultRouteWatch routes = namespace.visit(DefaultRouteWatch::new)) {
-        readCapabilities(); // a booting engine's container is known only by its namespace
+        readAccess(); // a booting engine's container is known only by its namespace
         // A container that is also on a bridge never gets an uplink.
         for (boolean done = apply(); !done && watching && System.nanoTime() - deadline < 0; ) {
           done = routes.await(WAIT_MILLIS) && apply();
@@ -112,21 +116,25 @@ final class ContainerUplink {
     }
   }
 
-  private synchronized void readCapabilities() {
-    if (netAdmin == null && !members.isEmpty()) {
-      netAdmin = containers.hasNetAdmin(members.getFirst()).orElse(null);
+  private synchronized void readAccess() {
+    if (!accessKnown && !members.isEmpty()) {
+      Optional<NetworkAccess> found = containers.accessOf(members.getFirst());
+      accessKnown = found.isPresent();
+      access = found.orElse(access);
     }
   }
 
   /** Returns false while the container has no uplink. */
   private synchronized boolean apply() {
+    if (access.ownStack()) {
+      return true;
+    }
     // A network that says "two" keeps its meaning for all of its containers.
     if (members.isEmpty() || !members.stream().allMatch(e -> e.options().hidesUplink())) {
       return change(Uplink::restore);
     }
     List<InetAddress> ips = members.stream().flatMap(e -> e.record().ips().stream()).toList();
-    boolean guarded = Boolean.TRUE.equals(netAdmin);
-    return change(uplink -> uplink.hide(ips, guarded));
+    return change(uplink -> uplink.hide(ips, access.netAdmin()));
   }
 
   /** Shows the address until the next {@link #reconcile}. */
@@ -137,6 +145,12 @@ final class ContainerUplink {
 
   private boolean change(Consumer<Uplink> action) {
     if (!Sandboxes.isNamespace(netns)) {
+      failure =
+          members.stream()
+              .filter(endpoint -> endpoint.stage() == Stage.JOINED)
+              .map(endpoint -> endpoint.record().name() + ": the agent does not see " + netns)
+              .findFirst()
+              .orElse(null);
       return false;
     }
     try (LinuxKernel host = LinuxKernel.open();
@@ -161,7 +175,7 @@ final class ContainerUplink {
       dirty = true;
       return false;
     } finally {
-      if (!Boolean.TRUE.equals(netAdmin)) {
+      if (closed || !access.netAdmin()) {
         release();
       }
     }
@@ -170,7 +184,7 @@ final class ContainerUplink {
   /** Leaves the namespace as it is. */
   synchronized void close() {
     watching = false;
-    netAdmin = false;
+    closed = true;
     release();
   }
 

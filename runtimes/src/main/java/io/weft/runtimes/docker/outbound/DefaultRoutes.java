@@ -89,8 +89,10 @@ public final class DefaultRoutes implements AutoCloseable {
    * Prepares a Join, and returns the next hops of the container's default routes, if any.
    *
    * @param outranked another driver's network that must not get the default route
+   * @param ownStack whether its runtime has a network stack of its own, where nothing can be hidden
    */
-  public List<IpAddress> join(Owner owner, JsonNode request, Optional<String> outranked) {
+  public List<IpAddress> join(
+      Owner owner, JsonNode request, Optional<String> outranked, boolean ownStack) {
     Network network = find(owner).flatMap(e -> network(e.record().networkId())).orElse(null);
     if (network == null || network.kind() != NetworkKind.OVERLAY) {
       return List.of();
@@ -101,8 +103,14 @@ public final class DefaultRoutes implements AutoCloseable {
       joinedNanos = System.nanoTime();
       FirewallGuard guard =
           new FirewallGuard(
-              rules.current(), network, network.subnet6() != null && routesIpv6(request));
-      if (mode != DockerInterfaces.HIDDEN || outranked.isPresent() || guard.needsGateway()) {
+              rules.current(),
+              network,
+              network.subnet6() != null && routesIpv6(request),
+              bridge.nat());
+      if (mode != DockerInterfaces.HIDDEN
+          || outranked.isPresent()
+          || ownStack
+          || guard.needsGateway()) {
         try {
           check(network);
           Problem objection = guard.objection(publishes).orElse(null);
@@ -267,18 +275,24 @@ public final class DefaultRoutes implements AutoCloseable {
           boolean hidden = network != null && network.dockerInterfaces() == DockerInterfaces.HIDDEN;
           List<LocalEndpoint> routed =
               endpoints.stream().filter(LocalEndpoint::usesDockerGateway).toList();
-          if (network == null || (!hidden && routed.isEmpty())) {
+          boolean onBridge =
+              endpoints.stream()
+                  .anyMatch(
+                      e ->
+                          (hidden || e.options().hidesUplink())
+                              && !e.usesDockerGateway()
+                              && !e.netns().isEmpty());
+          if (network == null || (!hidden && !onBridge && routed.isEmpty())) {
             return;
           }
           boolean ipv6 =
               bridge.outbound().ipv6() || routed.stream().anyMatch(e -> !e.options().ipv4Only());
-          FirewallGuard guard = new FirewallGuard(rules.latest(), network, ipv6);
+          FirewallGuard guard = new FirewallGuard(rules.latest(), network, ipv6, bridge.nat());
           if (!routed.isEmpty()) {
             guard.bypassedOnGateway().ifPresent(add);
             guard.gatewayKept().filter(_ -> hidden).ifPresent(add);
           }
-          if (hidden
-              && endpoints.stream().anyMatch(e -> !e.usesDockerGateway() && !e.netns().isEmpty())) {
+          if (onBridge) {
             guard.bypassedOnBridge().ifPresent(add);
           }
           guard.unreadable().ifPresent(add);

@@ -9,6 +9,7 @@ import io.weft.runtimes.docker.firewall.BridgeRules;
 import io.weft.runtimes.docker.firewall.Bypass;
 import io.weft.runtimes.docker.firewall.Bypass.Effect;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.NatFamilies;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,8 +17,9 @@ import java.util.Optional;
  * Decides what the host's rules mean for the containers of one network.
  *
  * @param ipv6 whether the containers have outbound IPv6
+ * @param nat the IP versions for which the engine has iptables on
  */
-record FirewallGuard(BridgeRules rules, Network network, boolean ipv6) {
+record FirewallGuard(BridgeRules rules, Network network, boolean ipv6, NatFamilies nat) {
   private static final String BYPASSED = "docker-firewall-bypassed";
 
   /**
@@ -29,16 +31,20 @@ record FirewallGuard(BridgeRules rules, Network network, boolean ipv6) {
 
   /**
    * Why a container must not use Weft's gateway. On a {@code one} network it then cannot start, so
-   * only a drop counts there. Nor is a drop on the gateway given up for a lesser rule.
+   * only a drop counts there, or a table that may have one. If the bridge would bypass a rule too,
+   * the container stays on the gateway unless it has a graver reason to leave.
    */
   Optional<Problem> objection(boolean publishes) {
     Effect effect = onGateway().map(Bypass::effect).orElse(null);
-    boolean drops = effect == Effect.DROPS || (effect == Effect.DROPS_AT_PORTS && publishes);
-    if (!drops && network.dockerInterfaces() == DockerInterfaces.ONE) {
-      return Optional.empty();
+    if (effect == Effect.DROPS || (effect == Effect.DROPS_AT_PORTS && publishes)) {
+      return bypassedOnGateway();
     }
-    if ((effect == null || effect == Effect.STEERS)
-        && onBridge().filter(bypass -> bypass.effect() == Effect.DROPS).isPresent()) {
+    if (network.dockerInterfaces() == DockerInterfaces.ONE) {
+      return unreadable();
+    }
+    if (onBridge()
+        .filter(b -> b.effect() == Effect.DROPS || effect != Effect.FILTERS)
+        .isPresent()) {
       return Optional.empty();
     }
     return bypassedOnGateway().or(this::unreadable);
@@ -103,11 +109,11 @@ record FirewallGuard(BridgeRules rules, Network network, boolean ipv6) {
   }
 
   private Optional<Bypass> onGateway() {
-    return rules.bypassedOnGateway(network.vni(), subnets());
+    return rules.bypassedOnGateway(network.vni(), subnets(), nat);
   }
 
   private Optional<Bypass> onBridge() {
-    return rules.bypassedOnBridge(network.vni(), subnets());
+    return rules.bypassedOnBridge(network.vni(), subnets(), nat);
   }
 
   private List<IpPrefix> subnets() {

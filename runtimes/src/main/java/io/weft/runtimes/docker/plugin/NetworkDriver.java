@@ -225,7 +225,10 @@ public final class NetworkDriver {
     Optional<String> container = containers.identify(owner);
     List<IpAddress> nextHops =
         defaultRoutes.join(
-            owner, request, container.flatMap(id -> containers.outrankedNetwork(id, owner.slot())));
+            owner,
+            request,
+            container.flatMap(id -> containers.outrankedNetwork(id, owner.slot())),
+            container.filter(containers::hasOwnStack).isPresent());
     LocalEndpoint joined =
         sandboxes.join(
             owner,

@@ -7,6 +7,7 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.testing.Prerequisite;
 import io.weft.testing.Programs;
+import io.weft.vxlan.desired.NatFamilies;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -97,6 +98,18 @@ class BridgeRulesTest {
     return rules;
   }
 
+  @Test
+  void withIptablesOffTheOperatorsMasqueradeDecides() {
+    NatFamilies off = new NatFamilies(false, false);
+    String masquerade = "iptables -t nat -F; iptables -t nat -A POSTROUTING -j MASQUERADE -s ";
+    BridgeRules pool = read(masquerade + "172.16.0.0/12");
+    assertThat(pool.bypassedOnGateway(7, SUBNETS, NatFamilies.ALL)).isEmpty();
+    assertThat(pool.bypassedOnGateway(7, SUBNETS, off)).isPresent();
+    BridgeRules network = read(masquerade + "10.32.0.0/16");
+    assertThat(network.bypassedOnBridge(7, SUBNETS, NatFamilies.ALL)).isEmpty();
+    assertThat(network.bypassedOnBridge(7, SUBNETS, off)).isPresent();
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -125,7 +138,8 @@ class BridgeRulesTest {
           STEERS | ip rule add iif docker_gwbridge prohibit
           """)
   void theGatewayBypassesARuleForTheBridgeAlone(Bypass.Effect effect, String rules) {
-    assertThat(read(rules).bypassedOnGateway(7, SUBNETS).map(Bypass::effect)).contains(effect);
+    assertThat(read(rules).bypassedOnGateway(7, SUBNETS, NatFamilies.ALL).map(Bypass::effect))
+        .contains(effect);
   }
 
   @ParameterizedTest
@@ -152,7 +166,7 @@ class BridgeRulesTest {
         "ip rule add iif wfb7 blackhole"
       })
   void theBridgeBypassesARuleForTheNetworkAlone(String rules) {
-    assertThat(read(rules).bypassedOnBridge(7, SUBNETS)).isPresent();
+    assertThat(read(rules).bypassedOnBridge(7, SUBNETS, NatFamilies.ALL)).isPresent();
   }
 
   @ParameterizedTest
@@ -175,8 +189,8 @@ class BridgeRulesTest {
       })
   void twinsAndRulesForOtherTrafficAreNotBypassed(String script) {
     BridgeRules rules = read(script);
-    assertThat(rules.bypassedOnBridge(7, SUBNETS)).isEmpty();
-    assertThat(rules.bypassedOnGateway(7, SUBNETS)).isEmpty();
+    assertThat(rules.bypassedOnBridge(7, SUBNETS, NatFamilies.ALL)).isEmpty();
+    assertThat(rules.bypassedOnGateway(7, SUBNETS, NatFamilies.ALL)).isEmpty();
   }
 
   @Test
@@ -184,7 +198,7 @@ class BridgeRulesTest {
     BridgeRules rules =
         read(
             "iptables -t nat -I POSTROUTING -s 172.16.0.0/12 -d 192.0.2.9 -j SNAT --to 192.0.2.101");
-    assertThat(rules.bypassedOnBridge(7, SUBNETS)).isEmpty();
+    assertThat(rules.bypassedOnBridge(7, SUBNETS, NatFamilies.ALL)).isEmpty();
   }
 
   @ParameterizedTest

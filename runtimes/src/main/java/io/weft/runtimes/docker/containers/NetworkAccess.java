@@ -1,0 +1,26 @@
+package io.weft.runtimes.docker.containers;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+/**
+ * How a container uses its network namespace.
+ *
+ * @param netAdmin whether it can configure its interfaces and its firewall
+ * @param ownStack whether its runtime, such as gVisor or Kata, copies the interfaces into another
+ *     network stack. That stack lacks the namespace's NAT, and skips an interface without an
+ *     address
+ */
+public record NetworkAccess(boolean netAdmin, boolean ownStack) {
+  public static final NetworkAccess ORDINARY = new NetworkAccess(false, false);
+
+  static NetworkAccess of(JsonNode details) {
+    JsonNode config = details.path("HostConfig");
+    return new NetworkAccess(
+        config.path("Privileged").asBoolean()
+            || config
+                .path("CapAdd")
+                .valueStream()
+                .anyMatch(added -> added.asText().matches("(?i)(CAP_)?(NET_ADMIN|ALL)")),
+        config.path("Runtime").asText().matches("(?i).*(runsc|gvisor|kata).*"));
+  }
+}
