@@ -203,16 +203,22 @@ class DockerHiddenAddressTest {
 
   @Test
   void aBridgeHasTheDefaultRouteUnlessAPriorityIsGiven() {
-    if (one.dockerVersion() >= 28) {
-      serve(one, "app", "--network plain --network name=blue,gw-priority=1");
+    boolean priorities = one.dockerVersion() >= 28;
+    if (priorities) {
+      serve(one, "app", "--restart always --network plain --network name=blue,gw-priority=1");
     } else {
       serve(one, "app", "--network plain");
       one.sh("docker network connect blue app");
     }
-    assertThat(one.sh("docker exec app ip route get " + OUTSIDE))
-        .contains(
-            "src " + assigned("app", one.dockerVersion() >= 28 ? "blue" : "plain").getFirst());
+    String route = "docker exec app ip route get " + OUTSIDE + " | grep -oP 'src \\K\\S+'";
+    assertThat(one.sh(route)).isEqualTo(assigned("app", priorities ? "blue" : "plain").getFirst());
     assertSees("app", "blue", "plain");
+    if (priorities) { // a booting engine starts it before the agent can query the API
+      one.sh("docker stop app");
+      one.stopDocker();
+      one.startDocker(FLAGS);
+      eventually(() -> assertThat(one.sh(route)).isEqualTo(assigned("app", "blue").getFirst()));
+    }
   }
 
   @Test

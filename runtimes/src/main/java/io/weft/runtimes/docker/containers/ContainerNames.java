@@ -124,14 +124,13 @@ public final class ContainerNames implements AutoCloseable {
    * Predicts a joining container's names and networks. An inspection returns only after the process
    * has started, so its first queries would wait.
    */
-  void joined(String id, LocalEndpoint endpoint) {
-    inspectors.execute(() -> predict(id, endpoint));
-    try {
-      // In the engine's call, because no query delays the first connection to an added host.
-      addedHosts.accept(endpoint.netns(), ExtraHosts.of(engine.stored(id), engine));
-    } catch (IOException | ApiException _) {
-      // The inspection supplies them once the container runs.
+  void joined(StartingContainer container, LocalEndpoint endpoint) {
+    if (container.stored().isMissingNode()) {
+      return; // the inspection supplies everything once the container runs
     }
+    inspectors.execute(() -> predict(container.id(), endpoint));
+    // In the engine's call, because no query delays the first connection to an added host.
+    addedHosts.accept(endpoint.netns(), ExtraHosts.of(container.stored(), engine));
   }
 
   private void predict(String id, LocalEndpoint endpoint) {

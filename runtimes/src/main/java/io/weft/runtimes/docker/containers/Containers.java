@@ -64,20 +64,22 @@ public final class Containers {
     this.engineReady = engineReady;
   }
 
-  /** Caches a joining container's names and labels, and returns its ID, if the engine responds. */
-  public Optional<String> identify(Owner owner) {
+  /** Caches a joining container's names and labels, if the engine responds. */
+  public Optional<StartingContainer> identify(Owner owner) {
     int timeout = engineReady.getAsBoolean() || engine.hasClients() ? JOIN_MILLIS : BOOT_MILLIS;
     try {
       JsonNode network = engine.network(owner.slot(), timeout);
       for (JsonNode endpoint : network.path("Containers")) {
         if (endpoint.path("EndpointID").asText().equals(owner.id())) {
           String name = endpoint.path("Name").asText();
-          Optional<JsonNode> found = engine.container(name, timeout);
-          if (found.isPresent()) {
-            claims.joined(owner, found.get());
-            remember(owner, partial(name, found.get(), storedAliases(found.get(), network)));
+          JsonNode summary = engine.container(name, timeout).orElse(null);
+          if (summary == null) {
+            break;
           }
-          return found.map(summary -> summary.path("Id").asText());
+          StartingContainer container = read(summary.path("Id").asText());
+          claims.joined(owner, summary);
+          remember(owner, partial(name, summary, storedAliases(container, network)));
+          return Optional.of(container);
         }
       }
     } catch (IOException | ApiException _) {
@@ -86,39 +88,56 @@ public final class Containers {
     return Optional.empty();
   }
 
+  /** Finds a joining container while the engine boots. Needs Docker 28, which has its namespace. */
+  public Optional<StartingContainer> startingIn(Path netns) {
+    try {
+      return Optional.of(read(new ContainerIds(engine).containerIn(netns)));
+    } catch (IOException _) {
+      return Optional.empty();
+    }
+  }
+
+  private StartingContainer read(String id) {
+    try {
+      return new StartingContainer(id, engine.stored(id));
+    } catch (IOException | ApiException _) {
+      // An agent in a container may not see the engine's files.
+      return new StartingContainer(id, Engine.JSON.missingNode());
+    }
+  }
+
   /**
    * The aliases that inspecting will show. The container's first lookup of a name that it shares
    * with its replicas must already include its own address.
    */
-  private List<String> storedAliases(JsonNode summary, JsonNode network) {
-    String id = summary.path("Id").asText();
-    try {
-      JsonNode stored = engine.stored(id);
-      JsonNode networks = stored.at("/NetworkSettings/Networks");
-      // Until the first start, the key is what the user typed: a name, or a prefix of the ID.
-      String key = network.path("Name").asText();
-      if (!networks.has(key)) {
-        key =
-            networks
-                .propertyStream()
-                .map(Map.Entry::getKey)
-                .filter(network.path("Id").asText()::startsWith)
-                .findFirst()
-                .orElse(key);
-      }
-      return Stream.concat(
-              networks.path(key).path("Aliases").valueStream().map(JsonNode::asText),
-              Stream.of(id.substring(0, SHORT_ID_DIGITS), stored.at("/Config/Hostname").asText()))
-          .toList();
-    } catch (IOException | ApiException _) {
+  private static List<String> storedAliases(StartingContainer container, JsonNode network) {
+    if (container.stored().isMissingNode()) {
       return List.of(); // they follow once it runs
     }
+    JsonNode networks = container.networks();
+    // Until the first start, the key is what the user typed: a name, or a prefix of the ID.
+    String key = network.path("Name").asText();
+    if (!networks.has(key)) {
+      key =
+          networks
+              .propertyStream()
+              .map(Map.Entry::getKey)
+              .filter(network.path("Id").asText()::startsWith)
+              .findFirst()
+              .orElse(key);
+    }
+    return Stream.concat(
+            networks.path(key).path("Aliases").valueStream().map(JsonNode::asText),
+            Stream.of(
+                container.id().substring(0, SHORT_ID_DIGITS),
+                container.stored().at("/Config/Hostname").asText()))
+        .toList();
   }
 
   /** A starting container's {@code --link-local-ip} values, which its summary omits. */
-  List<String> linkLocalAddresses(String containerId, String networkId) {
+  List<String> linkLocalAddresses(StartingContainer container, String networkId) {
     try {
-      for (var network : engine.stored(containerId).at("/NetworkSettings/Networks").properties()) {
+      for (var network : container.networks().properties()) {
         JsonNode ips = network.getValue().at("/IPAMConfig/LinkLocalIPs");
         // Until its first start, a container knows a network only as the user wrote it.
         if (!ips.isEmpty()
@@ -131,7 +150,7 @@ public final class Containers {
         }
       }
     } catch (IOException | ApiException _) {
-      // An agent in a container may not see the engine's files.
+      // The engine is busy, so the addresses go unchecked.
     }
     return List.of();
   }
@@ -141,14 +160,14 @@ public final class Containers {
    * Unless this network offers a gateway, Docker ignores the priority and routes through that one,
    * where no egress policy applies.
    */
-  public Optional<String> outrankedNetwork(String containerId, String networkId) {
+  public Optional<String> outrankedNetwork(StartingContainer container, String networkId) {
     try {
-      JsonNode attached = engine.stored(containerId).at("/NetworkSettings/Networks");
-      if (attached.valueStream().allMatch(n -> n.path("GwPriority").asInt() == 0)) {
+      JsonNode attached = container.networks();
+      if (attached.valueStream().allMatch(n -> StartingContainer.priorityOf(n) == 0)) {
         return Optional.empty();
       }
       EngineNetwork own = new EngineNetwork(engine.network(networkId, JOIN_MILLIS));
-      int priority = attached.path(own.name()).path("GwPriority").asInt();
+      int priority = StartingContainer.priorityOf(attached.path(own.name()));
       return engine.networks().stream()
           .filter(
               n ->
@@ -156,7 +175,7 @@ public final class Containers {
                       && n.kind() == NetworkKind.POOL
                       && !n.json().path("Internal").asBoolean())
           .map(EngineNetwork::name)
-          .filter(name -> attached.path(name).path("GwPriority").asInt() < priority)
+          .filter(name -> StartingContainer.priorityOf(attached.path(name)) < priority)
           .findFirst();
     } catch (IOException _) {
       // The check for unfiltered interfaces still reports a route that avoids a policy.
@@ -273,15 +292,6 @@ public final class Containers {
     return id.isPresent()
         ? id.get()
         : new ContainerIds(engine).containerIn(Path.of(endpoint.netns()));
-  }
-
-  /** Whether a starting container has {@link NetworkAccess#ownStack}. */
-  public boolean hasOwnStack(String containerId) {
-    try {
-      return NetworkAccess.of(engine.stored(containerId)).ownStack();
-    } catch (IOException | ApiException _) {
-      return false;
-    }
   }
 
   /** A joined endpoint's container's access to its network; empty while unknown. */

@@ -68,16 +68,17 @@ public final class Sandboxes implements AutoCloseable {
   /**
    * Handles a Join.
    *
-   * @param container its ID, if the engine has told it
+   * @param container empty if the engine does not respond
    * @param moved runs once Docker has moved the interface
    */
-  public LocalEndpoint join(Owner owner, String netns, Optional<String> container, Runnable moved) {
+  public LocalEndpoint join(
+      Owner owner, String netns, Optional<StartingContainer> container, Runnable moved) {
     dns.prepare();
     container.stream()
-        .flatMap(id -> containers.linkLocalAddresses(id, owner.slot()).stream())
+        .flatMap(found -> containers.linkLocalAddresses(found, owner.slot()).stream())
         .forEach(ip -> AttachmentOptions.requireAllowed(control, owner, ip));
     LocalEndpoint joined = advance(owner, netns);
-    container.ifPresent(id -> names.joined(id, joined));
+    container.ifPresent(found -> names.joined(found, joined));
     watched.add(owner);
     serveDns(joined);
     Thread.ofPlatform().name("weft-docker-join").daemon().start(() -> watch(joined, moved));

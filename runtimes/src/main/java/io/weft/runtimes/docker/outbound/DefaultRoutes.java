@@ -89,10 +89,10 @@ public final class DefaultRoutes implements AutoCloseable {
    * Prepares a Join, and returns the next hops of the container's default routes, if any.
    *
    * @param outranked another driver's network that must not get the default route
-   * @param ownStack whether its runtime has a network stack of its own, where nothing can be hidden
+   * @param prefersGateway whether a {@code hidden} network must treat it as {@code auto} does
    */
   public List<IpAddress> join(
-      Owner owner, JsonNode request, Optional<String> outranked, boolean ownStack) {
+      Owner owner, JsonNode request, Optional<String> outranked, boolean prefersGateway) {
     Network network = find(owner).flatMap(e -> network(e.record().networkId())).orElse(null);
     if (network == null || network.kind() != NetworkKind.OVERLAY) {
       return List.of();
@@ -109,7 +109,7 @@ public final class DefaultRoutes implements AutoCloseable {
               bridge.nat());
       if (mode != DockerInterfaces.HIDDEN
           || outranked.isPresent()
-          || ownStack
+          || prefersGateway
           || guard.needsGateway()) {
         try {
           check(network);

@@ -20,6 +20,7 @@ import io.weft.runtimes.docker.containers.Containers;
 import io.weft.runtimes.docker.containers.HostsFiles;
 import io.weft.runtimes.docker.containers.Releases;
 import io.weft.runtimes.docker.containers.Sandboxes;
+import io.weft.runtimes.docker.containers.StartingContainer;
 import io.weft.runtimes.docker.engine.DockerOptions;
 import io.weft.runtimes.docker.engine.Engine;
 import io.weft.runtimes.docker.engine.EngineNetwork;
@@ -222,19 +223,20 @@ public final class NetworkDriver {
   ObjectNode join(JsonNode request) throws IOException {
     String prefix = interfacePrefix(request);
     Owner owner = owner(request);
-    Optional<String> container = containers.identify(owner);
+    String netns = request.required("SandboxKey").asText();
+    Optional<StartingContainer> container = containers.identify(owner);
+    boolean prefersGateway =
+        container
+            .or(() -> containers.startingIn(Path.of(netns)))
+            .filter(found -> found.prefersGateway(owner.slot(), bindings.all()::containsKey))
+            .isPresent();
     List<IpAddress> nextHops =
         defaultRoutes.join(
             owner,
             request,
-            container.flatMap(id -> containers.outrankedNetwork(id, owner.slot())),
-            container.filter(containers::hasOwnStack).isPresent());
-    LocalEndpoint joined =
-        sandboxes.join(
-            owner,
-            request.required("SandboxKey").asText(),
-            container,
-            () -> hostsFiles.moved(owner));
+            container.flatMap(found -> containers.outrankedNetwork(found, owner.slot())),
+            prefersGateway);
+    LocalEndpoint joined = sandboxes.join(owner, netns, container, () -> hostsFiles.moved(owner));
     ObjectNode response = Engine.JSON.createObjectNode();
     response.putObject("InterfaceName").put("SrcName", joined.ifName()).put("DstPrefix", prefix);
     nextHops.forEach(via -> response.put(via.isIpv6() ? "GatewayIPv6" : "Gateway", via.toString()));

@@ -1,0 +1,41 @@
+package io.weft.runtimes.docker.containers;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.function.Predicate;
+
+/**
+ * The container of a Join.
+ *
+ * @param stored its configuration files; the missing node if the agent cannot see them
+ */
+public record StartingContainer(String id, JsonNode stored) {
+  JsonNode networks() {
+    return stored.at("/NetworkSettings/Networks");
+  }
+
+  /**
+   * Whether {@code docker_gwbridge} with a hidden address would not serve it: it has a network
+   * stack of its own, or a {@code gw_priority} that only a gateway can win with. Needs no API, but
+   * sees priorities only from the second start on, when the files have the networks' IDs.
+   */
+  public boolean prefersGateway(String networkId, Predicate<String> isWeftNetwork) {
+    return NetworkAccess.of(stored).ownStack()
+        || networks()
+            .valueStream()
+            .filter(own -> idOf(own).equals(networkId))
+            .anyMatch(
+                own ->
+                    networks()
+                        .valueStream()
+                        .filter(other -> !idOf(other).isEmpty() && !isWeftNetwork.test(idOf(other)))
+                        .anyMatch(other -> priorityOf(other) < priorityOf(own)));
+  }
+
+  private static String idOf(JsonNode settings) {
+    return settings.path("NetworkID").asText();
+  }
+
+  static int priorityOf(JsonNode settings) {
+    return settings.path("GwPriority").asInt();
+  }
+}
