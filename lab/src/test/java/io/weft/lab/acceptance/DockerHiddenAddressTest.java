@@ -223,8 +223,8 @@ class DockerHiddenAddressTest {
 
   @Test
   void aRuntimeWithItsOwnStackGetsAnAddressOnEveryInterface() {
-    serve(one, "quiet", "--network blue --runtime runsc");
-    serve(one, "front", "--network blue --runtime runsc -p 8080:80");
+    serve(one, "quiet", "--network dual --runtime runsc");
+    serve(one, "front", "--network dual --runtime runsc -p 8080:80");
     assertThat(one.sh("docker exec quiet ls /sys/class/net")).doesNotContain("eth1");
     awaitOutput(router, "curl -sSm3 192.0.2.1:8080", "front");
     awaitOutput(one, fetch("quiet", "front"), "front");
