@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weft.linux.netns.NetworkNamespace;
+import io.weft.testing.Programs;
 import io.weft.vxlan.kernel.Namespaces;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +39,7 @@ class BridgeFirewallTest {
   @ParameterizedTest
   @ValueSource(strings = {"iptables-nft", "iptables-legacy", "ip6tables-nft", "ip6tables-legacy"})
   void routedTrafficIsAcceptedAfterRulesThatCameLater(String iptables) throws Exception {
+    Programs.require(iptables);
     String append = iptables + " -w -A FORWARD ";
     String targets =
         iptables + " -w -S FORWARD | grep -oP 'weft-routed-\\K\\w+|j \\K(DROP|REJECT)' | xargs";
