@@ -205,19 +205,19 @@ class DockerHiddenAddressTest {
   void aBridgeHasTheDefaultRouteUnlessAPriorityIsGiven() {
     boolean priorities = one.dockerVersion() >= 28;
     if (priorities) {
-      serve(one, "app", "--restart always --network plain --network name=blue,gw-priority=1");
+      serve(one, "app", "--restart always --network plain --network name=dual,gw-priority=1");
     } else {
       serve(one, "app", "--network plain");
-      one.sh("docker network connect blue app");
+      one.sh("docker network connect dual app");
     }
     String route = "docker exec app ip route get " + OUTSIDE + " | grep -oP 'src \\K\\S+'";
-    assertThat(one.sh(route)).isEqualTo(assigned("app", priorities ? "blue" : "plain").getFirst());
-    assertSees("app", "blue", "plain");
+    assertThat(one.sh(route)).isEqualTo(assigned("app", priorities ? "dual" : "plain").getFirst());
+    assertSees("app", "dual", "plain");
     if (priorities) { // a booting engine starts it before the agent can query the API
       one.sh("docker stop app");
       one.stopDocker();
       one.startDocker(FLAGS);
-      eventually(() -> assertThat(one.sh(route)).isEqualTo(assigned("app", "blue").getFirst()));
+      eventually(() -> assertThat(one.sh(route)).isEqualTo(assigned("app", "dual").getFirst()));
     }
   }
 
