@@ -9,7 +9,7 @@ import io.weft.node.datadir.InstanceFile;
 import io.weft.node.datadir.PeerIdFile;
 import io.weft.node.datadir.RegistryWriter;
 import io.weft.node.dataplane.DataPlaneWorker;
-import io.weft.node.dns.HostProber;
+import io.weft.node.dns.host.HostProber;
 import io.weft.node.events.AuditTrail;
 import io.weft.node.events.EventLog;
 import io.weft.node.events.FailureEvents;

@@ -1,7 +1,7 @@
 package io.weft.node.dataplane;
 
 import io.weft.hostnet.policy.DomainGrants.Decision;
-import io.weft.node.dns.Permits;
+import io.weft.node.dns.rules.Permits;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -4,6 +4,9 @@ import io.weft.collect.PersistentMap;
 import io.weft.gossip.Member;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.control.ControlLoop;
+import io.weft.node.dns.rules.Permits;
+import io.weft.node.dns.state.Clients;
+import io.weft.node.dns.state.DnsState;
 import io.weft.overlay.agent.query.ClusterQueries;
 import io.weft.overlay.agent.query.HostQueries;
 import io.weft.overlay.agent.query.PolicyQueries;
@@ -119,14 +122,15 @@ public final class DnsFeed {
     for (Network network : networks) {
       if (!records.isEmpty()) {
         indexes.computeIfAbsent(network.name(), name -> CustomNames.of(core.registry(), name));
-        routes.put(network.name(), core.routedSubnets(network.vni()));
       }
+      routes.put(network.name(), core.routedSubnets(network.vni()));
     }
     return new DnsState(
         clients,
         networks,
         endpoints,
-        new Preferences(servicesByName, tasks, ownRegion(core), Map.copyOf(indexes), routes),
+        new Preferences(
+            servicesByName, tasks, ownRegion(core), Map.copyOf(indexes), routes, core.self().id()),
         List.copyOf(exposed.values()));
   }
 

@@ -1,7 +1,12 @@
 package io.weft.node.dns;
 
 import io.weft.linux.netns.NetworkNamespace;
-import io.weft.node.dns.DnsState.Client;
+import io.weft.node.dns.socket.Resolver;
+import io.weft.node.dns.state.DnsState;
+import io.weft.node.dns.state.DnsState.Client;
+import io.weft.node.dns.state.ResolvConf;
+import io.weft.node.dns.state.Scopes;
+import io.weft.node.dns.upstream.DockerUpstreams;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.dns.EgressRules;
 import io.weft.overlay.endpoint.LocalEndpoint;

@@ -4,6 +4,7 @@ import io.weft.hostnet.policy.DomainGrants;
 import io.weft.hostnet.policy.InstalledGrants;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.linux.nftables.LinuxNftables;
+import io.weft.node.dns.rules.Permits;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

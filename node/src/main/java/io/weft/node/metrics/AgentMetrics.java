@@ -12,7 +12,7 @@ import io.weft.hostnet.service.TrafficReader;
 import io.weft.node.api.WeftVersion;
 import io.weft.node.control.ControlLoop;
 import io.weft.node.control.CoreClient;
-import io.weft.node.dns.DnsStats;
+import io.weft.node.dns.pipeline.DnsStats;
 import io.weft.node.health.Health;
 import io.weft.node.health.HealthMonitor;
 import io.weft.overlay.agent.query.HostQueries;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.dns.DnsRig.Sandbox;
+import io.weft.node.dns.state.DnsState;
 import io.weft.overlay.dns.CustomNames;
 import io.weft.overlay.dns.EgressRules;
 import io.weft.overlay.dns.Preferences;
@@ -250,7 +251,8 @@ final class CustomRecordsTest {
             Map.of(),
             Set.of(),
             Map.of(network, new CustomNames(network, sets)),
-            Map.of("blue", Set.of(ROUTED)));
+            Map.of("blue", Set.of(ROUTED)),
+            null);
     rig.publish(client);
   }
 

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.weft.linux.ip.MacAddress;
 import io.weft.linux.nftables.TableChange;
 import io.weft.node.dns.DnsRig.Sandbox;
+import io.weft.node.dns.socket.DnsLoop;
+import io.weft.node.dns.state.DnsState;
 import io.weft.testing.Programs;
 import io.weft.vxlan.attach.PortWiring;
 import java.io.IOException;

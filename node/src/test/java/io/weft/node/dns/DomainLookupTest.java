@@ -9,6 +9,8 @@ import io.weft.linux.ip.MacAddress;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.linux.nftables.LinuxNftables;
 import io.weft.linux.nftables.Table;
+import io.weft.node.dns.socket.EngineGuard;
+import io.weft.node.dns.state.DnsState;
 import io.weft.overlay.dns.Attachment;
 import io.weft.overlay.dns.EgressRules;
 import io.weft.overlay.dns.EngineSandbox;

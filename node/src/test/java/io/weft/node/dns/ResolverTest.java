@@ -3,6 +3,11 @@ package io.weft.node.dns;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.weft.linux.netns.NetworkNamespace;
+import io.weft.node.dns.pipeline.DnsStats;
+import io.weft.node.dns.socket.DnsLoop;
+import io.weft.node.dns.socket.Resolver;
+import io.weft.node.dns.state.DnsState;
+import io.weft.node.dns.state.Scopes;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;

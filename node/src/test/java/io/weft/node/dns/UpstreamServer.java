@@ -1,6 +1,7 @@
 package io.weft.node.dns;
 
 import io.weft.linux.netns.NetworkNamespace;
+import io.weft.node.dns.wire.Query;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

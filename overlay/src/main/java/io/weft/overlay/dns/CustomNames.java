@@ -21,12 +21,14 @@ public final class CustomNames {
   record Node(List<ZoneRecord> records, String suffix) {}
 
   private final String domain;
+  private final List<DnsRecordSet> sets;
   private final Map<String, Node> nodes = new TreeMap<>();
   private final Map<String, List<IpPort>> zones = new TreeMap<>();
   private final Set<String> parents = new TreeSet<>();
 
   public CustomNames(String network, List<DnsRecordSet> sets) {
     domain = network + "." + Zone.DOMAIN;
+    this.sets = sets;
     sets.forEach(this::add);
     new TreeMap<>(nodes)
         .forEach(
@@ -46,6 +48,11 @@ public final class CustomNames {
   public static @Nullable CustomNames of(RegistryView registry, String network) {
     List<DnsRecordSet> sets = registry.dnsRecords(network);
     return sets.isEmpty() ? null : new CustomNames(network, sets);
+  }
+
+  /** The record sets that this indexes. */
+  public List<DnsRecordSet> sets() {
+    return sets;
   }
 
   private void add(DnsRecordSet set) {

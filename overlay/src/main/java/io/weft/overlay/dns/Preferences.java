@@ -7,6 +7,7 @@ import io.weft.security.identity.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What decides a lookup besides the endpoints themselves.
@@ -16,13 +17,15 @@ import java.util.Set;
  * @param region the hosts whose endpoints are preferred
  * @param custom by network name, for the networks that have any
  * @param routes the subnets that are advertised into each network, by its name
+ * @param self the host whose clients the zone serves; null if no endpoint is local
  */
 public record Preferences(
     Map<String, Service> services,
     Map<String, List<EndpointRecord>> tasks,
     Set<NodeId> region,
     Map<String, CustomNames> custom,
-    Map<String, Set<IpPrefix>> routes) {
+    Map<String, Set<IpPrefix>> routes,
+    @Nullable NodeId self) {
   public static final Preferences NONE =
-      new Preferences(Map.of(), Map.of(), Set.of(), Map.of(), Map.of());
+      new Preferences(Map.of(), Map.of(), Set.of(), Map.of(), Map.of(), null);
 }

@@ -1,5 +1,6 @@
 package io.weft.overlay.dns;
 
+import com.google.protobuf.ByteString;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.List;
@@ -26,6 +27,9 @@ public sealed interface ZoneRecord {
   /** A TXT record of any length. */
   record Txt(String text) implements ZoneRecord {}
 
+  /** A record of any other type, whose data is in wire format without compressed names. */
+  record Raw(int code, ByteString data) implements ZoneRecord {}
+
   default QueryType type() {
     return switch (this) {
       case Address(InetAddress ip) -> ip instanceof Inet4Address ? QueryType.A : QueryType.AAAA;
@@ -33,6 +37,7 @@ public sealed interface ZoneRecord {
       case Srv _ -> QueryType.SRV;
       case Cname _ -> QueryType.CNAME;
       case Txt _ -> QueryType.TXT;
+      case Raw raw -> QueryType.of(raw.code());
     };
   }
 }

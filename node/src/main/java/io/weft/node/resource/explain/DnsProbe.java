@@ -6,7 +6,7 @@ import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.handler.codec.dns.DnsResponseCode;
 import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.internal.StepView;
-import io.weft.node.dns.Answer;
+import io.weft.node.dns.wire.Answer;
 import io.weft.overlay.input.Nearest;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -11,7 +11,7 @@ import io.weft.node.api.internal.FlowView;
 import io.weft.node.api.internal.FlowsView;
 import io.weft.node.api.internal.WorkloadFlowsView;
 import io.weft.node.control.CoreClient;
-import io.weft.node.dns.LookupListener;
+import io.weft.node.dns.rules.LookupListener;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.query.EndpointQueries;
 import io.weft.overlay.agent.query.PolicyQueries;

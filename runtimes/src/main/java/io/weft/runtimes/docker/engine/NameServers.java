@@ -1,7 +1,7 @@
 package io.weft.runtimes.docker.engine;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.weft.node.dns.ResolvConf;
+import io.weft.node.dns.state.ResolvConf;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;

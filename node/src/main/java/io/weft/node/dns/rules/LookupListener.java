@@ -1,0 +1,33 @@
+package io.weft.node.dns.rules;
+
+import java.net.InetAddress;
+import java.util.List;
+
+/** Observes the lookups of outside names, with or without a policy. */
+@FunctionalInterface
+public interface LookupListener {
+  /**
+   * Called before the client gets a refusal, or a successful response of any type. It runs on the
+   * DNS event loop or the flow reader, so it must not block.
+   *
+   * @param endpointIds the endpoints in the client's namespace
+   * @param name printable and lower-case, without a trailing dot; the start of any CNAME chain
+   * @param addresses empty if the policy refused the name, or the response has none
+   */
+  void onLookup(
+      List<String> endpointIds,
+      String name,
+      List<InetAddress> addresses,
+      int ttlSeconds,
+      boolean refused);
+
+  /** Called instead of {@link #onLookup} if the name does not exist or its servers failed. */
+  default void onUnresolved(List<String> endpointIds, String name) {}
+
+  /**
+   * Reports addresses that a client has without having looked their name up, such as those of an
+   * added host. Any thread may call it.
+   */
+  default void onAddresses(
+      List<String> endpointIds, String name, List<InetAddress> addresses, int ttlSeconds) {}
+}

@@ -1,0 +1,96 @@
+package io.weft.node.dns.socket;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.weft.linux.netns.NetworkNamespace;
+import io.weft.node.dns.rules.Permits;
+import java.security.SecureRandom;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** The event loop and the socket limits that all resolvers of a host share. */
+public final class DnsLoop implements AutoCloseable {
+  public static final int MAX_FORWARDS = 256;
+  public static final int MAX_CONNECTIONS = 32;
+
+  /** A host's limits are this multiple of a namespace's. */
+  private static final int HOST_FACTOR = 8;
+
+  private final NetworkNamespace host;
+  private final boolean standby;
+  private final Permits permits;
+  private final SecureRandom random = new SecureRandom();
+  private final EventLoop loop =
+      new MultiThreadIoEventLoopGroup(
+              1, new DefaultThreadFactory("weft-dns", true), NioIoHandler.newFactory())
+          .next();
+  private final Semaphore forwards = new Semaphore(HOST_FACTOR * MAX_FORWARDS);
+  private final Semaphore connections = new Semaphore(HOST_FACTOR * MAX_CONNECTIONS);
+
+  public DnsLoop(NetworkNamespace host, boolean standby, Permits permits) {
+    this.permits = permits;
+    this.standby = standby;
+    this.host = host;
+    loop.submit(host::enterForGood).syncUninterruptibly();
+  }
+
+  /** Whether its resolvers stand in for those of an agent in another process. */
+  public boolean isStandby() {
+    return standby;
+  }
+
+  public int nextQueryId() {
+    return random.nextInt();
+  }
+
+  public Permits permits() {
+    return permits;
+  }
+
+  public EventLoop eventLoop() {
+    return loop;
+  }
+
+  public Quota forwardQuota() {
+    return new Quota(new Semaphore(MAX_FORWARDS), forwards);
+  }
+
+  Quota connectionQuota() {
+    return new Quota(new Semaphore(MAX_CONNECTIONS), connections);
+  }
+
+  /**
+   * Creates a socket in another namespace; call it on the event loop. {@link NetworkNamespace#call}
+   * would start a thread for every forwarded query.
+   */
+  Channel openIn(NetworkNamespace namespace, Supplier<Channel> factory) {
+    namespace.enterForGood();
+    try {
+      return factory.get();
+    } finally {
+      host.enterForGood();
+    }
+  }
+
+  /**
+   * Waits until the event loop has polled its selector again. Only then does Java release the
+   * socket of a closed channel, although Netty reports the close earlier.
+   */
+  @SuppressWarnings("FutureReturnValueIgnored") // both futures are awaited
+  void awaitSelect() {
+    // A timer that the loop sets itself fires in its next iteration, which starts with a select.
+    loop.submit(() -> loop.schedule(() -> {}, 0, TimeUnit.NANOSECONDS))
+        .syncUninterruptibly()
+        .getNow()
+        .awaitUninterruptibly();
+  }
+
+  @Override
+  public void close() {
+    loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+  }
+}

@@ -1,0 +1,130 @@
+package io.weft.node.dns.socket;
+
+import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.nftables.LinuxNftables;
+import io.weft.linux.nftables.RuleWriter;
+import io.weft.linux.nftables.Ruleset;
+import io.weft.linux.nftables.Table;
+import io.weft.linux.nftables.TableChange;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.KernelIds;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+
+/**
+ * Redirects queries to a resolver that leaves port 53 free for other programs. The kernel removes
+ * the table when the agent dies, and in a Docker container Docker's own DNAT rule applies again.
+ *
+ * <p>A NAT binding outlives its rule, so a client that keeps its socket, as nginx does, would stay
+ * pinned to the previous resolver. Redirected flows are therefore tracked in a separate conntrack
+ * zone, numbered after the target port, whose entries stop matching as soon as the table is gone.
+ */
+public final class QueryRedirect {
+  /** Queries from this source reach Docker's resolver. */
+  public static final InetSocketAddress BYPASS =
+      new InetSocketAddress(InetAddress.ofLiteral("127.0.0.12"), 0);
+
+  /** Queries from this source skip a standby resolver. */
+  public static final InetSocketAddress STANDBY_BYPASS =
+      new InetSocketAddress(InetAddress.ofLiteral("127.0.0.14"), 0);
+
+  private static final String ZONE_CHAIN = "set-zone";
+  private static final String NAT_CHAIN = "to-weft";
+  private static final int BEFORE_CONNTRACK = -300;
+  private static final int BEFORE_DOCKER_DNAT = -110;
+  private static final int TCP = 6;
+  private static final int UDP = 17;
+
+  private QueryRedirect() {}
+
+  /** Installs the table in the calling thread's namespace. */
+  static LinuxNftables install(InetSocketAddress udp, InetSocketAddress tcp) {
+    return create("weft-dns-", 0, udp, tcp, true);
+  }
+
+  /** Redirects queries to a standby resolver, which takes precedence over any agent's. */
+  static LinuxNftables installStandby(InetSocketAddress udp, InetSocketAddress tcp) {
+    return create("weft-dns-standby-", -1, udp, tcp, true);
+  }
+
+  /** Keeps translating a resolver's responses after its main table is gone. */
+  static LinuxNftables installDrain(InetSocketAddress udp, InetSocketAddress tcp) {
+    return create("weft-dns-drain-", -1, udp, tcp, false);
+  }
+
+  /**
+   * Redirects the queries for an exposed address; the table weft-access filters their sources. The
+   * port is fixed, so the zone can be too. It hides the entry that the network's bridge made for
+   * the flow.
+   */
+  static LinuxNftables installOnHost(String link, InetSocketAddress server) {
+    InetSocketAddress queried =
+        new InetSocketAddress(server.getAddress(), Resolver.ADDRESS.getPort());
+    return LinuxNftables.writeOwned(
+        Table.inet("weft-dns-" + link),
+        table -> {
+          for (int hook : List.of(TableChange.OUTPUT, TableChange.PREROUTING)) {
+            String zone = ZONE_CHAIN + "-" + hook;
+            String nat = NAT_CHAIN + "-" + hook;
+            table.chain(zone, hook, BEFORE_CONNTRACK);
+            table.natChain(nat, hook, KernelIds.CHAIN_DNS_DNAT);
+            for (int protocol : List.of(UDP, TCP)) {
+              if (hook == TableChange.OUTPUT) {
+                sentFrom(table.rule(zone), protocol, server)
+                    .setConntrackZone(KernelIds.ZONE_DNS)
+                    .accept();
+              } else {
+                // With br_netfilter, a container's -p 53 would take the query on the bridge.
+                table.rule(zone).inByName(DeviceNames.BRIDGE).protocol(protocol).accept();
+                sentTo(table.rule(nat).inByName(DeviceNames.BRIDGE), protocol, queried)
+                    .dnatToPort(queried.getPort());
+              }
+              sentTo(table.rule(zone), protocol, queried)
+                  .setConntrackZone(KernelIds.ZONE_DNS)
+                  .accept();
+              sentTo(table.rule(nat), protocol, queried).dnatToPort(server.getPort());
+            }
+          }
+        });
+  }
+
+  private static LinuxNftables create(
+      String prefix, int priority, InetSocketAddress udp, InetSocketAddress tcp, boolean queries) {
+    // The port makes the name unique while a previous resolver is still closing.
+    return LinuxNftables.writeOwned(
+        Table.inet(prefix + udp.getPort()),
+        table -> {
+          table.chain(ZONE_CHAIN, TableChange.OUTPUT, BEFORE_CONNTRACK + priority);
+          table.natChain(NAT_CHAIN, TableChange.OUTPUT, BEFORE_DOCKER_DNAT + priority);
+          for (var source : priority < 0 ? List.of(BYPASS, STANDBY_BYPASS) : List.of(BYPASS)) {
+            table.rule(ZONE_CHAIN).from(IpPrefix.host(source.getAddress())).accept();
+            table.rule(NAT_CHAIN).from(IpPrefix.host(source.getAddress())).accept();
+          }
+          if (queries) {
+            redirectQueries(table, UDP, udp);
+            redirectQueries(table, TCP, tcp);
+          }
+          trackResponses(table, UDP, udp);
+          trackResponses(table, TCP, tcp);
+        });
+  }
+
+  private static void redirectQueries(Ruleset table, int protocol, InetSocketAddress to) {
+    int port = to.getPort();
+    sentTo(table.rule(ZONE_CHAIN), protocol, Resolver.ADDRESS).setConntrackZone(port).accept();
+    sentTo(table.rule(NAT_CHAIN), protocol, Resolver.ADDRESS).nat().to(to.getAddress(), port);
+  }
+
+  private static void trackResponses(Ruleset table, int protocol, InetSocketAddress from) {
+    sentFrom(table.rule(ZONE_CHAIN), protocol, from).setConntrackZone(from.getPort()).accept();
+  }
+
+  private static RuleWriter sentFrom(RuleWriter rule, int protocol, InetSocketAddress from) {
+    return rule.from(IpPrefix.host(from.getAddress())).protocol(protocol).fromPort(from.getPort());
+  }
+
+  private static RuleWriter sentTo(RuleWriter rule, int protocol, InetSocketAddress to) {
+    return rule.to(to.getAddress()).protocol(protocol).toPorts(to.getPort(), to.getPort());
+  }
+}

@@ -1,0 +1,274 @@
+package io.weft.node.dns.socket;
+
+import io.netty.bootstrap.AbstractBootstrap;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.FixedRecvByteBufAllocator;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.socket.nio.NioDatagramChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.netlink.NetlinkException;
+import io.weft.linux.netns.NetworkNamespace;
+import io.weft.linux.nftables.LinuxNftables;
+import io.weft.node.dns.pipeline.DnsStats;
+import io.weft.node.dns.pipeline.Responder;
+import io.weft.node.dns.state.DnsState;
+import io.weft.node.dns.wire.Query;
+import io.weft.vxlan.kernel.Kernel;
+import io.weft.vxlan.kernel.LinkState;
+import io.weft.vxlan.kernel.LinuxKernel;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.NetworkChannel;
+import java.nio.channels.ServerSocketChannel;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/** The listening sockets in one namespace. They keep the namespace alive until closed. */
+public final class Resolver implements AutoCloseable {
+  public static final InetSocketAddress ADDRESS =
+      new InetSocketAddress(InetAddress.ofLiteral("127.0.0.11"), 53);
+
+  private static final int DATAGRAMS_PER_READ = 16;
+
+  private final DnsLoop loop;
+  private final NetworkNamespace namespace;
+  private final ChannelGroup channels;
+  private final Responder responder;
+  private @Nullable LinuxNftables redirect;
+  private @Nullable LinuxNftables responses;
+  private @Nullable LinuxNftables guard;
+  private volatile @Nullable Interception interception;
+
+  /** The state of Docker's resolver in the namespace. */
+  public enum Engine {
+    ABSENT,
+    OPEN,
+    GUARDED
+  }
+
+  /**
+   * Starts serving. Takes ownership of {@code namespace}, even on failure.
+   *
+   * @param exposed null in an endpoint's namespace
+   */
+  public Resolver(
+      DnsLoop loop,
+      DnsStats stats,
+      NetworkNamespace namespace,
+      DnsState.@Nullable Exposed exposed,
+      Engine engine,
+      Supplier<Responder.Scope> scope) {
+    this.loop = loop;
+    this.namespace = namespace;
+    channels = new DefaultChannelGroup(loop.eventLoop(), true);
+    responder =
+        new Responder(loop, new Forwarder(loop, channels, namespace), stats, scope, this::permit);
+    try {
+      redirect =
+          namespace
+              .visit(
+                  () -> exposed == null ? serveEndpoint(engine) : Optional.of(serveHost(exposed)))
+              .orElse(null);
+      if (engine == Engine.OPEN) {
+        liftGuard();
+      }
+    } catch (RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  private LinuxNftables serveHost(DnsState.Exposed exposed) {
+    InetSocketAddress local = new InetSocketAddress(exposed.address(), exposed.port());
+    return QueryRedirect.installOnHost(exposed.link(), listen(local).udp());
+  }
+
+  /**
+   * Listens on ephemeral ports and redirects queries there. As in Docker, this leaves port 53 free
+   * for a DNS server in the container.
+   */
+  private Optional<LinuxNftables> serveEndpoint(Engine engine) {
+    boolean guarded = engine == Engine.GUARDED;
+    if (guarded && !loop.isStandby()) {
+      guard = EngineGuard.install();
+    }
+    Bound bound =
+        listen(new InetSocketAddress(guarded ? EngineGuard.LISTENER : ADDRESS.getAddress(), 0));
+    if (loop.isStandby()) {
+      responses = QueryRedirect.installDrain(bound.udp(), bound.tcp());
+      return Optional.of(QueryRedirect.installStandby(bound.udp(), bound.tcp()));
+    }
+    try {
+      return Optional.of(QueryRedirect.install(bound.udp(), bound.tcp()));
+    } catch (LibcException | NetlinkException e) {
+      if (engine != Engine.ABSENT) {
+        throw e;
+      }
+      // Outside Docker, names also work on a kernel without owned tables or NAT.
+      LoggerFactory.getLogger(Resolver.class)
+          .warn("event=dns-on-port-53 cause=\"{}\"", e.getMessage());
+      var _ = listen(ADDRESS);
+      return Optional.empty();
+    }
+  }
+
+  private record Bound(InetSocketAddress udp, InetSocketAddress tcp, List<Channel> sockets) {}
+
+  /**
+   * Binds the sockets without waiting for the event loop, since the kernel queues the queries
+   * meanwhile.
+   */
+  private Bound listen(InetSocketAddress local) {
+    boolean dualStack = local.getAddress().isAnyLocalAddress();
+    NioDatagramChannel udp =
+        new NioDatagramChannel(
+            bind(
+                () ->
+                    dualStack
+                        ? DatagramChannel.open()
+                        : DatagramChannel.open(StandardProtocolFamily.INET),
+                local));
+    udp.config()
+        .setRecvByteBufAllocator(
+            new FixedRecvByteBufAllocator(Query.MAX_BYTES).maxMessagesPerRead(DATAGRAMS_PER_READ));
+    register(new Bootstrap().handler(new UdpHandler(responder)), udp);
+    NioServerSocketChannel tcp =
+        new NioServerSocketChannel(
+            bind(
+                () ->
+                    dualStack
+                        ? ServerSocketChannel.open()
+                        : ServerSocketChannel.open(StandardProtocolFamily.INET),
+                local));
+    register(
+        new ServerBootstrap()
+            .childHandler(TcpHandler.initializer(responder, loop.connectionQuota(), channels)),
+        tcp);
+    return new Bound(udp.localAddress(), tcp.localAddress(), List.of(udp, tcp));
+  }
+
+  private <C extends Channel> void register(AbstractBootstrap<?, C> bootstrap, C channel) {
+    ChannelFactory<C> factory = () -> channel;
+    var _ = bootstrap.group(loop.eventLoop()).channelFactory(factory).register();
+    channels.add(channel);
+  }
+
+  private static <S extends NetworkChannel> S bind(Callable<S> open, InetSocketAddress local) {
+    try {
+      S socket = open.call();
+      try {
+        socket.bind(local);
+        return socket;
+      } catch (IOException e) {
+        socket.close();
+        throw e;
+      }
+    } catch (Exception e) {
+      throw new IllegalStateException(
+          "cannot listen on "
+              + local.getHostString()
+              + " ("
+              + e.getMessage()
+              + (local.getPort() == 0
+                  ? "); check that lo is up in the namespace"
+                  : "); check that port " + local.getPort() + " is free"),
+          e);
+    }
+  }
+
+  void update(Supplier<Responder.Scope> scope) {
+    responder.update(scope);
+  }
+
+  /** Also answers the queries for outside servers that the plan selects. */
+  void intercept(Interception.Plan plan) {
+    Interception current = interception;
+    if (current != null) {
+      current.apply(plan);
+      return;
+    }
+    Bound bound = namespace.visit(() -> listen(new InetSocketAddress(0)));
+    current =
+        new Interception(namespace, bound.udp().getPort(), bound.tcp().getPort(), loop.isStandby());
+    try {
+      current.apply(plan);
+      interception = current;
+    } catch (RuntimeException e) {
+      bound.sockets().forEach(socket -> socket.close().awaitUninterruptibly());
+      current.close();
+      throw e;
+    }
+  }
+
+  void stopIntercepting() {
+    Interception current = interception;
+    if (current != null) {
+      current.drain();
+    }
+  }
+
+  private CompletableFuture<Void> permit(
+      List<String> endpointIds, String name, List<InetAddress> addresses, int ttlSeconds) {
+    CompletableFuture<Void> permit =
+        loop.permits().permit(endpointIds, name, addresses, ttlSeconds);
+    Interception current = interception;
+    return current == null
+        ? permit
+        : CompletableFuture.allOf(permit, current.exempt(name, addresses));
+  }
+
+  List<LinkState> links() {
+    try (Kernel kernel = LinuxKernel.open(namespace)) {
+      return List.copyOf(kernel.links());
+    }
+  }
+
+  /** Lets the container reach Docker's resolver once this one is closed. */
+  void liftGuard() {
+    if (redirect != null && !loop.isStandby()) {
+      EngineGuard.lift(redirect);
+    }
+  }
+
+  /** Stops redirecting queries. A standby still responds to those that it has received. */
+  void drain() {
+    if (redirect != null) {
+      redirect.close();
+    }
+  }
+
+  /**
+   * Frees the ports before it returns. May block for an RCU grace period while the kernel removes
+   * the table.
+   */
+  @Override
+  public void close() {
+    // A client sees the end of its connection only while the table translates it.
+    channels.close(channel -> channel.parent() != null).awaitUninterruptibly();
+    drain();
+    if (responses != null) {
+      responses.close();
+    }
+    if (guard != null) {
+      guard.close();
+    }
+    channels.close().awaitUninterruptibly();
+    Optional.ofNullable(interception).ifPresent(Interception::close);
+    // On the event loop, which may be using the descriptor.
+    loop.eventLoop().submit(namespace::close).awaitUninterruptibly();
+    loop.awaitSelect();
+  }
+}

@@ -1,0 +1,68 @@
+package io.weft.node.dns.socket;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import io.netty.handler.codec.LengthFieldPrepender;
+import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.weft.node.dns.pipeline.Responder;
+import io.weft.node.dns.wire.Query;
+
+/** Serves DNS over one TCP connection, with pipelining (RFC 7766). */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel.
+final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
+  private static final int LENGTH_BYTES = 2;
+  private static final int IDLE_SECONDS = 15;
+
+  private final Responder responder;
+
+  private TcpHandler(Responder responder) {
+    this.responder = responder;
+  }
+
+  /** Sets up accepted connections, and closes those beyond the quota. */
+  static ChannelHandler initializer(Responder responder, Quota quota, ChannelGroup channels) {
+    return new ChannelInitializer<Channel>() {
+      @Override
+      protected void initChannel(Channel channel) {
+        if (!quota.tryAcquire()) {
+          channel.close();
+          return;
+        }
+        channel.closeFuture().addListener(_ -> quota.release());
+        addFraming(channel, Query.MAX_BYTES);
+        // Behind the framing, so that a trickle of bytes does not reset the timeout.
+        channel.pipeline().addLast(new ReadTimeoutHandler(IDLE_SECONDS), new TcpHandler(responder));
+        channels.add(channel);
+      }
+    };
+  }
+
+  static void addFraming(Channel channel, int maxBytes) {
+    channel
+        .pipeline()
+        .addLast(
+            new LengthFieldBasedFrameDecoder(
+                maxBytes + LENGTH_BYTES, 0, LENGTH_BYTES, 0, LENGTH_BYTES),
+            new LengthFieldPrepender(LENGTH_BYTES));
+  }
+
+  @Override
+  protected void channelRead0(ChannelHandlerContext context, ByteBuf message) {
+    if (context.channel().isWritable()) {
+      responder.respond(message, true, response -> context.writeAndFlush(response));
+    } else {
+      context.close(); // The client is not reading its responses.
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    context.close();
+  }
+}
