@@ -8,6 +8,7 @@ import static io.weft.lab.acceptance.DockerChecks.serve;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
+import io.weft.testing.Programs;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.TestInstance;
 class DockerEngineTest {
   private static final String DEFAULT = "--default-network-opt=bridge=com.docker.network.";
   private static final String NETWORKS = "docker network ls -f driver=weft --format '{{.Name}}'";
+  private static final String SANDBOX_LINKS = "/run/docker/plugins/weft.sock.netns";
+  private static final String DIG = " dig +short @127.0.0.11 ";
   private static final String SPEC = "/etc/docker/plugins/weft.json";
 
   private DockerHosts hosts;
@@ -202,6 +205,91 @@ class DockerEngineTest {
 
     removeContainers();
     restartDocker();
+  }
+
+  /** As Ubuntu's snap has it: a mount namespace that outlives the engine, with its daemon.json. */
+  private void createEngineMounts() {
+    host.sh("mkdir -p /run/snap.docker/config; rm -f /run/snap.docker/ready");
+    host.spawn(
+        "mounts",
+        """
+        unshare -m --propagation slave sh -ec 'cd /run/snap.docker; mount -t tmpfs config config
+          echo "$0" >config/daemon.json; touch ready; exec sleep infinity' \\
+          '{"dns": ["192.0.2.254"], "live-restore": true}'
+        """);
+    eventually(() -> host.sh("test -e /run/snap.docker/ready"));
+  }
+
+  private void startConfinedDocker() {
+    host.spawn(
+        "dockerd",
+        """
+        nsenter -m -t $(</run/spawned-mounts.pid) dockerd --exec-opt native.cgroupdriver=cgroupfs \\
+          --cgroup-parent $(</run/cgroup-parent) --exec-root /var/run/snap.docker \\
+          --pidfile /run/snap.docker/docker.pid --config-file /run/snap.docker/config/daemon.json
+        """);
+    eventually(() -> host.sh("docker info"));
+  }
+
+  private String enter(String container) {
+    return "nsenter -n -t " + host.sh("docker inspect -f '{{.State.Pid}}' " + container);
+  }
+
+  /** Only Weft's resolver knows the first name, and only the engine's {@code dns} the second. */
+  private void assertResolves(String container) {
+    awaitOutput(host, fetch(container, "inner.blue.weft"), "inner");
+    awaitOutput(host, enter(container) + DIG + "a.example.test", "203.0.113.9");
+  }
+
+  @Test
+  void anEngineInItsOwnMountNamespaceWorks() {
+    Programs.require("dnsmasq", "dig");
+    hosts
+        .router()
+        .spawn("dns", "dnsmasq -k -C /dev/null -R -u root --address=/example.test/203.0.113.9");
+    host.sh("docker run --rm --network blue busybox true");
+    assertThat(host.path(SANDBOX_LINKS)).as("with an ordinary engine").doesNotExist();
+    host.stopDocker();
+    createEngineMounts();
+    startConfinedDocker();
+    try {
+      serve(host, "inner", "--network blue");
+      String inner = enter("inner");
+      assertResolves("inner");
+      awaitOutput(host, inner + " ip -o -4 address show scope global | wc -l", "1");
+
+      host.sh(
+          "echo '{name: job, select: {app: job}, egress: [{domain: [a.example.test]}]}' | weft policy apply --network blue -");
+      serve(host, "job", "--network blue -l app=job");
+      awaitOutput(host, enter("job") + DIG + "a.example.test", "203.0.113.9");
+      assertThat(host.sh(enter("job") + DIG + "b.example.test")).isEmpty();
+      host.sh("docker rm -f job; weft policy rm --network blue job");
+
+      String address = DockerChecks.address(host, "inner");
+      host.stopDocker();
+      host.killAgent();
+      host.startAgent();
+      awaitOutput(host, inner + DIG + "inner.blue.weft", address);
+      startConfinedDocker();
+      serve(host, "second", "--network blue");
+      assertResolves("inner");
+      assertResolves("second");
+      assertThat(DockerChecks.address(host, "inner")).isEqualTo(address);
+      eventually(() -> assertThat(warnings()).doesNotContain("docker-", "dns-"));
+
+      host.stopAgent();
+      host.spawn("agent", "unshare --pid --mount-proc --kill-child weft agent");
+      eventually(() -> host.sh("weft status | grep 'PID namespace'"));
+    } finally {
+      host.killAgent();
+      eventually(() -> host.sh("! curl -s --unix-socket /run/weft/weft.sock localhost/v1/status"));
+      host.startAgent();
+      host.sh("docker rm -f $(docker ps -aq)");
+      hosts.router().kill("dns");
+      restartDocker();
+      host.kill("mounts");
+      host.sh("rm -rf " + SANDBOX_LINKS);
+    }
   }
 
   @Test

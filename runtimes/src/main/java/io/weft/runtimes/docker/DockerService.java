@@ -84,7 +84,7 @@ public final class DockerService implements AutoCloseable {
   private DockerService(
       WeftConfig.Docker config, Path stateFile, ControlPlane control, DnsService dns) {
     this.control = control;
-    engine = new Engine(config.socket());
+    engine = new Engine(config.socket(), config.pluginSocket());
     bindings = new Bindings(stateFile);
     claims = new ClaimTracker(control, engine, bindings);
     Releases releases = new Releases(control, engine, claims);
@@ -102,7 +102,7 @@ public final class DockerService implements AutoCloseable {
             new ReturningContainers(control, engine, claims, () -> events != null));
     hostsFiles = new HostsFiles(control, engine, descriptions);
     names = new ContainerNames(engine, dns::describe, dns::addHosts);
-    sandboxes = new Sandboxes(control, descriptions, names, dns);
+    sandboxes = new Sandboxes(control, descriptions, names, engine.sandboxPaths(), dns);
     containers = new ContainerController(control, engine, bindings, descriptions, sandboxes);
     health = new ContainerHealth(control, engine);
     gateway =
@@ -245,6 +245,7 @@ public final class DockerService implements AutoCloseable {
           if (System.nanoTime() - namesCheckedNanos
               > TimeUnit.MILLISECONDS.toNanos(RESYNC_MILLIS)) {
             names.reconcile();
+            engine.sandboxPaths().prune();
             namesCheckedNanos = System.nanoTime();
           }
           lastFailure = "";

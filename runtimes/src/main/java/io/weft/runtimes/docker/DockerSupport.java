@@ -98,7 +98,7 @@ public final class DockerSupport implements RuntimeAdapter {
 
   @Override
   public boolean lacks(WeftConfig settings, String network) {
-    Engine engine = new Engine(settings.docker().socket());
+    Engine engine = new Engine(settings.docker().socket(), settings.docker().pluginSocket());
     try {
       return isEnabled(settings)
           && engine.mayBeRunning()
@@ -111,7 +111,7 @@ public final class DockerSupport implements RuntimeAdapter {
 
   @Override
   public Map<String, EngineSandbox> sandboxes(WeftConfig settings) {
-    Engine engine = new Engine(settings.docker().socket());
+    Engine engine = new Engine(settings.docker().socket(), settings.docker().pluginSocket());
     try {
       return isEnabled(settings) && engine.mayBeRunning() ? ContainerNames.read(engine) : Map.of();
     } catch (IOException | ApiException _) {
@@ -165,7 +165,10 @@ public final class DockerSupport implements RuntimeAdapter {
   public void hostDown(WeftConfig settings, HostFiles files, Consumer<String> notes) {
     if (isEnabled(settings)) {
       WeftConfig.Docker config = settings.docker();
-      new EngineCleanup(config, new Engine(config.socket()), new Bindings(files.dockerState()))
+      new EngineCleanup(
+              config,
+              new Engine(config.socket(), config.pluginSocket()),
+              new Bindings(files.dockerState()))
           .run(notes);
     }
   }

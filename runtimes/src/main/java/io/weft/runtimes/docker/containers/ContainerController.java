@@ -19,6 +19,7 @@ import io.weft.runtimes.docker.agent.ControlPlane;
 import io.weft.runtimes.docker.engine.Engine;
 import io.weft.runtimes.docker.engine.EngineNetwork;
 import io.weft.runtimes.docker.engine.Pool;
+import io.weft.runtimes.docker.engine.SandboxPaths;
 import io.weft.runtimes.docker.networks.Bindings;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -60,6 +61,7 @@ public final class ContainerController {
    */
   private final Map<Owner, Source> published = new HashMap<>();
 
+  private volatile boolean sandboxesHidden;
   private long policyRevision;
   private Set<ServiceSpec> specs = Set.of();
 
@@ -134,7 +136,17 @@ public final class ContainerController {
       }
     }
     unlisted.overdue(missing).forEach(owner -> control.release(owner, true));
+    sandboxesHidden = areHidden(local);
     return settled && missing.isEmpty();
+  }
+
+  /** Whether the agent sees neither its containers' namespaces nor dockerd, which leads to them. */
+  private boolean areHidden(List<LocalEndpoint> local) {
+    List<String> paths =
+        local.stream().filter(e -> e.stage() == Stage.JOINED).map(LocalEndpoint::netns).toList();
+    return !paths.isEmpty()
+        && paths.stream().noneMatch(SandboxPaths::isNamespace)
+        && !engine.isVisible();
   }
 
   /** The engine's endpoints on the networks where this host has addresses. */
@@ -170,8 +182,15 @@ public final class ContainerController {
     }
   }
 
-  /** Reports the first endpoint failure, if any. Thread-safe. */
+  /** Reports a hidden engine, and the first endpoint failure. Thread-safe. */
   public void problems(Consumer<Problem> report) {
+    if (sandboxesHidden) {
+      report.accept(
+          Problem.warn(
+              "docker-engine-hidden",
+              "the agent sees neither dockerd's process nor its containers' network namespaces, so containers get no Weft names",
+              "run the agent in dockerd's PID namespace (in a container: --pid host), with CAP_SYS_PTRACE"));
+    }
     failing.values().stream()
         .sorted()
         .findFirst()

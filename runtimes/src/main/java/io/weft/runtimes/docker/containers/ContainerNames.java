@@ -1,6 +1,7 @@
 package io.weft.runtimes.docker.containers;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.node.api.ApiException;
 import io.weft.overlay.dns.EngineSandbox;
 import io.weft.overlay.endpoint.LocalEndpoint;
@@ -75,9 +76,19 @@ public final class ContainerNames implements AutoCloseable {
     List<EngineNetwork> networks = engine.networks();
     List<NamedContainer> all = new ArrayList<>();
     for (JsonNode summary : engine.running()) {
-      all.add(NamedContainer.of(engine.inspect(summary.path("Id").asText()), networks));
+      all.add(NamedContainer.of(inspect(engine, summary.path("Id").asText()), networks));
     }
     return NamedContainer.sandboxes(all, engine.nameServers());
+  }
+
+  /** Inspects a container, and replaces its sandbox's key with the path that its endpoints have. */
+  private static JsonNode inspect(Engine engine, String id) throws IOException {
+    JsonNode details = engine.inspect(id);
+    if (details.path("NetworkSettings") instanceof ObjectNode settings) {
+      String key = settings.path("SandboxKey").asText();
+      settings.put("SandboxKey", engine.sandboxPaths().of(key, details.at("/State/Pid").asLong()));
+    }
+    return details;
   }
 
   /** Reads all containers again. Call it after subscribing to events. */
@@ -168,7 +179,7 @@ public final class ContainerNames implements AutoCloseable {
   private void inspectUntilCurrent(String id) {
     try {
       while (takeStale(id)) {
-        JsonNode details = engine.inspect(id);
+        JsonNode details = inspect(engine, id);
         NamedContainer container = parse(details);
         store(id, container);
         if (!container.endpoints().isEmpty()) {

@@ -42,7 +42,7 @@ public record ReturningContainers(
     if (candidates.isEmpty()) {
       return List.of();
     }
-    StartOrder order = new StartOrder();
+    StartOrder order = new StartOrder(engine);
     candidates.removeIf(c -> order.covers(c.container()) && !order.isMounted(c.container()));
     if (booted) {
       candidates = connecting(candidates, order, pending);

@@ -17,13 +17,12 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.runtimes.docker.agent.ControlPlane;
+import io.weft.runtimes.docker.engine.SandboxPaths;
 import io.weft.vxlan.attach.EndpointInterface;
 import io.weft.vxlan.attach.RouteLimit;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -52,17 +51,28 @@ public final class Sandboxes implements AutoCloseable {
   private final ControlPlane control;
   private final Containers containers;
   private final ContainerNames names;
+  private final SandboxPaths paths;
   private final DnsService dns;
   private final Kernel kernel = LinuxKernel.open();
   private final boolean filtersInside = !KernelSupport.probe().hostSide();
   private final Set<Owner> watched = ConcurrentHashMap.newKeySet();
 
   public Sandboxes(
-      ControlPlane control, Containers containers, ContainerNames names, DnsService dns) {
+      ControlPlane control,
+      Containers containers,
+      ContainerNames names,
+      SandboxPaths paths,
+      DnsService dns) {
+    this.paths = paths;
     this.names = names;
     this.control = control;
     this.containers = containers;
     this.dns = dns;
+  }
+
+  /** The path by which the agent reaches the sandbox with this key. */
+  public String pathOf(String key) {
+    return paths.of(key);
   }
 
   /**
@@ -108,7 +118,7 @@ public final class Sandboxes implements AutoCloseable {
       BooleanSupplier attempt =
           () -> {
             boolean routed =
-                isNamespace(endpoint.netns())
+                SandboxPaths.isNamespace(endpoint.netns())
                     && EndpointInterface.isRouted(Path.of(endpoint.netns()), mac, via.isIpv6());
             if (routed) {
               control.limitRoute(new RouteLimit(endpoint.netns(), mac, via.toInetAddress(), mtu));
@@ -137,7 +147,7 @@ public final class Sandboxes implements AutoCloseable {
 
   private boolean serveDns(LocalEndpoint endpoint) {
     return endpoint.stage().isPublished()
-        && isNamespace(endpoint.netns())
+        && SandboxPaths.isNamespace(endpoint.netns())
         && dns.serveNow(endpoint.netns());
   }
 
@@ -150,18 +160,6 @@ public final class Sandboxes implements AutoCloseable {
       Thread.sleep(POLL_MILLIS);
     }
     return false;
-  }
-
-  /** Whether a namespace is mounted on the path, which is an empty file until then. */
-  public static boolean isNamespace(String netns) {
-    Path path = Path.of(netns);
-    try {
-      return Files.exists(path)
-          && Files.getAttribute(path, "unix:dev")
-              .equals(Files.getAttribute(Path.of("/proc/self/ns/net"), "unix:dev"));
-    } catch (IOException _) {
-      return false;
-    }
   }
 
   private synchronized boolean isMoved(LocalEndpoint endpoint) {
@@ -233,7 +231,8 @@ public final class Sandboxes implements AutoCloseable {
                     new ApiException(
                         ErrorKind.NOT_FOUND_OR_FALSE,
                         "the endpoint was released; start the container again"));
-    String netns = joining.isEmpty() ? endpoint.netns() : joining;
+    // A release, or an agent that could not see dockerd, may have stored an untranslated key.
+    String netns = joining.isEmpty() ? paths.of(endpoint.netns()) : joining;
     if (netns.isEmpty()) {
       return CompletableFuture.completedFuture(endpoint);
     }

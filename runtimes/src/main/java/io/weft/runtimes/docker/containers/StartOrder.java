@@ -2,8 +2,8 @@ package io.weft.runtimes.docker.containers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.overlay.endpoint.Claimant;
+import io.weft.runtimes.docker.engine.Engine;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -19,15 +19,19 @@ import java.util.regex.Pattern;
  */
 final class StartOrder {
   private static final Pattern ROOT = Pattern.compile("/([0-9a-f]{64})(/merged)?$");
-  private static final Path TASKS = Path.of("/run/docker/runtime-runc/moby");
   private static final int MOUNT_POINT_FIELD = 4;
 
   /** Positions in the mount table, which lists older mounts first. */
   private final Map<String, Integer> mounts = new HashMap<>();
 
-  StartOrder() throws IOException {
-    for (String line :
-        Files.readAllLines(Path.of("/proc/self/mountinfo"), StandardCharsets.ISO_8859_1)) {
+  private final Engine engine;
+  private final Path tasks;
+
+  StartOrder(Engine engine) throws IOException {
+    this.engine = engine;
+    String execRoot = engine.setting("exec-root").findFirst().orElse("/run/docker");
+    tasks = engine.file(execRoot + "/runtime-runc/moby");
+    for (String line : engine.mounts()) {
       Matcher root = ROOT.matcher(line.split(" ", MOUNT_POINT_FIELD + 2)[MOUNT_POINT_FIELD]);
       if (root.find()) {
         mounts.putIfAbsent(root.group(1), mounts.size());
@@ -64,7 +68,7 @@ final class StartOrder {
   Comparator<Claimant> furthestFirst() {
     Map<Claimant, Instant> ready = new HashMap<>();
     return Comparator.<Claimant, Instant>comparing(
-            c -> ready.computeIfAbsent(c, StartOrder::sandboxReady))
+            c -> ready.computeIfAbsent(c, this::sandboxReady))
         .thenComparing(c -> mounts.getOrDefault(c.mountId(), Integer.MAX_VALUE));
   }
 
@@ -72,11 +76,11 @@ final class StartOrder {
    * The time at which the container became ready to request an address. From version 28, Docker
    * creates the task and rewrites the hosts file before its request.
    */
-  private static Instant sandboxReady(Claimant container) {
+  private Instant sandboxReady(Claimant container) {
     try {
-      Instant task = modified(TASKS.resolve(container.id()).resolve("state.json"));
+      Instant task = modified(tasks.resolve(container.id()).resolve("state.json"));
       Instant hosts =
-          container.hostsFile().isEmpty() ? task : modified(Path.of(container.hostsFile()));
+          container.hostsFile().isEmpty() ? task : modified(engine.file(container.hostsFile()));
       return hosts.isBefore(task) ? Instant.MAX : hosts;
     } catch (IOException _) {
       return Instant.MAX;

@@ -35,13 +35,46 @@ public final class Engine {
   private static final int PING_MILLIS = 2_000;
 
   private final Path socket;
+  private final EngineLocator locator;
+  private final SandboxPaths sandboxPaths;
   private volatile String version = "";
   private volatile String release = "";
   private volatile String dataRoot = "";
   private volatile @Nullable List<InetAddress> nameServers;
 
-  public Engine(Path socket) {
+  public Engine(Path socket, Path pluginSocket) {
     this.socket = socket;
+    locator = new EngineLocator(socket);
+    // Unlike the agent's runtime directory, the plugins' directory outlives the agent.
+    sandboxPaths = new SandboxPaths(locator, Path.of(pluginSocket + ".netns"));
+  }
+
+  public SandboxPaths sandboxPaths() {
+    return sandboxPaths;
+  }
+
+  /** Whether the agent can see dockerd's process and its files. */
+  public boolean isVisible() {
+    return !view().equals(MountView.OWN);
+  }
+
+  /** Where the agent finds one of the engine's files. */
+  public Path file(String absolute) throws IOException {
+    return view().path(absolute);
+  }
+
+  /** The lines of the engine's mountinfo. */
+  public List<String> mounts() throws IOException {
+    return view().mounts();
+  }
+
+  /** An agent that cannot see dockerd may still share its mounts. */
+  private MountView view() {
+    return locator
+        .find()
+        .map(EngineProcess::view)
+        .filter(view -> Files.isDirectory(view.process().resolve("root")))
+        .orElse(MountView.OWN);
   }
 
   /** Whether to try connecting. Under socket activation that would restart a stopped engine. */
@@ -78,8 +111,7 @@ public final class Engine {
    */
   public boolean hasClients() {
     try {
-      return EngineProcess.of(socket.resolveSibling("docker.pid"))
-          .hasAccepted(String.valueOf(socket.toRealPath().getFileName()));
+      return locator.locate().hasAccepted(String.valueOf(socket.toRealPath().getFileName()));
     } catch (IOException | UncheckedIOException _) {
       return false;
     }
@@ -217,14 +249,14 @@ public final class Engine {
   public Path directory(String containerId) throws IOException {
     String relative = "/containers/" + containerId;
     try {
-      EngineProcess process = EngineProcess.of(socket.resolveSibling("docker.pid"));
+      EngineProcess process = locator.locate();
       String root = process.setting("data-root").findFirst().orElse("/var/lib/docker");
       Path directory = process.path(root + relative);
       if (Files.isDirectory(directory)) {
         return directory;
       }
     } catch (IOException _) {
-      // The engine has another PID file or PID namespace, so only its API knows the directory.
+      // The engine is in another PID namespace, so only its API knows the directory.
     }
     if (release.isEmpty()) {
       throw new IOException("cannot find Docker's data directory");
@@ -239,7 +271,7 @@ public final class Engine {
   public List<InetAddress> nameServers() {
     List<InetAddress> known = nameServers;
     if (known == null) {
-      known = NameServers.ofEngine(socket.resolveSibling("docker.pid"));
+      known = NameServers.ofEngine(locator);
       nameServers = known;
     }
     return known;
@@ -248,7 +280,7 @@ public final class Engine {
   /** The values of one of dockerd's settings; empty if the agent cannot see that process. */
   public Stream<String> setting(String name) {
     try {
-      return EngineProcess.of(socket.resolveSibling("docker.pid")).setting(name);
+      return locator.locate().setting(name);
     } catch (IOException _) {
       return Stream.empty();
     }
@@ -256,7 +288,7 @@ public final class Engine {
 
   /** One of dockerd's boolean settings, if given. Throws if the agent cannot see that process. */
   public Optional<Boolean> toggle(String name) throws IOException {
-    return EngineProcess.of(socket.resolveSibling("docker.pid")).toggle(name);
+    return locator.locate().toggle(name);
   }
 
   /** The summaries of all containers. */

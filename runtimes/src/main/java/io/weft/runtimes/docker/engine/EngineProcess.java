@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -23,15 +24,26 @@ record EngineProcess(Path directory, List<String> words) {
   /** A line of {@code /proc/net/unix} for an accepted connection, with its inode and path. */
   private static final Pattern ACCEPTED = Pattern.compile(" 0001 03 +([1-9][0-9]*) (/.*)");
 
-  static EngineProcess of(Path pidFile) throws IOException {
-    Path directory = Path.of("/proc", Files.readString(pidFile).strip());
+  /** The same for a listening socket. */
+  private static final Pattern LISTENING =
+      Pattern.compile(" 00010000 0001 01 +([1-9][0-9]*) (/.*)");
+
+  static EngineProcess of(Path directory) throws IOException {
     String commandLine = Files.readString(directory.resolve("cmdline"));
     return new EngineProcess(directory, List.of(commandLine.split("[\0=]", -1)));
   }
 
   /** A path in the engine's mount namespace. The agent's may lack it, or have it read-only. */
-  Path path(String absolute) {
-    return Path.of(directory + "/root", absolute);
+  Path path(String absolute) throws IOException {
+    return view().path(absolute);
+  }
+
+  boolean isDockerd() {
+    return words.stream().anyMatch(word -> word.contains("dockerd"));
+  }
+
+  MountView view() {
+    return new MountView(directory);
   }
 
   /** The values of a setting, from its flags and then from daemon.json. */
@@ -48,7 +60,7 @@ record EngineProcess(Path directory, List<String> words) {
 
   /** A boolean setting, if it is given. A flag without a value is followed by another word. */
   Optional<Boolean> toggle(String name) throws IOException {
-    if (words.stream().noneMatch(word -> word.contains("dockerd"))) {
+    if (!isDockerd()) {
       throw new IOException(directory + " is not the Docker engine");
     }
     return setting(name).reduce((_, last) -> last).map(value -> !value.matches("(?i)0|f|false"));
@@ -59,18 +71,35 @@ record EngineProcess(Path directory, List<String> words) {
    */
   boolean hasAccepted(String socketName) throws IOException {
     // Only the name is compared, because /run is also /var/run, and may be mounted elsewhere.
-    Set<String> connections =
-        ACCEPTED
+    return holds(ACCEPTED, bound -> bound.endsWith("/" + socketName));
+  }
+
+  /** Whether this process holds the listener of a socket file, which systemd may have bound. */
+  boolean listensOn(Path socket) throws IOException {
+    return holds(LISTENING, bound -> isSameFile(bound, socket));
+  }
+
+  private boolean isSameFile(String inside, Path file) {
+    try {
+      return Files.isSameFile(path(inside), file);
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private boolean holds(Pattern state, Predicate<String> boundPath) throws IOException {
+    Set<String> sockets =
+        state
             .matcher(Files.readString(directory.resolve("net/unix"), StandardCharsets.ISO_8859_1))
             .results()
-            .filter(line -> line.group(2).endsWith("/" + socketName))
+            .filter(line -> boundPath.test(line.group(2)))
             .map(line -> "socket:[" + line.group(1) + "]")
             .collect(Collectors.toSet());
-    if (connections.isEmpty()) {
+    if (sockets.isEmpty()) {
       return false;
     }
     try (Stream<Path> descriptors = Files.list(directory.resolve("fd"))) {
-      return descriptors.map(EngineProcess::target).anyMatch(connections::contains);
+      return descriptors.map(EngineProcess::target).anyMatch(sockets::contains);
     }
   }
 

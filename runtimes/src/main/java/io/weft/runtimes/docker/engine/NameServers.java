@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.dns.state.ResolvConf;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
@@ -23,10 +22,10 @@ public final class NameServers {
   /**
    * Reads the engine's default DNS servers from its flags or daemon.json, since the API omits them.
    */
-  static List<InetAddress> ofEngine(Path pidFile) {
+  static List<InetAddress> ofEngine(EngineLocator engine) {
     try {
       return ResolvConf.servers(
-          EngineProcess.of(pidFile).setting("dns").flatMap(list -> Stream.of(list.split(",", -1))));
+          engine.locate().setting("dns").flatMap(list -> Stream.of(list.split(",", -1))));
     } catch (IOException e) {
       LoggerFactory.getLogger(NameServers.class)
           .info("event=docker-dns-default-unknown cause=\"{}\"", e.toString());

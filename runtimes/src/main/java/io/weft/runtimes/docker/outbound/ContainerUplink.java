@@ -8,7 +8,7 @@ import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Stage;
 import io.weft.runtimes.docker.containers.Containers;
 import io.weft.runtimes.docker.containers.NetworkAccess;
-import io.weft.runtimes.docker.containers.Sandboxes;
+import io.weft.runtimes.docker.engine.SandboxPaths;
 import io.weft.vxlan.attach.Uplink;
 import io.weft.vxlan.kernel.DefaultRouteWatch;
 import io.weft.vxlan.kernel.Kernel;
@@ -97,7 +97,7 @@ final class ContainerUplink {
     long deadline = System.nanoTime() + WATCH_NANOS;
     try {
       readAccess();
-      while (watching && System.nanoTime() - deadline < 0 && !Sandboxes.isNamespace(netns)) {
+      while (watching && System.nanoTime() - deadline < 0 && !SandboxPaths.isNamespace(netns)) {
         LockSupport.parkNanos(POLL_NANOS);
       }
       try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(netns));
@@ -144,7 +144,7 @@ final class ContainerUplink {
   }
 
   private boolean change(Consumer<Uplink> action) {
-    if (!Sandboxes.isNamespace(netns)) {
+    if (!SandboxPaths.isNamespace(netns)) {
       failure =
           members.stream()
               .filter(endpoint -> endpoint.stage() == Stage.JOINED)
@@ -169,7 +169,7 @@ final class ContainerUplink {
       return done;
     } catch (KernelException | LibcException | NetlinkException | MissingCapabilityException e) {
       // A stopping container takes its namespace with it.
-      if (!members.isEmpty() && Sandboxes.isNamespace(netns)) {
+      if (!members.isEmpty() && SandboxPaths.isNamespace(netns)) {
         failure = members.getFirst().record().name() + ": " + e.getMessage();
       }
       dirty = true;

@@ -221,9 +221,9 @@ public final class NetworkDriver {
   }
 
   ObjectNode join(JsonNode request) throws IOException {
-    String prefix = interfacePrefix(request);
     Owner owner = owner(request);
-    String netns = request.required("SandboxKey").asText();
+    String netns = sandboxes.pathOf(request.required("SandboxKey").asText());
+    String prefix = interfacePrefix(owner, netns);
     Optional<StartingContainer> container = containers.identify(owner);
     boolean prefersGateway =
         container
@@ -268,12 +268,10 @@ public final class NetworkDriver {
     hider.engineStarting();
   }
 
-  private String interfacePrefix(JsonNode join) throws IOException {
-    Owner owner = owner(join);
+  private String interfacePrefix(Owner owner, String netns) throws IOException {
     return attachments
         .getOrDefault(owner, AttachmentOptions.NONE)
-        .interfacePrefix(
-            binding(owner.slot()).interfacePrefix(), Path.of(join.required("SandboxKey").asText()));
+        .interfacePrefix(binding(owner.slot()).interfacePrefix(), Path.of(netns));
   }
 
   void programExternalConnectivity(JsonNode request) {

@@ -22,7 +22,10 @@ class ContainerNamesTest {
     BlockingQueue<Map<String, EngineSandbox>> published = new LinkedBlockingQueue<>();
     try (FakeEngine engine = new FakeEngine(socket);
         ContainerNames names =
-            new ContainerNames(new Engine(socket), published::add, (_, _) -> {})) {
+            new ContainerNames(
+                new Engine(socket, socket.resolveSibling("weft.sock")),
+                published::add,
+                (_, _) -> {})) {
       String network = engine.add(DriverRig.json("Name: local"));
       for (String name : List.of("started", "renamed")) {
         engine.containers.put(

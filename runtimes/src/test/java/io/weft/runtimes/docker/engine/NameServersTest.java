@@ -15,7 +15,8 @@ class NameServersTest {
   void theEnginesDefaultComesFromItsFlagsAndItsFile(@TempDir Path directory) throws IOException {
     Path config = Files.writeString(directory.resolve("daemon.json"), "{\"dns\": [\"192.0.2.2\"]}");
     Path pid = directory.resolve("docker.pid");
-    assertThat(NameServers.ofEngine(pid)).isEmpty();
+    EngineLocator locator = new EngineLocator(directory.resolve("docker.sock"));
+    assertThat(NameServers.ofEngine(locator)).isEmpty();
     Process engine =
         Programs.command(
                 "/bin/sh",
@@ -29,7 +30,7 @@ class NameServersTest {
     try {
       assertThat(engine.getInputStream().read()).isPositive();
       Files.writeString(pid, Long.toString(engine.pid()));
-      assertThat(NameServers.ofEngine(pid))
+      assertThat(NameServers.ofEngine(locator))
           .map(InetAddress::getHostAddress)
           .containsExactly("192.0.2.1", "192.0.2.2");
     } finally {

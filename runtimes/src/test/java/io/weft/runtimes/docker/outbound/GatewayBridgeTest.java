@@ -39,7 +39,7 @@ class GatewayBridgeTest {
   GatewayBridgeTest(@TempDir Path directory) throws IOException {
     socket = directory.resolve("engine");
     Files.writeString(directory.resolve("docker.pid"), "self");
-    client = new Engine(socket);
+    client = new Engine(socket, socket.resolveSibling("weft.sock"));
     bridge = new GatewayBridge(client, () -> false, directory.resolve("defaults"));
     subscribed = new GatewayBridge(client, () -> true, directory.resolve("defaults"));
   }

@@ -36,7 +36,7 @@ public final class DriverRig implements AutoCloseable {
     this.control = control;
     Path socket = directory.resolve("engine");
     engine = new FakeEngine(socket);
-    Engine client = new Engine(socket);
+    Engine client = new Engine(socket, socket.resolveSibling("weft.sock"));
     bindings = new Bindings(directory.resolve("bindings"));
     subnets = new AutomaticSubnets(control, bindings);
     networks = new NetworkController(control, client, bindings, subnets);
