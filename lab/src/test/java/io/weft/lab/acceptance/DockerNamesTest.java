@@ -182,6 +182,53 @@ class DockerNamesTest {
   }
 
   @Test
+  void aHostLocalNameNeverLeadsToAnotherHost() {
+    List<Host> both = List.of(one, two);
+    one.sh("weft dns add weft agent SCOPE host; weft dns add weft cache.test CNAME redis");
+    for (Host host : both) {
+      String on = "-" + both.indexOf(host);
+      String flags = "--network weft -l weft.port.web=tcp/80 --network-alias ";
+      serve(host, "redis" + on, "-l weft.host-local=true " + flags + "redis");
+      serve(host, "agent" + on, flags + "agent");
+      serve(host, "worker" + on, flags + "worker");
+    }
+    awaitOutput(one, fetch("worker-0", "worker-1"), "worker-1");
+    awaitOutput(two, fetch("worker-1", "worker-0"), "worker-0");
+    for (Host host : both) {
+      String on = "-" + both.indexOf(host);
+      awaitOutput(host, fetch("worker" + on, "shop-db"), "shop-db");
+      for (String name : List.of("redis", "agent")) {
+        awaitOutput(host, dig("worker" + on) + "+short " + name, address(host, name + on));
+      }
+    }
+
+    one.sh("docker kill redis-0 agent-0");
+    String status = " | grep -o 'status: [A-Z]*'";
+    for (String name : List.of("redis", "agent")) {
+      for (String query : List.of("%s", "%s.weft", "%s.weft.weft", "_web._tcp.%s SRV")) {
+        awaitOutput(one, dig("worker-0") + query.replace("%s", name) + status, "status: NXDOMAIN");
+      }
+    }
+    assertThat(one.sh(dig("worker-0") + "+short cache.test")).isEqualTo("redis.weft.weft.");
+    assertThat(two.sh(fetch("worker-1", "cache.test"))).isEqualTo("redis-1");
+    one.sh("docker start redis-0");
+    awaitOutput(one, fetch("worker-0", "redis"), "redis-0");
+
+    // A label on one host withdraws no name that another host's container has.
+    serve(one, "rival", "--network weft -l weft.host-local=true --network-alias shop-db");
+    awaitOutput(one, dig("worker-0") + "+short shop-db", address(one, "rival"));
+    assertThat(two.sh(dig("worker-1") + "+short shop-db")).isEqualTo(address(two, "shop-db"));
+    one.sh("docker rm -f rival redis-0 agent-0 worker-0");
+    two.sh("docker rm -f redis-1 agent-1 worker-1");
+    one.sh("weft dns rm weft agent; weft dns rm weft cache.test");
+  }
+
+  private static String dig(String container) {
+    return "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' %s) dig @127.0.0.11 "
+        .formatted(container);
+  }
+
+  @Test
   void linksWinAndReachOtherHosts() {
     assertThat(one.sh("docker run --rm --network weft --link app:db busybox wget -qO- http://db"))
         .isEqualTo("app");

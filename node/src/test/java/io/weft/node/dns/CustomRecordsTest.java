@@ -109,6 +109,88 @@ final class CustomRecordsTest {
   }
 
   @Test
+  void otherTypesReverseNamesAndBlockedZonesMatchDnsmasq() throws Exception {
+    dnsmasq(
+        client.namespace(),
+        "127.0.0.11",
+        List.of(
+            "host-record=db.test,192.0.2.1,2001:db8::1",
+            "mx-host=db.test,mx.test,10",
+            "ptr-record=9.2.0.192.in-addr.arpa,printer.test",
+            "caa-record=db.test,0,issue,ca.test; account=1",
+            "naptr-record=db.test,10,20,u,E2U+sip,!^(.*)$!sip:\\1@db.test!",
+            "dns-rr=db.test,2,026e73047465737400",
+            "dns-rr=db.test,6,026e73047465737400026d65047465737400ffffffff00000002000000030000000400000005",
+            "dns-rr=db.test,65,00010000010003026832",
+            "dns-rr=db.test,65280,01:ab",
+            "cname=sql.test,db.test",
+            "address=/ads.example/"));
+    define(
+        "test FORWARD none",
+        "ads.example FORWARD none",
+        "db.test A 192.0.2.1",
+        "db.test AAAA 2001:db8::1",
+        "db.test MX 10 mx.test",
+        "9.2.0.192.in-addr.arpa PTR printer.test",
+        "db.test CAA 0 issue \"ca.test; account=1\"",
+        "db.test NAPTR 10 20 u E2U+sip !^(.*)$!sip:\\1@db.test! .",
+        "db.test NS ns.test",
+        "db.test SOA ns.test me.test 4294967295 2 3 4 5",
+        "db.test RR 65 00010000010003026832,65280 01:AB",
+        "sql.test CNAME db.test");
+    StringBuilder questions = new StringBuilder("-x 192.0.2.1 -x 2001:db8::1 -x 192.0.2.9");
+    for (String name : List.of("db.test", "sql.test", "no.test", "ads.example", "x.ads.example")) {
+      for (String type : "A MX CAA NAPTR NS SOA TYPE65 TYPE65280 TYPE65281".split(" ", -1)) {
+        questions.append(" ").append(name).append(" ").append(type);
+      }
+    }
+    assertThat(summary(questions.toString()))
+        .contains(
+            "NXDOMAIN", "db.test. IN MX 10 mx.test.", "1.2.0.192.in-addr.arpa. IN PTR db.test.")
+        .containsExactlyElementsOf(summary("-p 5353 " + questions));
+    assertThat(upstream.datagrams).hasValue(0);
+  }
+
+  @Test
+  void aZoneGetsTheOtherTypesButNeverRevealsAnOverriddenAddress() throws Exception {
+    dnsmasq(
+        rig.host,
+        "127.0.0.3",
+        List.of(
+            "host-record=shop.test,www.shop.test,note.shop.test,198.51.100.1,2001:db8::1",
+            "dns-rr=shop.test,65,00010000040004c6336401",
+            "mx-host=shop.test,mx.test,10",
+            "txt-record=_acme-challenge.shop.test,token",
+            "txt-record=_acme-challenge.a.apps.shop.test,other"));
+    define(
+        "shop.test FORWARD 127.0.0.3:5353",
+        "shop.test A 192.0.2.1",
+        "*.shop.test A 192.0.2.1",
+        "note.shop.test TXT hi",
+        "*.apps.shop.test CNAME web",
+        "usual.test FORWARD default",
+        "usual.test A 192.0.2.1",
+        "private.test A 192.0.2.1");
+    assertThat(client.dig("+short shop.test MX")).isEqualTo("10 mx.test.");
+    assertThat(client.dig("+short _acme-challenge.shop.test TXT")).isEqualTo("\"token\"");
+    assertThat(client.dig("+short _acme-challenge.a.apps.shop.test TXT")).isEqualTo("\"other\"");
+    for (String query :
+        List.of(
+            "shop.test AAAA",
+            "shop.test TYPE65",
+            "www.shop.test AAAA",
+            "note.shop.test A",
+            "usual.test AAAA",
+            "usual.test.blue.weft MX",
+            "private.test MX")) {
+      assertThat(summary(query)).as(query).containsExactly("NOERROR");
+    }
+    assertThat(upstream.datagrams).hasValue(0);
+    var _ = summary("usual.test MX usual.test SOA www.usual.test A");
+    assertThat(upstream.datagrams).hasValue(3);
+  }
+
+  @Test
   void anEndpointCannotShadowARecord() {
     List.of("db", "db.blue", "x.apps.test", "x.far", "far").forEach(n -> rig.addRecord("blue", n));
     define("db A 192.0.2.1", "*.apps.test CNAME web", "web TXT hi", "far FORWARD 127.0.0.2");

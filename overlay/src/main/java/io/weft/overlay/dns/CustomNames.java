@@ -1,8 +1,10 @@
 package io.weft.overlay.dns;
 
+import io.weft.linux.ip.AddressOrder;
 import io.weft.linux.ip.IpPort;
 import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.RegistryView;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,12 +20,21 @@ public final class CustomNames {
    *
    * @param suffix what this form of the name adds to the one that the admin wrote
    */
-  record Node(List<ZoneRecord> records, String suffix) {}
+  record Node(List<ZoneRecord> records, String suffix) {
+    boolean hasAddresses() {
+      return records.stream().anyMatch(ZoneRecord.Address.class::isInstance);
+    }
+  }
+
+  /** A zone. Without servers, it is either blocked or left to the client's usual servers. */
+  record Forward(List<IpPort> servers, boolean blocked) {}
 
   private final String domain;
   private final List<DnsRecordSet> sets;
   private final Map<String, Node> nodes = new TreeMap<>();
-  private final Map<String, List<IpPort>> zones = new TreeMap<>();
+  private final Map<String, Forward> zones = new TreeMap<>();
+  private final Map<String, Boolean> hostLocal = new TreeMap<>();
+  private final Map<InetAddress, String> reverse = new TreeMap<>(AddressOrder.BY_OCTETS);
   private final Set<String> parents = new TreeSet<>();
 
   public CustomNames(String network, List<DnsRecordSet> sets) {
@@ -57,8 +68,21 @@ public final class CustomNames {
 
   private void add(DnsRecordSet set) {
     switch (set.type()) {
-      case FORWARD -> zones.put(set.name(), set.servers());
-      case A, AAAA -> set.addresses().forEach(ip -> add(set, new ZoneRecord.Address(ip)));
+      case FORWARD ->
+          zones.put(
+              set.name(),
+              new Forward(set.servers(), set.values().contains(DnsRecordSet.NO_SERVERS)));
+      case SCOPE -> hostLocal.put(set.name(), set.values().contains(DnsRecordSet.HOST_SCOPE));
+      case A, AAAA -> {
+        for (InetAddress ip : set.addresses()) {
+          add(set, new ZoneRecord.Address(ip));
+          if (!set.name().startsWith("*.") && !ip.isAnyLocalAddress() && !ip.isLoopbackAddress()) {
+            reverse.putIfAbsent(ip, qualify(set.name()));
+          }
+        }
+      }
+      case MX, PTR, NS, SOA, CAA, NAPTR, RR ->
+          set.data(this::qualify).forEach(d -> add(set, new ZoneRecord.Raw(d.code(), d.wire())));
       case CNAME -> add(set, new ZoneRecord.Cname(qualify(set.target())));
       case TXT -> set.values().forEach(text -> add(set, new ZoneRecord.Txt(text)));
       case SRV -> {
@@ -87,8 +111,25 @@ public final class CustomNames {
     return nodes.get(name);
   }
 
-  Map<String, List<IpPort>> zones() {
+  Map<String, Forward> zones() {
     return zones;
+  }
+
+  /** The first name that has this address in an A or AAAA record. */
+  @Nullable String nameOf(InetAddress address) {
+    return reverse.get(address);
+  }
+
+  /** Whether the longest declaration that matches the name gives it the scope of a host. */
+  boolean isHostLocal(String name) {
+    if (hostLocal.isEmpty()) {
+      return false;
+    }
+    Boolean local = hostLocal.get(name);
+    for (int dot = name.indexOf('.'); local == null && dot >= 0; dot = name.indexOf('.', dot + 1)) {
+      local = hostLocal.get("*" + name.substring(dot));
+    }
+    return local != null && local;
   }
 
   boolean hasNamesBelow(String name) {

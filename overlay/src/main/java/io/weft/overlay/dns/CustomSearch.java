@@ -1,7 +1,10 @@
 package io.weft.overlay.dns;
 
 import io.weft.linux.ip.IpPort;
+import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,30 +27,112 @@ record CustomSearch(SearchOrder order, List<Source> sources) {
 
   /** {@code builtIn} is the result from the endpoints and services alone. */
   Lookup lookup(String name, QueryType type, Lookup builtIn) {
-    if (builtIn != Lookup.Miss.FORWARD && DomainNames.reverseAddress(name) != null) {
+    InetAddress address = DomainNames.reverseAddress(name);
+    if (builtIn != Lookup.Miss.FORWARD && address != null) {
       return builtIn;
     }
-    Lookup result = records(name, name, type, builtIn);
+    List<CustomNames.Node> nodes = new ArrayList<>();
+    CustomNames.Forward zone = match(name, nodes);
+    if (!nodes.isEmpty()) {
+      return fromRecords(name, type, builtIn, nodes, zone);
+    }
     // The zone "consul" leaves a container of that name alone.
-    if (result == null && !name.contains(".") && order.lookup(name, type) != null) {
+    if (zone != null && !name.contains(".") && order.lookup(name, type) != null) {
       return builtIn;
     }
-    for (String domain = name; result == null && !isOwnDomain(domain); ) {
-      result = forward(domain);
-      int dot = domain.indexOf('.');
-      domain = domain.substring(dot + 1);
-      if (result != null || dot < 0) {
-        break;
+    if (zone != null && !zone.blocked()) {
+      return zone.servers().isEmpty() ? builtIn : new Lookup.Forwarded(zone.servers());
+    }
+    String owner = address == null ? null : first(names -> names.nameOf(address));
+    if (owner != null) {
+      List<ZoneRecord> records = List.of(new ZoneRecord.Ptr(owner));
+      return new Lookup.Custom(name, records.stream().filter(type::selects).toList());
+    }
+    boolean isParent = sources.stream().anyMatch(source -> source.names().hasNamesBelow(name));
+    if (zone == null) {
+      return builtIn == Lookup.Miss.NXDOMAIN && isParent ? new Lookup.Found(List.of()) : builtIn;
+    }
+    if (builtIn instanceof Lookup.Found(List<ZoneRecord> records)) {
+      return records.isEmpty() ? new Lookup.Custom(name, records) : builtIn;
+    }
+    return isParent ? new Lookup.Custom(name, List.of()) : Lookup.Miss.PRIVATE;
+  }
+
+  /** Returns the name's zone, and collects the records that match within it, longest first. */
+  private CustomNames.@Nullable Forward match(String name, List<CustomNames.Node> nodes) {
+    String owner = name;
+    String domain = name;
+    while (true) {
+      CustomNames.Node node = node(owner);
+      if (node != null) {
+        nodes.add(node);
       }
-      result = records("*." + domain, name, type, builtIn);
+      if (isOwnDomain(domain)) {
+        return null;
+      }
+      CustomNames.Forward zone = zone(domain);
+      if (zone != null || !domain.contains(".")) {
+        return zone;
+      }
+      domain = domain.substring(domain.indexOf('.') + 1);
+      owner = "*." + domain;
     }
-    if (result != null) {
-      return result;
+  }
+
+  /** Answers from the longest match. The types that it lacks go to the name's zone, if any. */
+  private Lookup fromRecords(
+      String name,
+      QueryType type,
+      Lookup builtIn,
+      List<CustomNames.Node> nodes,
+      CustomNames.@Nullable Forward zone) {
+    CustomNames.Node node = nodes.getFirst();
+    String written = name.substring(0, name.length() - node.suffix().length());
+    CustomNames.Forward outside =
+        zone == null || zone.blocked() || !node.suffix().isEmpty() ? null : zone;
+    // A name such as _acme-challenge.DOMAIN holds data about the domain, and is not a host.
+    boolean attribute = name.startsWith("_") || name.contains("._");
+    if (node.records().getFirst() instanceof ZoneRecord.Cname(String target)) {
+      if (outside != null
+          && attribute
+          && node(name) == null
+          && !type.locatesHost()
+          && type != QueryType.SRV) {
+        return otherType(name, type, outside);
+      }
+      if (type != QueryType.CNAME && type != QueryType.ANY) {
+        return new Lookup.Alias(written, target);
+      }
     }
-    return builtIn == Lookup.Miss.NXDOMAIN
-            && sources.stream().anyMatch(source -> source.names().hasNamesBelow(name))
-        ? new Lookup.Found(List.of())
-        : builtIn;
+    List<ZoneRecord> records = node.records().stream().filter(type::selects).toList();
+    if (!records.isEmpty()) {
+      return new Lookup.Custom(written, records);
+    }
+    boolean locates = type.locatesHost() || (type == QueryType.CNAME && !attribute);
+    // Other records can describe an endpoint without hiding its addresses.
+    if (builtIn instanceof Lookup.Found found
+        && !node.hasAddresses()
+        && (locates || !found.records().isEmpty())) {
+      return new Lookup.Custom(written, found.records());
+    }
+    // The zone must not reveal the address that a record or wildcard overrides.
+    boolean overridden =
+        builtIn == Lookup.Miss.PRIVATE
+            || nodes.stream()
+                .anyMatch(
+                    n -> n.hasAddresses() || n.records().getFirst() instanceof ZoneRecord.Cname);
+    return outside == null || (locates && overridden)
+        ? new Lookup.Custom(written, List.of())
+        : otherType(name, type, outside);
+  }
+
+  private static Lookup otherType(String name, QueryType type, CustomNames.Forward zone) {
+    if (!zone.servers().isEmpty()) {
+      return new Lookup.Forwarded(zone.servers());
+    }
+    // Where it can, the result says that the name exists, whatever the upstream server claims.
+    Lookup exists = new Lookup.Found(List.of());
+    return Zone.yieldsToUpstream(name, type, exists) ? exists : Lookup.Miss.FORWARD;
   }
 
   private boolean isOwnDomain(String domain) {
@@ -57,34 +142,19 @@ record CustomSearch(SearchOrder order, List<Source> sources) {
             .anyMatch(e -> e.zone() != null && e.zone().network().name().equals(network));
   }
 
-  private @Nullable Lookup records(String owner, String name, QueryType type, Lookup builtIn) {
-    for (Source source : sources) {
-      CustomNames.Node node = source.names().node(owner);
-      if (node != null) {
-        String written = name.substring(0, name.length() - node.suffix().length());
-        if (node.records().getFirst() instanceof ZoneRecord.Cname(String target)
-            && type != QueryType.CNAME
-            && type != QueryType.ANY) {
-          return new Lookup.Alias(written, target);
-        }
-        List<ZoneRecord> records =
-            node.records().stream().filter(r -> type == QueryType.ANY || r.type() == type).toList();
-        // TXT and SRV records can describe an endpoint without hiding its addresses.
-        boolean yields =
-            records.isEmpty()
-                && builtIn instanceof Lookup.Found
-                && node.records().stream().noneMatch(ZoneRecord.Address.class::isInstance);
-        return new Lookup.Custom(written, yields ? ((Lookup.Found) builtIn).records() : records);
-      }
-    }
-    return null;
+  private CustomNames.@Nullable Node node(String owner) {
+    return first(names -> names.node(owner));
   }
 
-  private @Nullable Lookup forward(String domain) {
+  private CustomNames.@Nullable Forward zone(String domain) {
+    return first(names -> names.zones().get(domain));
+  }
+
+  private <T> @Nullable T first(Function<CustomNames, @Nullable T> getter) {
     for (Source source : sources) {
-      List<IpPort> servers = source.names().zones().get(domain);
-      if (servers != null) {
-        return new Lookup.Forwarded(servers);
+      T found = getter.apply(source.names());
+      if (found != null) {
+        return found;
       }
     }
     return null;
@@ -94,6 +164,6 @@ record CustomSearch(SearchOrder order, List<Source> sources) {
     return sources.stream()
         .flatMap(s -> s.names().zones().entrySet().stream())
         .filter(zone -> rules.overlaps(zone.getKey()))
-        .flatMap(zone -> zone.getValue().stream());
+        .flatMap(zone -> zone.getValue().servers().stream());
   }
 }

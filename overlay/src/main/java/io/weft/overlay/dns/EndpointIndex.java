@@ -3,12 +3,12 @@ package io.weft.overlay.dns;
 import io.weft.collect.PersistentMap;
 import io.weft.linux.ip.AddressOrder;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.PolicyLabels;
 import io.weft.security.identity.NodeId;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -52,17 +52,43 @@ record EndpointIndex(
     return matches == null ? List.of() : List.copyOf(matches.values());
   }
 
-  /** A name's endpoints that are on the preferred hosts, or all if none is. */
-  List<EndpointRecord> nearest(String name, Set<NodeId> preferred) {
-    var matches = preferred.isEmpty() ? null : byName.get(name);
-    List<EndpointRecord> nearby =
-        matches == null
-            ? List.of()
-            : matches.entrySet().stream()
-                .filter(e -> preferred.contains(e.getKey().host()))
-                .map(Map.Entry::getValue)
-                .toList();
-    return nearby.isEmpty() ? named(name) : nearby;
+  /**
+   * What a name means on the host {@code self}: its own endpoints if the name is host-local, else
+   * those on the preferred hosts, else all. A label hides only its own endpoint from other hosts,
+   * so no host can withdraw another's names.
+   *
+   * @param declared whether the network makes the name host-local
+   */
+  List<EndpointRecord> visible(
+      String name, @Nullable NodeId self, boolean declared, Set<NodeId> preferred) {
+    var matches = byName.get(name);
+    if (matches == null) {
+      return List.of();
+    }
+    List<EndpointRecord> own = new ArrayList<>();
+    List<EndpointRecord> nearby = new ArrayList<>();
+    List<EndpointRecord> all = new ArrayList<>();
+    boolean local = declared;
+    for (var match : matches.entrySet()) {
+      EndpointRecord endpoint = match.getValue();
+      NodeId host = match.getKey().host();
+      boolean labelled =
+          WeftLabels.isHostLocal(endpoint.labels()) && !name.equals(shortId(endpoint));
+      if (host.equals(self)) {
+        own.add(endpoint);
+        local |= labelled;
+      }
+      if (!labelled) {
+        all.add(endpoint);
+        if (preferred.contains(host)) {
+          nearby.add(endpoint);
+        }
+      }
+    }
+    if (local) {
+      return own;
+    }
+    return nearby.isEmpty() ? all : nearby;
   }
 
   Stream<EndpointRecord> all() {

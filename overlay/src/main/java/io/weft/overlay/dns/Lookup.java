@@ -25,6 +25,8 @@ public sealed interface Lookup {
   enum Miss implements Lookup {
     /** The zone is authoritative for the name. */
     NXDOMAIN,
+    /** NXDOMAIN for a blocked or host-local name, which no other resolver may see. */
+    PRIVATE,
     /** Another resolver may have the name. */
     FORWARD
   }

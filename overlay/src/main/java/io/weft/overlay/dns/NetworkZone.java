@@ -8,6 +8,7 @@ import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.PolicyLabels;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServicePort;
+import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.PortRange;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -50,7 +51,8 @@ record NetworkZone(Network network, EndpointIndex index, Preferences preferences
     }
     List<EndpointRecord> endpoints = endpointsOf(name);
     if (endpoints == null) {
-      return name.startsWith("_") ? lookupService(name, type) : null;
+      Lookup service = name.startsWith("_") ? lookupService(name, type) : null;
+      return service == null && isAbsentHere(name) ? Lookup.Miss.PRIVATE : service;
     }
     List<ZoneRecord> records = new ArrayList<>();
     for (EndpointRecord endpoint : endpoints) {
@@ -67,9 +69,25 @@ record NetworkZone(Network network, EndpointIndex index, Preferences preferences
     return new Lookup.Found(records);
   }
 
+  private List<EndpointRecord> visible(String name, Set<NodeId> preferred) {
+    return index.visible(name, preferences.self(), isDeclaredHostLocal(name), preferred);
+  }
+
+  private boolean isDeclaredHostLocal(String name) {
+    CustomNames custom = custom();
+    return custom != null && custom.isHostLocal(name);
+  }
+
+  /** Whether the name is host-local, and this host has no endpoint for it. */
+  private boolean isAbsentHere(String name) {
+    return (isDeclaredHostLocal(name) || index.byName().containsKey(name))
+        && balanced(name) == null
+        && visible(name, Set.of()).isEmpty();
+  }
+
   /** Null for an unknown name; empty for the tasks of a service without backends. */
   private @Nullable List<EndpointRecord> endpointsOf(String name) {
-    List<EndpointRecord> named = index.nearest(name, preferences.region());
+    List<EndpointRecord> named = visible(name, preferences.region());
     if (!named.isEmpty()) {
       return named;
     }
@@ -121,7 +139,7 @@ record NetworkZone(Network network, EndpointIndex index, Preferences preferences
       List<EndpointRecord> found = endpointsOf(owner);
       endpoints = found == null ? Stream.empty() : found.stream();
     } else {
-      endpoints = index.named(owner).stream();
+      endpoints = visible(owner, Set.of()).stream();
     }
     String label = PolicyLabels.PORT + portName;
     Set<ZoneRecord> records = new LinkedHashSet<>();
@@ -144,6 +162,9 @@ record NetworkZone(Network network, EndpointIndex index, Preferences preferences
         named.matches() ? namedPorts(named.group(1), named.group(2), named.group(3)) : List.of();
     if (!ports.isEmpty()) {
       return new Lookup.Found(type == QueryType.SRV || type == QueryType.ANY ? ports : List.of());
+    }
+    if (named.matches() && named.group(3) != null && isAbsentHere(named.group(3))) {
+      return Lookup.Miss.PRIVATE;
     }
     Matcher service = SERVICE.matcher(name);
     if (!service.matches()) {

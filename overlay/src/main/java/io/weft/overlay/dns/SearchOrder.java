@@ -111,13 +111,17 @@ record SearchOrder(List<Entry> entries) {
         return result;
       }
     }
+    Lookup absent = null;
     for (Entry network : networks) {
       // A link hides its network's name even while the target is down.
       Lookup result = network.links().containsKey(name) ? null : network.lookup(name, type);
-      if (result != null) {
+      if (result == Lookup.Miss.PRIVATE) {
+        absent = result;
+      } else if (result != null && (absent == null || network.zone() == null)) {
+        // After a host-local name, only the engine's own networks count, as they are on this host.
         return result;
       }
     }
-    return null;
+    return absent;
   }
 }

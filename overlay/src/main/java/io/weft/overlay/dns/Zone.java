@@ -158,6 +158,7 @@ public final class Zone {
                 || type == QueryType.AAAA
                 || type == QueryType.MX);
     return !local
+        && result != Lookup.Miss.PRIVATE
         && !isInDomain(queryName)
         && DomainNames.reverseAddress(DomainNames.normalize(queryName)) == null;
   }

@@ -118,8 +118,8 @@ public final class MetadataBudget {
   }
 
   /**
-   * The labels that must survive in every runtime: those that policies and services select, and the
-   * endpoint's limits.
+   * The labels that must survive in every runtime: those that policies and services select, the
+   * endpoint's limits and the scope of its names.
    */
   public static SortedMap<String, String> required(
       SortedMap<String, String> all, NetworkPolicies policies, List<Service> services) {
@@ -135,6 +135,7 @@ public final class MetadataBudget {
       }
     }
     WeftLabels.LIMITS.forEach(key -> keep(labels, key, all.get(key)));
+    keep(labels, WeftLabels.HOST_LOCAL, all.get(WeftLabels.HOST_LOCAL));
     return labels;
   }
 

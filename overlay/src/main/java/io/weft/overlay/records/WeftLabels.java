@@ -20,6 +20,7 @@ public final class WeftLabels {
   public static final String INGRESS_BANDWIDTH = PREFIX + BandwidthOptions.INGRESS;
   public static final String EGRESS_BANDWIDTH = PREFIX + BandwidthOptions.EGRESS;
   public static final List<String> BANDWIDTH = List.of(INGRESS_BANDWIDTH, EGRESS_BANDWIDTH);
+  public static final String HOST_LOCAL = "weft.host-local";
   public static final String NODE_ADDRESSES = "weft.node-addresses";
   public static final String KUBERNETES = "weft.kubernetes.";
 
@@ -33,6 +34,7 @@ public final class WeftLabels {
               LIMITS.stream(),
               Stream.of(
                   ServiceSpec.WEIGHT_LABEL,
+                  HOST_LOCAL,
                   PolicyLabels.PORT,
                   PolicyLabels.NAMESPACE,
                   LabelGroup.SERVICE.prefix(),
@@ -80,6 +82,11 @@ public final class WeftLabels {
         .orElse(lowered.orElse(byDefault));
   }
 
+  /** Whether an endpoint's names resolve to it only on its own host. */
+  public static boolean isHostLocal(Map<String, String> labels) {
+    return "true".equals(labels.get(HOST_LOCAL));
+  }
+
   private static boolean isUnknown(String key) {
     return key.startsWith(PREFIX)
         && ALL.stream()
@@ -100,6 +107,9 @@ public final class WeftLabels {
             .isEmpty()) {
       return Optional.of(
           "label " + key + " must be a number from 0 to " + BackendSetting.MAX_WEIGHT);
+    }
+    if (key.equals(HOST_LOCAL) && !value.equals("true") && !value.equals("false")) {
+      return Optional.of("label " + key + " is ignored: it must be true or false");
     }
     try {
       if (LIMITS.contains(key)) {

@@ -59,6 +59,8 @@ public enum Capability {
   TOKEN_EVICTION(5, "replacing a used-up join token"),
   KIND_UPDATES(5, "changing whether a network is internal"),
 
+  DNS_TYPES(6, "this DNS record type, or a zone without server addresses"),
+  HOST_LOCAL_NAMES(6, "declaring a host-local name"),
   ADDRESS_RANGES(6, "an IP range or auxiliary address"),
   HIDDEN_ADDRESSES(6, "docker-interfaces 'hidden'");
 

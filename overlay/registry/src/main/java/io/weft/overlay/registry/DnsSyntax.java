@@ -69,7 +69,17 @@ final class DnsSyntax {
         }
         yield text;
       }
+      case MX, PTR, NS, SOA, CAA, NAPTR, RR -> DnsData.parse(type, text, name -> name).text();
+      case SCOPE -> {
+        if (!text.equals(DnsRecordSet.HOST_SCOPE) && !text.equals(DnsRecordSet.CLUSTER_SCOPE)) {
+          throw invalid(text, "is not a scope; use host or cluster");
+        }
+        yield text;
+      }
       case FORWARD -> {
+        if (text.equals(DnsRecordSet.DEFAULT_SERVERS) || text.equals(DnsRecordSet.NO_SERVERS)) {
+          yield text;
+        }
         IpPort server = server(text);
         IpAddress ip = IpAddress.of(server.ip());
         yield server.port() == DNS_PORT
@@ -109,7 +119,7 @@ final class DnsSyntax {
     return new IpPort(ip, hasPort ? number("port", parts.group(2), 1) : DNS_PORT);
   }
 
-  private static String target(String text) {
+  static String target(String text) {
     if (text.contains("*")) {
       throw invalid(text, "cannot be a target; give a name without a wildcard");
     }
@@ -123,7 +133,7 @@ final class DnsSyntax {
     return IpAddress.parse(text);
   }
 
-  private static int number(String what, String text, int min) {
+  static int number(String what, String text, int min) {
     int value = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : -1;
     if (value < min || value > 65_535) {
       throw invalid(text, "is not a " + what + "; use " + min + " to 65535");
@@ -131,7 +141,7 @@ final class DnsSyntax {
     return value;
   }
 
-  private static IllegalArgumentException invalid(String text, String reason) {
+  static IllegalArgumentException invalid(String text, String reason) {
     return new IllegalArgumentException("'" + text + "' " + reason);
   }
 }

@@ -43,6 +43,9 @@ class DnsRecordsTest {
     "CNAME, Web.Example., web.example",
     "SRV, Web:80, 0 0 80 web",
     "SRV, 10  05 80 web., 10 5 80 web",
+    "MX, 010  Mail.Example., 10 mail.example",
+    "CAA, 0 ISSUE ca.example, 0 issue \"ca.example\"",
+    "RR, 65 00:AB, 65 00ab",
     "FORWARD, 192.0.2.1:53, 192.0.2.1",
     "FORWARD, fd00::1:53, fd00::1:53",
     "FORWARD, [fd00:0::1]:5353, [fd00::1]:5353"
@@ -65,6 +68,12 @@ class DnsRecordsTest {
     "x, SRV, 80 web, PRIORITY WEIGHT PORT TARGET",
     "x, SRV, web:65536, not a port",
     "x, FORWARD, 192.0.2.1:0, not a port",
+    "x, MX, mail.example, PREFERENCE HOST",
+    "x, CAA, 256 issue ca, 0 to 255",
+    "x, RR, 1 c0000201, code of A",
+    "x, RR, 41 00, not a type",
+    "x, RR, 65 0, two digits",
+    "x, SCOPE, local, host or cluster",
     "x, FORWARD, 0.0.0.0, not a unicast",
     "x, FORWARD, 127.0.0.11, own resolver"
   })
@@ -159,6 +168,44 @@ class DnsRecordsTest {
     assertThat(log.refused(add("n0", DnsRecordSet.Type.TXT, "x")).message()).contains("32 values");
     assertThat(log.refused(add("x", DnsRecordSet.Type.TXT, "x")).message())
         .contains("4096 DNS record sets");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"MX, 10 mail", "FORWARD, default", "FORWARD, none", "SCOPE, host"})
+  void newerTypesNeedFeatureLevel6(DnsRecordSet.Type type, String value) throws Exception {
+    assertThat(log.refused(add("x", type, value)).message()).contains("level 6");
+    Commands newer = cluster(6);
+    newer.done(add("x", type, value));
+    assertThat(RegistryState.restore(newer.state.snapshot()).dnsRecords("blue"))
+        .containsExactly(set("x", type, value));
+  }
+
+  @Test
+  void noChangeMayCloseALoop() {
+    Commands newer = cluster(6);
+    ChangeDns wildcard = add("*.corp", DnsRecordSet.Type.CNAME, "lb.corp");
+    assertThat(newer.refused(wildcard).message()).contains("weft dns forward blue lb.corp");
+    assertThat(newer.state.dnsRecords().values()).isEmpty();
+    ChangeDns zone = add("lb.corp", DnsRecordSet.Type.FORWARD, "default");
+    newer.done(new Batch("ci", List.of(wildcard, zone)));
+    ChangeDns removal = remove("lb.corp", DnsRecordSet.Type.FORWARD);
+    assertThat(newer.refused(removal).message()).contains("loop");
+    assertThat(newer.refused(new Batch("ci", List.of(removal))).message()).contains("loop");
+    newer.done(new Batch("ci", List.of(removal, remove("*.corp", DnsRecordSet.Type.CNAME))));
+
+    newer.done(add("a", DnsRecordSet.Type.CNAME, "b.blue"));
+    newer.done(add("b", DnsRecordSet.Type.CNAME, "c.blue.weft"));
+    assertThat(newer.refused(add("c", DnsRecordSet.Type.CNAME, "a")).message())
+        .contains("a -> b.blue, b -> c.blue.weft, c -> a");
+  }
+
+  @Test
+  void aLoopFromAnOlderLevelBlocksNoOtherChange() throws Exception {
+    log.done(add("*.corp", DnsRecordSet.Type.CNAME, "lb.corp"));
+    log.done(RaiseFeatureLevel.to(6, log.state));
+    log.state = RegistryState.restore(log.state.snapshot());
+    log.done(add("www", DnsRecordSet.Type.CNAME, "web"));
+    log.done(remove("*.corp", DnsRecordSet.Type.CNAME));
   }
 
   @Test

@@ -60,9 +60,18 @@ public final class DnsCommand extends CommandGroup {
   @Command(
       name = "add",
       description = "Add records to a name or wildcard.",
-      footer = {"", "Example:", "  weft dns add blue '*.apps.example' CNAME web"})
+      footer = {
+        "",
+        "Example:",
+        "  weft dns add blue '*.apps.example' CNAME web",
+        "  weft dns add blue redis SCOPE host"
+      })
   static final class Add extends Change {
-    @Parameters(index = "2", paramLabel = "TYPE", description = "A, AAAA, CNAME, SRV or TXT.")
+    @Parameters(
+        index = "2",
+        paramLabel = "TYPE",
+        description =
+            "A, AAAA, CNAME, SRV, TXT, MX, PTR, NS, SOA, CAA, NAPTR, RR (any other type) or SCOPE.")
     private String type = "";
 
     @Parameters(
@@ -70,7 +79,7 @@ public final class DnsCommand extends CommandGroup {
         arity = "1..*",
         paramLabel = "VALUE",
         description =
-            "An address, name or text per record. For SRV: TARGET:PORT or 'PRIORITY WEIGHT PORT TARGET'.")
+            "An address, name or text per record. For SRV: TARGET:PORT or 'PRIORITY WEIGHT PORT TARGET'. For RR: 'CODE HEX'. For SCOPE: host or cluster. Otherwise the fields of a zone file, in quotes.")
     private List<String> values = new ArrayList<>();
 
     @Option(names = "--replace", description = "Replace the name's records of this type.")
@@ -91,7 +100,8 @@ public final class DnsCommand extends CommandGroup {
         index = "2..*",
         arity = "1..*",
         paramLabel = "SERVER",
-        description = "Up to three of IP, IP:PORT or [IPV6]:PORT.")
+        description =
+            "Up to three of IP, IP:PORT or [IPV6]:PORT; 'default' for the usual servers; 'none' to block the zone.")
     private List<String> servers = new ArrayList<>();
 
     @Override
@@ -109,7 +119,7 @@ public final class DnsCommand extends CommandGroup {
         index = "2",
         arity = "0..1",
         paramLabel = "TYPE",
-        description = "A record type, or FORWARD (default: all).")
+        description = "A record type, FORWARD or SCOPE (default: all).")
     private @Nullable String type;
 
     @Parameters(index = "3..*", paramLabel = "VALUE", description = "Values (default: all).")

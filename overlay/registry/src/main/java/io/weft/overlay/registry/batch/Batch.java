@@ -8,6 +8,7 @@ import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.RefusalCode;
 import io.weft.overlay.registry.ResourceId;
+import io.weft.overlay.registry.dns.AliasLoops;
 import io.weft.overlay.registry.dns.ChangeDns;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.policies.PolicyCommands;
@@ -59,11 +60,19 @@ public record Batch(String owner, List<RegistryCommand> steps) implements Regist
       return bad;
     }
     Savepoint before = new Savepoint(data);
+    var records = data.dns;
     for (RegistryCommand step : steps) {
       if (applyStep(data, step) instanceof Refused refused) {
         before.restore();
         return refused;
       }
+    }
+    List<ChangeDns> changes =
+        steps.stream().filter(ChangeDns.class::isInstance).map(ChangeDns.class::cast).toList();
+    Refused loop = AliasLoops.check(records, data, changes);
+    if (loop != null) {
+      before.restore();
+      return loop;
     }
     return new CommandResult.Done(new CommandResult.Nothing());
   }
@@ -83,7 +92,7 @@ public record Batch(String owner, List<RegistryCommand> steps) implements Regist
     if (step instanceof NetworkCommands.CreateNetwork) {
       data.sequence++; // each network takes its ID from it
     }
-    CommandResult result = step.apply(data);
+    CommandResult result = step instanceof ChangeDns dns ? dns.applyAsStep(data) : step.apply(data);
     if (target.verb() == Verb.CREATE) {
       data.owners = data.owners.with(target.id(), owner);
     }

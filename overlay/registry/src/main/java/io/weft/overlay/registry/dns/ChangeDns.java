@@ -10,6 +10,8 @@ import io.weft.overlay.registry.state.CommandOutcome;
 import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.registry.state.RegistryData;
 import io.weft.overlay.registry.state.Requester;
+import io.weft.overlay.registry.state.Savepoint;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +38,7 @@ public record ChangeDns(Action action, DnsRecordSet records) implements Registry
 
   @Override
   public Capability requirement() {
-    return Capability.DNS_RECORDS;
+    return records.requirement();
   }
 
   @Override
@@ -46,6 +48,19 @@ public record ChangeDns(Action action, DnsRecordSet records) implements Registry
 
   @Override
   public CommandResult apply(RegistryData data) {
+    var before = data.dns;
+    Savepoint savepoint = new Savepoint(data);
+    CommandResult result = applyAsStep(data);
+    CommandResult loop = AliasLoops.check(before, data, List.of(this));
+    if (loop == null) {
+      return result;
+    }
+    savepoint.restore();
+    return loop;
+  }
+
+  /** Applies the change without checking for loops, which a batch's later steps may break. */
+  public CommandResult applyAsStep(RegistryData data) {
     return action == Action.REMOVE
         ? DnsRules.remove(data, records)
         : DnsRules.put(data, records, action == Action.ADD);

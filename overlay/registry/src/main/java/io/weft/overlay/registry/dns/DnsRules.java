@@ -72,6 +72,12 @@ public final class DnsRules {
       return "Weft resolves '%s' itself; to reach another cluster, give its network a different name and forward NETWORK.weft"
           .formatted(zone.name());
     }
+    if (zone.values().size() > 1 && zone.servers().size() < zone.values().size()) {
+      return "give either server addresses, or 'default' or 'none' alone";
+    }
+    if (isWithin(zone.name(), "weft") && zone.values().contains(DnsRecordSet.DEFAULT_SERVERS)) {
+      return "names under 'weft' never go to the default servers; give a server's address";
+    }
     return zone.values().size() > RegistryLimits.MAX_ZONE_SERVERS
         ? "give at most %d servers for a zone".formatted(RegistryLimits.MAX_ZONE_SERVERS)
         : null;
@@ -82,6 +88,11 @@ public final class DnsRules {
       return "names under 'weft' are reserved; a record NAME also resolves as NAME.%s.weft"
           .formatted(set.network());
     }
+    if (set.values().size() > 1
+        && (set.type() == DnsRecordSet.Type.SCOPE || set.type() == DnsRecordSet.Type.SOA)) {
+      return "a name has only one %s; to change it, use 'weft dns add --replace'"
+          .formatted(set.type());
+    }
     boolean alias = set.type() == DnsRecordSet.Type.CNAME;
     if (alias && set.values().size() > 1) {
       return "a CNAME has only one target; to change it, use 'weft dns add --replace'";
@@ -90,15 +101,11 @@ public final class DnsRules {
       return "a CNAME cannot point to itself; give another target";
     }
     // RFC 1034, section 3.6.2.
-    for (DnsRecordSet.Type other :
-        alias
-            ? List.of(
-                DnsRecordSet.Type.A,
-                DnsRecordSet.Type.AAAA,
-                DnsRecordSet.Type.SRV,
-                DnsRecordSet.Type.TXT)
-            : List.of(DnsRecordSet.Type.CNAME)) {
-      if (data.dns.containsKey(set.id(other))) {
+    for (DnsRecordSet.Type other : DnsRecordSet.Type.values()) {
+      if (set.type().isRecord()
+          && other.isRecord()
+          && alias != (other == DnsRecordSet.Type.CNAME)
+          && data.dns.containsKey(set.id(other))) {
         return "a CNAME cannot share its name with other records; first remove the %s record of '%s'"
             .formatted(other, set.name());
       }
