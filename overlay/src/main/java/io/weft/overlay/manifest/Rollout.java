@@ -16,6 +16,7 @@ import io.weft.overlay.registry.ServiceSpec;
 import io.weft.overlay.registry.batch.Adopt;
 import io.weft.overlay.registry.batch.Batch;
 import io.weft.overlay.registry.codec.ResultCodec;
+import io.weft.overlay.registry.dns.AliasLoops;
 import io.weft.overlay.registry.dns.ChangeDns;
 import io.weft.overlay.registry.machine.RegistryCodec;
 import io.weft.overlay.registry.machine.RegistryState;
@@ -70,6 +71,11 @@ public final class Rollout {
   private final List<Step> steps = new ArrayList<>();
   private final Set<IpPrefix> explicitSubnets = new TreeSet<>();
   private long trials;
+
+  /** DNS steps that close a CNAME loop, which a later step of their batch must break. */
+  private final List<RegistryCommand> looping = new ArrayList<>();
+
+  private @Nullable ManifestException loop;
 
   private Rollout(RegistryState copy, String owner) {
     this.copy = copy;
@@ -248,36 +254,59 @@ public final class Rollout {
           step.command() instanceof CreateNetwork create
               ? complete.apply(create).forLevel(copy.featureLevel())
               : step.command();
-      int bytes =
-          tryOnCopy(step.id(), step.batched() ? new Batch(owner, List.of(command)) : command);
+      RegistryCommand trial = step.batched() ? new Batch(owner, List.of(command)) : command;
+      int bytes = encode(trial).length;
       if (!batch.isEmpty()
           && (!step.batched() || batchBytes + bytes > RegistryLimits.MAX_POLICY_BATCH_BYTES)) {
-        commands.add(new Batch(owner, batch));
+        commands.add(finish(batch));
         batch.clear();
         batchBytes = 0;
+      }
+      if (command instanceof ChangeDns) {
+        tryDns(step.id(), command);
+      } else if (tryOnCopy(trial) instanceof CommandResult.Refused refused) {
+        throw new ManifestException(step.id(), refused.message());
       }
       (step.batched() ? batch : commands).add(command);
       batchBytes += bytes;
     }
     if (!batch.isEmpty()) {
-      commands.add(new Batch(owner, batch));
+      commands.add(finish(batch));
     }
     return commands;
   }
 
-  /** Applies a command to the registry's copy, and returns the command's size. */
-  private int tryOnCopy(ResourceId id, RegistryCommand command) {
-    byte[] key =
-        ByteBuffer.allocate(RegistryLimits.IDEMPOTENCY_KEY_BYTES).putLong(--trials).array();
-    byte[] bytes = RegistryCodec.encode(key, command);
+  private Batch finish(List<RegistryCommand> batch) {
+    if (loop != null) {
+      throw loop;
+    }
+    return new Batch(owner, batch);
+  }
+
+  private void tryDns(ResourceId id, RegistryCommand command) {
+    looping.add(command);
+    if (!(tryOnCopy(new Batch(owner, looping)) instanceof CommandResult.Refused refused)) {
+      looping.clear();
+      loop = null;
+    } else if (!AliasLoops.isLoop(refused)) {
+      throw new ManifestException(id, refused.message());
+    } else if (loop == null || !String.valueOf(loop.getMessage()).endsWith(refused.message())) {
+      loop = new ManifestException(id, refused.message());
+    }
+  }
+
+  /** Applies a command to the registry's copy. */
+  private CommandResult tryOnCopy(RegistryCommand command) {
     try {
-      if (ResultCodec.decode(copy.apply(0, copy.timeMillis(), bytes))
-          instanceof CommandResult.Refused refused) {
-        throw new ManifestException(id, refused.message());
-      }
+      return ResultCodec.decode(copy.apply(0, copy.timeMillis(), encode(command)));
     } catch (MalformedRegistryException e) {
       throw new IllegalStateException("the registry cannot read its own result", e);
     }
-    return bytes.length;
+  }
+
+  private byte[] encode(RegistryCommand command) {
+    byte[] key =
+        ByteBuffer.allocate(RegistryLimits.IDEMPOTENCY_KEY_BYTES).putLong(--trials).array();
+    return RegistryCodec.encode(key, command);
   }
 }

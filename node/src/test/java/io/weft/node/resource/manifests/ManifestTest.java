@@ -71,6 +71,9 @@ final class ManifestTest {
         - {network: blue, name: "*.Apps.example.", type: cname, values: web}
         - {network: blue, name: "no", type: TXT, values: [1.10, "null", " é: #\\"\\n"]}
         - {network: blue, name: _db._tcp, type: SRV, values: ["db:5432", 1 2 3 web]}
+        - {network: blue, name: redis, type: SCOPE, values: host}
+        - {network: blue, name: shop.example, type: FORWARD, values: default}
+        - {network: blue, name: shop.example, type: CAA, values: 0 issue ca.example}
         - {network: closed, name: corp, type: FORWARD, values: ["[fd00::1]:54", 192.0.2.1]}
       ---
       apiVersion: networking.k8s.io/v1
@@ -166,6 +169,18 @@ final class ManifestTest {
   }
 
   @Test
+  void onlyALoopThatRemainsIsRefused() throws Exception {
+    String wildcard =
+        BLUE + "dns:\n- {network: blue, name: '*.corp', type: CNAME, values: lb.corp}\n";
+    String target = "- {network: blue, name: lb.corp, type: %s, values: 192.0.2.1}\n";
+    assertThatThrownBy(() -> apply(wildcard)).hasMessageContaining("would loop");
+    assertThat(apply(wildcard + target.formatted("A"))).hasSize(1);
+    assertThat(apply(wildcard + target.formatted("FORWARD"))).hasSize(1);
+    assertThatThrownBy(() -> apply(wildcard)).hasMessageContaining("would loop");
+    assertThat(apply(BLUE)).hasSize(1);
+  }
+
+  @Test
   void aMistakeNamesItsLine() {
     String service = "services:\n- name: a\n  network: b\n  select: {a: b}\n  ports: [80]\n  ";
     Map.of(
@@ -252,7 +267,7 @@ final class ManifestTest {
     String exported = export();
     assertThat(apply(exported)).isEmpty();
     assertThat(warnings("default", exported))
-        .contains("never remove network automatic and 13 more");
+        .contains("never remove network automatic and 16 more");
     adopt = true;
     assertThat(warnings("default", exported)).doesNotContain("--adopt");
     apply(exported.replace("metric: 0", "metric: 1"));

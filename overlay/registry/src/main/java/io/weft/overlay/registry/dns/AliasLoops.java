@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the CNAME records of a network that lead back to themselves, as the resolver would. */
 public final class AliasLoops {
+  private static final String LOOP = "CNAME records would loop";
+
   private final String network;
   private final Map<String, DnsRecordSet> owners = new TreeMap<>();
   private final Set<String> zones = new TreeSet<>();
@@ -60,6 +62,10 @@ public final class AliasLoops {
     return null;
   }
 
+  public static boolean isLoop(Refused refused) {
+    return refused.message().startsWith(LOOP);
+  }
+
   private static String describe(List<DnsRecordSet> loop) {
     List<String> steps = loop.stream().limit(8).map(s -> s.name() + " -> " + s.target()).toList();
     String remedy = "change or remove one of these records first";
@@ -71,7 +77,7 @@ public final class AliasLoops {
                 .formatted(alias.target(), alias.network(), alias.target());
       }
     }
-    return "CNAME records would loop (%s); %s".formatted(String.join(", ", steps), remedy);
+    return "%s (%s); %s".formatted(LOOP, String.join(", ", steps), remedy);
   }
 
   private List<List<DnsRecordSet>> loops() {
