@@ -1,5 +1,6 @@
 package io.weft.node.dns;
 
+
 import io.weft.collect.PersistentMap;
 import io.weft.gossip.Member;
 import io.weft.linux.ip.IpPrefix;

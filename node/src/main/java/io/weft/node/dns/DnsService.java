@@ -5,8 +5,6 @@ import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.api.view.HostZonesView;
 import io.weft.node.dns.host.HostZones;
 import io.weft.node.dns.pipeline.DnsStats;
-import io.weft.node.dns.rules.AddedHosts;
-import io.weft.node.dns.rules.DirectLookups;
 import io.weft.node.dns.rules.LookupListener;
 import io.weft.node.dns.rules.Permits;
 import io.weft.node.dns.socket.DnsLoop;

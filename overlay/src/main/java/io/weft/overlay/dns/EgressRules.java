@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 
 /** The egress rules of the policies that select an endpoint, as far as they concern DNS. */
 public record EgressRules(List<Policy.Rule> rules, List<DomainPeer> domains) {
+  public static final EgressRules NONE = new EgressRules(List.of());
+
   private static final int DNS_PORT = 53;
 
   public EgressRules(List<Policy.Rule> rules) {

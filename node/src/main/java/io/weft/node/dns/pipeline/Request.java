@@ -1,42 +1,41 @@
 package io.weft.node.dns.pipeline;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.codec.dns.DnsResponseCode;
 import io.weft.node.dns.wire.Query;
+import io.weft.node.dns.wire.Response;
 import io.weft.node.dns.wire.ResponseWriter;
 import io.weft.overlay.dns.ZoneRecord;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A query and the way back to its client.
+ * A client's query, or the query for a CNAME target that it led to.
  *
- * @param aliases the names whose custom CNAME records led to this query
+ * @param aliases the names whose trusted CNAME records led to this query
+ * @param depth how many queries came before this one
  */
-public record Request(Query query, boolean tcp, List<String> aliases, Consumer<ByteBuf> reply) {
+record Request(Query query, boolean tcp, List<String> aliases, int depth) {
   /** The whole CNAME chain, given its last name. */
-  public List<String> chainTo(String name) {
-    return aliases.isEmpty()
-        ? List.of(name)
-        : Stream.concat(aliases.stream(), Stream.of(name)).toList();
+  List<String> chainTo(String name) {
+    return Stream.concat(aliases.stream(), Stream.of(name)).toList();
   }
 
-  public ResponseWriter response() {
-    return new ResponseWriter(query, ByteBufAllocator.DEFAULT);
+  List<String> chain() {
+    return chainTo(query.hostName());
   }
 
-  public Request replyingTo(Consumer<ByteBuf> other) {
-    return new Request(query, tcp, aliases, other);
-  }
-
-  public void answer(List<ZoneRecord> records) {
-    reply.accept(response().answer(records, tcp).finish(DnsResponseCode.NOERROR));
+  Reply answer(List<ZoneRecord> records) {
+    return new Reply(
+        new ResponseWriter(query).answer(records, tcp).finish(DnsResponseCode.NOERROR),
+        DnsStats.Result.LOCAL);
   }
 
   /** Responds without records. */
-  public void finish(DnsResponseCode code) {
-    reply.accept(response().finish(code));
+  Reply finish(DnsResponseCode code, DnsStats.Result result) {
+    return new Reply(Response.empty(query, code), result);
+  }
+
+  Reply fail() {
+    return finish(DnsResponseCode.SERVFAIL, DnsStats.Result.SERVFAIL);
   }
 }

@@ -1,5 +1,8 @@
 package io.weft.node.dns.rules;
 
+import io.netty.handler.codec.dns.DnsResponseCode;
+import io.weft.node.dns.wire.Answer;
+import io.weft.node.dns.wire.Response;
 import java.net.InetAddress;
 import java.util.List;
 
@@ -20,6 +23,23 @@ public interface LookupListener {
       List<InetAddress> addresses,
       int ttlSeconds,
       boolean refused);
+
+  /** Reports a response through the other methods. */
+  default void onResponse(List<String> endpointIds, String name, Response response) {
+    Answer answer = response.answer();
+    if (answer != null) {
+      answer
+          .glue()
+          .forEach((server, ips) -> onAddresses(endpointIds, server, ips, answer.ttlSeconds()));
+    }
+    if (answer != null && !answer.addresses().isEmpty()) {
+      onLookup(endpointIds, name, answer.addresses(), answer.ttlSeconds(), false);
+    } else if (response.is(DnsResponseCode.NOERROR)) {
+      onLookup(endpointIds, name, List.of(), 0, false);
+    } else {
+      onUnresolved(endpointIds, name);
+    }
+  }
 
   /** Called instead of {@link #onLookup} if the name does not exist or its servers failed. */
   default void onUnresolved(List<String> endpointIds, String name) {}

@@ -2,6 +2,7 @@ package io.weft.node.dns.rules;
 
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** The filter's side of domain rules. */
@@ -17,6 +18,17 @@ public interface Permits {
   default CompletableFuture<Void> observe(
       List<String> endpointIds, String name, List<InetAddress> addresses, int ttlSeconds) {
     return CompletableFuture.completedFuture(null);
+  }
+
+  /** Keeps an answer that the client could have forged, until a rule calls for its verification. */
+  default CompletableFuture<Void> claim(
+      List<String> endpointIds, String name, List<InetAddress> addresses, int ttlSeconds) {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /** The claimed addresses that no trusted answer has confirmed, by name, oldest first. */
+  default Map<String, List<InetAddress>> claims(List<String> endpointIds) {
+    return Map.of();
   }
 
   /**

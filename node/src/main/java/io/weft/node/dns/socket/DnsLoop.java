@@ -7,6 +7,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.dns.rules.Permits;
+import io.weft.node.dns.upstream.Transport;
 import java.security.SecureRandom;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -14,7 +15,7 @@ import java.util.function.Supplier;
 
 /** The event loop and the socket limits that all resolvers of a host share. */
 public final class DnsLoop implements AutoCloseable {
-  public static final int MAX_FORWARDS = 256;
+  public static final int MAX_FORWARDS = Transport.MAX_WAITING;
   public static final int MAX_CONNECTIONS = 32;
 
   /** A host's limits are this multiple of a namespace's. */

@@ -21,10 +21,10 @@ import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Redirects a namespace's plain DNS to its resolver if no rule allows the outside server that it is
@@ -75,7 +75,11 @@ final class Interception implements AutoCloseable {
   private final int tcpPort;
   private final int priority;
   private final SetContents elements = new SetContents();
-  private final Set<Server> servers = ConcurrentHashMap.newKeySet();
+  private final Set<Server> servers = new HashSet<>();
+
+  /** The servers that the kernel is known to exempt. */
+  private volatile Set<Server> committed = Set.of();
+
   private final Deque<Server> oldestFirst = new ArrayDeque<>();
   private volatile Plan plan = new Plan(new EgressRules(List.of()), List.of(), List.of());
   private boolean closed;
@@ -106,7 +110,7 @@ final class Interception implements AutoCloseable {
     for (PortRange.Protocol protocol : PROTOCOLS) {
       addresses.forEach(address -> added.add(new Server(protocol, name, address)));
     }
-    added.removeIf(server -> servers.contains(server) || !server.isOpen(plan.rules()));
+    added.removeIf(server -> committed.contains(server) || !server.isOpen(plan.rules()));
     return added.isEmpty()
         ? CompletableFuture.completedFuture(null)
         : CompletableFuture.runAsync(() -> add(added));
@@ -132,7 +136,9 @@ final class Interception implements AutoCloseable {
 
   private void commit() {
     if (!closed) {
+      committed = Set.of();
       reconciler.apply(plan, this::render, elements);
+      committed = Set.copyOf(servers);
     }
   }
 

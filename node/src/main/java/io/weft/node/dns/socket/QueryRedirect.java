@@ -6,11 +6,12 @@ import io.weft.linux.nftables.RuleWriter;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.Table;
 import io.weft.linux.nftables.TableChange;
+import io.weft.node.dns.upstream.Upstream;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.KernelIds;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Redirects queries to a resolver that leaves port 53 free for other programs. The kernel removes
@@ -22,12 +23,11 @@ import java.util.List;
  */
 public final class QueryRedirect {
   /** Queries from this source reach Docker's resolver. */
-  public static final InetSocketAddress BYPASS =
-      new InetSocketAddress(InetAddress.ofLiteral("127.0.0.12"), 0);
+  public static final InetSocketAddress BYPASS = Objects.requireNonNull(Upstream.ENGINE.source());
 
   /** Queries from this source skip a standby resolver. */
   public static final InetSocketAddress STANDBY_BYPASS =
-      new InetSocketAddress(InetAddress.ofLiteral("127.0.0.14"), 0);
+      Objects.requireNonNull(Upstream.AGENT.source());
 
   private static final String ZONE_CHAIN = "set-zone";
   private static final String NAT_CHAIN = "to-weft";

@@ -15,14 +15,15 @@ import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.linux.nftables.LinuxNftables;
 import io.weft.node.dns.pipeline.DnsStats;
-import io.weft.node.dns.pipeline.Responder;
+import io.weft.node.dns.pipeline.Pipeline;
+import io.weft.node.dns.pipeline.Scope;
 import io.weft.node.dns.state.DnsState;
+import io.weft.node.dns.upstream.Upstream;
 import io.weft.node.dns.wire.Query;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
 import java.nio.channels.DatagramChannel;
@@ -38,15 +39,15 @@ import org.slf4j.LoggerFactory;
 
 /** The listening sockets in one namespace. They keep the namespace alive until closed. */
 public final class Resolver implements AutoCloseable {
-  public static final InetSocketAddress ADDRESS =
-      new InetSocketAddress(InetAddress.ofLiteral("127.0.0.11"), 53);
+  public static final InetSocketAddress ADDRESS = Upstream.RESOLVER;
 
   private static final int DATAGRAMS_PER_READ = 16;
 
   private final DnsLoop loop;
   private final NetworkNamespace namespace;
   private final ChannelGroup channels;
-  private final Responder responder;
+  private final Pipeline pipeline;
+  private volatile Supplier<Scope> scope;
   private @Nullable LinuxNftables redirect;
   private @Nullable LinuxNftables responses;
   private @Nullable LinuxNftables guard;
@@ -70,12 +71,18 @@ public final class Resolver implements AutoCloseable {
       NetworkNamespace namespace,
       DnsState.@Nullable Exposed exposed,
       Engine engine,
-      Supplier<Responder.Scope> scope) {
+      Supplier<Scope> scope) {
     this.loop = loop;
     this.namespace = namespace;
     channels = new DefaultChannelGroup(loop.eventLoop(), true);
-    responder =
-        new Responder(loop, new Forwarder(loop, channels, namespace), stats, scope, this::permit);
+    this.scope = scope;
+    pipeline =
+        new Pipeline(
+            new SocketTransport(loop, channels, namespace),
+            () -> this.scope.get(),
+            new ExemptingPermits(loop.permits(), () -> interception),
+            stats,
+            loop.isStandby());
     try {
       redirect =
           namespace
@@ -144,7 +151,7 @@ public final class Resolver implements AutoCloseable {
     udp.config()
         .setRecvByteBufAllocator(
             new FixedRecvByteBufAllocator(Query.MAX_BYTES).maxMessagesPerRead(DATAGRAMS_PER_READ));
-    register(new Bootstrap().handler(new UdpHandler(responder)), udp);
+    register(new Bootstrap().handler(new UdpHandler(pipeline)), udp);
     NioServerSocketChannel tcp =
         new NioServerSocketChannel(
             bind(
@@ -155,7 +162,7 @@ public final class Resolver implements AutoCloseable {
                 local));
     register(
         new ServerBootstrap()
-            .childHandler(TcpHandler.initializer(responder, loop.connectionQuota(), channels)),
+            .childHandler(TcpHandler.initializer(pipeline, loop.connectionQuota(), channels)),
         tcp);
     return new Bound(udp.localAddress(), tcp.localAddress(), List.of(udp, tcp));
   }
@@ -189,8 +196,14 @@ public final class Resolver implements AutoCloseable {
     }
   }
 
-  void update(Supplier<Responder.Scope> scope) {
-    responder.update(scope);
+  void update(Supplier<Scope> next) {
+    scope = next;
+  }
+
+  /** See {@link Pipeline#verifyClaims}. */
+  CompletableFuture<Void> verifyClaims() {
+    return CompletableFuture.supplyAsync(pipeline::verifyClaims, loop.eventLoop())
+        .thenCompose(done -> done);
   }
 
   /** Also answers the queries for outside servers that the plan selects. */
@@ -218,16 +231,6 @@ public final class Resolver implements AutoCloseable {
     if (current != null) {
       current.drain();
     }
-  }
-
-  private CompletableFuture<Void> permit(
-      List<String> endpointIds, String name, List<InetAddress> addresses, int ttlSeconds) {
-    CompletableFuture<Void> permit =
-        loop.permits().permit(endpointIds, name, addresses, ttlSeconds);
-    Interception current = interception;
-    return current == null
-        ? permit
-        : CompletableFuture.allOf(permit, current.exempt(name, addresses));
   }
 
   List<LinkState> links() {

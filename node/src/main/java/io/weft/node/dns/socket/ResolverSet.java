@@ -3,7 +3,7 @@ package io.weft.node.dns.socket;
 import io.weft.collect.PersistentMap;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.dns.pipeline.DnsStats;
-import io.weft.node.dns.pipeline.Responder;
+import io.weft.node.dns.pipeline.Scope;
 import io.weft.node.dns.state.DnsState;
 import io.weft.node.dns.state.DnsState.Client;
 import io.weft.node.dns.state.Scopes;
@@ -235,7 +235,7 @@ public final class ResolverSet {
       engine = Resolver.Engine.GUARDED;
       heldGuards.add(inode);
     }
-    Supplier<Responder.Scope> scope = scopes.of(clients);
+    Supplier<Scope> scope = scopes.of(clients);
     Resolver resolver;
     if (old != null && old.engine() == engine) {
       resolver = old.resolver();

@@ -10,7 +10,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.LengthFieldPrepender;
 import io.netty.handler.timeout.ReadTimeoutHandler;
-import io.weft.node.dns.pipeline.Responder;
+import io.weft.node.dns.pipeline.Pipeline;
 import io.weft.node.dns.wire.Query;
 
 /** Serves DNS over one TCP connection, with pipelining (RFC 7766). */
@@ -19,14 +19,14 @@ final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
   private static final int LENGTH_BYTES = 2;
   private static final int IDLE_SECONDS = 15;
 
-  private final Responder responder;
+  private final Pipeline pipeline;
 
-  private TcpHandler(Responder responder) {
-    this.responder = responder;
+  private TcpHandler(Pipeline pipeline) {
+    this.pipeline = pipeline;
   }
 
   /** Sets up accepted connections, and closes those beyond the quota. */
-  static ChannelHandler initializer(Responder responder, Quota quota, ChannelGroup channels) {
+  static ChannelHandler initializer(Pipeline pipeline, Quota quota, ChannelGroup channels) {
     return new ChannelInitializer<Channel>() {
       @Override
       protected void initChannel(Channel channel) {
@@ -37,7 +37,7 @@ final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
         channel.closeFuture().addListener(_ -> quota.release());
         addFraming(channel, Query.MAX_BYTES);
         // Behind the framing, so that a trickle of bytes does not reset the timeout.
-        channel.pipeline().addLast(new ReadTimeoutHandler(IDLE_SECONDS), new TcpHandler(responder));
+        channel.pipeline().addLast(new ReadTimeoutHandler(IDLE_SECONDS), new TcpHandler(pipeline));
         channels.add(channel);
       }
     };
@@ -54,10 +54,13 @@ final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, ByteBuf message) {
-    if (context.channel().isWritable()) {
-      responder.respond(message, true, response -> context.writeAndFlush(response));
-    } else {
+    Query query = Query.parse(message);
+    if (!context.channel().isWritable()) {
       context.close(); // The client is not reading its responses.
+    } else if (query != null) {
+      pipeline
+          .respond(query, true)
+          .thenAccept(response -> context.writeAndFlush(response.message()));
     }
   }
 

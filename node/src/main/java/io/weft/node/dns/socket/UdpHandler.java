@@ -3,7 +3,8 @@ package io.weft.node.dns.socket;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
-import io.weft.node.dns.pipeline.Responder;
+import io.weft.node.dns.pipeline.Pipeline;
+import io.weft.node.dns.wire.Query;
 import java.net.InetSocketAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,20 +14,21 @@ import org.slf4j.LoggerFactory;
 final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
   private static final Logger LOG = LoggerFactory.getLogger(UdpHandler.class);
 
-  private final Responder responder;
+  private final Pipeline pipeline;
 
-  UdpHandler(Responder responder) {
-    this.responder = responder;
+  UdpHandler(Pipeline pipeline) {
+    this.pipeline = pipeline;
   }
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, DatagramPacket packet) {
-    if (context.channel().isWritable()) {
+    Query query = context.channel().isWritable() ? Query.parse(packet.content()) : null;
+    if (query != null) {
       InetSocketAddress client = packet.sender();
-      responder.respond(
-          packet.content(),
-          false,
-          response -> context.writeAndFlush(new DatagramPacket(response, client)));
+      pipeline
+          .respond(query, false)
+          .thenAccept(
+              response -> context.writeAndFlush(new DatagramPacket(response.message(), client)));
     }
   }
 

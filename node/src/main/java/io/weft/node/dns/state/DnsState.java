@@ -50,6 +50,7 @@ public record DnsState(
    * @param dns whether it requests a resolver; if not, it only adds its network to an existing one
    * @param docker whether {@code netns} is a Docker sandbox
    * @param egress null if no policy isolates its egress
+   * @param audited the egress rules of the audited policies that select it
    */
   public record Client(
       String id,
@@ -58,7 +59,20 @@ public record DnsState(
       MacAddress mac,
       boolean dns,
       boolean docker,
-      @Nullable Egress egress) {
+      @Nullable Egress egress,
+      EgressRules audited) {
+    /** Creates a client that no audited policy selects. */
+    public Client(
+        String id,
+        String netns,
+        String networkId,
+        MacAddress mac,
+        boolean dns,
+        boolean docker,
+        @Nullable Egress egress) {
+      this(id, netns, networkId, mac, dns, docker, egress, EgressRules.NONE);
+    }
+
     /** Creates a client without an egress policy. */
     public Client(String netns, String networkId, MacAddress mac, boolean dns, boolean docker) {
       this(mac.toString(), netns, networkId, mac, dns, docker, null);

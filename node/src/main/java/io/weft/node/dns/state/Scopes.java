@@ -1,12 +1,13 @@
 package io.weft.node.dns.state;
 
 import io.weft.linux.ip.IpPrefix;
-import io.weft.node.dns.pipeline.Responder.EngineNames;
-import io.weft.node.dns.pipeline.Responder.Scope;
-import io.weft.node.dns.rules.AnswerVerifier;
+import io.weft.node.dns.pipeline.Scope;
+import io.weft.node.dns.pipeline.Scope.EngineNames;
+import io.weft.node.dns.rules.ClientRules;
 import io.weft.node.dns.state.DnsState.Client;
 import io.weft.node.dns.upstream.DockerUpstreams;
 import io.weft.node.dns.upstream.Upstream;
+import io.weft.node.dns.upstream.Verifiers;
 import io.weft.overlay.dns.Attachment;
 import io.weft.overlay.dns.EgressRules;
 import io.weft.overlay.dns.EngineSandbox;
@@ -111,32 +112,35 @@ public final class Scopes {
 
   /** One network's names. The upstream servers are only for the targets of its CNAME records. */
   public Supplier<Scope> authoritative(String networkId) {
-    return cached(
-        () -> withoutEngine(zone.restrictTo(Set.of(networkId)).forHost(), List.of(), null));
+    return cached(() -> withoutEngine(zone.restrictTo(Set.of(networkId)).forHost(), List.of()));
   }
 
-  private Scope withoutEngine(Zone visible, List<String> ids, @Nullable EgressRules allowlist) {
+  private Scope withoutEngine(Zone visible, List<Client> clients) {
     return new Scope(
         visible,
         visible.isInternal() ? null : hostServers.stream().map(Upstream::fromHost).toList(),
         EngineNames.KNOWN,
-        ids,
-        allowlist,
-        AnswerVerifier.Servers.NONE,
+        domainRules(clients, Verifiers.NONE),
         visible.isInternal(),
         false);
+  }
+
+  private static ClientRules domainRules(List<Client> clients, Verifiers verifiers) {
+    return new ClientRules(
+        clients.stream().map(Client::id).toList(),
+        rulesOf(clients),
+        new EgressRules(clients.stream().flatMap(c -> c.audited().rules().stream()).toList()),
+        verifiers);
   }
 
   private Scope derive(List<Client> clients) {
     Zone visible = zone.restrictTo(networksOf(clients));
     List<Client> docker = clients.stream().filter(Client::docker).toList();
-    List<String> ids = clients.stream().map(Client::id).toList();
+    if (docker.isEmpty()) {
+      return withoutEngine(visible, clients);
+    }
     boolean isolated = clients.stream().anyMatch(client -> client.egress() != null);
     EgressRules rules = rulesOf(clients);
-    EgressRules allowlist = rules.hasDomains() ? rules : null;
-    if (docker.isEmpty()) {
-      return withoutEngine(visible, ids, allowlist);
-    }
     DockerUpstreams choice = upstreamsOf(docker.getFirst().netns(), clients);
     List<Attachment> attachments = choice.sandbox().attachments();
     EngineNames names = EngineNames.KNOWN;
@@ -148,7 +152,7 @@ public final class Scopes {
     }
     List<Upstream> engine = List.of(Upstream.ENGINE);
     List<Upstream> servers = engine;
-    if (allowlist != null) {
+    if (rules.hasDomains()) {
       servers = choice.trusted();
     } else if (isolated && names != EngineNames.PENDING) {
       servers = choice.filtered(rules);
@@ -157,9 +161,14 @@ public final class Scopes {
         engine.equals(servers)
             ? visible.searchedAs(attachments)
             : visible.replacingEngine(attachments);
-    boolean guarded = allowlist != null && !attachments.isEmpty() && !choice.sandbox().netAdmin();
+    boolean guarded = rules.hasDomains() && !attachments.isEmpty() && !choice.sandbox().netAdmin();
     return new Scope(
-        searched, servers, names, ids, allowlist, choice.verifiers(), choice.isInternal(), guarded);
+        searched,
+        servers,
+        names,
+        domainRules(clients, choice.verifiers(rules.hasDomains())),
+        choice.isInternal(),
+        guarded);
   }
 
   public static EgressRules rulesOf(List<Client> clients) {

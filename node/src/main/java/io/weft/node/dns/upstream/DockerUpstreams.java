@@ -1,6 +1,5 @@
 package io.weft.node.dns.upstream;
 
-import io.weft.node.dns.rules.AnswerVerifier;
 import io.weft.overlay.dns.Attachment;
 import io.weft.overlay.dns.EgressRules;
 import io.weft.overlay.dns.EngineSandbox;
@@ -58,15 +57,25 @@ public record DockerUpstreams(EngineSandbox sandbox, Zone zone, List<InetAddress
     return isInternal() ? null : hostServers.stream().map(Upstream::fromHost).toList();
   }
 
-  /** The container's servers whose answers it cannot forge even without {@link EngineGuard}. */
-  public AnswerVerifier.Servers verifiers() {
+  /**
+   * The container's servers whose answers it cannot forge even without {@code EngineGuard}. A
+   * server in an advertised subnet counts only under an enforced rule, when the host queries it
+   * anyway.
+   */
+  public Verifiers verifiers(boolean enforced) {
     List<InetAddress> custom = sandbox.servers();
     List<Upstream> trusted = trusted();
     if (trusted == null || (!custom.isEmpty() && custom.stream().allMatch(this::isForgeable))) {
-      return AnswerVerifier.Servers.NONE;
+      return Verifiers.NONE;
     }
-    List<Upstream> fromHost = trusted.stream().filter(server -> !server.inside()).toList();
-    return new AnswerVerifier.Servers(
+    List<Upstream> fromHost =
+        trusted.stream()
+            .filter(server -> !server.inside())
+            .filter(
+                server ->
+                    enforced || custom.isEmpty() || !zone.routes(server.server().getAddress()))
+            .toList();
+    return new Verifiers(
         fromHost,
         !sandbox.attachments().isEmpty()
             && !sandbox.netAdmin()
@@ -74,7 +83,7 @@ public record DockerUpstreams(EngineSandbox sandbox, Zone zone, List<InetAddress
   }
 
   /**
-   * Whether the container could forge this server's answers. {@link EngineGuard} protects the
+   * Whether the container could forge this server's answers. {@code EngineGuard} protects the
    * answers that arrive over a Weft network, except from NET_ADMIN.
    */
   public boolean isForgeable(InetAddress server) {

@@ -1,7 +1,5 @@
 package io.weft.node.dns.upstream;
 
-import io.weft.node.dns.socket.QueryRedirect;
-import io.weft.node.dns.socket.Resolver;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
@@ -14,15 +12,24 @@ import org.jspecify.annotations.Nullable;
  */
 public record Upstream(
     InetSocketAddress server, boolean inside, @Nullable InetSocketAddress source) {
-  /** Docker's embedded resolver. */
-  public static final Upstream ENGINE = new Upstream(Resolver.ADDRESS, true, QueryRedirect.BYPASS);
+  /** The address that clients send their queries to. */
+  public static final InetSocketAddress RESOLVER =
+      new InetSocketAddress(InetAddress.ofLiteral("127.0.0.11"), 53);
 
-  /** The agent's resolver, for a standby. */
-  public static final Upstream AGENT =
-      new Upstream(Resolver.ADDRESS, true, QueryRedirect.STANDBY_BYPASS);
+  /** Docker's embedded resolver. Queries from this source bypass Weft's redirect. */
+  public static final Upstream ENGINE = new Upstream(RESOLVER, true, source("127.0.0.12"));
+
+  /**
+   * The agent's resolver, for a standby. Queries from this source bypass the standby's redirect.
+   */
+  public static final Upstream AGENT = new Upstream(RESOLVER, true, source("127.0.0.14"));
+
+  private static InetSocketAddress source(String address) {
+    return new InetSocketAddress(InetAddress.ofLiteral(address), 0);
+  }
 
   public static Upstream fromHost(InetAddress server) {
-    return new Upstream(new InetSocketAddress(server, Resolver.ADDRESS.getPort()), false, null);
+    return new Upstream(new InetSocketAddress(server, RESOLVER.getPort()), false, null);
   }
 
   static Upstream fromInside(InetAddress server) {

@@ -13,7 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
 /**
  * The addresses and aliases that an upstream response gives for its question. Unrelated records do
@@ -29,7 +29,6 @@ public record Answer(
     int ttlSeconds,
     Map<String, List<InetAddress>> glue) {
   private static final int MAX_CHAIN = 16;
-  private static final int QUESTIONS_OFFSET = 4;
 
   private static final int IPV4_BYTES = 4;
   private static final int IPV6_BYTES = 16;
@@ -52,31 +51,20 @@ public record Answer(
     return new Answer(List.of(), kept, ttlSeconds, Map.of());
   }
 
-  /** Parses a response; null if it is malformed or has another question. */
-  public static @Nullable Answer parse(Query query, ByteBuf response) {
-    ByteBuf in = response.slice();
-    try {
-      String name = WireNames.read(in.skipBytes(Query.HEADER_BYTES));
-      boolean matches =
-          in.getShort(QUESTIONS_OFFSET) == 1
-              && name.equals(query.hostName())
-              && in.readInt() == query.typeAndClass()
-              && in.readerIndex() == query.questionEnd();
-      return matches ? read(in, name) : null;
-    } catch (IndexOutOfBoundsException _) {
-      return null;
-    }
+  /** This answer with only the glue of these names. */
+  public Answer withGlue(Predicate<String> names) {
+    Map<String, List<InetAddress>> kept = new LinkedHashMap<>(glue);
+    kept.keySet().removeIf(names.negate());
+    return new Answer(aliases, addresses, ttlSeconds, kept);
   }
 
-  /** Parses the response to a query in wire format. */
-  public static @Nullable Answer parse(ByteBuf message, ByteBuf response) {
-    Query query = Query.parse(message);
-    return query == null ? null : parse(query, response);
+  /** Whether it has no address and no alias. */
+  public boolean isEmpty() {
+    return addresses.isEmpty() && aliases.isEmpty() && glue.isEmpty();
   }
 
-  private static Answer read(ByteBuf in, String name) {
-    List<WireRecord> records = WireRecord.readAll(in, in.readerIndex());
-    List<String> aliases = chain(in, name, records);
+  static Answer read(ByteBuf in, String name, List<String> chain, List<WireRecord> records) {
+    List<String> aliases = new ArrayList<>(chain);
     Set<String> owners = new HashSet<>(aliases);
     owners.add(name);
     Set<InetAddress> addresses = new LinkedHashSet<>();
@@ -111,7 +99,8 @@ public record Answer(
     return new Answer(aliases, List.copyOf(addresses), ttl, glue);
   }
 
-  private static List<String> chain(ByteBuf in, String name, List<WireRecord> records) {
+  /** The targets of the CNAME records that start at the name. */
+  static List<String> chain(ByteBuf in, String name, List<WireRecord> records) {
     Map<String, String> targets = new HashMap<>();
     for (WireRecord record : records) {
       if (record.type() == CNAME && record.section() == WireRecord.Section.ANSWER) {

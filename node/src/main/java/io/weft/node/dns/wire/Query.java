@@ -211,12 +211,16 @@ public final class Query {
     return new Query(ByteBufUtil.getBytes(out));
   }
 
-  /** Turns the response to {@link #minimal} into one to this query. */
-  public ByteBuf restore(ByteBuf response) {
-    int start = response.readerIndex();
-    return response
-        .setBytes(start, message, 0, Short.BYTES)
-        .setBytes(start + HEADER_BYTES, message, HEADER_BYTES, questionEnd - HEADER_BYTES);
+  /** An ordinary query, as a client with EDNS would send it. */
+  public static Query of(String name, int typeCode, int id) {
+    ByteBuf root = Unpooled.buffer().writeShort(0).writeShort(0).writeShort(1).writeInt(0);
+    root.writeShort(1).writeByte(0).writeShort(typeCode).writeShort(DnsRecord.CLASS_IN);
+    root.writeByte(0).writeShort(DnsRecordType.OPT.intValue()).writeShort(UNFRAGMENTED_UDP_BYTES);
+    return new Query(ByteBufUtil.getBytes(root.writeInt(0).writeShort(0))).renamed(name, id);
+  }
+
+  public int typeCode() {
+    return typeAndClass() >>> Short.SIZE;
   }
 
   public QueryType type() {

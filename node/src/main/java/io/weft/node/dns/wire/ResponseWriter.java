@@ -1,7 +1,8 @@
 package io.weft.node.dns.wire;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.EncoderException;
 import io.netty.handler.codec.dns.DefaultDnsRecordEncoder;
 import io.netty.handler.codec.dns.DnsRecord;
@@ -30,7 +31,7 @@ public final class ResponseWriter extends DefaultDnsRecordEncoder {
   private static final int AUTHORITATIVE = 0x0400;
   static final int TRUNCATED = 0x0200;
   static final int RECURSION_DESIRED = 0x0100;
-  private static final int RECURSION_AVAILABLE = 0x0080;
+  static final int RECURSION_AVAILABLE = 0x0080;
   static final int CHECKING_DISABLED = 0x0010;
   static final int DNSSEC_OK = 0x8000;
   private static final int OPT_BYTES = 11;
@@ -48,10 +49,10 @@ public final class ResponseWriter extends DefaultDnsRecordEncoder {
   private int answers;
   private int additionals;
 
-  public ResponseWriter(Query query, ByteBufAllocator allocator) {
+  public ResponseWriter(Query query) {
     this.query = query;
     // Copying the question preserves its letter case, which some clients verify.
-    out = allocator.ioBuffer().writeBytes(query.message(), query.questionEnd());
+    out = Unpooled.buffer().writeBytes(query.message(), query.questionEnd());
     int echoed = Query.OPCODE_MASK | RECURSION_DESIRED | CHECKING_DISABLED;
     flags =
         (out.getUnsignedShort(FLAGS_OFFSET) & echoed) | Query.FLAG_RESPONSE | RECURSION_AVAILABLE;
@@ -86,20 +87,26 @@ public final class ResponseWriter extends DefaultDnsRecordEncoder {
     return size - (query.edns() ? OPT_BYTES : 0);
   }
 
-  /** Completes the message with a CNAME record, followed by the answers for its target. */
-  public ByteBuf finishAlias(Query target, ByteBuf response, boolean tcp) {
-    answer(List.of(new ZoneRecord.Cname(target.hostName())), tcp);
-    ByteBuf in = response.slice();
-    flags |= WireRecord.isTruncated(in) ? TRUNCATED : 0;
-    if (answers == 0 || Answer.parse(target, in) == null) {
-      return finish((flags & TRUNCATED) != 0 ? DnsResponseCode.NOERROR : DnsResponseCode.SERVFAIL);
-    }
-    int shift = out.writerIndex() - target.questionEnd();
-    for (WireRecord record : WireRecord.readAll(in, target.questionEnd())) {
-      int start = out.writerIndex();
-      if (record.section() != WireRecord.Section.ANSWER) {
-        break;
+  /** Completes the message with a chain of CNAME records, and the answers for its last target. */
+  public Response finishAlias(List<String> chain, Response response, boolean tcp) {
+    int owner = Query.HEADER_BYTES;
+    for (String name : chain) {
+      int data = out.writerIndex() + Short.BYTES + TYPE_TO_DATA;
+      if (!append(owner, new ZoneRecord.Cname(name), limit(tcp))) {
+        return truncate().finish(DnsResponseCode.NOERROR);
       }
+      answers++;
+      owner = data;
+    }
+    flags |= response.isTruncated() ? TRUNCATED : 0;
+    if (response.answer() == null) {
+      return finish(response.isTruncated() ? DnsResponseCode.NOERROR : DnsResponseCode.SERVFAIL);
+    }
+    ByteBuf in = response.message();
+    Query target = response.query();
+    int shift = out.writerIndex() - target.questionEnd();
+    for (WireRecord record : response.answerRecords()) {
+      int start = out.writerIndex();
       if (record.end() + shift > Math.min(limit(tcp), MAX_POINTER_OFFSET)) {
         flags |= tcp ? 0 : TRUNCATED;
         break;
@@ -116,7 +123,7 @@ public final class ResponseWriter extends DefaultDnsRecordEncoder {
       }
       answers++;
     }
-    return finish(WireRecord.code(in));
+    return finish(response.code());
   }
 
   /** Corrects the compression pointer of a name that has moved, and returns the name's end. */
@@ -155,8 +162,7 @@ public final class ResponseWriter extends DefaultDnsRecordEncoder {
     return this;
   }
 
-  /** Completes the message; the caller owns the buffer. */
-  public ByteBuf finish(DnsResponseCode code) {
+  public Response finish(DnsResponseCode code) {
     if (code.equals(DnsResponseCode.NOERROR) || code.equals(DnsResponseCode.NXDOMAIN)) {
       flags |= AUTHORITATIVE;
     }
@@ -170,7 +176,7 @@ public final class ResponseWriter extends DefaultDnsRecordEncoder {
     int questions = query.questionEnd() > Query.HEADER_BYTES ? 1 : 0;
     out.writerIndex(FLAGS_OFFSET).writeShort(flags | (code.intValue() & 0xf));
     out.writeShort(questions).writeShort(answers).writeShort(0).writeShort(additionals);
-    return out.writerIndex(end);
+    return new Response(query, ByteBufUtil.getBytes(out.writerIndex(end)));
   }
 
   private boolean append(int ownerOffset, ZoneRecord record, int limit) {
@@ -225,7 +231,6 @@ public final class ResponseWriter extends DefaultDnsRecordEncoder {
     try {
       encodeName(name, out);
     } catch (Exception e) {
-      out.release();
       throw new EncoderException(e);
     }
   }

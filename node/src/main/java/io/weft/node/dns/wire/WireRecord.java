@@ -2,7 +2,6 @@ package io.weft.node.dns.wire;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.dns.DnsRecord;
-import io.netty.handler.codec.dns.DnsResponseCode;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -31,8 +30,8 @@ public record WireRecord(
    *
    * @throws IndexOutOfBoundsException if that is an answer, and the message is not marked truncated
    */
-  static List<WireRecord> readAll(ByteBuf message, int questionEnd) {
-    ByteBuf in = message.duplicate().readerIndex(questionEnd);
+  static List<WireRecord> readAll(ByteBuf afterQuestion, boolean truncated) {
+    ByteBuf in = afterQuestion.duplicate();
     List<WireRecord> records = new ArrayList<>();
     try {
       for (Section section : Section.values()) {
@@ -41,8 +40,7 @@ public record WireRecord(
         }
       }
     } catch (IndexOutOfBoundsException e) {
-      if (!isTruncated(in.readerIndex(0))
-          && records.size() < in.getUnsignedShort(Section.ANSWER.countOffset)) {
+      if (!truncated && records.size() < in.getUnsignedShort(Section.ANSWER.countOffset)) {
         throw e;
       }
     }
@@ -59,14 +57,6 @@ public record WireRecord(
     int start = in.readerIndex();
     return new WireRecord(
         section, owner, usable ? type : 0, ttl, start, in.skipBytes(length).readerIndex());
-  }
-
-  public static DnsResponseCode code(ByteBuf message) {
-    return DnsResponseCode.valueOf(message.getByte(message.readerIndex() + 3) & 0xf);
-  }
-
-  public static boolean isTruncated(ByteBuf message) {
-    return (message.getUnsignedShort(message.readerIndex() + 2) & ResponseWriter.TRUNCATED) != 0;
   }
 
   /** The record's data, positioned so that compressed names can be read. */

@@ -7,6 +7,8 @@ import io.netty.handler.codec.dns.DnsResponseCode;
 import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.internal.StepView;
 import io.weft.node.dns.wire.Answer;
+import io.weft.node.dns.wire.Query;
+import io.weft.node.dns.wire.Response;
 import io.weft.overlay.input.Nearest;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -50,7 +52,9 @@ public final class DnsProbe {
           result = DnsResponseCode.valueOf(code).toString();
           break;
         }
-        Answer answer = Answer.parse(Unpooled.wrappedBuffer(query(name, type)), response);
+        Query sent = Query.parse(Unpooled.wrappedBuffer(query(name, type)));
+        Response parsed = sent == null ? null : Response.read(sent, response);
+        Answer answer = parsed == null ? null : parsed.answer();
         if (answer == null) {
           result = MALFORMED;
         } else if (!answer.addresses().isEmpty()) {

@@ -1,27 +1,29 @@
-package io.weft.node.dns.rules;
+package io.weft.node.dns;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.dns.DnsResponseCode;
+import io.weft.node.dns.rules.LookupListener;
 import io.weft.node.dns.state.DnsState.Client;
-import io.weft.node.dns.wire.Answer;
 import io.weft.node.dns.wire.Query;
+import io.weft.node.dns.wire.Response;
 import io.weft.vxlan.desired.DeviceNames;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the lookups that an endpoint without domain rules sends straight to an outside server, as
  * a build step does. The endpoint chose that server, so its answers name flows but open nothing.
  */
-public final class DirectLookups {
+final class DirectLookups {
   private static final int FLAGS_OFFSET = 2;
   private static final int COUNTS_OFFSET = 6;
 
   private DirectLookups() {}
 
-  public static void report(
+  static void report(
       Collection<Client> clients, String port, ByteBuf response, LookupListener listener) {
     Query query = questionOf(response);
     if (query == null || !query.status().equals(DnsResponseCode.NOERROR)) {
@@ -38,7 +40,8 @@ public final class DirectLookups {
     if (receivers.stream().anyMatch(Client::dns)
         && receivers.stream().noneMatch(Client::hasDomains)) {
       List<String> ids = receivers.stream().map(Client::id).sorted().toList();
-      OutsideNames.report(listener, ids, query.hostName(), Answer.parse(query, response), response);
+      listener.onResponse(
+          ids, query.hostName(), Objects.requireNonNull(Response.read(query, response)));
     }
   }
 

@@ -1,6 +1,7 @@
-package io.weft.node.dns.rules;
+package io.weft.node.dns;
 
 import io.weft.node.dns.pipeline.DnsStats;
+import io.weft.node.dns.rules.Permits;
 import io.weft.node.dns.state.DnsState;
 import io.weft.node.dns.state.DnsState.Client;
 import io.weft.node.dns.state.Scopes;
@@ -21,12 +22,12 @@ import java.util.stream.Collectors;
  * /etc/hosts and sends no query, so they are treated as answers that repeat while the container
  * runs. Not thread-safe.
  */
-public final class AddedHosts {
+final class AddedHosts {
   /**
    * How often the added hosts are permitted again. Repeating also retries a failure, and keeps the
    * addresses from being evicted.
    */
-  public static final Duration RENEWAL = Duration.ofSeconds(10);
+  static final Duration RENEWAL = Duration.ofSeconds(10);
 
   private static final int TTL_SECONDS = 3_600;
 
@@ -37,14 +38,13 @@ public final class AddedHosts {
 
   private record Announced(List<Client> clients, CompletableFuture<Void> done) {}
 
-  public AddedHosts(Permits permits, DnsStats stats) {
+  AddedHosts(Permits permits, DnsStats stats) {
     this.permits = permits;
     this.stats = stats;
   }
 
   /** Completes once the filter permits the allowed ones among these hosts. */
-  public CompletableFuture<Void> put(
-      String netns, Map<String, List<InetAddress>> hosts, DnsState state) {
+  CompletableFuture<Void> put(String netns, Map<String, List<InetAddress>> hosts, DnsState state) {
     if (!hosts.equals(byNetns.put(netns, hosts))) {
       announced.remove(netns);
     }
@@ -53,17 +53,17 @@ public final class AddedHosts {
     return result == null ? CompletableFuture.completedFuture(null) : result.done();
   }
 
-  public void remove(String netns) {
+  void remove(String netns) {
     byNetns.remove(netns);
     announced.remove(netns);
   }
 
-  public boolean isEmpty() {
+  boolean isEmpty() {
     return byNetns.isEmpty();
   }
 
   /** Announces the hosts of the namespaces whose endpoints or rules have changed. */
-  public void update(DnsState state) {
+  void update(DnsState state) {
     if (isEmpty()) {
       return;
     }
@@ -83,7 +83,7 @@ public final class AddedHosts {
         });
   }
 
-  public void renew(DnsState state) {
+  void renew(DnsState state) {
     announced.clear();
     update(state);
   }
