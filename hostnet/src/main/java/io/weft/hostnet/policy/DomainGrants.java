@@ -9,10 +9,12 @@ import io.weft.vxlan.desired.FilterPolicy;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -35,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * rule for its name activates it in the transaction that installs the rule, so the client keeps its
  * connections and cached addresses.
  *
+ * <p>A <em>claim</em> is an answer that the client could have forged. It is kept as a dormant grant
+ * under a name that no rule matches, so that it can be verified once a rule needs it.
+ *
  * <p>Times are nanoseconds of a monotonic clock that continues across agent restarts.
  */
 public final class DomainGrants {
@@ -47,6 +52,9 @@ public final class DomainGrants {
 
   /** With more dormant grants than this, a new one replaces the oldest of its endpoint. */
   private static final int MAX_DORMANT_PER_HOST = 16_384;
+
+  /** Ends the name of a claim. No rule matches a name with this character. */
+  private static final String CLAIM = "~";
 
   public enum Decision {
     /** No domain rule selects any of the endpoints. */
@@ -181,7 +189,66 @@ public final class DomainGrants {
         .toList();
   }
 
+  /** The name under which to record an answer for this name as a claim. */
+  public static String claimed(String name) {
+    return name + CLAIM;
+  }
+
+  /** The claimed addresses that no trusted answer has confirmed, by name, oldest first. */
+  public synchronized Map<String, List<InetAddress>> claims(String endpointId) {
+    Set<DnsGrant> all = new LinkedHashSet<>(stored(endpointId).toList());
+    Map<String, List<InetAddress>> claims = new LinkedHashMap<>();
+    for (DnsGrant grant : all) {
+      DnsGrant confirmed = withoutMark(grant);
+      if (!all.contains(confirmed)) {
+        claims.computeIfAbsent(confirmed.name(), _ -> new ArrayList<>()).add(grant.address());
+      }
+    }
+    return claims;
+  }
+
+  /** Whether the plan gives an endpoint its first domain rules, and one is for a claimed name. */
+  synchronized boolean needsClaimsVerified(DesiredPolicy desired) {
+    restoreOnce(desired);
+    return desired.networks().stream()
+        .filter(DomainGrants::hasDomainRules)
+        .anyMatch(
+            network ->
+                network.ports().values().stream().anyMatch(port -> hasClaimsFor(network, port)));
+  }
+
+  private boolean hasClaimsFor(FilterNetwork network, FilterNetwork.Port port) {
+    String id = port.port().endpointId();
+    if (isRestricted(id)) {
+      return false;
+    }
+    Allowlist rules = allowlistOf(compiledFor(network), network, port);
+    return !rules.byPattern().isEmpty()
+        && claims(id).keySet().stream().anyMatch(name -> !rules.matching(name).isEmpty());
+  }
+
+  private static Allowlist allowlistOf(
+      Compiled cache, FilterNetwork network, FilterNetwork.Port port) {
+    return cache
+        .lists()
+        .computeIfAbsent(port.identity().groups(), _ -> Allowlist.of(network, port));
+  }
+
+  private static DnsGrant withoutMark(DnsGrant grant) {
+    String name = grant.name();
+    return name.endsWith(CLAIM)
+        ? new DnsGrant(name.substring(0, name.length() - CLAIM.length()), grant.address())
+        : grant;
+  }
+
+  /** Includes the claims until a rule applies, since they name flows but never decide on them. */
   private Stream<DnsGrant> received(String endpointId) {
+    return hasRules(endpointId)
+        ? stored(endpointId).filter(grant -> !grant.name().endsWith(CLAIM))
+        : stored(endpointId).map(DomainGrants::withoutMark).distinct();
+  }
+
+  private Stream<DnsGrant> stored(String endpointId) {
     return Stream.concat(
         Stream.ofNullable(endpoints.get(endpointId)).flatMap(EndpointGrants::stream),
         unrecorded.getOrDefault(endpointId, Map.of()).keySet().stream());
@@ -285,12 +352,7 @@ public final class DomainGrants {
           .forEach(
               (id, port) -> {
                 Allowlist list =
-                    network.known()
-                        ? cache
-                            .lists()
-                            .computeIfAbsent(
-                                port.identity().groups(), _ -> Allowlist.of(network, port))
-                        : Allowlist.NONE;
+                    network.known() ? allowlistOf(cache, network, port) : Allowlist.NONE;
                 if (network.known() ? !list.byPattern().isEmpty() : isRestricted(id)) {
                   EndpointGrants grants = grantsOf(id);
                   grants.setRestricted(true);

@@ -39,6 +39,7 @@ public final class HostFilter {
   private final @Nullable EarlierConnections earlier;
   private final @Nullable Migration migration;
   private final DomainGrants grants;
+  private volatile Runnable claimVerifier = () -> {};
   private final GrantSweeper sweeper;
 
   /** Whether the last pass installed its rules, so that grants can be added to them. */
@@ -82,6 +83,10 @@ public final class HostFilter {
 
   public DomainGrants grants() {
     return grants;
+  }
+
+  void verifyClaimsWith(Runnable verifier) {
+    claimVerifier = verifier;
   }
 
   /**
@@ -222,6 +227,9 @@ public final class HostFilter {
     elements.replace("docker-foreign", gateways.unsampled());
     if (lastNanos != null) {
       sweeper.sweepBefore(requested, lastNanos, earlier == null ? _ -> Set.of() : earlier::peersOf);
+    }
+    if (grants.needsClaimsVerified(requested)) {
+      claimVerifier.run();
     }
     grants.update(requested, gateways::devicesOf);
     if (kernel.conntrack() == KernelSupport.Conntrack.BR_NETFILTER) {

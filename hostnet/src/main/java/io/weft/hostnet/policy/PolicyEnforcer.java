@@ -120,6 +120,16 @@ public final class PolicyEnforcer {
     return grants;
   }
 
+  /**
+   * Sets what runs just before a domain rule would cut off the {@link DomainGrants#claims} that it
+   * may allow. It delays the rule, so it must return soon.
+   */
+  public void verifyClaimsWith(Runnable verifier) {
+    if (onHost != null) {
+      onHost.verifyClaimsWith(verifier);
+    }
+  }
+
   /** See {@link HostFilter#permit}. In endpoint mode, answers open nothing. */
   public List<DomainGrants.Answer> permit(long nowNanos, List<DomainGrants.Answer> answers) {
     return onHost != null && hostSide() ? onHost.permit(nowNanos, answers) : List.of();

@@ -203,6 +203,7 @@ final class AgentAssembly {
     loop.afterEachStep(knownHosts::update);
     loop.afterEachStep(stepped -> transport.stretchTimeouts(stepped.stretch()));
     DnsService dns = opened(DnsFeed.connect(loop, address.port(), new AgentPermits(domains)));
+    enforcer.verifyClaimsWith(dns::verifyClaims);
     CoreClient calls = new CoreClient(loop);
     HealthMonitor health =
         new HealthMonitor(calls, tunnelHealth::statuses, tunnelHealth.text()::cause);

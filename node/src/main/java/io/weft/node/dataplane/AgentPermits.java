@@ -1,9 +1,12 @@
 package io.weft.node.dataplane;
 
+import io.weft.hostnet.policy.DomainGrants;
 import io.weft.hostnet.policy.DomainGrants.Decision;
 import io.weft.node.dns.rules.Permits;
 import java.net.InetAddress;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +36,19 @@ public record AgentPermits(DomainAccess access) implements Permits {
   public CompletableFuture<Void> observe(
       List<String> endpointIds, String name, List<InetAddress> addresses, int ttlSeconds) {
     return access.permit(endpointIds, name, addresses, ttlSeconds);
+  }
+
+  @Override
+  public CompletableFuture<Void> claim(
+      List<String> endpointIds, String name, List<InetAddress> addresses, int ttlSeconds) {
+    return access.permit(endpointIds, DomainGrants.claimed(name), addresses, ttlSeconds);
+  }
+
+  @Override
+  public Map<String, List<InetAddress>> claims(List<String> endpointIds) {
+    Map<String, List<InetAddress>> all = new LinkedHashMap<>();
+    endpointIds.forEach(id -> access.claims(id).forEach(all::putIfAbsent));
+    return all;
   }
 
   private CompletableFuture<Void> awaitRule(List<String> endpointIds, String name, int attempts) {

@@ -53,6 +53,11 @@ public final class DomainAccess {
     return enforcer.grants().isOpen(endpointIds);
   }
 
+  /** See {@link DomainGrants#claims}. */
+  Map<String, List<InetAddress>> claims(String endpointId) {
+    return enforcer.grants().claims(endpointId);
+  }
+
   /** See {@link DomainGrants#refuses}. */
   boolean refuses(List<String> endpointIds, String name) {
     return enforcer.grants().refuses(endpointIds, name);

@@ -1,6 +1,5 @@
 package io.weft.node.dns;
 
-
 import io.weft.collect.PersistentMap;
 import io.weft.gossip.Member;
 import io.weft.linux.ip.IpPrefix;
@@ -167,7 +166,7 @@ public final class DnsFeed {
 
   private boolean egressChanged(PolicyQueries core) {
     PolicyIndex current = core.policies();
-    return !current.equals(policies) && (current.hasEgress() || policies.hasEgress());
+    return !current.equals(policies) && (current.mentionsEgress() || policies.mentionsEgress());
   }
 
   private void put(String id, @Nullable LocalEndpoint endpoint, Clients factory) {

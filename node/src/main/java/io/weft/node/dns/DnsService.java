@@ -22,6 +22,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +48,9 @@ public final class DnsService implements AutoCloseable {
 
   private static final Duration POLL = Duration.ofSeconds(1);
   private static final int ADDED_HOSTS_SECONDS = 5;
+
+  /** The longest delay of a first domain rule. The verification goes on after it. */
+  private static final int CLAIMS_SECONDS = 2;
 
   private final NetworkNamespace host = NetworkNamespace.current();
   private final Path resolvConf;
@@ -135,6 +139,12 @@ public final class DnsService implements AutoCloseable {
   public void describe(Map<String, EngineSandbox> sandboxes) {
     scopes.describe(sandboxes);
     submit(() -> check(ResolverSet::updateNeighbours));
+    submit(
+        () ->
+            check(
+                set -> {
+                  var _ = set.verifyClaims();
+                })); // Their servers may be known only now.
   }
 
   /**
@@ -160,6 +170,22 @@ public final class DnsService implements AutoCloseable {
         .handle((_, _) -> true)
         .completeOnTimeout(false, ADDED_HOSTS_SECONDS, TimeUnit.SECONDS)
         .join();
+  }
+
+  /**
+   * Waits briefly until the containers' earlier lookups are verified for their new domain rules.
+   * Not for the control thread.
+   */
+  public void verifyClaims() {
+    awaitUpdates.run();
+    refresh();
+    List<CompletableFuture<Void>> pending = new ArrayList<>();
+    check(set -> pending.add(set.verifyClaims()));
+    pending.forEach(
+        done ->
+            done.handle((_, _) -> true)
+                .completeOnTimeout(false, CLAIMS_SECONDS, TimeUnit.SECONDS)
+                .join());
   }
 
   /** Reports a response that an outside server sent to the endpoint at this bridge port. */

@@ -33,9 +33,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /** A DNS service in a private host namespace, and client namespaces for it to serve. */
@@ -54,6 +56,7 @@ final class DnsRig implements Permits {
 
   final BlockingQueue<Permit> permits = new LinkedBlockingQueue<>();
   final BlockingQueue<String> observed = new LinkedBlockingQueue<>();
+  final Map<String, List<InetAddress>> claims = new ConcurrentHashMap<>();
   Preferences preferences = Preferences.NONE;
   volatile boolean filterRefuses;
 
@@ -104,6 +107,18 @@ final class DnsRig implements Permits {
     return CompletableFuture.completedFuture(null);
   }
 
+  @Override
+  public CompletableFuture<Void> claim(
+      List<String> ids, String name, List<InetAddress> addresses, int ttl) {
+    claims.put(name, addresses);
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public Map<String, List<InetAddress>> claims(List<String> ids) {
+    return claims;
+  }
+
   Sandbox sandbox() throws IOException {
     Sandbox sandbox = new Sandbox(namespace(), directory.resolve("ns" + open.size()));
     Files.createSymbolicLink(sandbox.path(), sandbox.descriptor());
@@ -126,7 +141,7 @@ final class DnsRig implements Permits {
 
   DnsState state() {
     return new DnsState(
-        PersistentMap.index(clients, Client::toString),
+        PersistentMap.index(clients, client -> client.netns() + client.id()),
         NETWORKS,
         ClusterEndpoints.NONE.with(NodeId.ofBytes(new byte[NodeId.BYTES]), records),
         preferences,

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -252,6 +253,16 @@ final class DomainLookupTest {
   @Test
   void onlyTheHostsAnswerBecomesADormantGrant() throws Exception {
     DatagramSocket container = dockerContainer();
+    String other = name("ftp", "site", "test") + A;
+    assertThat(exchange(container, HEADER + name("unlisted", "test") + A)).endsWith(ADDRESS);
+    assertThat(exchange(container, HEADER + other)).endsWith(ADDRESS);
+    assertThat(rig.claims).containsOnlyKeys("unlisted.test", "ftp.site.test");
+    assertThat(rig.observed).isEmpty();
+
+    audit();
+    assertThat(respond(other, "c00c" + ADDRESS)).as("the host's first query").contains(other);
+    assertThat(rig.observed.poll(1, TimeUnit.MINUTES)).isEqualTo("ftp.site.test 192.0.2.7");
+
     send(container, HEADER + SITE);
     respond(SITE, "c00c" + A + "0000003c0004c6336401");
     assertThat(rig.observed.poll(1, TimeUnit.MINUTES)).isEqualTo("www.site.test 198.51.100.1");
@@ -264,6 +275,7 @@ final class DomainLookupTest {
   @Test
   void aContainerThatIsItsOwnServerGetsNoDormantGrant() throws Exception {
     DatagramSocket container = dockerContainer(InetAddress.ofLiteral("127.0.0.1"));
+    audit();
     assertThat(exchange(container, HEADER + SITE)).endsWith(ADDRESS);
     assertThat(rig.observed).isEmpty();
   }
@@ -295,6 +307,16 @@ final class DomainLookupTest {
     rig.clients.add(new DnsState.Client(netns, "blue", MacAddress.ZERO, true, true));
     assertThat(rig.publish(container)).isTrue();
     return rig.udp(container);
+  }
+
+  /** Puts the last client under an audited rule. */
+  private void audit() {
+    DnsState.Client c = rig.clients.removeLast();
+    var rules = Objects.requireNonNull(rig.clients.getFirst().egress()).rules();
+    rig.clients.add(
+        new DnsState.Client(c.id(), c.netns(), "blue", c.mac(), true, true, null, rules));
+    rig.service.update(rig.state());
+    rig.service.serveNow(c.netns());
   }
 
   private CompletableFuture<Void> nextPermit() throws InterruptedException {

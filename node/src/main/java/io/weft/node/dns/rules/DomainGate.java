@@ -53,7 +53,7 @@ public final class DomainGate {
     }
     Answer allowed = answer.withGlue(rules.enforced()::allows);
     waiting++;
-    return await(forEachName(rules, origins, names, allowed, permits::permit))
+    return await(forEachName(rules, origins, names, allowed, permits))
         .whenComplete((_, _) -> waiting--);
   }
 

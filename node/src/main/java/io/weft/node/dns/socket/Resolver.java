@@ -202,8 +202,8 @@ public final class Resolver implements AutoCloseable {
 
   /** See {@link Pipeline#verifyClaims}. */
   CompletableFuture<Void> verifyClaims() {
-    return CompletableFuture.supplyAsync(pipeline::verifyClaims, loop.eventLoop())
-        .thenCompose(done -> done);
+    return CompletableFuture.completedFuture(pipeline)
+        .thenComposeAsync(Pipeline::verifyClaims, loop.eventLoop());
   }
 
   /** Also answers the queries for outside servers that the plan selects. */

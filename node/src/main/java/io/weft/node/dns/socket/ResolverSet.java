@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -66,7 +67,14 @@ public final class ResolverSet {
 
   private PersistentMap<String, Client> clientsById = PersistentMap.empty();
 
-  private record Running(Resolver resolver, Resolver.Engine engine, List<Client> clients) {}
+  private record Running(Resolver resolver, Resolver.Engine engine, List<Client> clients) {
+    CompletableFuture<Void> verifyClaims() {
+      return engine != Resolver.Engine.ABSENT
+              && clients.stream().anyMatch(c -> c.hasDomains() || c.audited().hasDomains())
+          ? resolver.verifyClaims()
+          : CompletableFuture.completedFuture(null);
+    }
+  }
 
   private record Inode(long device, long number) {
     static Optional<Inode> of(String path) {
@@ -245,7 +253,9 @@ public final class ResolverSet {
       resolver = new Resolver(loop, stats, open(clients.getFirst(), inode), null, engine, scope);
       LOG.debug("event=dns-started netns=\"{}\"", clients.getFirst().netns());
     }
-    running.put(inode, new Running(resolver, engine, clients));
+    Running started = new Running(resolver, engine, clients);
+    running.put(inode, started);
+    var _ = started.verifyClaims();
     try {
       intercept(inode, resolver, clients);
     } catch (RuntimeException e) { // 127.0.0.11 still works
@@ -287,6 +297,12 @@ public final class ResolverSet {
                 update(inode);
               }
             });
+  }
+
+  /** Verifies the earlier lookups of the containers that a domain rule selects. */
+  public CompletableFuture<Void> verifyClaims() {
+    return CompletableFuture.allOf(
+        running.values().stream().map(Running::verifyClaims).toArray(CompletableFuture<?>[]::new));
   }
 
   /** Stops all resolvers, and leaves their guards in force. */

@@ -19,7 +19,7 @@ public final class Clients {
   /** A cache of decoded rules. Decoding policies is slow, and replicas have the same ones. */
   private final Map<Selection, Optional<EgressRules>> decoded = new HashMap<>();
 
-  private record Selection(String network, List<String> groups) {}
+  private record Selection(String network, boolean audited, List<String> groups) {}
 
   public Clients(PolicyIndex policies) {
     this.policies = policies;
@@ -34,21 +34,23 @@ public final class Clients {
         record.mac(),
         endpoint.options().dns() && endpoint.owner().runtime() != Owner.Kind.HOST,
         endpoint.owner().runtime() == Owner.Kind.DOCKER,
-        rulesOf(endpoint).map(rules -> new DnsState.Egress(endpoint, rules)).orElse(null));
+        rulesOf(endpoint, false).map(rules -> new DnsState.Egress(endpoint, rules)).orElse(null),
+        rulesOf(endpoint, true).orElse(EgressRules.NONE));
   }
 
-  private Optional<EgressRules> rulesOf(LocalEndpoint endpoint) {
+  private Optional<EgressRules> rulesOf(LocalEndpoint endpoint, boolean audited) {
     Map<String, String> labels = endpoint.record().labels();
     boolean pod =
         endpoint.owner().isPlugin()
             && !endpoint.options().dns()
             && labels.containsKey(PolicyLabels.NAMESPACE_NAME);
-    if (pod || !policies.hasEgress() || endpoint.record().gateway() != null) {
+    if (pod || !policies.mentionsEgress() || endpoint.record().gateway() != null) {
       return Optional.empty();
     }
-    NetworkPolicies network = policies.in(endpoint.networkName());
+    NetworkPolicies all = policies.in(endpoint.networkName());
+    NetworkPolicies network = audited ? all.audited() : all;
     return decoded.computeIfAbsent(
-        new Selection(endpoint.networkName(), network.groupsOf(labels)),
+        new Selection(endpoint.networkName(), audited, network.groupsOf(labels)),
         _ -> EgressRules.of(network.selecting(labels)));
   }
 }

@@ -11,22 +11,25 @@ import org.jspecify.annotations.Nullable;
 /** An immutable set of policies, compared by identity. Neither a change nor a lookup scans them. */
 public final class PolicyIndex {
   public static final PolicyIndex EMPTY =
-      new PolicyIndex(PersistentMap.empty(), PersistentMap.empty(), 0, 0);
+      new PolicyIndex(PersistentMap.empty(), PersistentMap.empty(), 0, 0, 0);
 
   private final PersistentMap<String, StoredPolicy> byId;
   private final PersistentMap<String, LazyNetworkPolicies> byNetwork;
   private final long bytes;
   private final int withEgress;
+  private final int auditingEgress;
 
   private PolicyIndex(
       PersistentMap<String, StoredPolicy> byId,
       PersistentMap<String, LazyNetworkPolicies> byNetwork,
       long bytes,
-      int withEgress) {
+      int withEgress,
+      int auditingEgress) {
     this.byId = byId;
     this.byNetwork = byNetwork;
     this.bytes = bytes;
     this.withEgress = withEgress;
+    this.auditingEgress = auditingEgress;
   }
 
   /** Adds or replaces a policy. Returns this index if nothing changes. */
@@ -51,15 +54,16 @@ public final class PolicyIndex {
         byId.with(id, stored),
         byNetwork.with(network, lazy(network).with(id, stored)),
         bytes + sizeOf(stored) - sizeOf(former),
-        withEgress + egressOf(stored) - egressOf(former));
+        withEgress + egressOf(stored, false) - egressOf(former, false),
+        auditingEgress + egressOf(stored, true) - egressOf(former, true));
   }
 
   private static int sizeOf(@Nullable StoredPolicy stored) {
     return stored == null ? 0 : stored.bytes().size();
   }
 
-  private static int egressOf(@Nullable StoredPolicy stored) {
-    return stored != null && stored.egress() && !stored.audit() ? 1 : 0;
+  private static int egressOf(@Nullable StoredPolicy stored, boolean audit) {
+    return stored != null && stored.egress() && stored.audit() == audit ? 1 : 0;
   }
 
   private LazyNetworkPolicies lazy(String network) {
@@ -114,5 +118,10 @@ public final class PolicyIndex {
 
   public boolean hasEgress() {
     return withEgress > 0;
+  }
+
+  /** Whether any policy, audited or enforced, covers egress. */
+  public boolean mentionsEgress() {
+    return withEgress + auditingEgress > 0;
   }
 }
