@@ -12,6 +12,7 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.Network;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.PortRange;
@@ -171,6 +172,31 @@ final class ZoneTest {
                   .toList());
     }
     assertThat(zone.lookup("n0", A)).as("the first snapshot").isEqualTo(FORWARD);
+  }
+
+  @Test
+  void theLongestScopeDecidesAndAHostLocalNameStaysPrivate() {
+    var scopes =
+        List.of(
+            new DnsRecordSet("blue", "*.node", DnsRecordSet.Type.SCOPE, List.of("host")),
+            new DnsRecordSet("blue", "db.node", DnsRecordSet.Type.SCOPE, List.of("cluster")));
+    var custom = Map.of("blue", new CustomNames("blue", scopes));
+    Zone elsewhere =
+        zoneOf(endpoint(1, 1, "cache.node", "db.node"), endpoint(2, 2, "cache.node"))
+            .with(
+                new Preferences(
+                    Map.of(),
+                    Map.of(),
+                    Set.of(HOST),
+                    custom,
+                    Map.of(),
+                    new NodeId("ab".repeat(32))));
+    assertThat(records(elsewhere, "db.node", A)).containsExactly(address("10.1.0.1"));
+    for (String name : List.of("cache.node", "never.started.node", "_http._tcp.cache.node")) {
+      Lookup result = elsewhere.lookup(name, A);
+      assertThat(result).as(name).isEqualTo(Lookup.Miss.PRIVATE);
+      assertThat(Zone.yieldsToUpstream(name, A, result)).isFalse();
+    }
   }
 
   private static List<ZoneRecord> records(Zone zone, String name, QueryType type) {
