@@ -241,11 +241,17 @@ public final class DomainGrants {
         : grant;
   }
 
-  /** Includes the claims until a rule applies, since they name flows but never decide on them. */
+  /** Omits the claims for allowed names, which would make a closed address look open. */
   private Stream<DnsGrant> received(String endpointId) {
-    return hasRules(endpointId)
-        ? stored(endpointId).filter(grant -> !grant.name().endsWith(CLAIM))
-        : stored(endpointId).map(DomainGrants::withoutMark).distinct();
+    EndpointGrants grants = endpoints.get(endpointId);
+    return stored(endpointId)
+        .filter(
+            grant ->
+                grants == null
+                    || !grant.name().endsWith(CLAIM)
+                    || !grants.allows(withoutMark(grant).name()))
+        .map(DomainGrants::withoutMark)
+        .distinct();
   }
 
   private Stream<DnsGrant> stored(String endpointId) {

@@ -108,7 +108,8 @@ class DomainEgressTest {
             "Docker has the network", () -> host.succeeds("docker network inspect " + mode));
         host.spawn(
             mode,
-            "docker run --name %1$s --network %1$s --label app=%1$s busybox ".formatted(mode)
+            "docker run --name %s --network %<s --label app=%<s %s busybox "
+                    .formatted(mode, mode.equals("two") ? "--dns " + Internet.RESOLVER : "")
                 + """
             sh -c 'for name in other.example.net inner.example.com; do nslookup $name; done
               (printf "GET / HTTP/1.1\\r\\nHost: before\\r\\n\\r\\n"
@@ -117,6 +118,7 @@ class DomainEgressTest {
             """);
         AcceptanceLab.until("the connection opens", () -> host.log(mode).contains("from before"));
       }
+      forgeAnswer(host);
       AcceptanceLab.until(
           "the answers are recorded",
           () ->
@@ -133,6 +135,27 @@ class DomainEgressTest {
       assertThat(host.run("weft policy explain --network one two 198.51.100.1 443").out())
           .contains("no rule lists this port");
     }
+  }
+
+  /**
+   * A container poses as its DNS server, and gives an allowed name an address that must stay
+   * closed.
+   */
+  private static void forgeAnswer(Host host) throws Exception {
+    String inside = "nsenter -n -t $(docker inspect -f {{.State.Pid}} two) ";
+    host.sh(inside + "ip address add " + Internet.RESOLVER + "/32 dev lo");
+    host.spawn(
+        "forger",
+        inside
+            + "dnsmasq -d -C /dev/null -R -z -a "
+            + Internet.RESOLVER
+            + " --host-record=forged.example.com,198.51.100.3");
+    AcceptanceLab.until(
+        "the forged answer is recorded",
+        () ->
+            host.succeeds(
+                "docker exec two nslookup -type=a forged.example.com && nft list set bridge weft-policy grant-dormant.v4 | grep -w 198.51.100.3"));
+    host.sh(inside + "ip address del " + Internet.RESOLVER + "/32 dev lo");
   }
 
   private static void assertCustomRecordsObeyTheRules(Host host) throws Exception {
