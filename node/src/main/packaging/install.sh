@@ -124,12 +124,13 @@ do_install() {
   printf 'weft: installed in %s\n' "$prefix"
 }
 
-# An agent leaves a process that keeps a port open, or encrypts; each is named after its command's place.
+# An agent leaves a process that keeps a port open, encrypts or resolves; each is named after its command's place.
 end_port_holders() {
   place=$(cd "$prefix/bin" 2>/dev/null && pwd -P) || return 0
-  for found in $(grep -lsF -e /weft-esp-port/ -e /weft-policy/ -e -Dweft.encryptor= /proc/[0-9]*/cmdline); do
+  for found in $(grep -lsF -e /weft-esp-port/ -e /weft-policy/ -e /weft-dns/ -e -Dweft.encryptor= -e -Dweft.standby= /proc/[0-9]*/cmdline); do
     tr '\0' '\n' 2>/dev/null <"$found" | head -n 2 |
-      grep -qxF -e "$place/weft-esp-port/sleep" -e "$place/weft-policy/sleep" -e "-Dweft.encryptor=$place" || continue
+      grep -qxF -e "$place/weft-esp-port/sleep" -e "$place/weft-policy/sleep" -e "$place/weft-dns/sh" \
+        -e "-Dweft.encryptor=$place" -e "-Dweft.standby=$place" || continue
     found=${found#/proc/}
     kill "${found%/cmdline}" 2>/dev/null || true
   done

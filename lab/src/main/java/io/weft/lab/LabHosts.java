@@ -3,6 +3,7 @@ package io.weft.lab;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.dns.standby.SnapshotFile;
 import io.weft.node.lifecycle.AgentProgram;
 import io.weft.vxlan.detached.EncryptorProcess;
 import java.io.IOException;
@@ -56,6 +57,7 @@ final class LabHosts {
     return store.update(
         state -> {
           for (int host : hosts) {
+            new SnapshotFile(folder.socket(host)).delete();
             try (NetworkNamespace namespace = state.host(host).namespace().open()) {
               namespace.call(EncryptorProcess::all).forEach(EncryptorProcess::end);
             }

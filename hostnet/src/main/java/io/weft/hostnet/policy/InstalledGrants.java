@@ -2,6 +2,7 @@ package io.weft.hostnet.policy;
 
 import io.weft.linux.nftables.Nftables;
 import io.weft.linux.nftables.Table;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A snapshot of the kernel's grants, for a process other than the agent. */
@@ -13,6 +14,19 @@ public final class InstalledGrants {
         new GrantRecords(
             nftables.elements(
                 Table.bridge(PolicyTables.PLAIN), set -> set.startsWith(GrantRecords.PREFIX)));
+  }
+
+  /** Whether the endpoint is under domain rules. */
+  public boolean restricts(String endpointId) {
+    return records.has(endpointId);
+  }
+
+  /** Whether every address of the answer is permitted. Only an agent removes expired grants. */
+  public boolean contains(DomainGrants.Answer answer) {
+    List<DnsGrant> needed =
+        answer.addresses().stream().map(ip -> new DnsGrant(answer.name(), ip)).toList();
+    return answer.endpointIds().stream()
+        .anyMatch(id -> records.of(id).keySet().containsAll(needed));
   }
 
   /** Whether every address of the answer stays permitted for its TTL. */

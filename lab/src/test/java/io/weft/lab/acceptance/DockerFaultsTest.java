@@ -105,9 +105,8 @@ class DockerFaultsTest {
     assertLossless(
         () -> {
           two.killAgent();
-          assertThat(two.sh(fetch("db", "doomed")))
-              .as("Docker's resolver takes over")
-              .isEqualTo("doomed");
+          awaitOutput(two, fetch("db", "doomed"), "doomed");
+          awaitOutput(two, fetch("db", "web"), "web");
           two.sh("docker rm -f doomed bridged");
           two.startAgent();
           eventually(() -> assertThat(names(two, "blue")).contains("web").doesNotContain("doomed"));

@@ -27,6 +27,10 @@ class DockerNamesTest {
   private static final String HEALTH =
       "curl -s --unix-socket /run/weft/weft.sock http://localhost/v1/status";
 
+  /** Counts the host's standby resolvers. A watcher's command line has the same flag further on. */
+  private static final String STANDBYS =
+      "pgrep -c --ns $$ --nslist net -f '^[^ ]*java -Dweft.standby=' || true";
+
   private static final String JOB = "--network jobs -l app=job --dns ";
 
   private DockerHosts hosts;
@@ -53,6 +57,7 @@ class DockerNamesTest {
             "host-record=cdn.example.net,198.51.100.1",
             "cname=example.com,cdn.example.net",
             "host-record=other.example.org,198.51.100.2",
+            "host-record=unseen.example.com,198.51.100.4",
             "host-record=new.example.com,198.51.100.3");
     createNetwork(hosts, "jobs", "");
     one.sh(
@@ -364,6 +369,58 @@ class DockerNamesTest {
     awaitOutput(two, fetch("by-name", "own.example.com"), "hello from own.example.com");
     awaitOutput(two, fetch("shop-db", "app"), "app");
     awaitOutput(one, fetch("app", "sql"), "shop-db");
+  }
+
+  @Test
+  void namesSurviveTheAgentAndPrivateOnesDoNotLeak() throws IOException {
+    serve(two, "corp-dns", "--network weft");
+    two.spawn(
+        "corp-dns",
+        inside("corp-dns")
+            + "dnsmasq -d -C /dev/null --no-resolv --host-record=git.corp.test,10.9.9.8");
+    one.sh("weft dns forward weft corp.test " + address(two, "corp-dns"));
+    one.sh("weft dns add weft wiki.private.test A 10.9.9.9");
+    serve(one, "clerk", "--network weft --dns " + Internet.RESOLVER);
+    one.sh("ip netns add teller; weft attach weft --netns teller --name teller");
+    String names = "+time=1 +tries=1 shop-db git.corp.test wiki.private.test";
+    String answers = address(two, "shop-db") + "\n10.9.9.8\n10.9.9.9";
+    Runnable resolves =
+        () -> {
+          awaitOutput(one, dig("clerk", names), answers);
+          awaitOutput(one, "ip netns exec teller dig @127.0.0.11 +short " + names, answers);
+        };
+    resolves.run();
+    eventually(() -> one.sh("grep -q teller /run/weft/weft.sock.dns"));
+    awaitOutput(one, fetch("job", "example.com"), "hello from example.com");
+    awaitOutput(one, STANDBYS, "0");
+    int earlier = internet.queries().size();
+    String ask = dig("clerk", names).replace(inside("clerk"), "");
+    one.spawn(
+        "asker",
+        inside("clerk")
+            + "sh -c 'while :; do %s >>/run/asked 2>&1; sleep 0.05; done'".formatted(ask));
+    try {
+      for (Runnable stop : List.<Runnable>of(one::killAgent, one::stopAgent)) {
+        stop.run();
+        resolves.run();
+        assertThat(one.sh(STANDBYS)).isEqualTo("1");
+        assertThat(one.sh(fetch("job", "example.com"))).isEqualTo("hello from example.com");
+        assertThat(one.sh(dig("job", "+noshort +tries=1 hidden.test"))).doesNotContain("NOERROR");
+        assertThat(one.sh(dig("job", "+noshort +time=2 +tries=1 unseen.example.com")))
+            .contains("SERVFAIL");
+        one.sh(": >/run/asked");
+        one.startAgent();
+        awaitOutput(one, STANDBYS, "0");
+        resolves.run();
+        assertThat(one.sh("cat /run/asked").lines())
+            .isNotEmpty()
+            .isSubsetOf(answers.lines().toList());
+      }
+    } finally {
+      one.kill("asker");
+    }
+    assertThat(internet.queries().stream().skip(earlier))
+        .doesNotContain("shop-db", "git.corp.test", "wiki.private.test", "hidden.test");
   }
 
   private static String inside(String container) {

@@ -12,6 +12,7 @@ import java.lang.invoke.MethodHandle;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /** Spawns child processes that inherit a descriptor, which {@link ProcessBuilder} cannot do. */
 public final class Children {
@@ -34,6 +35,8 @@ public final class Children {
       handle("posix_spawnattr_init", FunctionDescriptor.of(JAVA_INT, ADDRESS));
   private static final MethodHandle SET_FLAGS =
       handle("posix_spawnattr_setflags", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_SHORT));
+  private static final MethodHandle PIPE =
+      handle("pipe2", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
   private static final MethodHandle WAITPID =
       handle("waitpid", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT));
 
@@ -47,6 +50,26 @@ public final class Children {
 
   private Children() {}
 
+  /** The descriptors of a pipe. */
+  public record Pipe(int readEnd, int writeEnd) {}
+
+  /** pipe2(2), with O_CLOEXEC. */
+  public static Pipe pipe() {
+    int[] ends = new int[2];
+    int result =
+        Downcall.call(
+            (state, memory) -> {
+              MemorySegment fds = memory.allocate(JAVA_INT, 2);
+              int status = (int) PIPE.invokeExact(state, fds, Descriptors.O_CLOEXEC);
+              MemorySegment.copy(fds, JAVA_INT, 0, ends, 0, 2);
+              return status;
+            });
+    if (result < 0) {
+      throw new LibcException("pipe2", -result);
+    }
+    return new Pipe(ends[0], ends[1]);
+  }
+
   /**
    * posix_spawnp(3): starts a program in a new session with this process's environment, and returns
    * its PID. Its only descriptor is {@code input}, as standard input.
@@ -55,6 +78,12 @@ public final class Children {
    * @throws LibcException if the program is not on the PATH or cannot run
    */
   public static int spawn(String program, List<String> arguments, int input) {
+    return spawn(program, arguments, input, List.of());
+  }
+
+  /** Like {@link #spawn(String, List, int)}, but the child also keeps {@code shared}. */
+  public static int spawn(String program, List<String> arguments, int input, List<Integer> shared) {
+    Set<Integer> kept = Set.copyOf(shared);
     // The JDK's descriptors lack O_CLOEXEC, and only recent C libraries have closefrom.
     int last = highestDescriptor() + SPARE_DESCRIPTORS;
     int[] child = new int[1];
@@ -68,7 +97,11 @@ public final class Children {
               int _ = (int) ACTIONS_INIT.invokeExact(state, actions);
               int _ = (int) ADD_DUP2.invokeExact(state, actions, input, 0);
               for (int fd = 1; fd <= last; fd++) {
-                int _ = (int) ADD_CLOSE.invokeExact(state, actions, fd);
+                if (kept.contains(fd)) { // duplicating it onto itself clears FD_CLOEXEC
+                  int _ = (int) ADD_DUP2.invokeExact(state, actions, fd, fd);
+                } else {
+                  int _ = (int) ADD_CLOSE.invokeExact(state, actions, fd);
+                }
               }
               MemorySegment pid = memory.allocate(JAVA_INT);
               int result =

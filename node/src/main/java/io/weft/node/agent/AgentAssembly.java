@@ -33,6 +33,7 @@ import io.weft.node.dataplane.PathMessages;
 import io.weft.node.dataplane.TunnelHealthMonitor;
 import io.weft.node.dns.DnsFeed;
 import io.weft.node.dns.DnsService;
+import io.weft.node.dns.standby.StandbyKeeper;
 import io.weft.node.events.AuditTrail;
 import io.weft.node.events.EventLog;
 import io.weft.node.health.HealthMonitor;
@@ -202,7 +203,14 @@ final class AgentAssembly {
     knownHosts.update(core);
     loop.afterEachStep(knownHosts::update);
     loop.afterEachStep(stepped -> transport.stretchTimeouts(stepped.stretch()));
-    DnsService dns = opened(DnsFeed.connect(loop, address.port(), new AgentPermits(domains)));
+    DnsService dns =
+        opened(
+            DnsFeed.connect(
+                loop,
+                address.port(),
+                new AgentPermits(domains),
+                identity.id(),
+                StandbyKeeper.previous(settings.socket())));
     enforcer.verifyClaimsWith(dns::verifyClaims);
     CoreClient calls = new CoreClient(loop);
     HealthMonitor health =
@@ -250,8 +258,11 @@ final class AgentAssembly {
     loop.put(new UnderlayInput.FormerDetours(PeerIdFile.detoured(files.directory()).load()));
     files.pending().onFailure(cause -> loop.put(new Storage.WriteFailed(cause)));
     HostMonitor monitor = opened(new HostMonitor(settings, local, plane, loop));
+    StandbyKeeper standby = new StandbyKeeper(settings.socket(), dns);
+    health.add(standby::problems);
     process.onClearKernel(
         () -> {
+          standby.withdraw();
           runtimes.forEach(RuntimeAdapter::withdraw);
           monitor.close();
           clear(worker, wiring, host, plane, underlay.advertised(), files);
@@ -327,6 +338,7 @@ final class AgentAssembly {
     process.<AutoCloseable>opened(
         () -> handOver(engine)); // first, while links and the loop still work
     runtimes.forEach(RuntimeAdapter::serving);
+    opened(standby).start();
     health.start(); // last, or a slow start would be logged as a network problem
     LOG.info(
         "event=agent-started node={} name={} cluster={} address={} driver={} why=\"{}\" mtu={}",

@@ -42,6 +42,7 @@ public final class DnsFeed {
 
   private final DnsService service;
   private final int gossipPort;
+  private final InheritedNames inherited;
   private final Map<String, Integer> clientsByNetwork = new TreeMap<>();
   private PersistentMap<String, LocalEndpoint> local = PersistentMap.empty();
   private PersistentMap<String, DnsState.Client> clients = PersistentMap.empty();
@@ -57,13 +58,19 @@ public final class DnsFeed {
 
   private long revision = -1;
 
-  private DnsFeed(DnsService service, int gossipPort) {
+  private DnsFeed(DnsService service, int gossipPort, InheritedNames inherited) {
+    this.inherited = inherited;
     this.gossipPort = gossipPort;
     this.service = service;
   }
 
-  /** Creates a service that follows the loop, which must not have started yet. */
-  public static DnsService connect(ControlLoop loop, int gossipPort, Permits permits) {
+  /**
+   * Creates a service that follows the loop, which must not have started yet.
+   *
+   * @param previous the previous agent's last state
+   */
+  public static DnsService connect(
+      ControlLoop loop, int gossipPort, Permits permits, NodeId self, DnsState previous) {
     DnsService service =
         new DnsService(
             RESOLV_CONF,
@@ -72,7 +79,9 @@ public final class DnsFeed {
                 loop.read(_ -> true)
                     .completeOnTimeout(false, SYNC_SECONDS, TimeUnit.SECONDS)
                     .join());
-    loop.afterEachStep(new DnsFeed(service, gossipPort)::push);
+    loop.afterEachStep(
+        new DnsFeed(service, gossipPort, new InheritedNames(previous, self, System.nanoTime()))
+            ::push);
     return service;
   }
 
@@ -89,7 +98,9 @@ public final class DnsFeed {
       indexes.clear();
       revision = -1;
     }
-    if (revision != latest || egressChanged(core)) {
+    if (inherited.prune(core::resolvableEndpoints, core::members, System.nanoTime())
+        || revision != latest
+        || egressChanged(core)) {
       revision = latest;
       service.update(capture(core));
     }
@@ -118,6 +129,7 @@ public final class DnsFeed {
             .toList();
     ClusterEndpoints endpoints = core.resolvableEndpoints();
     var tasks = tasks(core, networks, endpoints);
+    tasks.replaceAll(inherited::addTo);
     Map<String, Set<IpPrefix>> routes = new TreeMap<>();
     for (Network network : networks) {
       if (!records.isEmpty()) {
@@ -128,7 +140,7 @@ public final class DnsFeed {
     return new DnsState(
         clients,
         networks,
-        endpoints,
+        inherited.addTo(endpoints),
         new Preferences(
             servicesByName, tasks, ownRegion(core), Map.copyOf(indexes), routes, core.self().id()),
         List.copyOf(exposed.values()));

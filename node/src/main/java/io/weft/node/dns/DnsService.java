@@ -68,6 +68,8 @@ public final class DnsService implements AutoCloseable {
   private final HostZones hostZones = new HostZones(this::listenOnHost);
   private final PathWatch paths = new PathWatch(gone -> check(set -> set.recheck(gone)));
   private volatile List<String> failures = List.of();
+  private volatile Map<String, EngineSandbox> sandboxes = Map.of();
+  private volatile Runnable onChange = () -> {};
   private volatile DnsState state = DnsState.UNUSED;
 
   // Guarded by this.
@@ -109,12 +111,55 @@ public final class DnsService implements AutoCloseable {
   }
 
   static DnsService standby(Path resolvConf, DnsState state, Map<String, EngineSandbox> sandboxes) {
-    DnsService service = new DnsService(resolvConf, StandbyPermits::new, () -> {}, true);
+    DnsService service =
+        new DnsService(resolvConf, host -> new StandbyPermits(host, false), () -> {}, true);
     WarmUp.run(service.loop(), service.resolvConf);
-    service.describe(sandboxes);
-    service.state = state;
-    service.reconcile();
-    return service;
+    return service.serve(state, sandboxes);
+  }
+
+  /** Like {@link #standby}, for a process that outlives the agent. */
+  public static DnsService detachedStandby(DnsState state, Map<String, EngineSandbox> sandboxes) {
+    return new DnsService(
+            DnsFeed.RESOLV_CONF, host -> new StandbyPermits(host, true), () -> {}, true)
+        .serve(state, sandboxes);
+  }
+
+  private DnsService serve(DnsState fixed, Map<String, EngineSandbox> described) {
+    describe(described);
+    state = fixed;
+    reconcile();
+    return this;
+  }
+
+  /**
+   * Waits for pending updates, and sets the only listener for changes of the state, sandboxes or
+   * resolvers. The listener must not block.
+   */
+  public void onChange(Runnable listener) {
+    awaitUpdates.run();
+    onChange = listener;
+  }
+
+  /** Returns the latest state, once the resolvers serve it. */
+  public synchronized DnsState applied() {
+    DnsState latest = state;
+    if (queued.get()) {
+      reconcile();
+    }
+    return latest;
+  }
+
+  public Map<String, EngineSandbox> sandboxes() {
+    return sandboxes;
+  }
+
+  /**
+   * Passes the sockets that own the redirect tables to an action, which runs in the host's
+   * namespace. None closes meanwhile.
+   */
+  public synchronized void withRedirects(Consumer<Map<Resolver, Integer>> action) {
+    Map<Resolver, Integer> sockets = resolvers == null ? Map.of() : resolvers.redirects();
+    host.run(() -> action.accept(sockets));
   }
 
   /** Returns a standby's new queries to the agent. Those in flight are served until it closes. */
@@ -138,6 +183,7 @@ public final class DnsService implements AutoCloseable {
   /** Publishes the networks of Docker's sandboxes in search order, by namespace path. */
   public void describe(Map<String, EngineSandbox> sandboxes) {
     scopes.describe(sandboxes);
+    this.sandboxes = sandboxes;
     submit(() -> check(ResolverSet::updateNeighbours));
     submit(
         () ->
@@ -326,6 +372,7 @@ public final class DnsService implements AutoCloseable {
 
   private void afterChange(ResolverSet set) {
     failures = set.failures();
+    onChange.run();
     renewal =
         repeat(renewal, !addedHosts.isEmpty(), AddedHosts.RENEWAL, _ -> addedHosts.renew(state));
     poll = repeat(poll, set.needsPolling(), POLL, ResolverSet::poll);

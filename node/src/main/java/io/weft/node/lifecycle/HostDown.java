@@ -19,6 +19,7 @@ import io.weft.node.config.Settings;
 import io.weft.node.config.Underlay;
 import io.weft.node.datadir.DirectoryLock;
 import io.weft.node.datadir.HostFiles;
+import io.weft.node.dns.standby.SnapshotFile;
 import io.weft.node.runtime.RuntimeAdapter;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.vxlan.attach.PortWiring;
@@ -52,6 +53,10 @@ public final class HostDown {
     requireAccess(config);
     // Plain "weft down" means this host's agent, whatever its configuration.
     boolean named = !config.settings().dataDir().equals(Systemd.DATA_DIR);
+    SnapshotFile names = new SnapshotFile(config.settings().socket());
+    if (DirectoryLock.holder(config.files().directory()).isPresent()) {
+      names.delete(); // so that the agent starts no standby resolver
+    }
     boolean stopped =
         Systemd.managesThisHost()
             && !(named && Systemd.runsAnother(config.files()))
@@ -59,6 +64,7 @@ public final class HostDown {
     stopped |= terminate(config.files());
     try (NamespaceClaim _ = claimNamespace()) {
       if (stopped || config.files().ranBefore()) {
+        names.delete();
         disconnect(config);
       }
       RuntimeAdapter.load()

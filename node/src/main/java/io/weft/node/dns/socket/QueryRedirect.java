@@ -15,7 +15,7 @@ import java.util.Objects;
 
 /**
  * Redirects queries to a resolver that leaves port 53 free for other programs. The kernel removes
- * the table when the agent dies, and in a Docker container Docker's own DNAT rule applies again.
+ * the table with the last process that holds its socket, and Docker's own DNAT rule applies again.
  *
  * <p>A NAT binding outlives its rule, so a client that keeps its socket, as nginx does, would stay
  * pinned to the previous resolver. Redirected flows are therefore tracked in a separate conntrack
@@ -29,6 +29,10 @@ public final class QueryRedirect {
   public static final InetSocketAddress STANDBY_BYPASS =
       Objects.requireNonNull(Upstream.AGENT.source());
 
+  private static final String PREFIX = "weft-dns-";
+  private static final String NO_AGENT_CHAIN = "no-agent";
+  private static final int AFTER_AGENT_DNAT = -105;
+  private static final int CLOSED_PORT = 1;
   private static final String ZONE_CHAIN = "set-zone";
   private static final String NAT_CHAIN = "to-weft";
   private static final int BEFORE_CONNTRACK = -300;
@@ -40,7 +44,12 @@ public final class QueryRedirect {
 
   /** Installs the table in the calling thread's namespace. */
   static LinuxNftables install(InetSocketAddress udp, InetSocketAddress tcp) {
-    return create("weft-dns-", 0, udp, tcp, true);
+    return create(PREFIX, 0, udp, tcp, true);
+  }
+
+  /** The table that {@link #install} creates. */
+  static Table table(InetSocketAddress udp) {
+    return Table.inet(PREFIX + udp.getPort());
   }
 
   /** Redirects queries to a standby resolver, which takes precedence over any agent's. */
@@ -105,9 +114,21 @@ public final class QueryRedirect {
             redirectQueries(table, UDP, udp);
             redirectQueries(table, TCP, tcp);
           }
+          if (queries && priority < 0) {
+            refuseWithoutAgent(table);
+          }
           trackResponses(table, UDP, udp);
           trackResponses(table, TCP, tcp);
         });
+  }
+
+  /** Makes a standby's query to an absent agent fail at once, and keeps it from Docker. */
+  private static void refuseWithoutAgent(Ruleset table) {
+    table.natChain(NO_AGENT_CHAIN, TableChange.OUTPUT, AFTER_AGENT_DNAT);
+    for (int protocol : List.of(UDP, TCP)) {
+      RuleWriter rule = table.rule(NO_AGENT_CHAIN).from(IpPrefix.host(STANDBY_BYPASS.getAddress()));
+      sentTo(rule, protocol, Resolver.ADDRESS).nat().to(EngineGuard.LISTENER, CLOSED_PORT);
+    }
   }
 
   private static void redirectQueries(Ruleset table, int protocol, InetSocketAddress to) {

@@ -14,6 +14,8 @@ import io.weft.linux.ffi.LibcException;
 import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.linux.nftables.LinuxNftables;
+import io.weft.linux.nftables.Table;
+import io.weft.linux.nftables.TableEditor;
 import io.weft.node.dns.pipeline.DnsStats;
 import io.weft.node.dns.pipeline.Pipeline;
 import io.weft.node.dns.pipeline.Scope;
@@ -49,6 +51,10 @@ public final class Resolver implements AutoCloseable {
   private final Pipeline pipeline;
   private volatile Supplier<Scope> scope;
   private @Nullable LinuxNftables redirect;
+
+  /** The table that closing {@link #redirect} may not remove, since a watcher shares the socket. */
+  private volatile @Nullable Table sharedTable;
+
   private @Nullable LinuxNftables responses;
   private @Nullable LinuxNftables guard;
   private volatile @Nullable Interception interception;
@@ -119,7 +125,9 @@ public final class Resolver implements AutoCloseable {
       return Optional.of(QueryRedirect.installStandby(bound.udp(), bound.tcp()));
     }
     try {
-      return Optional.of(QueryRedirect.install(bound.udp(), bound.tcp()));
+      LinuxNftables owner = QueryRedirect.install(bound.udp(), bound.tcp());
+      sharedTable = QueryRedirect.table(bound.udp());
+      return Optional.of(owner);
     } catch (LibcException | NetlinkException e) {
       if (engine != Engine.ABSENT) {
         throw e;
@@ -248,9 +256,30 @@ public final class Resolver implements AutoCloseable {
 
   /** Stops redirecting queries. A standby still responds to those that it has received. */
   void drain() {
-    if (redirect != null) {
+    if (redirect == null) {
+      return;
+    }
+    Table table = sharedTable;
+    sharedTable = null;
+    try {
+      if (table != null) {
+        redirect.commit(table, true, TableEditor::delete);
+      }
+    } catch (LibcException | NetlinkException e) {
+      LoggerFactory.getLogger(Resolver.class)
+          .warn("event=dns-redirect-not-removed cause=\"{}\"", e.getMessage());
+    } finally {
       redirect.close();
     }
+  }
+
+  Optional<Integer> redirectSocket() {
+    return Optional.ofNullable(redirect).map(LinuxNftables::fd);
+  }
+
+  /** Lets the redirect table outlast this resolver, for as long as a watcher holds its socket. */
+  void leaveRedirect() {
+    sharedTable = null;
   }
 
   /**

@@ -14,9 +14,11 @@ import io.weft.vxlan.kernel.LinuxKernel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +43,8 @@ public final class ResolverSet {
 
   /** Unwatched paths checked per {@link #poll}. */
   private static final int RECHECK_BATCH = 128;
+
+  private static final Duration LOCATE_TIMEOUT = Duration.ofSeconds(10);
 
   private final DnsLoop loop;
   private final DnsStats stats;
@@ -56,8 +61,11 @@ public final class ResolverSet {
   /** DNS clients whose path cannot be watched, least recently checked first. */
   private final Set<String> unwatched = new LinkedHashSet<>();
 
-  /** Clients whose path is not a namespace, or not yet. */
-  private final Set<String> unlocated = new HashSet<>();
+  /** Clients whose path is not a namespace, or not yet, and since when. */
+  private final Map<String, Long> unlocated = new HashMap<>();
+
+  /** Those of them that have waited too long for DNS, and the cause to report. */
+  private final Map<String, String> overdue = new TreeMap<>();
 
   /** Namespaces that stay guarded because the filter has domain rules that the replica lacks. */
   private final Set<Inode> heldGuards = new HashSet<>();
@@ -133,7 +141,7 @@ public final class ResolverSet {
 
   /** Retries failures, and checks the paths that cause no notification. */
   public void poll() {
-    List<String> ids = new ArrayList<>(unlocated);
+    List<String> ids = new ArrayList<>(unlocated.keySet());
     unwatched.stream().limit(RECHECK_BATCH).forEach(ids::add);
     check(ids);
     List.copyOf(failures.keySet()).forEach(this::update);
@@ -155,7 +163,8 @@ public final class ResolverSet {
             ? null
             : Inode.of(client.netns()).filter(inode -> inode.device() == nsfsDevice).orElse(null);
     Inode before = located.remove(id);
-    unlocated.remove(id);
+    Long since = unlocated.remove(id);
+    boolean logged = overdue.remove(id) != null;
     unwatched.remove(id);
     if (before != null && !before.equals(now)) {
       clientsIn(before).remove(id);
@@ -165,7 +174,16 @@ public final class ResolverSet {
       return;
     }
     if (now == null) {
-      unlocated.add(id);
+      unlocated.put(id, since == null ? System.nanoTime() : since);
+      if (client.dns() && since != null && System.nanoTime() - since > LOCATE_TIMEOUT.toNanos()) {
+        String cause =
+            client.netns()
+                + " is not a network namespace for the agent; check that it sees the runtime's mounts";
+        overdue.put(id, cause);
+        if (!logged) {
+          LOG.warn("event=dns-unavailable netns=\"{}\" cause=\"{}\"", client.netns(), cause);
+        }
+      }
       return;
     }
     located.put(id, now);
@@ -307,7 +325,17 @@ public final class ResolverSet {
 
   /** Stops all resolvers, and leaves their guards in force. */
   public void close() {
+    running.values().forEach(one -> one.resolver().leaveRedirect());
     List.copyOf(running.keySet()).forEach(this::stop);
+  }
+
+  /** The socket that owns each resolver's redirect table. */
+  public Map<Resolver, Integer> redirects() {
+    Map<Resolver, Integer> sockets = new LinkedHashMap<>();
+    for (Running one : running.values()) {
+      one.resolver().redirectSocket().ifPresent(fd -> sockets.put(one.resolver(), fd));
+    }
+    return sockets;
   }
 
   public void drain() {
@@ -317,7 +345,7 @@ public final class ResolverSet {
 
   /** The cause for each resolver that failed to start. */
   public List<String> failures() {
-    return List.copyOf(failures.values());
+    return Stream.concat(failures.values().stream(), overdue.values().stream()).toList();
   }
 
   private void stop(Inode inode) {

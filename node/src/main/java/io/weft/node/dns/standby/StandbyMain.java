@@ -1,0 +1,78 @@
+package io.weft.node.dns.standby;
+
+import io.weft.linux.ffi.Descriptors;
+import io.weft.node.dns.DnsService;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+
+/** The process that serves an agent's last {@link Snapshot} until the next agent takes over. */
+public final class StandbyMain {
+  private static final Duration POLL = Duration.ofMillis(200);
+
+  /** The time for queries in flight to end. */
+  private static final Duration DRAIN = Duration.ofSeconds(1);
+
+  /** An agent that listens for this many polls without taking over is of an older release. */
+  private static final int OLDER_AGENT_POLLS = 50;
+
+  private StandbyMain() {}
+
+  /** Takes the agent's API socket, its token, and the descriptors that the {@link Watcher} held. */
+  public static void main(String[] arguments) {
+    int status = 1;
+    try {
+      serve(new SnapshotFile(Path.of(arguments[0])), arguments);
+      status = 0;
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      System.err.println("weft: the standby resolver failed: " + e);
+    } finally {
+      Runtime.getRuntime().halt(status); // the kernel removes the tables
+    }
+  }
+
+  private static void serve(SnapshotFile file, String[] arguments)
+      throws IOException, InterruptedException {
+    Optional<String> token = Optional.of(arguments[1]);
+    if (!file.token().equals(token)) {
+      return;
+    }
+    Snapshot snapshot = file.read();
+    DnsService service = DnsService.detachedStandby(snapshot.state(), snapshot.sandboxes());
+    try {
+      Files.write(file.readyMark(), new byte[0]);
+    } catch (IOException e) {
+      System.err.println("weft: a stopping agent will wait in vain: " + e);
+    }
+    // Each close can wait for an RCU grace period.
+    Thread.ofPlatform()
+        .start(
+            () ->
+                Arrays.stream(arguments).skip(2).map(Integer::valueOf).forEach(Descriptors::close));
+    int listening = 0;
+    while (file.token().equals(token)) {
+      Thread.sleep(POLL);
+      listening = isListening(file.socket()) ? listening + 1 : 0;
+      if (listening == OLDER_AGENT_POLLS) {
+        file.delete();
+      }
+    }
+    service.drain();
+    Thread.sleep(DRAIN);
+  }
+
+  private static boolean isListening(Path socket) {
+    try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+      channel.configureBlocking(false); // a frozen agent's backlog fills up
+      return channel.connect(UnixDomainSocketAddress.of(socket));
+    } catch (IOException _) {
+      return false;
+    }
+  }
+}
