@@ -12,6 +12,7 @@ import io.weft.node.testing.Dig;
 import io.weft.node.testing.Netns;
 import io.weft.testing.Programs;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -118,6 +119,27 @@ final class DnsClusterTest {
       lab.lab().start(2);
     }
     awaitBothReplicas();
+  }
+
+  @Test
+  void aStandbyServesAfterACrashAndTheNextAgentInheritsItsNames() throws Exception {
+    Path snapshot = lab.hostFolder(2).resolve("weft.sock.dns");
+    until(
+        "it is saved",
+        () -> Files.readString(snapshot, StandardCharsets.ISO_8859_1).contains(one.view().id()));
+    lab.lab().stop(1); // so that the next agent cannot learn the names
+    try {
+      lab.lab().kill(2);
+      awaitReplicas(two, one, two);
+      lab.lab().start(2);
+      try (NetworkNamespace inside = NetworkNamespace.open(two.netns())) {
+        until("the standby ends", () -> !Netns.sh(inside, "nft list tables").contains("standby"));
+      }
+      assertThat(dig(two, "+short one")).isEqualTo(one.view().ip());
+    } finally {
+      lab.lab().cont(1);
+      lab.lab().start(2);
+    }
   }
 
   /** The peers use TLS, because etcd 3.4.16 ignores the records of {@code _etcd-server}. */

@@ -381,7 +381,7 @@ class DockerNamesTest {
     one.sh("weft dns forward weft corp.test " + address(two, "corp-dns"));
     one.sh("weft dns add weft wiki.private.test A 10.9.9.9");
     serve(one, "clerk", "--network weft --dns " + Internet.RESOLVER);
-    one.sh("ip netns add teller; weft attach weft --netns teller --name teller");
+    one.sh("ip netns add teller; weft attach weft --netns teller --name teller --dns");
     String names = "+time=1 +tries=1 shop-db git.corp.test wiki.private.test";
     String answers = address(two, "shop-db") + "\n10.9.9.8\n10.9.9.9";
     Runnable resolves =

@@ -5,11 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.lab.LabNetwork;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.linux.nftables.TableCounters;
+import io.weft.node.api.view.AttachRequest;
+import io.weft.node.dns.socket.Resolver;
 import io.weft.testing.PingFlood;
 import io.weft.testing.Programs;
+import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.MethodOrderer;
@@ -27,6 +34,26 @@ final class KernelAgentCases extends KernelAgents {
   private long counted() {
     try (NetworkNamespace host = lab.hostNamespace(1)) {
       return host.call(() -> TableCounters.read("weft-guard")).getOrDefault("clear_in", 0L);
+    }
+  }
+
+  /** Sends an A query itself, because the guest has no dig. */
+  private boolean resolvesFirst(Path netns) {
+    byte[] name = first.view().name().getBytes(StandardCharsets.US_ASCII);
+    ByteBuffer query = ByteBuffer.allocate(512).putInt(0x1234_0100).putInt(0x1_0000).putInt(0);
+    query.put((byte) name.length).put(name).put((byte) 0).putInt(0x1_0001);
+    try (NetworkNamespace endpoint = NetworkNamespace.open(netns);
+        DatagramSocket socket = endpoint.call(() -> new DatagramSocket())) {
+      socket.setSoTimeout(1000);
+      socket.connect(Resolver.ADDRESS);
+      socket.send(new DatagramPacket(query.array(), query.position()));
+      DatagramPacket response = new DatagramPacket(new byte[512], 512);
+      socket.receive(response);
+      return HexFormat.of()
+          .formatHex(response.getData(), 0, response.getLength())
+          .endsWith(HexFormat.of().formatHex(first.address().getAddress()));
+    } catch (IOException _) {
+      return false;
     }
   }
 
@@ -126,7 +153,16 @@ final class KernelAgentCases extends KernelAgents {
   @Order(6)
   void aHostWithTheUserDriverAndOneWithTheKernelsUnderstandEachOtherThroughRotations()
       throws Exception {
+    Path asker = lab.lab().newEndpointNamespace();
+    lab.client(2)
+        .attach(
+            new AttachRequest(
+                "blue", asker.toString(), null, "asker", null, null, null, true, null));
+    AcceptanceLab.until("the agent resolves a remote name", () -> resolvesFirst(asker));
+    AcceptanceLab.until(
+        "it saves the names", () -> Files.exists(lab.hostFolder(2).resolve("weft.sock.dns")));
     lab.lab().kill(2);
+    AcceptanceLab.until("its standby resolves it", () -> resolvesFirst(asker));
     String config = Files.readString(lab.config(2));
     Files.writeString(lab.config(2), config.replace("driver: auto", "driver: user"));
     lab.lab().start(2);
