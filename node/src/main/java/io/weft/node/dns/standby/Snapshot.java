@@ -128,7 +128,7 @@ record Snapshot(DnsState state, Map<String, EngineSandbox> sandboxes) {
   }
 
   private static void write(Fields.Writer out, EndpointRecord endpoint) throws IOException {
-    out.text(endpoint.id()).bytes(RecordCodec.encode(endpoint));
+    out.text(EndpointRecord.KEY_PREFIX + endpoint.id()).bytes(RecordCodec.encode(endpoint));
   }
 
   private static EndpointRecord endpoint(Fields.Reader in) throws IOException {
