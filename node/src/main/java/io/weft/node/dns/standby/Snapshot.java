@@ -33,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** All that a resolver needs to serve this host's endpoints. The host's own zones are left out. */
 record Snapshot(DnsState state, Map<String, EngineSandbox> sandboxes) {
@@ -54,7 +53,7 @@ record Snapshot(DnsState state, Map<String, EngineSandbox> sandboxes) {
         names.custom(),
         custom -> out.list(custom.sets(), set -> out.bytes(DnsCodec.encode(set).toByteArray())));
     out.map(names.routes(), routes -> out.list(routes, route -> out.text(route.toString())));
-    out.list(Stream.ofNullable(names.self()).toList(), self -> out.text(self.hex()));
+    out.list(Optional.ofNullable(names.self()).stream().toList(), self -> out.text(self.hex()));
     out.map(sandboxes, sandbox -> write(out, sandbox));
   }
 
