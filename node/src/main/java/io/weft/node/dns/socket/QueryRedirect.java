@@ -1,5 +1,7 @@
 package io.weft.node.dns.socket;
 
+import io.weft.linux.nftables.TableEditor;
+
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.nftables.LinuxNftables;
 import io.weft.linux.nftables.RuleWriter;
@@ -45,6 +47,10 @@ public final class QueryRedirect {
   /** Installs the table in the calling thread's namespace. */
   static LinuxNftables install(InetSocketAddress udp, InetSocketAddress tcp) {
     return create(PREFIX, 0, udp, tcp, true);
+  }
+
+  static void remove(LinuxNftables owner, Table table) {
+    owner.commit(table, true, TableEditor::delete);
   }
 
   /** The table that {@link #install} creates. */

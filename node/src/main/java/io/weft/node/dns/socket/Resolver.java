@@ -15,7 +15,6 @@ import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.linux.nftables.LinuxNftables;
 import io.weft.linux.nftables.Table;
-import io.weft.linux.nftables.TableEditor;
 import io.weft.node.dns.pipeline.DnsStats;
 import io.weft.node.dns.pipeline.Pipeline;
 import io.weft.node.dns.pipeline.Scope;
@@ -263,7 +262,7 @@ public final class Resolver implements AutoCloseable {
     sharedTable = null;
     try {
       if (table != null) {
-        redirect.commit(table, true, TableEditor::delete);
+        QueryRedirect.remove(redirect, table);
       }
     } catch (LibcException | NetlinkException e) {
       LoggerFactory.getLogger(Resolver.class)
