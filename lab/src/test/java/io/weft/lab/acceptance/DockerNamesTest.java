@@ -393,6 +393,7 @@ class DockerNamesTest {
     eventually(() -> one.sh("grep -q teller /run/weft/weft.sock.dns"));
     awaitOutput(one, fetch("job", "example.com"), "hello from example.com");
     awaitOutput(one, STANDBYS, "0");
+    String verbose = inside("job") + "dig @127.0.0.11 +time=2 +tries=1 ";
     int earlier = internet.queries().size();
     String ask = dig("clerk", names).replace(inside("clerk"), "");
     one.spawn(
@@ -405,9 +406,8 @@ class DockerNamesTest {
         resolves.run();
         assertThat(one.sh(STANDBYS)).isEqualTo("1");
         assertThat(one.sh(fetch("job", "example.com"))).isEqualTo("hello from example.com");
-        assertThat(one.sh(dig("job", "+noshort +tries=1 hidden.test"))).doesNotContain("NOERROR");
-        assertThat(one.sh(dig("job", "+noshort +time=2 +tries=1 unseen.example.com")))
-            .contains("SERVFAIL");
+        assertThat(one.sh(verbose + "hidden.test")).containsPattern("status: (REFUSED|NXDOMAIN)");
+        assertThat(one.sh(verbose + "unseen.example.com")).contains("SERVFAIL");
         one.sh(": >/run/asked");
         one.startAgent();
         awaitOutput(one, STANDBYS, "0");

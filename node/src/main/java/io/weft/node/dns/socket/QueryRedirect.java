@@ -1,13 +1,12 @@
 package io.weft.node.dns.socket;
 
-import io.weft.linux.nftables.TableEditor;
-
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.nftables.LinuxNftables;
 import io.weft.linux.nftables.RuleWriter;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.Table;
 import io.weft.linux.nftables.TableChange;
+import io.weft.linux.nftables.TableEditor;
 import io.weft.node.dns.upstream.Upstream;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.KernelIds;
