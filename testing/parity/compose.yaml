@@ -34,7 +34,7 @@ services:
   home: {<<: *server, hostname: home, networks: [default, vlan]}
   sealed: {<<: *server, hostname: sealed, networks: [sealed]}
   dual: {<<: *server, hostname: dual, networks: [dual], ports: ["815${INDEX}:80"]}
-  twin: {<<: *server, hostname: twin, networks: [wide]}
+  twin: {<<: *server, hostname: twin, networks: [wide], dns: [203.0.113.53, 203.0.113.54]}
 
 networks:
   default: *driver

@@ -53,6 +53,16 @@ upstream() { # NAME
   grep -F "query[A] $1 from" "$WORK/queries" || true
 }
 
+# Looks up PREFIX.<unique>.test from "twin". Prints the response's code, flags and options, and then
+# each query that upstream.py received.
+exchange() { # PREFIX FLAG...
+  lookup twin +comments +question +nocookie +noadflag "${@:2}" "$1.$UNIQUE.test" |
+    sed -En "s/.*status: ([A-Z]+).*/\1/p; s/^;; (flags:[^;]*);.*/\1/p; s/^; (EDNS):.*flags:([^;]*);.*/\1\2/p
+      s/^; ([A-Z][^:]*:)/\1/p; s/^;([^; ]*)\.$UNIQUE.*/\1/p; /^no response/p"
+  sleep "$TIMEOUT"
+  sed -n "s/\.$UNIQUE\.test / /Ip" "$WORK/twin-queries"
+}
+
 addresses() { from "$1" ip -o address show scope global | awk '$2 != "inner" {sub("/.*", "", $4); print $2, $4}'; }
 
 next_hop() { from "$1" ip route show default | cut -d' ' -f3; } # PLACE

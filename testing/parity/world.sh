@@ -4,6 +4,7 @@
 #
 #   203.0.113.0/24   web sites on the router; 203.0.113.11 ignores "fragmentation needed"
 #   192.0.2.254      the upstream DNS server, which resolves *.example.test and logs to $WORK/queries
+#   203.0.113.53-54  the DNS servers of the service "twin", which log to $WORK/twin-queries
 #   host 1           web servers on ports 8091, 8099 and 5432 (only for Docker's address pool), UDP on 5151
 #   10.0.3.2         a web server behind host 1's lxcbr0, as in LXC or Incus
 #   stranger         a container on another Docker bridge of host 1
@@ -38,7 +39,9 @@ prepare_router() {
   ethtool -K port1 tso off gso off >/dev/null # packets keep their size, as on a real link
   busybox httpd -h "$WORK/www"
   background python3 "$PARITY/udp.py" serve
+  background python3 "$PARITY/upstream.py" "$WORK/twin-queries" 203.0.113.53 203.0.113.54
   dnsmasq -C /dev/null --no-resolv --no-hosts --pid-file= --user=root --local=/#/ \
+    --bind-interfaces --listen-address=192.0.2.254 \
     --address=/example.test/203.0.113.9 --log-queries --log-facility="$WORK/queries"
 }
 

@@ -234,6 +234,46 @@ class DockerNamesTest {
   }
 
   @Test
+  void queriesForAServerBehindAnAdvertisedRouteStayInTheTunnel() {
+    two.sh(
+        """
+        ip netns add office
+        ip link add lan0 up type veth peer eth0 netns office
+        ip address add 192.168.10.1/24 dev lan0
+        ip -n office address add 192.168.10.53/24 dev eth0
+        ip -n office link set eth0 up
+        """);
+    two.spawn(
+        "office",
+        "ip netns exec office dnsmasq -k -C /dev/null -R -u root --pid-file= --address=/office.test/203.0.113.9");
+    createNetwork(hosts, "branch", "");
+    two.sh("weft route advertise branch 192.168.10.0/24");
+    serve(one, "clerk", "--network branch --dns 192.168.10.53");
+    String dig =
+        "nsenter -n -t %s dig +short +tries=1 "
+            .formatted(one.sh("docker inspect -f '{{.State.Pid}}' clerk"));
+    awaitOutput(one, dig + "@192.168.10.53 direct.office.test", "203.0.113.9");
+
+    Host router = hosts.router();
+    router.sh(
+        "nft 'table ip strays { chain in { type filter hook prerouting priority 0; ip daddr 192.168.10.53 counter; }; }'");
+    for (String query : List.of("a.office.test", "a.office.test", "+tcp b.office.test")) {
+      assertThat(one.sh(dig + "@127.0.0.11 " + query)).isEqualTo("203.0.113.9");
+    }
+    assertThat(router.sh("nft list table ip strays")).contains("packets 0 ");
+    one.run("dig +tries=1 +time=1 @192.168.10.53 control.office.test");
+    assertThat(router.sh("nft list table ip strays"))
+        .as("the host's own query")
+        .contains("packets 1 ");
+
+    router.sh("nft delete table ip strays");
+    one.sh("docker rm -f clerk");
+    two.kill("office");
+    two.sh(
+        "weft route withdraw branch 192.168.10.0/24; ip link delete lan0; ip netns delete office");
+  }
+
+  @Test
   void linksWinAndReachOtherHosts() {
     assertThat(one.sh("docker run --rm --network weft --link app:db busybox wget -qO- http://db"))
         .isEqualTo("app");

@@ -55,9 +55,9 @@ record ParityDifference(String onWeft, String why, List<Evidence> evidence) {
               shows(
                   "reverse-names", "STACK-web-1.STACK_default.; STACK-web-1.STACK_default.weft.")),
           difference(
-              "The upstream DNS server receives a query for an outside name twice",
-              "A known fault in Weft's resolver. It halves the lookups that a rate-limited server allows",
-              shows("upstream-queries", "203.0.113.9; 2", "0.4.0")));
+              "The upstream DNS server does not receive a query's EDNS cookie and TCP keepalive options",
+              "They describe the connection to the next server, which is Weft's resolver",
+              shows("upstream-hop-by-hop-options", "none")));
 
   static String markdown() {
     return ALL.stream()

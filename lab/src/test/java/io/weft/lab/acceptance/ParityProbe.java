@@ -16,6 +16,9 @@ record ParityProbe(String name, String onBridge, String script, boolean inCi) {
 
   private static final String MASQUERADED = "outside saw 192.0.2.1";
 
+  private static final String FIRST_SERVER = " 192.0.2.1>203.0.113.53 ";
+  private static final String EDNS_OPTIONS = "+nsid +subnet=198.51.100.0/24 +ednsopt=65001:beef";
+
   static final List<ParityProbe> ALL =
       List.of(
           // What a container sees
@@ -235,6 +238,50 @@ record ParityProbe(String name, String onBridge, String script, boolean inCi) {
               "upstream-client",
               "192.0.2.1",
               "lookup app $UNIQUE.example.test >/dev/null; upstream $UNIQUE.example.test | values | uniq"),
+          probe(
+              "upstream-letter-case",
+              "NOERROR; flags: qr rd ra; EDNS; MiXed; MiXed udp" + FIRST_SERVER + "rd edns=\\d+",
+              "exchange MiXed"),
+          probe(
+              "upstream-without-edns",
+              "NOERROR; flags: qr rd ra; old; old udp" + FIRST_SERVER + "rd",
+              "exchange old +noedns"),
+          probe(
+              "upstream-dnssec-flags",
+              "NOERROR; flags: qr rd ra ad cd; EDNS do; a; a udp"
+                  + FIRST_SERVER
+                  + "rd ad cd edns=\\d+ do",
+              "exchange a +dnssec +adflag +cdflag"),
+          probe(
+              "upstream-without-recursion",
+              "NOERROR; flags: qr ra; EDNS; a; a udp" + FIRST_SERVER + "edns=\\d+",
+              "exchange a +norecurse"),
+          probe(
+              "upstream-options",
+              "NOERROR; .*NSID.*CLIENT-SUBNET.*OPT=65001.*; a udp"
+                  + FIRST_SERVER
+                  + "rd edns=\\d+ 3: 8:00011800c63364 65001:beef",
+              "exchange a " + EDNS_OPTIONS),
+          probe(
+              "upstream-over-tcp",
+              "NOERROR; .*NSID.*; MiXed; MiXed tcp"
+                  + FIRST_SERVER
+                  + "rd ad cd edns=\\d+ do 3: [^;]*",
+              "exchange MiXed +tcp +dnssec +adflag +cdflag " + EDNS_OPTIONS),
+          probe(
+              "upstream-hop-by-hop-options",
+              "10; 11",
+              "exchange a +tcp +cookie +keepalive | awk '/^a tcp/ {for (i = 6; i <= NF; i++) print $i + 0; if (NF < 6) print \"none\"; exit}'"),
+          probe(
+              "upstream-refuses",
+              "(REFUSED|SERVFAIL); .*; refused udp"
+                  + FIRST_SERVER
+                  + "[^;]*; refused udp 192.0.2.1>203.0.113.54 [^;]*",
+              "exchange refused"),
+          probe(
+              "upstream-drops-duplicates",
+              "NOERROR; flags: qr rd ra; EDNS; once; once udp" + FIRST_SERVER + "rd edns=\\d+",
+              "exchange once"),
           probe(
               "upstream-queries-for-peer",
               "<admin>; 0",
