@@ -1,7 +1,7 @@
 package io.weft.runtimes.cni;
 
 import io.weft.node.dns.DnsService;
-import io.weft.node.dns.rules.HostEntries;
+import io.weft.node.dns.HostEntries;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;

@@ -2,7 +2,7 @@ package io.weft.runtimes.docker.containers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.linux.ip.IpAddress;
-import io.weft.node.dns.rules.HostEntries;
+import io.weft.node.dns.HostEntries;
 import io.weft.node.dns.state.ResolvConf;
 import io.weft.runtimes.docker.engine.Engine;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.weft.node.dns.rules;
+package io.weft.node.dns;
 
 import io.weft.node.dns.state.ResolvConf;
 import io.weft.overlay.input.InputText;
