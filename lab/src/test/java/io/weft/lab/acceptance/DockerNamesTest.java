@@ -400,8 +400,9 @@ class DockerNamesTest {
 
     two.stopAgent();
     try {
-      two.sh(dig("by-cidr", "open.test"));
-      assertThat(two.succeeds(dig("by-name", "+time=1 +tries=1 secret.test"))).isFalse();
+      eventually(() -> two.sh(dig("by-cidr", "open.test")));
+      String secret = inside("by-name") + "dig @127.0.0.11 secret.test";
+      eventually(() -> assertThat(two.sh(secret)).containsPattern("status: (REFUSED|NXDOMAIN)"));
       assertThat(one.log("dns")).contains("open.test").doesNotContain("secret.test");
     } finally {
       two.startAgent();
