@@ -7,10 +7,15 @@ import io.weft.linux.ffi.Descriptors;
 import io.weft.linux.ffi.Errno;
 import io.weft.linux.ffi.LibcException;
 import io.weft.linux.ffi.Sockets;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * An exclusive lock on a network namespace, so that two processes cannot fight over the same device
@@ -18,6 +23,9 @@ import java.util.Optional;
  * mounts, and released when the process exits.
  */
 public final class NamespaceClaim implements AutoCloseable {
+  /** The name that an agent holds. */
+  public static final String AGENT = "weft-agent";
+
   private static final int AF_UNIX = 1;
 
   /**
@@ -55,6 +63,18 @@ public final class NamespaceClaim implements AutoCloseable {
         return Optional.empty();
       }
       throw new LibcException("bind", -bound);
+    }
+  }
+
+  /**
+   * Whether a process holds the name. Unlike {@link #take}, this never makes another's claim fail.
+   */
+  public static boolean isHeld(String name) {
+    try (Stream<String> sockets =
+        Files.lines(Path.of("/proc/thread-self/net/unix"), StandardCharsets.ISO_8859_1)) {
+      return sockets.anyMatch(line -> line.endsWith(" @" + name));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.weft.node.agent;
 
+import io.weft.linux.netns.NamespaceClaim;
 import java.nio.file.Path;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -7,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** The agent process, as the CLI starts it. */
 public interface AgentLauncher {
   /** The name by which an agent claims its network namespace. */
-  String NAMESPACE_CLAIM = "weft-agent";
+  String NAMESPACE_CLAIM = NamespaceClaim.AGENT;
 
   /**
    * Runs the agent in the foreground until it is told to stop.

@@ -2,7 +2,6 @@ package io.weft.node.dns.pipeline;
 
 import io.netty.handler.codec.dns.DnsResponseCode;
 import io.weft.node.dns.rules.AnswerVerifier;
-import io.weft.node.dns.rules.ClaimVerifier;
 import io.weft.node.dns.rules.ClientRules;
 import io.weft.node.dns.rules.DomainGate;
 import io.weft.node.dns.rules.Permits;
@@ -47,7 +46,6 @@ public final class Pipeline {
   private final ZoneForwarder zones;
   private final DomainGate gate;
   private final AnswerVerifier answers;
-  private final ClaimVerifier claims;
 
   /** A {@code standby} pipeline records no answers, and leaves new addresses to the agent. */
   public Pipeline(
@@ -64,7 +62,6 @@ public final class Pipeline {
     zones = new ZoneForwarder(transport);
     gate = new DomainGate(transport, permits);
     answers = new AnswerVerifier(transport, gate);
-    claims = new ClaimVerifier(transport, gate);
   }
 
   /** Always completes with a response. */
@@ -83,11 +80,6 @@ public final class Pipeline {
           stats.record(sent.result());
           return sent.response();
         });
-  }
-
-  /** See {@link ClaimVerifier}. */
-  public CompletableFuture<Void> verifyClaims() {
-    return claims.verify(scopes.get().rules());
   }
 
   private CompletableFuture<Reply> resolve(Request request) {
@@ -166,7 +158,7 @@ public final class Pipeline {
     if (scope.isAuthoritative()) {
       return exchange(request, source, false).thenApply(Reply::relay);
     }
-    if (!gate.restricts(rules, query.hostName())) {
+    if (scope.verifier() || !gate.restricts(rules, query.hostName())) {
       return exchange(request, source, false)
           .thenCompose(response -> remember(request, source.trust(), response))
           .thenApply(response -> report(rules, query.hostName(), response));

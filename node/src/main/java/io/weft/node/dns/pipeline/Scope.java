@@ -2,6 +2,8 @@ package io.weft.node.dns.pipeline;
 
 import io.weft.node.dns.rules.ClientRules;
 import io.weft.node.dns.upstream.Upstream;
+import io.weft.node.dns.upstream.Verifiers;
+import io.weft.overlay.dns.EgressRules;
 import io.weft.overlay.dns.Zone;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param upstreams null if names outside the zone do not exist for this namespace
  * @param internal whether the namespace has only internal networks
  * @param guarded whether {@code EngineGuard} keeps it from forging responses
+ * @param verifier whether the queries are the {@link ClaimVerifier}'s
  */
 public record Scope(
     Zone zone,
@@ -19,7 +22,18 @@ public record Scope(
     EngineNames engineNames,
     ClientRules rules,
     boolean internal,
-    boolean guarded) {
+    boolean guarded,
+    boolean verifier) {
+  public Scope(
+      Zone zone,
+      @Nullable List<Upstream> upstreams,
+      EngineNames engineNames,
+      ClientRules rules,
+      boolean internal,
+      boolean guarded) {
+    this(zone, upstreams, engineNames, rules, internal, guarded, false);
+  }
+
   /** How much the zone knows of the names that Docker would prefer to Weft's. */
   public enum EngineNames {
     KNOWN,
@@ -27,6 +41,14 @@ public record Scope(
     PARTIAL,
     /** The engine describes a container only once it runs. Queries wait, then as PARTIAL. */
     PENDING
+  }
+
+  /** Trusts no server in the container's namespace, since its filter may not be installed yet. */
+  Scope forVerifier() {
+    var none =
+        new ClientRules(rules.endpointIds(), EgressRules.NONE, EgressRules.NONE, Verifiers.NONE);
+    return new Scope(
+        zone, rules.verifiers().servers(), EngineNames.KNOWN, none, internal, false, true);
   }
 
   /** Whether this is an exposed network's resolver, which forwards no name of a client's choice. */

@@ -28,7 +28,7 @@ sealed interface Source {
   /**
    * Upstream servers.
    *
-   * @param zone whether they are a forwarded zone's, which get only the question
+   * @param zone whether to query them like a forwarded zone's: staggered, with only the question
    * @param known whether the zone has the name, with records of other types
    */
   record Servers(List<Upstream> servers, Trust trust, boolean zone, boolean known)
@@ -62,13 +62,19 @@ sealed interface Source {
     if (upstreams != null && Zone.yieldsToUpstream(query.name(), query.type(), result)) {
       boolean engine = !scope.rules().restrict() && upstreams.stream().anyMatch(Upstream::inside);
       Trust trust = engine ? Trust.ENGINE : Trust.TRUSTED;
+      boolean likeZone = scope.isAuthoritative() || scope.verifier();
       return forward(
-          scope,
-          query,
-          new Servers(upstreams, trust, scope.isAuthoritative(), result instanceof Lookup.Found));
+          scope, query, new Servers(upstreams, trust, likeZone, result instanceof Lookup.Found));
     }
     if (!(result instanceof Lookup.Found(List<ZoneRecord> records))) {
-      return new Nowhere();
+      // While the engine boots, only it knows the name of this host's copy of a host-local name.
+      return result == Lookup.Miss.PRIVATE
+              && scope.engineNames() == Scope.EngineNames.PENDING
+              && upstreams != null
+              && !scope.rules().restrict()
+              && !query.hostName().contains(".")
+          ? new EngineFirst(upstreams, List.of())
+          : new Nowhere();
     }
     return scope.engineNames() == Scope.EngineNames.KNOWN
             || upstreams == null

@@ -21,7 +21,8 @@ public record ClientRules(
     return restrict() || audited.hasDomains();
   }
 
-  boolean mention(String name) {
+  /** Whether a rule, audited or enforced, allows the name. */
+  public boolean mention(String name) {
     return enforced.allows(name) || audited.allows(name);
   }
 }

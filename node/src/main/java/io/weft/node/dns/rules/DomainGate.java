@@ -5,7 +5,6 @@ import io.weft.node.dns.wire.Answer;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
@@ -68,11 +67,6 @@ public final class DomainGate {
   /** Keeps an answer that the client could have forged. No rule opens it. */
   void claim(ClientRules rules, List<String> chain, Answer answer) {
     var _ = forEachName(rules, claimedOrigins, claimedOrigins.names(chain), answer, permits::claim);
-  }
-
-  /** See {@link Permits#claims}. */
-  Map<String, List<InetAddress>> claims(ClientRules rules) {
-    return permits.claims(rules.endpointIds());
   }
 
   private static CompletableFuture<Void> forEachName(

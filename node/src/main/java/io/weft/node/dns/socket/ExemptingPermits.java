@@ -3,7 +3,6 @@ package io.weft.node.dns.socket;
 import io.weft.node.dns.rules.Permits;
 import java.net.InetAddress;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,11 +30,6 @@ record ExemptingPermits(Permits filter, Supplier<@Nullable Interception> interce
   public CompletableFuture<Void> claim(
       List<String> endpointIds, String name, List<InetAddress> addresses, int ttlSeconds) {
     return filter.claim(endpointIds, name, addresses, ttlSeconds);
-  }
-
-  @Override
-  public Map<String, List<InetAddress>> claims(List<String> endpointIds) {
-    return filter.claims(endpointIds);
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.linux.nftables.LinuxNftables;
 import io.weft.linux.nftables.Table;
+import io.weft.node.dns.pipeline.ClaimVerifier;
 import io.weft.node.dns.pipeline.DnsStats;
 import io.weft.node.dns.pipeline.Pipeline;
 import io.weft.node.dns.pipeline.Scope;
@@ -49,6 +50,7 @@ public final class Resolver implements AutoCloseable {
   private final ChannelGroup channels;
   private final Pipeline pipeline;
   private volatile Supplier<Scope> scope;
+  private @Nullable ClaimVerifier claims;
   private @Nullable LinuxNftables redirect;
 
   /** The table that closing {@link #redirect} may not remove, since a watcher shares the socket. */
@@ -207,10 +209,15 @@ public final class Resolver implements AutoCloseable {
     scope = next;
   }
 
-  /** See {@link Pipeline#verifyClaims}. */
+  /** See {@link ClaimVerifier}. */
   CompletableFuture<Void> verifyClaims() {
-    return CompletableFuture.completedFuture(pipeline)
-        .thenComposeAsync(Pipeline::verifyClaims, loop.eventLoop());
+    if (claims == null) {
+      claims =
+          new ClaimVerifier(
+              new SocketTransport(loop, channels, namespace), () -> scope.get(), loop.permits());
+    }
+    return CompletableFuture.completedFuture(claims)
+        .thenComposeAsync(ClaimVerifier::verify, loop.eventLoop());
   }
 
   /** Also answers the queries for outside servers that the plan selects. */

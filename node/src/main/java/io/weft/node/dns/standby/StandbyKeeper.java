@@ -74,8 +74,22 @@ public final class StandbyKeeper implements AutoCloseable {
 
   private void schedule() {
     if (queued.compareAndSet(false, true)) {
-      long delay = Math.max(DEBOUNCE.toNanos(), notBefore - System.nanoTime());
-      CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS).execute(this::refresh);
+      CompletableFuture.delayedExecutor(DEBOUNCE.toNanos(), TimeUnit.NANOSECONDS)
+          .execute(this::refreshIfDue);
+    }
+  }
+
+  /** A new local client is saved at once, because the standby would not serve it at all. */
+  @SuppressWarnings("ReferenceEquality")
+  private synchronized void refreshIfDue() {
+    boolean newClients =
+        failure == null
+            && (saved == null || saved.state().clients() != service.applied().clients());
+    if (closed || newClients || System.nanoTime() - notBefore >= 0) {
+      refresh();
+    } else {
+      queued.set(false);
+      schedule();
     }
   }
 

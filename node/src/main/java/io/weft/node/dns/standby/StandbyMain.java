@@ -1,6 +1,7 @@
 package io.weft.node.dns.standby;
 
 import io.weft.linux.ffi.Descriptors;
+import io.weft.linux.netns.NamespaceClaim;
 import io.weft.node.dns.DnsService;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -21,6 +22,9 @@ public final class StandbyMain {
 
   /** An agent that listens for this many polls without taking over is of an older release. */
   private static final int OLDER_AGENT_POLLS = 50;
+
+  /** An agent that runs for this many polls without taking over has another socket. */
+  private static final int OTHER_AGENT_POLLS = 150;
 
   private StandbyMain() {}
 
@@ -56,10 +60,12 @@ public final class StandbyMain {
             () ->
                 Arrays.stream(arguments).skip(2).map(Integer::valueOf).forEach(Descriptors::close));
     int listening = 0;
+    int running = 0;
     while (file.token().equals(token)) {
       Thread.sleep(POLL);
       listening = isListening(file.socket()) ? listening + 1 : 0;
-      if (listening == OLDER_AGENT_POLLS) {
+      running = NamespaceClaim.isHeld(NamespaceClaim.AGENT) ? running + 1 : 0;
+      if (listening == OLDER_AGENT_POLLS || running == OTHER_AGENT_POLLS) {
         file.delete();
       }
     }

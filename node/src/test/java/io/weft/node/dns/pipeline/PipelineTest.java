@@ -68,6 +68,7 @@ final class PipelineTest {
   private VirtualNetwork network;
   private DnsStats stats;
   private Pipeline pipeline;
+  private ClaimVerifier verifier;
   private Scope scope;
 
   @Test
@@ -114,7 +115,7 @@ final class PipelineTest {
         () -> {
           for (Policies policies : Policies.values()) {
             select(policies, Scope.EngineNames.KNOWN);
-            var verified = pipeline.verifyClaims();
+            var verified = verifier.verify();
             Stream.generate(this::anyQuery)
                 .limit(3)
                 .forEach(
@@ -193,13 +194,39 @@ final class PipelineTest {
     network.claimed.put("other.test", List.of(GENUINE));
     for (Policies policies : Policies.values()) {
       select(policies, Scope.EngineNames.KNOWN);
-      var _ = pipeline.verifyClaims();
+      var _ = verifier.verify();
       network.run();
       assertThat(network.sent)
           .extracting(sent -> sent.query().hostName())
           .isEqualTo(policies == Policies.NONE ? List.of() : List.of("www.site.test", "cdn.test"));
     }
     assertThat(network.granted).contains("www.site.test 198.51.100.10");
+  }
+
+  @Test
+  void aClaimForAPrivateAliasIsVerifiedThroughItsZoneAndDespiteADeadServer() {
+    start(0);
+    network.faults = () -> network.sent.size() == 1 ? Fault.SILENT : Fault.NONE;
+    network.claimed.put("alias.corp.test", List.of(GENUINE));
+    select(Policies.ENFORCED, Scope.EngineNames.KNOWN);
+    var verifiedAt = verifier.verify().thenApply(_ -> network.millis);
+    network.run();
+    assertThat(verifiedAt.join()).isLessThan(2_000);
+    assertThat(network.granted).contains("alias.corp.test 198.51.100.10");
+    assertThat(network.sent)
+        .filteredOn(sent -> PUBLIC.contains(sent.server()))
+        .allMatch(sent -> sent.query().hostName().equals("lb.cloud.test"));
+  }
+
+  @Test
+  void aHostLocalNameGoesToDockerOnlyWhileItBoots() {
+    start(0);
+    network.faults = () -> Fault.NONE;
+    assertThat(lookUp(query("cache", A)).code()).isEqualTo(DnsResponseCode.NXDOMAIN);
+    assertThat(network.sent).isEmpty();
+    select(Policies.NONE, Scope.EngineNames.PENDING);
+    assertThat(lookUp(query("cache", A)).answer().addresses()).as("an upstream's answer").isEmpty();
+    assertThat(network.sent).extracting(Sent::server).containsOnly(Upstream.ENGINE);
   }
 
   @Test
@@ -252,6 +279,7 @@ final class PipelineTest {
         Map.of("alias.corp.test", "lb.cloud.test", "loop.corp.test", "loop.corp.test"));
     stats = new DnsStats();
     pipeline = new Pipeline(network, () -> scope, network, stats, false);
+    verifier = new ClaimVerifier(network, () -> scope, network);
     select(Policies.NONE, Scope.EngineNames.KNOWN);
   }
 
@@ -308,6 +336,7 @@ final class PipelineTest {
                 DnsRecordSet.Type.FORWARD,
                 List.of("192.168.0.1:5353", "192.168.0.2:5353")),
             new DnsRecordSet("blue", "lan.test", DnsRecordSet.Type.FORWARD, List.of("10.1.0.53")),
+            new DnsRecordSet("blue", "cache", DnsRecordSet.Type.SCOPE, List.of("host")),
             new DnsRecordSet("blue", "link", DnsRecordSet.Type.CNAME, List.of("www.site.test")));
     return Zone.EMPTY
         .rebuild(
