@@ -81,6 +81,7 @@ final class PodmanTest {
     two.sh("podman rm -f four");
     three.killAgent();
     try {
+      awaitNames(three, podman5 + " exec five", "moby plain");
       three.sh(podman5 + " network disconnect blue five");
       assertThat(three.sh(podman5 + " exec five ip link; nft list tables"))
           .doesNotContain("eth0", "weft-ports");

@@ -223,6 +223,26 @@ final class CustomRecordsTest {
   }
 
   @Test
+  void aCnameThatLeavesAForwardedZoneIsFollowed() throws Exception {
+    dnsmasq(
+        rig.host,
+        "127.0.0.6",
+        List.of(
+            "cname=app.corp.test,edge.corp.test",
+            "cname=edge.corp.test,lb.cloud.example",
+            "cname=db.corp.test,db.lab.test"));
+    dnsmasq(rig.host, "127.0.0.7", List.of("host-record=db.lab.test,192.168.10.5"));
+    define("corp.test FORWARD 127.0.0.6:5353", "lab.test FORWARD 127.0.0.7:5353");
+    assertThat(client.dig("+short db.corp.test")).isEqualTo("db.lab.test.\n192.168.10.5");
+    assertThat(client.dig("+short app.corp.test CNAME")).isEqualTo("edge.corp.test.");
+    assertThat(upstream.datagrams).hasValue(0);
+    for (String query : List.of("app.corp.test", "+tcp app.corp.test")) {
+      assertThat(client.dig("+short " + query))
+          .isEqualTo("edge.corp.test.\nlb.cloud.example.\n" + UpstreamServer.ADDRESS);
+    }
+  }
+
+  @Test
   void theLongestZoneFailsOverAndNeverLeaks() throws Exception {
     rig.keep(rig.host.call(() -> new DatagramSocket(53, InetAddress.ofLiteral("127.0.0.4"))));
     rig.keep(new UpstreamServer(client.namespace(), "127.9.0.1", 53));

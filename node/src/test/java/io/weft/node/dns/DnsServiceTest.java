@@ -10,6 +10,7 @@ import io.weft.linux.nftables.TableChange;
 import io.weft.node.dns.DnsRig.Sandbox;
 import io.weft.node.dns.socket.DnsLoop;
 import io.weft.node.dns.state.DnsState;
+import io.weft.overlay.agent.control.Problem;
 import io.weft.testing.Programs;
 import io.weft.vxlan.attach.PortWiring;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -311,6 +313,22 @@ final class DnsServiceTest {
                     .start()
                     .waitFor());
     until(() -> bare.dig("+short db").equals("10.1.0.1"));
+  }
+
+  @Test
+  @Tag("slow")
+  void reportsAContainerWhosePathNeverBecomesANamespace(@TempDir Path directory) throws Exception {
+    String file = Files.createFile(directory.resolve("sandbox")).toString();
+    rig.clients.add(new DnsState.Client(file, "blue", MacAddress.ZERO, true, true));
+    rig.service.update(rig.state());
+    List<Problem> problems = new ArrayList<>();
+    until(
+        () -> {
+          rig.service.problems(problems::add);
+          return !problems.isEmpty();
+        });
+    assertThat(problems.getFirst().code()).isEqualTo("dns-unavailable");
+    assertThat(problems.getFirst().remedy()).contains(file);
   }
 
   @Test
