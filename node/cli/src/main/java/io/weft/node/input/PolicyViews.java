@@ -53,6 +53,7 @@ public final class PolicyViews {
               null,
               null,
               null,
+              null,
               null)
           .withAudit(policy.audit());
     }
@@ -69,7 +70,8 @@ public final class PolicyViews {
                     .toList()
                 : null,
             policy.directions().containsKey(PolicyDirection.INGRESS) ? null : true,
-            policy.reject() ? true : null)
+            policy.reject() ? true : null,
+            policy.filterPublished() ? true : null)
         .withAudit(policy.audit());
   }
 
@@ -109,6 +111,10 @@ public final class PolicyViews {
     if (reject && request.egress() == null) {
       throw new ApiException(ErrorKind.USAGE, Policy.REJECT_NEEDS_EGRESS);
     }
+    boolean filterPublished = Objects.requireNonNullElse(request.filterPublished(), false);
+    if (filterPublished && (egressOnly || request.spec() != null)) {
+      throw new ApiException(ErrorKind.USAGE, Policy.FILTER_NEEDS_INGRESS);
+    }
     if (request.spec() != null) {
       if (request.egress() != null) {
         throw new ApiException(
@@ -133,7 +139,8 @@ public final class PolicyViews {
         directions,
         false,
         audit,
-        reject);
+        reject,
+        filterPublished);
   }
 
   private static <V> List<Policy.Rule> rules(

@@ -194,6 +194,19 @@ egress:
   }
 
   @Test
+  void filterPublishedIsStoredAndNeedsIngressRules() {
+    String head = "name: db\nnetwork: blue\nselect: {}\nfilterPublished: true\n";
+    PolicyView view = parse(head);
+    Policy policy = PolicyViews.policy(view);
+    assertThat(policy.withAudit(true).filterPublished()).isTrue();
+    assertThat(new PolicyCommands.ApplyPolicy(policy).requirement().level()).isEqualTo(6);
+    assertThat(parse(PolicyWriter.write(EncodedPolicy.of(policy).policy()))).isEqualTo(view);
+    assertThat(parse(Json.line(view))).isEqualTo(view);
+    assertThatThrownBy(() -> parse(head + "egress: []"))
+        .hasMessageContaining(Policy.FILTER_NEEDS_INGRESS);
+  }
+
+  @Test
   void onlyNewStoredFormsNeedLevelFive() {
     Map.of(
             "egress: [{domain: [.a.example:1, '**.b.example:2']}]",

@@ -79,6 +79,7 @@ public final class PolicyFile {
     YamlNode.Entry egressOnly = null;
     boolean audit = false;
     YamlNode.Entry reject = null;
+    YamlNode.Entry filterPublished = null;
     for (YamlNode.Entry entry :
         expect(root, Mapping.class, "a policy has the keys " + KEYS).entries()) {
       switch (entry.key()) {
@@ -86,6 +87,7 @@ public final class PolicyFile {
         case "network" -> network = value(entry, "network: blue").text();
         case "audit" -> audit = NetworkPolicyReader.audit(entry.value());
         case "reject" -> reject = isTrue(entry) ? entry : null;
+        case "filterPublished" -> filterPublished = isTrue(entry) ? entry : null;
         case "select" -> select = labels(entry);
         case "allow" ->
             allow =
@@ -100,7 +102,10 @@ public final class PolicyFile {
         case "egressOnly" -> egressOnly = entry; // as in the API's JSON
         default ->
             throw unknownKey(
-                entry, "a policy has " + KEYS + ", and may have audit, egress and reject");
+                entry,
+                "a policy has "
+                    + KEYS
+                    + ", and may have audit, egress, filterPublished and reject");
       }
     }
     List<Policy.Rule> ingress = Objects.requireNonNullElse(allow, List.of());
@@ -118,6 +123,8 @@ public final class PolicyFile {
     Map<PolicyDirection, List<Policy.Rule>> directions = new TreeMap<>();
     if (egress == null || (allow != null && egressOnly == null)) {
       directions.put(PolicyDirection.INGRESS, ingress);
+    } else if (filterPublished != null) {
+      throw new InputException(filterPublished.line(), Policy.FILTER_NEEDS_INGRESS);
     }
     if (egress != null) {
       directions.put(PolicyDirection.EGRESS, egress);
@@ -129,7 +136,8 @@ public final class PolicyFile {
         directions,
         false,
         audit,
-        reject != null);
+        reject != null,
+        filterPublished != null);
   }
 
   private static boolean isTrue(YamlNode.Entry entry) {

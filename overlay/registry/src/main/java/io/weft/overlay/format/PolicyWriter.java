@@ -28,6 +28,9 @@ public final class PolicyWriter {
     if (policy.reject()) {
       lines.add("reject: true");
     }
+    if (policy.filterPublished()) {
+      lines.add("filterPublished: true");
+    }
     lines.add("select: " + labels(policy.select()));
     policy
         .directions()

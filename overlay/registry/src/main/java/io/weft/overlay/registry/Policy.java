@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param audit whether it only reports what it would deny, and neither isolates nor allows
  * @param reject whether its endpoints' denied outbound connections fail at once, instead of timing
  *     out
+ * @param filterPublished whether its endpoints' ingress rules also apply to the ports that their
+ *     container runtime publishes
  */
 public record Policy(
     String name,
@@ -33,14 +35,21 @@ public record Policy(
     Map<PolicyDirection, List<Rule>> directions,
     boolean kubernetes,
     boolean audit,
-    boolean reject) {
+    boolean reject,
+    boolean filterPublished) {
   /** Begins the names of policies copied from Kubernetes, whose own names have no underscore. */
   public static final String KUBERNETES_PREFIX = "k8s_";
 
   public static final String REJECT_NEEDS_EGRESS =
       "'reject' applies only to outbound connections; add 'egress', or remove it";
 
+  public static final String FILTER_NEEDS_INGRESS =
+      "'filterPublished' applies only to incoming connections in Weft's own format; add 'allow', or remove it";
+
   public Policy {
+    if (filterPublished && (kubernetes || !directions.containsKey(PolicyDirection.INGRESS))) {
+      throw new IllegalArgumentException(FILTER_NEEDS_INGRESS);
+    }
     if (reject && (kubernetes || !directions.containsKey(PolicyDirection.EGRESS))) {
       throw new IllegalArgumentException(REJECT_NEEDS_EGRESS);
     }
@@ -72,7 +81,7 @@ public record Policy(
       Map<PolicyDirection, List<Rule>> directions,
       boolean kubernetes,
       boolean audit) {
-    this(name, network, select, directions, kubernetes, audit, false);
+    this(name, network, select, directions, kubernetes, audit, false, false);
   }
 
   /** An enforced policy. */
@@ -93,11 +102,17 @@ public record Policy(
   public Policy withAudit(boolean wanted) {
     return wanted == audit
         ? this
-        : new Policy(name, network, select, directions, kubernetes, wanted, reject);
+        : new Policy(
+            name, network, select, directions, kubernetes, wanted, reject, filterPublished);
   }
 
   public Policy withReject(boolean wanted) {
-    return new Policy(name, network, select, directions, kubernetes, audit, wanted);
+    return new Policy(
+        name, network, select, directions, kubernetes, audit, wanted, filterPublished);
+  }
+
+  public Policy withFilterPublished(boolean wanted) {
+    return new Policy(name, network, select, directions, kubernetes, audit, reject, wanted);
   }
 
   /** Unique in the cluster. A NetworkPolicy's name is unique only in its network. */

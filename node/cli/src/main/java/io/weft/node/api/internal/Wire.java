@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 public final class Wire {
   private Wire() {}
 
-  /** Adds {@code reject}: true if denied outbound connections fail at once. */
+  /**
+   * Adds {@code reject}: true if denied outbound connections fail at once. Adds {@code
+   * filterPublished}: true if ingress rules also apply to containers' published ports.
+   */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record PolicyView(
       String name,
@@ -36,7 +39,8 @@ public final class Wire {
       @Nullable Boolean audit,
       @Nullable List<EgressRuleView> egress,
       @Nullable Boolean egressOnly,
-      @Nullable Boolean reject) {
+      @Nullable Boolean reject,
+      @Nullable Boolean filterPublished) {
     /** A request may omit {@code allow}, but released clients expect it in every response. */
     public PolicyView {
       if (allow == null && egress != null) {
@@ -51,7 +55,16 @@ public final class Wire {
      */
     public PolicyView withAudit(boolean wanted) {
       return new PolicyView(
-          name, network, select, allow, spec, wanted ? true : null, egress, egressOnly, reject);
+          name,
+          network,
+          select,
+          allow,
+          spec,
+          wanted ? true : null,
+          egress,
+          egressOnly,
+          reject,
+          filterPublished);
     }
   }
 

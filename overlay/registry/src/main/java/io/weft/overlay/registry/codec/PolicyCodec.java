@@ -29,6 +29,7 @@ public final class PolicyCodec {
             .setNetwork(policy.network())
             .setAudit(policy.audit())
             .setReject(policy.reject())
+            .setFilterPublished(policy.filterPublished())
             .setSelect(policy.select().encode());
     if (policy.kubernetes()) {
       policy
@@ -130,7 +131,8 @@ public final class PolicyCodec {
           directions,
           kubernetes,
           proto.getAudit(),
-          proto.getReject());
+          proto.getReject(),
+          proto.getFilterPublished());
     } catch (IllegalArgumentException e) {
       throw new MalformedRegistryException(String.valueOf(e.getMessage()));
     }

@@ -32,6 +32,7 @@ public record PolicyAdmission(int featureLevel, @Nullable String podNetwork) {
             && concerns(policy)
             && !policy.hasDomains()
             && !policy.reject()
+            && !policy.filterPublished()
             && policy
                 .rules()
                 .flatMap(rule -> rule.ports().stream())
