@@ -17,6 +17,7 @@ import io.weft.node.resource.hosts.ApprovalResource;
 import io.weft.node.resource.hosts.HostResource;
 import io.weft.node.resource.ipam.IpamResource;
 import io.weft.node.resource.keys.KeyResource;
+import io.weft.node.resource.manifests.EffectResource;
 import io.weft.node.resource.manifests.ManifestResource;
 import io.weft.node.resource.members.MemberResource;
 import io.weft.node.resource.members.TopologyResource;
@@ -98,6 +99,7 @@ public record AgentApi(
           new Resource<>(
               ManifestResource.class,
               a -> new ManifestResource(a.calls, a.resource(NetworkResource.class))),
+          new Resource<>(EffectResource.class, a -> new EffectResource(a.calls)),
           new Resource<>(
               DiscoveryResource.class,
               a -> new DiscoveryResource(a.calls, a.diagnostics.config().config().dataDir())),

@@ -17,6 +17,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.api.HttpExchange;
 import io.weft.node.api.Json;
 import io.weft.node.api.view.ErrorView;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Aggregates a request body, and rejects an oversized one with a JSON error. */
@@ -45,7 +46,8 @@ final class BoundedBody extends HttpObjectAggregator {
       HttpMessage start, int maxContentLength, ChannelPipeline pipeline) {
     // Netty calls this first for every request.
     maxBytes =
-        start instanceof HttpRequest request && request.uri().equals("/v1/manifests")
+        start instanceof HttpRequest request
+                && List.of("/v1/manifests", "/v1/effects").contains(request.uri())
             ? maxContentLength
             : ApiServer.MAX_BODY_BYTES;
     Object usual = super.newContinueResponse(start, maxBytes, pipeline);

@@ -68,6 +68,26 @@ public final class MetadataBudget {
   }
 
   /**
+   * The room that an endpoint with these published labels certainly had left. It has no unpublished
+   * label whose {@link #cost} is within that.
+   */
+  public static int spareBytes(Map<String, String> published, int endpointsOfHost) {
+    int used = published.entrySet().stream().mapToInt(l -> bytes(l.getKey() + l.getValue())).sum();
+    return published.size() >= LabelLimits.BASIC.count()
+        ? 0
+        : Math.min(share(endpointsOfHost, true), share(endpointsOfHost, false)) - used;
+  }
+
+  /** The room that a label needs to be published while nothing selects it. */
+  public static int cost(String key, String value) {
+    return BOILERPLATE.matcher(key).matches()
+            || LabelGroup.includes(key)
+            || !LabelLimits.BASIC.allows(key, value)
+        ? Integer.MAX_VALUE
+        : bytes(key + value);
+  }
+
+  /**
    * Keeps the {@link #required} labels, then the named ports and the shortest others that fit the
    * share. A label is never truncated: it could come to match a selector.
    *

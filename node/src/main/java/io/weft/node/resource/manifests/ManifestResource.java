@@ -118,7 +118,10 @@ public final class ManifestResource {
         differences.stream().flatMap(ManifestResource::views).toList(),
         manifest.resources().size() - changed,
         warnings.list(owner, hostNames(), unmanaged),
-        unmanaged.stream().map(ResourceId::toString).toList());
+        unmanaged.stream().map(ResourceId::toString).toList(),
+        Boolean.TRUE.equals(request.dryRun())
+            ? new EffectResource(calls).beforeWrite(manifest.resources())
+            : new EffectResource(calls).afterWrite(manifest.resources()));
   }
 
   private Inventory inventory() {

@@ -1,6 +1,7 @@
 package io.weft.overlay.input;
 
 import java.util.Collection;
+import java.util.Optional;
 
 /** Suggests corrections for misspelled words. */
 public final class Nearest {
@@ -13,6 +14,11 @@ public final class Nearest {
 
   /** {@code "; did you mean 'x'?"}, or empty. */
   public static String hint(String word, Collection<String> known) {
+    return of(word, known).map(best -> "; did you mean '" + best + "'?").orElse("");
+  }
+
+  /** The known word that is nearest, if it is near enough to have been meant. */
+  public static Optional<String> of(String word, Collection<String> known) {
     String best = "";
     int bestDistance = Integer.MAX_VALUE;
     for (String candidate : known) {
@@ -24,7 +30,7 @@ public final class Nearest {
       }
     }
     boolean near = bestDistance <= Math.max(1, last(word).length() / LETTERS_PER_EDIT);
-    return near ? "; did you mean '" + best + "'?" : "";
+    return near ? Optional.of(best) : Optional.empty();
   }
 
   private static String last(String path) {

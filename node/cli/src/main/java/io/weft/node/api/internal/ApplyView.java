@@ -8,12 +8,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param unmanaged the resources on its networks that stay without an owner, as "KIND NAME"; null
  *     before 0.4.0
+ * @param effects what the declared resources match; null before 0.6.0
  */
 public record ApplyView(
     List<ResourceChange> changes,
     int unchanged,
     List<String> warnings,
-    @Nullable List<String> unmanaged) {
+    @Nullable List<String> unmanaged,
+    @Nullable EffectsView effects) {
   /**
    * A change to one resource.
    *

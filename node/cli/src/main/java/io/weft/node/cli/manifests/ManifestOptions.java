@@ -7,6 +7,7 @@ import io.weft.node.api.HttpExchange;
 import io.weft.node.api.internal.ApplyRequest;
 import io.weft.node.api.internal.ApplyView;
 import io.weft.node.api.internal.ManifestFile;
+import io.weft.node.cli.common.EffectReport;
 import io.weft.node.input.InputFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -73,6 +74,9 @@ final class ManifestOptions {
             "/v1/manifests",
             new ApplyRequest(files, owner, prune, dryRun, adopt ? true : null),
             ApplyView.class);
+    if (view.effects() != null) {
+      EffectReport.print(view.effects(), warn);
+    }
     view.warnings().forEach(warn);
     return view;
   }

@@ -6,10 +6,12 @@ import io.weft.node.api.internal.DnsRecordsView;
 import io.weft.node.api.internal.DnsRequest;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.cli.common.CommandGroup;
+import io.weft.node.cli.common.EffectReport;
 import io.weft.node.cli.common.ListOptions;
 import io.weft.node.cli.common.RegistryCall;
 import io.weft.node.cli.common.ResourceType;
 import io.weft.node.table.Table;
+import io.weft.overlay.registry.ResourceId;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +89,15 @@ public final class DnsCommand extends CommandGroup {
 
     @Override
     protected DnsRecordsView ask(ApiClient client) {
-      return send(client, replace ? "set" : "add", type, values);
+      DnsRecordsView view = send(client, replace ? "set" : "add", type, values);
+      EffectReport.fetch(
+          client,
+          view.records().stream()
+              .filter(set -> set.type().equalsIgnoreCase(type))
+              .map(set -> new ResourceId(ResourceId.Kind.DNS, set.id()))
+              .toList(),
+          this::note);
+      return view;
     }
   }
 

@@ -5,12 +5,14 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.internal.Wire.PolicyView;
 import io.weft.node.api.view.NetworkView;
+import io.weft.node.cli.common.EffectReport;
 import io.weft.node.cli.common.ExitCodes;
 import io.weft.node.cli.common.OutputOption;
 import io.weft.node.cli.common.SocketOption;
 import io.weft.node.input.InputFiles;
 import io.weft.node.input.PolicyViews;
 import io.weft.overlay.input.InputText;
+import io.weft.overlay.registry.ResourceId;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -87,6 +89,10 @@ final class PolicyApplyCommand implements Callable<Integer> {
     output.print(
         applied.size() == 1 ? applied.getFirst() : Map.of("policies", applied),
         () -> PolicyCommand.table(applied, Map.of()));
+    EffectReport.fetch(
+        client,
+        applied.stream().map(PolicyViews::policy).map(ResourceId::of).toList(),
+        output::note);
     return ExitCodes.DONE;
   }
 

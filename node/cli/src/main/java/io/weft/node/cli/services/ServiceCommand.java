@@ -8,14 +8,17 @@ import io.weft.node.api.internal.Wire.ServicesView;
 import io.weft.node.api.view.BackendView;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.cli.common.CommandGroup;
+import io.weft.node.cli.common.EffectReport;
 import io.weft.node.cli.common.ListOptions;
 import io.weft.node.cli.common.RegistryCall;
 import io.weft.node.cli.common.ResourceType;
 import io.weft.node.table.Table;
+import io.weft.overlay.registry.ResourceId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -44,6 +47,16 @@ import picocli.CommandLine.Parameters;
       "  weft service backends web"
     })
 public final class ServiceCommand extends CommandGroup {
+  /** How long to wait for the first health checks, so that a script can use the service at once. */
+  private static final Duration FIRST_CHECKS = Duration.ofSeconds(2);
+
+  private static ServiceView settle(ApiClient client, ServiceView written, Consumer<String> note) {
+    if (written.balancer() != null) {
+      EffectReport.fetch(client, List.of(ResourceId.service(written.name())), note);
+    }
+    return BackendCommands.await(client, written, b -> b.state().equals("starting"), FIRST_CHECKS);
+  }
+
   private static String table(List<ServiceView> services, UnaryOperator<String> hostName) {
     boolean balanced = services.stream().anyMatch(s -> s.balancer() != null);
     Table table =
@@ -87,11 +100,6 @@ public final class ServiceCommand extends CommandGroup {
         "  weft service create db --network blue"
       })
   static final class Create extends AgentCall<ServiceView> {
-    /**
-     * How long to wait for the first health checks, so that a script can use the service at once.
-     */
-    private static final Duration FIRST_CHECKS = Duration.ofSeconds(2);
-
     @Parameters(paramLabel = "NAME", description = "Service name.")
     private String name = "";
 
@@ -118,8 +126,7 @@ public final class ServiceCommand extends CommandGroup {
               "/v1/services",
               new ServiceRequest(name, network, ip, balancer.view()),
               ServiceView.class);
-      return BackendCommands.await(
-          client, created, b -> b.state().equals("starting"), FIRST_CHECKS);
+      return settle(client, created, this::note);
     }
 
     @Override
@@ -160,8 +167,7 @@ public final class ServiceCommand extends CommandGroup {
               "/v1/services/" + ApiClient.encoded(name),
               balancer.update(reset),
               ServiceView.class);
-      return BackendCommands.await(
-          client, updated, b -> b.state().equals("starting"), Create.FIRST_CHECKS);
+      return settle(client, updated, this::note);
     }
 
     @Override

@@ -1,0 +1,46 @@
+package io.weft.node.cli.common;
+
+import io.weft.node.api.ApiClient;
+import io.weft.node.api.ApiException;
+import io.weft.node.api.ErrorKind;
+import io.weft.node.api.internal.EffectsRequest;
+import io.weft.node.api.internal.EffectsView;
+import io.weft.node.api.internal.EffectsView.SelectorMatch;
+import io.weft.overlay.registry.ResourceId;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Tells the author of a write what it matches. Scripts parse standard output, so it uses notes. */
+public final class EffectReport {
+  private EffectReport() {}
+
+  /** Reports on resources that were just written. The write stands, so this never fails. */
+  public static void fetch(ApiClient client, List<ResourceId> written, Consumer<String> note) {
+    var request = new EffectsRequest(written.stream().map(ResourceId::toString).toList());
+    try {
+      print(client.call("POST", "/v1/effects", request, EffectsView.class), note);
+    } catch (ApiException e) {
+      if (e.kind() != ErrorKind.NOT_FOUND_OR_FALSE) { // agents before 0.6.0 lack the route
+        note.accept("the change is made, but its matches are unknown: " + e.line());
+      }
+    }
+  }
+
+  /** Prints the counts, then the warnings, which cover the selectors that match nothing. */
+  public static void print(EffectsView view, Consumer<String> note) {
+    for (SelectorMatch match : view.matches()) {
+      if (match.endpoints() > 0) {
+        note.accept(
+            "%s: %s '%s' matches %s%d endpoint%s"
+                .formatted(
+                    match.resource(),
+                    match.role(),
+                    match.selector(),
+                    match.partial() ? "at least " : "",
+                    match.endpoints(),
+                    match.endpoints() == 1 ? "" : "s"));
+      }
+    }
+    view.warnings().forEach(note);
+  }
+}

@@ -1,0 +1,231 @@
+package io.weft.overlay.effect;
+
+import io.weft.overlay.dns.Zone;
+import io.weft.overlay.format.Resource;
+import io.weft.overlay.input.Nearest;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.DnsRecordSet;
+import io.weft.overlay.registry.LabelSelector;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.PolicyPeer;
+import io.weft.overlay.registry.ResourceId;
+import io.weft.overlay.registry.ServiceSpec;
+import io.weft.overlay.registry.TrafficSplit;
+import io.weft.vxlan.desired.PolicyDirection;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * What written resources match, and what their author should be warned of. Every command that
+ * writes a policy, a service or a DNS record reports this.
+ */
+public final class Effects {
+  /** A hint compares a label with all others, which is too slow for thousands of warnings. */
+  private static final int MAX_HINTS = 100;
+
+  private final Surroundings cluster;
+  private final List<Resource> resources;
+  private final boolean spread;
+  private final Map<String, Names> names = new HashMap<>();
+  private final Map<String, Census> censuses = new HashMap<>();
+  private final Set<Match> matches = new LinkedHashSet<>();
+  private final List<String> warnings = new ArrayList<>();
+
+  private Effects(List<Resource> resources, Surroundings cluster, boolean spread) {
+    this.resources = resources;
+    this.cluster = cluster;
+    this.spread = spread;
+  }
+
+  /**
+   * Evaluates resources, whether or not the registry has them yet.
+   *
+   * @param spread whether the hosts have had time to publish the labels that the resources select
+   */
+  public static Effects of(List<Resource> resources, Surroundings cluster, boolean spread) {
+    Effects effects = new Effects(resources, cluster, spread);
+    for (Resource resource : resources) {
+      switch (resource) {
+        case Resource.OfPolicy(Policy policy) -> effects.policy(resource, policy);
+        case Resource.OfService service -> effects.service(service);
+        case Resource.OfDns(DnsRecordSet records) -> effects.dns(records);
+        case Resource.OfNetwork _, Resource.OfRoute _ -> {}
+      }
+    }
+    return effects;
+  }
+
+  public List<Match> matches() {
+    return List.copyOf(matches);
+  }
+
+  /** Each starts with its resource. They quote users' text unescaped. */
+  public List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+
+  /** Whether a selector that matches nothing might match once the write has spread. */
+  public boolean inDoubt() {
+    return matches.stream().anyMatch(match -> match.endpoints() == 0 && match.partial());
+  }
+
+  private void policy(Resource resource, Policy policy) {
+    count(resource, "select", policy.select(), policy.select(), ", so it isolates nothing");
+    policy
+        .directions()
+        .forEach(
+            (direction, rules) -> {
+              String role = direction == PolicyDirection.INGRESS ? "from" : "to";
+              for (Policy.Rule rule : rules) {
+                for (PolicyPeer peer : rule.peers()) {
+                  if (peer instanceof PolicyPeer.Endpoints endpoints) {
+                    count(resource, role, peer, endpoints.selector(), "");
+                  }
+                }
+              }
+            });
+  }
+
+  private void service(Resource.OfService service) {
+    ServiceSpec spec = service.settings().spec();
+    if (spec == null) {
+      return;
+    }
+    count(service, "select", spec.selector(), spec.selector(), ", so it has no backend");
+    TrafficSplit split = spec.split();
+    if (split == null) {
+      return;
+    }
+    List<EndpointRecord> backends = census(service.network()).matching(spec.selector());
+    long unlabelled = backends.stream().filter(b -> !b.labels().containsKey(split.label())).count();
+    String heirs =
+        unlabelled == 0
+            ? ", so the other backends take its share"
+            : ", so the backends without '%s' take its share".formatted(split.label());
+    split
+        .shares()
+        .forEach(
+            (value, share) -> {
+              SortedMap<String, String> labels = new TreeMap<>(spec.selector().labels());
+              // An expression, since the service's selector may name the same label.
+              var group =
+                  new LabelSelector.Expression(
+                      split.label(), LabelSelector.Operator.IN, List.of(value));
+              count(
+                  service,
+                  "split",
+                  split.label() + "=" + value,
+                  new LabelSelector(labels, List.of(group)),
+                  share == 0 || backends.isEmpty() ? "" : heirs);
+            });
+  }
+
+  private void dns(DnsRecordSet set) {
+    if (set.type() == DnsRecordSet.Type.SCOPE) {
+      countName(set, "name", set.name(), set.network(), set.name());
+    }
+    Names.targets(set).forEach(target -> target(set, target));
+  }
+
+  private void target(DnsRecordSet set, String target) {
+    String network =
+        Stream.concat(
+                cluster.networks().stream().map(Network::name),
+                resources.stream().map(Resource::network))
+            .filter(name -> Zone.isInDomain(target) && !Names.relative(target, name).equals(target))
+            .findFirst()
+            .orElse(set.network());
+    String name = Names.relative(target, network);
+    boolean outside = target.contains(".") && name.equals(target) && !Zone.isInDomain(target);
+    if (!names(network).isDeclared(name) && (!outside || names(network).count(name) > 0)) {
+      countName(set, "target", target, network, name);
+    }
+  }
+
+  private void countName(DnsRecordSet set, String role, String text, String network, String name) {
+    Names known = names(network);
+    report(
+        new Match(set.id(), role, text, known.count(name), !cluster.complete()),
+        network,
+        "",
+        () -> known.isDeclared(name) ? "" : Nearest.hint(name, known.all()));
+  }
+
+  private Names names(String network) {
+    return names.computeIfAbsent(
+        network,
+        _ -> {
+          Names known = new Names();
+          cluster.forEachEndpoint(network, (endpoint, _) -> known.add(endpoint));
+          Stream.of(
+                  cluster.services().stream().map(Resource.OfService::of),
+                  cluster.dns().stream().map(Resource.OfDns::new),
+                  resources.stream())
+              .<Resource>flatMap(each -> each)
+              .filter(resource -> resource.network().equals(network))
+              .forEach(known::declare);
+          return known;
+        });
+  }
+
+  /** Records how many endpoints a selector matches, and warns of none. */
+  private void count(
+      Resource resource, String role, Object text, LabelSelector selector, String consequence) {
+    Census census = census(resource.network());
+    int count = census.matching(selector).size();
+    boolean partial = !cluster.complete() || (!spread && census.mayHideMatches(selector));
+    report(
+        new Match(resource.id(), role, text.toString(), count, partial),
+        resource.network(),
+        consequence,
+        () -> census.hint(selector));
+  }
+
+  private void report(Match match, String network, String consequence, Supplier<String> hint) {
+    if (!matches.add(match) || match.endpoints() > 0) {
+      return;
+    }
+    String doubt =
+        cluster.complete()
+            ? " so far, but a container with many labels publishes some only once they are selected"
+            : " so far, but some hosts' endpoints are not known yet";
+    warn(
+        match.resource(),
+        "%s '%s' matches no endpoint in network %s%s%s"
+            .formatted(
+                match.role(),
+                match.selector(),
+                network,
+                match.partial() ? doubt : consequence,
+                warnings.size() < MAX_HINTS ? hint.get() : ""));
+  }
+
+  private void warn(ResourceId resource, String text) {
+    warnings.add(resource + ": " + text);
+  }
+
+  private Census census(String network) {
+    return censuses.computeIfAbsent(
+        network,
+        _ -> {
+          Census census = new Census(network);
+          cluster.forEachEndpoint(
+              network,
+              (endpoint, endpointsOfHost) -> {
+                if (endpoint.gateway() == null) {
+                  census.add(endpoint, endpointsOfHost);
+                }
+              });
+          return census;
+        });
+  }
+}

@@ -1,0 +1,46 @@
+package io.weft.overlay.effect;
+
+import io.weft.overlay.records.ClusterEndpoints;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.DnsRecordSet;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.Service;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.ObjIntConsumer;
+
+/**
+ * An immutable copy of what a write meets, cheap enough to take on the control thread.
+ *
+ * @param complete false while the records of some host have not arrived
+ */
+public record Surroundings(
+    List<Network> networks,
+    List<Service> services,
+    Collection<DnsRecordSet> dns,
+    ClusterEndpoints endpoints,
+    boolean complete) {
+  public static Surroundings of(
+      RegistryView registry, ClusterEndpoints endpoints, boolean complete) {
+    return new Surroundings(
+        registry.networks(),
+        registry.services(),
+        registry.dnsRecords().values(),
+        endpoints,
+        complete);
+  }
+
+  /** Visits a network's endpoints, each with the number of endpoints that its host has in all. */
+  void forEachEndpoint(String network, ObjIntConsumer<EndpointRecord> visitor) {
+    for (Network known : networks) {
+      if (known.name().equals(network)) {
+        for (var ofHost : endpoints.byHost().values()) {
+          ofHost.values().stream()
+              .filter(endpoint -> endpoint.networkId().equals(known.id()))
+              .forEach(endpoint -> visitor.accept(endpoint, ofHost.size()));
+        }
+      }
+    }
+  }
+}
