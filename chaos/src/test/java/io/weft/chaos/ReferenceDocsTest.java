@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.overlay.format.ServiceOptions;
 import io.weft.overlay.records.LabelGroup;
 import io.weft.overlay.records.WeftLabels;
+import io.weft.overlay.registry.NetworkSetting;
 import io.weft.overlay.tunnelhealth.PathState;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,11 +73,11 @@ class ReferenceDocsTest {
     assertThat(Stream.of(LabelGroup.values()))
         .allMatch(group -> listed.stream().anyMatch(key -> key.startsWith(group.prefix())));
 
+    assertThat(NetworkSetting.OPTIONS).extracting(NetworkSetting::name).isSubsetOf(listed);
     Map<String, String> declarations =
         Map.of(
             "record NetworkOptions(", " KEYS =([^;]*);",
             "record AttachmentOptions(", " ALLOW =([^;]*);",
-            "record BandwidthOptions(", "GRESS =([^;]*);",
             "record NetavarkPlugin(", "List.of\\(([^)]*)\\).contains\\(key\\)",
             "class NetworkPolicyReader", " AUDIT =([^;]*);",
             "record WorkerScope(", "_LABEL =([^;]*);");

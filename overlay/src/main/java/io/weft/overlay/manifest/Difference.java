@@ -3,8 +3,9 @@ package io.weft.overlay.manifest;
 import io.weft.overlay.format.ManifestException;
 import io.weft.overlay.format.Resource;
 import io.weft.overlay.registry.AddressRanges;
-import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.NetworkSetting;
+import io.weft.overlay.registry.NetworkSettings;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.batch.Batch;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,13 +34,15 @@ public record Difference(
     return !Objects.equals(before, after);
   }
 
-  /** The new value of an existing network's setting, or null if it does not change. */
-  public <T> @Nullable T changed(Function<CreateNetwork, @Nullable T> setting) {
-    if (before instanceof Resource.OfNetwork old && after instanceof Resource.OfNetwork next) {
-      T value = setting.apply(next.settings());
-      return Objects.equals(value, setting.apply(old.settings())) ? null : value;
-    }
-    return null;
+  /** The new values of an existing network's settings that change. */
+  public NetworkSettings changedSettings() {
+    return before instanceof Resource.OfNetwork old && after instanceof Resource.OfNetwork next
+        ? next.stated().changesFrom(old.stated())
+        : NetworkSettings.NONE;
+  }
+
+  public boolean changes(NetworkSetting<?> setting) {
+    return changedSettings().states(setting);
   }
 
   /**
@@ -121,10 +123,8 @@ public record Difference(
    */
   private static Resource updated(Resource before, Resource wanted) {
     ResourceId id = wanted.id();
-    if (before instanceof Resource.OfNetwork(CreateNetwork old, Boolean optedIn, _)
-        && wanted
-            instanceof
-            Resource.OfNetwork(CreateNetwork next, Boolean labelServices, boolean statesKind)) {
+    if (before instanceof Resource.OfNetwork(CreateNetwork old, NetworkSettings current)
+        && wanted instanceof Resource.OfNetwork(CreateNetwork next, NetworkSettings stated)) {
       fixed(id, "subnet", old.subnet(), next.subnet() == null ? old.subnet() : next.subnet());
       fixed(id, "subnet6", old.subnet6(), next.subnet6());
       fixed(id, "vni", old.vni(), next.vni() == 0 ? old.vni() : next.vni());
@@ -142,7 +142,7 @@ public record Difference(
       fixed(id, "aux-addresses", old.ranges().auxiliary(), ranges.auxiliary());
       if (old.kind() == NetworkKind.POOL || next.kind() == NetworkKind.POOL) {
         fixed(id, "kind", old.kind().text(), next.kind().text());
-      } else if (old.kind() != next.kind() && !statesKind) {
+      } else if (old.kind() != next.kind() && !stated.states(NetworkSetting.KIND)) {
         throw new ManifestException(
             id, "it is internal; add 'kind: internal', or 'kind: overlay' to give it a route out");
       }
@@ -151,14 +151,7 @@ public record Difference(
           "compose-key",
           old.composeKey(),
           next.composeKey().isEmpty() ? old.composeKey() : next.composeKey());
-      return new Resource.OfNetwork(
-          old.ofKind(next.kind())
-              .withBandwidth(BandwidthOptions.of(next.bandwidth().orElse(old.limits())))
-              .withDockerInterfaces(
-                  next.dockerInterfaces() == null
-                      ? old.dockerInterfaces()
-                      : next.dockerInterfaces()),
-          labelServices == null ? optedIn : labelServices);
+      return new Resource.OfNetwork(old, stated.orElse(current).withoutDefaults());
     }
     if (before instanceof Resource.OfService(CreateService old)
         && wanted instanceof Resource.OfService(CreateService next)) {

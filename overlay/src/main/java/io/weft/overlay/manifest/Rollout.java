@@ -4,11 +4,12 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.format.ManifestException;
 import io.weft.overlay.format.Resource;
 import io.weft.overlay.format.ServiceOptions;
-import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.NetworkSetting;
+import io.weft.overlay.registry.NetworkSettings;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.ResourceId;
@@ -28,7 +29,6 @@ import io.weft.overlay.registry.routes.RouteCommands;
 import io.weft.overlay.registry.services.ServiceCommands;
 import io.weft.overlay.registry.services.ServiceCommands.CreateService;
 import io.weft.overlay.registry.state.RegistryCommand;
-import io.weft.vxlan.desired.Bandwidth;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -158,19 +158,7 @@ public final class Rollout {
           create(id, network.settings());
         }
         if (exists || network.optsIn()) {
-          Bandwidth limits = difference.changed(CreateNetwork::limits);
-          add(
-              Phase.NETWORK,
-              id,
-              new NetworkCommands.UpdateNetwork(
-                  id.name(),
-                  network.optsIn(),
-                  difference.changed(CreateNetwork::dockerInterfaces),
-                  difference.changed(CreateNetwork::kind),
-                  limits == null
-                      ? BandwidthOptions.NONE
-                      : new BandwidthOptions(
-                          limits.ingressBitsPerSecond(), limits.egressBitsPerSecond())));
+          add(Phase.NETWORK, id, update(network, difference.changedSettings()));
         }
       }
       case Resource.OfService(CreateService create) ->
@@ -197,6 +185,17 @@ public final class Rollout {
                   new RouteCommands.PutRoute(route),
                   !exists || copy.routes().containsKey(id)));
     }
+  }
+
+  private static RegistryCommand update(Resource.OfNetwork network, NetworkSettings changes) {
+    boolean limits =
+        changes.states(NetworkSetting.INGRESS_BANDWIDTH)
+            || changes.states(NetworkSetting.EGRESS_BANDWIDTH);
+    // An update that omits label-services needs a higher feature level.
+    return new NetworkCommands.UpdateNetwork(
+        network.network(),
+        (limits ? changes.with(network.stated().bandwidth()) : changes)
+            .with(NetworkSetting.LABEL_SERVICES, network.optsIn()));
   }
 
   /**

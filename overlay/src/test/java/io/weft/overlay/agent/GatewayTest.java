@@ -11,10 +11,11 @@ import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.GatewayRole;
-import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.NetworkSetting;
+import io.weft.overlay.registry.NetworkSettings;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.vxlan.desired.DesiredRouting;
 import java.math.BigInteger;
@@ -78,7 +79,7 @@ final class GatewayTest {
     world.submit(
         1,
         new NetworkCommands.UpdateNetwork(
-            "blue", null, null, NetworkKind.INTERNAL, BandwidthOptions.NONE));
+            "blue", NetworkSettings.of(NetworkSetting.KIND, NetworkKind.INTERNAL)));
     world.run(5_000);
     assertThat(world.get(2).core().allocations()).isEmpty();
   }

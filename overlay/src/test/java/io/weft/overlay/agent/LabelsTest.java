@@ -14,10 +14,11 @@ import io.weft.overlay.labels.DiscoveryQuery;
 import io.weft.overlay.labels.TraefikConfig;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.LabelGroup;
-import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.NetworkPolicies;
+import io.weft.overlay.registry.NetworkSetting;
+import io.weft.overlay.registry.NetworkSettings;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServiceSpec;
 import io.weft.overlay.registry.networks.NetworkCommands;
@@ -201,7 +202,10 @@ final class LabelsTest {
     world.submit(
         1,
         new NetworkCommands.UpdateNetwork(
-            "blue", null, null, null, BandwidthOptions.parse("5k", "6k")));
+            "blue",
+            NetworkSettings.NONE
+                .parse(NetworkSetting.INGRESS_BANDWIDTH, "5k")
+                .parse(NetworkSetting.EGRESS_BANDWIDTH, "6k")));
     world.run(5_000);
     var expected =
         List.of(new Bandwidth(0, 9_000), new Bandwidth(2_000, 6_000), new Bandwidth(5_000, 6_000));

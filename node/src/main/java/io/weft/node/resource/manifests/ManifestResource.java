@@ -27,10 +27,10 @@ import io.weft.overlay.manifest.Rollout;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.NetworkSetting;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.machine.RegistryState;
-import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.state.Refusals;
 import io.weft.overlay.registry.state.RegistryCommand;
 import java.net.InetAddress;
@@ -65,7 +65,13 @@ public final class ManifestResource {
   /** Keeps an export readable by every build that the cluster's level allows. */
   private static Resource forLevel(Resource resource, int level) {
     return resource instanceof Resource.OfNetwork network
-        ? new Resource.OfNetwork(network.settings().forLevel(level), network.labelServices())
+        ? new Resource.OfNetwork(
+            network.settings(),
+            network
+                .stated()
+                .with(
+                    NetworkSetting.DOCKER_INTERFACES,
+                    network.settings().forLevel(level).dockerInterfaces()))
         : resource;
   }
 
@@ -103,7 +109,7 @@ public final class ManifestResource {
     if (!Boolean.TRUE.equals(request.dryRun())) {
       submit(commands);
       differences.stream()
-          .filter(d -> d.changed(CreateNetwork::kind) != null)
+          .filter(d -> d.changes(NetworkSetting.KIND))
           .forEach(d -> networks.afterKindChange(d.id().name()));
       differences.stream()
           .filter(d -> d.before() == null && d.after() instanceof Resource.OfNetwork)
@@ -140,7 +146,7 @@ public final class ManifestResource {
         } catch (ApiException e) {
           throw new ManifestException(difference.id(), "cannot be pruned: " + e.line());
         }
-      } else if (difference.changed(CreateNetwork::kind) != null) {
+      } else if (difference.changes(NetworkSetting.KIND)) {
         try {
           networks.beforeKindChange(difference.id().name());
         } catch (ApiException e) {

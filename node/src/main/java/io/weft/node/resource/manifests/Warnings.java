@@ -5,9 +5,9 @@ import io.weft.overlay.format.Resource;
 import io.weft.overlay.manifest.Difference;
 import io.weft.overlay.manifest.Inventory;
 import io.weft.overlay.registry.DeclaredRoute;
+import io.weft.overlay.registry.NetworkSetting;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.ResourceId;
-import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -53,7 +53,7 @@ record Warnings(Manifest manifest, Inventory cluster, List<Difference> differenc
             .map(Resource::network)
             .collect(Collectors.toSet());
     for (Difference difference : differences) {
-      if (difference.changed(CreateNetwork::dockerInterfaces) != null) {
+      if (difference.changes(NetworkSetting.DOCKER_INTERFACES)) {
         warnings.add(
             difference.id() + ": docker-interfaces applies to each container when it next starts");
       }

@@ -20,9 +20,10 @@ import io.weft.overlay.agent.query.PeerQueries;
 import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
-import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.NetworkSetting;
+import io.weft.overlay.registry.NetworkSettings;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.networks.TemporaryNetwork;
@@ -70,9 +71,14 @@ public final class NetworkResource {
                 orZero(request.mtu()),
                 orZero(request.hostBlock()))
             .reserving(block("reserved", request.reserved()))
-            .withDockerInterfaces(dockerInterfaces(request.dockerInterfaces()))
-            .withBandwidth(bandwidth(request.ingressBandwidth(), request.egressBandwidth()))
-            .ofKind(kind(request.kind()));
+            .withSettings(
+                settings(
+                    new NetworkUpdate(
+                        null,
+                        request.dockerInterfaces(),
+                        request.kind(),
+                        request.ingressBandwidth(),
+                        request.egressBandwidth())));
     return calls
         .submit(prepare(command, null))
         .thenApply(this::detailsOf)
@@ -143,29 +149,24 @@ public final class NetworkResource {
           ErrorKind.USAGE,
           "nothing to change: set labelServices, dockerInterfaces, ingressBandwidth, egressBandwidth or kind");
     }
-    DockerInterfaces interfaces = dockerInterfaces(request.dockerInterfaces());
-    NetworkKind kind = request.kind() == null ? null : kind(request.kind());
-    BandwidthOptions limits = bandwidth(request.ingressBandwidth(), request.egressBandwidth());
-    if (interfaces != null || kind != null) {
+    NetworkSettings settings = settings(request);
+    List<NetworkSetting<?>> costly = List.of(NetworkSetting.DOCKER_INTERFACES, NetworkSetting.KIND);
+    if (costly.stream().anyMatch(settings::states)) {
       // Repeating the current value needs neither the feature level nor an unused network.
       var _ = calls.<Long>await(HostInput.Confirm::new);
       Network current = calls.network(name);
-      interfaces = interfaces == current.dockerInterfaces() ? null : interfaces;
-      kind = kind == current.kind() ? null : kind;
-      if (interfaces == null
-          && kind == null
-          && request.labelServices() == null
-          && limits.isEmpty()) {
+      NetworkSettings changes = current.with(settings).settings().changesFrom(current.settings());
+      settings = settings.without(setting -> costly.contains(setting) && !changes.states(setting));
+      if (settings.stated().isEmpty()) {
         return details(current);
       }
     }
-    if (kind != null) {
+    if (settings.states(NetworkSetting.KIND)) {
       beforeKindChange(name);
     }
-    var update =
-        new NetworkCommands.UpdateNetwork(name, request.labelServices(), interfaces, kind, limits);
+    var update = new NetworkCommands.UpdateNetwork(name, settings);
     CommandResult.Answer answer = calls.await(reply -> new HostInput.Submit(update, reply));
-    if (kind != null) {
+    if (settings.states(NetworkSetting.KIND)) {
       afterKindChange(name);
     }
     return detailsOf(answer);
@@ -193,30 +194,16 @@ public final class NetworkResource {
     }
   }
 
-  private static @Nullable DockerInterfaces dockerInterfaces(@Nullable String text) {
-    return text == null
-        ? null
-        : DockerInterfaces.of(text)
-            .orElseThrow(
-                () ->
-                    new ApiException(
-                        ErrorKind.USAGE, "docker-interfaces must be " + DockerInterfaces.CHOICES));
-  }
-
-  private static BandwidthOptions bandwidth(@Nullable String ingress, @Nullable String egress) {
+  private static NetworkSettings settings(NetworkUpdate request) {
     try {
-      return BandwidthOptions.parse(ingress, egress);
+      return NetworkSettings.of(NetworkSetting.LABEL_SERVICES, request.labelServices())
+          .parse(NetworkSetting.DOCKER_INTERFACES, request.dockerInterfaces())
+          .parse(NetworkSetting.KIND, request.kind())
+          .parse(NetworkSetting.INGRESS_BANDWIDTH, request.ingressBandwidth())
+          .parse(NetworkSetting.EGRESS_BANDWIDTH, request.egressBandwidth());
     } catch (IllegalArgumentException e) {
       throw new ApiException(ErrorKind.USAGE, String.valueOf(e.getMessage()), e);
     }
-  }
-
-  private static NetworkKind kind(@Nullable String text) {
-    return text == null
-        ? NetworkKind.OVERLAY
-        : NetworkKind.of(text)
-            .orElseThrow(
-                () -> new ApiException(ErrorKind.USAGE, "kind must be overlay, internal or pool"));
   }
 
   private static int orZero(@Nullable Integer value) {

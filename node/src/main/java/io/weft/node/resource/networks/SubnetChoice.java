@@ -51,8 +51,6 @@ final class SubnetChoice {
         .reserving(request.reserved())
         .withRanges(request.ranges())
         .withComposeKey(request.composeKey())
-        .withDockerInterfaces(request.dockerInterfaces())
-        .withBandwidth(request.bandwidth())
-        .ofKind(request.kind());
+        .withSettings(request.settings());
   }
 }

@@ -2,19 +2,17 @@ package io.weft.overlay.format;
 
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
-import io.weft.overlay.input.BitRate;
 import io.weft.overlay.input.Fields;
 import io.weft.overlay.input.InputException;
 import io.weft.overlay.input.Literals;
 import io.weft.overlay.input.YamlNode;
 import io.weft.overlay.registry.AddressRanges;
-import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.ComposeOrigin;
 import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.overlay.registry.DnsRecordSet;
-import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.LabelSelector;
-import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.NetworkSetting;
+import io.weft.overlay.registry.NetworkSettings;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.ResourceId;
@@ -34,7 +32,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The resources that some files declare, and where. The format is that of {@code weft.schema.json}.
@@ -42,6 +39,24 @@ import org.jspecify.annotations.Nullable;
 public final class Manifest {
   private static final List<String> SECTIONS =
       List.of("networks", "services", "policies", "routes", "dns");
+  private static final String[] NETWORK_KEYS =
+      Stream.concat(
+              Stream.of(
+                  "name",
+                  "subnet",
+                  "subnet6",
+                  "vni",
+                  "mtu",
+                  "host-block",
+                  "reserve",
+                  "ip-range",
+                  "ip-range6",
+                  "aux-addresses",
+                  "aux-addresses6",
+                  NetworkSetting.KIND.name(),
+                  "compose-key"),
+              NetworkSetting.OPTIONS.stream().map(NetworkSetting::name))
+          .toArray(String[]::new);
   private static final String[] SERVICE_KEYS =
       Stream.concat(Stream.of("name", "network", "ip", "select"), ServiceOptions.KEYS.stream())
           .toArray(String[]::new);
@@ -137,27 +152,7 @@ public final class Manifest {
   }
 
   private static Resource network(YamlNode node) {
-    Fields fields =
-        new Fields(
-            node,
-            "a network",
-            "name",
-            "subnet",
-            "subnet6",
-            "vni",
-            "mtu",
-            "host-block",
-            "reserve",
-            "ip-range",
-            "ip-range6",
-            "aux-addresses",
-            "aux-addresses6",
-            "kind",
-            "compose-key",
-            "label-services",
-            "docker-interfaces",
-            BandwidthOptions.INGRESS,
-            BandwidthOptions.EGRESS);
+    Fields fields = new Fields(node, "a network", NETWORK_KEYS);
     return new Resource.OfNetwork(
         new CreateNetwork(
             Fields.text(fields.require("name")),
@@ -175,25 +170,29 @@ public final class Manifest {
                 .orElse(0),
             List.of(),
             value(fields, "reserve", IpPrefix::parseSubnet).orElse(null),
-            literal(
-                    fields,
-                    "kind",
-                    text -> NetworkKind.of(text.toLowerCase(Locale.ROOT)),
-                    "overlay, internal or pool")
-                .orElse(NetworkKind.OVERLAY),
             fields.text("compose-key").orElse(""),
-            literal(
-                    fields,
-                    "docker-interfaces",
-                    text -> DockerInterfaces.of(text.toLowerCase(Locale.ROOT)),
-                    DockerInterfaces.CHOICES)
-                .orElse(null),
             ComposeOrigin.NONE,
-            new BandwidthOptions(
-                rate(fields, BandwidthOptions.INGRESS), rate(fields, BandwidthOptions.EGRESS)),
-            ranges(fields)),
-        flag(fields, "label-services").orElse(null),
-        value(fields, "kind", text -> text).isPresent());
+            ranges(fields),
+            NetworkSettings.NONE),
+        settings(fields));
+  }
+
+  private static NetworkSettings settings(Fields fields) {
+    NetworkSettings all = NetworkSettings.NONE;
+    for (NetworkSetting<?> setting : NetworkSetting.ALL) {
+      all =
+          value(fields, setting.name(), text -> setting(setting, text))
+              .orElse(NetworkSettings.NONE)
+              .orElse(all);
+    }
+    return all;
+  }
+
+  /** A manifest's keywords match in any case. */
+  private static <T> NetworkSettings setting(NetworkSetting<T> setting, String text) {
+    return NetworkSettings.of(
+        setting,
+        setting.parser().apply(text.toLowerCase(Locale.ROOT)).orElseGet(() -> setting.parse(text)));
   }
 
   private static AddressRanges ranges(Fields fields) {
@@ -217,10 +216,6 @@ public final class Manifest {
       found.add(new AddressRanges.Auxiliary(entry.key(), address));
     }
     return found;
-  }
-
-  private static @Nullable Long rate(Fields fields, String key) {
-    return value(fields, key, text -> BitRate.parse(key, text)).orElse(null);
   }
 
   private static Resource service(YamlNode node) {

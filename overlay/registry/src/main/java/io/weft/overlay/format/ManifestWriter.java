@@ -3,6 +3,8 @@ package io.weft.overlay.format;
 import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.NetworkSetting;
+import io.weft.overlay.registry.NetworkSettings;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.ServiceSpec;
@@ -44,7 +46,7 @@ public final class ManifestWriter {
     ManifestWriter writer = new ManifestWriter();
     switch (resource) {
       case null -> {}
-      case Resource.OfNetwork network -> writer.network(network.settings(), network.optsIn());
+      case Resource.OfNetwork network -> writer.network(network.settings(), network.stated());
       case Resource.OfService service -> writer.service(service.settings());
       case Resource.OfPolicy policy -> writer.text.append(PolicyWriter.write(policy.policy()));
       case Resource.OfRoute route -> writer.route(route.route());
@@ -53,7 +55,7 @@ public final class ManifestWriter {
     return writer.text.toString();
   }
 
-  private void network(CreateNetwork network, boolean labelServices) {
+  private void network(CreateNetwork network, NetworkSettings stated) {
     put("name", network.name());
     put("subnet", network.subnet());
     put("subnet6", network.subnet6());
@@ -71,10 +73,17 @@ public final class ManifestWriter {
     put("aux-addresses6", network.ranges().auxiliaryTexts(true), Map.of());
     put("kind", network.kind().text(), NetworkKind.OVERLAY.text());
     put("compose-key", network.composeKey(), "");
-    put("label-services", labelServices, false);
-    network.bandwidth().texts().forEach(this::put);
+    for (NetworkSetting<?> setting : NetworkSetting.OPTIONS) {
+      if (setting.byDefault() != null && stated.states(setting)) {
+        put(
+            setting.name(),
+            stated.get(setting) instanceof Boolean flag ? flag : stated.text(setting),
+            false);
+      }
+    }
+    // Another cluster may have another default.
     if (network.dockerInterfaces() != null && network.kind() != NetworkKind.POOL) {
-      put("docker-interfaces", network.dockerInterfaces().text());
+      put(NetworkSetting.DOCKER_INTERFACES.name(), network.dockerInterfaces().text());
     }
   }
 

@@ -1,17 +1,15 @@
 package io.weft.overlay.format;
 
-import io.weft.overlay.registry.BandwidthOptions;
-import io.weft.overlay.registry.ComposeOrigin;
 import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkSetting;
+import io.weft.overlay.registry.NetworkSettings;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.services.ServiceCommands.CreateService;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** A resource as a manifest describes it. */
 public sealed interface Resource {
@@ -23,38 +21,26 @@ public sealed interface Resource {
   /**
    * A network.
    *
-   * @param labelServices null keeps the setting, which Compose may have made
-   * @param statesKind false if the kind is only the default, which must not open an internal
-   *     network
+   * @param stated the settings that can change; apply keeps an omitted one, which a command or
+   *     Compose may have set
    */
-  record OfNetwork(CreateNetwork settings, @Nullable Boolean labelServices, boolean statesKind)
-      implements Resource {
-    public OfNetwork(CreateNetwork settings, @Nullable Boolean labelServices) {
-      this(settings, labelServices, true);
+  record OfNetwork(CreateNetwork settings, NetworkSettings stated) implements Resource {
+    public OfNetwork {
+      settings = settings.withSettings(stated);
     }
 
     public boolean optsIn() {
-      return Boolean.TRUE.equals(labelServices);
+      return stated.valueOf(NetworkSetting.LABEL_SERVICES);
     }
 
     public static OfNetwork of(Network n) {
       return new OfNetwork(
           new CreateNetwork(
-              n.name(),
-              n.subnet(),
-              n.subnet6(),
-              n.vni(),
-              n.mtu(),
-              n.hostBlockLength(),
-              List.of(),
-              n.reserved(),
-              n.kind(),
-              n.composeKey(),
-              n.dockerInterfaces(),
-              ComposeOrigin.NONE,
-              BandwidthOptions.of(n.bandwidth()),
-              n.ranges()),
-          n.labelServices());
+                  n.name(), n.subnet(), n.subnet6(), n.vni(), n.mtu(), n.hostBlockLength())
+              .reserving(n.reserved())
+              .withComposeKey(n.composeKey())
+              .withRanges(n.ranges()),
+          n.settings());
     }
 
     @Override

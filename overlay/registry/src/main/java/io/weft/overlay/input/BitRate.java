@@ -13,6 +13,11 @@ import java.util.regex.Pattern;
  */
 public final class BitRate {
   public static final String UNLIMITED = "unlimited";
+
+  /** The valid values, for messages. */
+  public static final String EXPECTED =
+      "a rate from 1kbit to 1pbit, such as 10mbit or 10M, or 'unlimited'";
+
   private static final List<String> PREFIXES = List.of("", "k", "m", "g", "t", "p");
 
   /**
@@ -45,8 +50,8 @@ public final class BitRate {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "%s must be a rate from 1kbit to 1pbit, such as 10mbit or 10M, or 'unlimited', not '%s'"
-                        .formatted(setting, InputText.excerpt(text))));
+                    "%s must be %s, not '%s'"
+                        .formatted(setting, EXPECTED, InputText.excerpt(text))));
   }
 
   public static boolean isValid(double bits) {

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 public record BandwidthOptions(@Nullable Long ingress, @Nullable Long egress) {
   public static final String INGRESS = "ingress-bandwidth";
   public static final String EGRESS = "egress-bandwidth";
-  public static final BandwidthOptions NONE = new BandwidthOptions(null, null);
 
   /** Omits the unlimited directions. */
   public static BandwidthOptions of(Bandwidth limits) {
@@ -24,17 +23,6 @@ public record BandwidthOptions(@Nullable Long ingress, @Nullable Long egress) {
     return new BandwidthOptions(
         ingress == null ? null : BitRate.parse(INGRESS, ingress),
         egress == null ? null : BitRate.parse(EGRESS, egress));
-  }
-
-  public boolean isEmpty() {
-    return equals(NONE);
-  }
-
-  /** These limits, with those of {@code base} for the omitted directions. */
-  public Bandwidth orElse(Bandwidth base) {
-    return new Bandwidth(
-        ingress == null ? base.ingressBitsPerSecond() : ingress,
-        egress == null ? base.egressBitsPerSecond() : egress);
   }
 
   /** The stated rates as text, by option name. */

@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param hostBlockLength6 prefix length of a host's IPv6 block; 0 without IPv6
  * @param reserved a range of {@code subnet} whose addresses are leased singly on request, or null
  * @param composeKey its key in the Compose file that created it, or empty
- * @param labelServices whether its endpoints' labels may define services
- * @param bandwidth the limits of each endpoint that has no bandwidth label
+ * @param settings those that can change; {@code docker-interfaces} is always stated
  * @param ranges the limits on dynamic addresses
  */
 public record Network(
@@ -36,13 +35,14 @@ public record Network(
     int hostBlockLength,
     int hostBlockLength6,
     @Nullable IpPrefix reserved,
-    NetworkKind kind,
     String composeKey,
-    boolean labelServices,
-    DockerInterfaces dockerInterfaces,
     ComposeOrigin composeOrigin,
-    Bandwidth bandwidth,
-    AddressRanges ranges) {
+    AddressRanges ranges,
+    NetworkSettings settings) {
+
+  public Network {
+    settings = settings.withoutDefaults();
+  }
 
   /** A network that Compose did not create. */
   public Network(
@@ -66,13 +66,11 @@ public record Network(
         hostBlockLength,
         hostBlockLength6,
         reserved,
-        kind,
         "",
-        false,
-        DockerInterfaces.TWO,
         ComposeOrigin.NONE,
-        Bandwidth.UNLIMITED,
-        AddressRanges.NONE);
+        AddressRanges.NONE,
+        NetworkSettings.of(NetworkSetting.KIND, kind)
+            .with(NetworkSetting.DOCKER_INTERFACES, DockerInterfaces.TWO));
   }
 
   /** An overlay network. */
@@ -99,12 +97,13 @@ public record Network(
         NetworkKind.OVERLAY);
   }
 
-  /** This network with new values for the settings that can change. */
-  public Network with(
-      NetworkKind newKind,
-      boolean newLabelServices,
-      DockerInterfaces interfaces,
-      Bandwidth limits) {
+  /** This network after an update. */
+  public Network with(NetworkSettings update) {
+    NetworkSettings next = update.orElse(settings);
+    // Docker's driver turns label services on by itself, so that does not outdate Compose's hash.
+    boolean keepsHash =
+        next.changesFrom(settings).stated().stream()
+            .allMatch(NetworkSetting.LABEL_SERVICES::equals);
     return new Network(
         name,
         id,
@@ -115,15 +114,28 @@ public record Network(
         hostBlockLength,
         hostBlockLength6,
         reserved,
-        newKind,
         composeKey,
-        newLabelServices,
-        interfaces,
-        newKind == kind && interfaces == dockerInterfaces && limits.equals(bandwidth)
-            ? composeOrigin
-            : composeOrigin.withoutHash(),
-        limits,
-        ranges);
+        keepsHash ? composeOrigin : composeOrigin.withoutHash(),
+        ranges,
+        next);
+  }
+
+  public NetworkKind kind() {
+    return settings.valueOf(NetworkSetting.KIND);
+  }
+
+  /** Whether its endpoints' labels may define services. */
+  public boolean labelServices() {
+    return settings.valueOf(NetworkSetting.LABEL_SERVICES);
+  }
+
+  public DockerInterfaces dockerInterfaces() {
+    return settings.valueOf(NetworkSetting.DOCKER_INTERFACES);
+  }
+
+  /** The limits of each endpoint that has no bandwidth label. */
+  public Bandwidth bandwidth() {
+    return settings.bandwidth();
   }
 
   /** The IPv4 subnet, followed by the IPv6 subnet if there is one. */

@@ -85,9 +85,16 @@ class FeatureLevelTest {
         List.of(
             toOne,
             old.withDockerInterfaces(DockerInterfaces.AUTO).forLevel(4),
-            new UpdateNetwork("old", true, null, NetworkKind.INTERNAL, BandwidthOptions.NONE),
-            old.withBandwidth(BandwidthOptions.parse("1M", null)),
-            new UpdateNetwork("old", true, null, null, BandwidthOptions.parse(null, "1M")))) {
+            new UpdateNetwork(
+                "old",
+                NetworkSettings.of(NetworkSetting.KIND, NetworkKind.INTERNAL)
+                    .with(NetworkSetting.LABEL_SERVICES, true)),
+            old.withSettings(NetworkSettings.NONE.parse(NetworkSetting.INGRESS_BANDWIDTH, "1M")),
+            new UpdateNetwork(
+                "old",
+                NetworkSettings.NONE
+                    .parse(NetworkSetting.EGRESS_BANDWIDTH, "1M")
+                    .with(NetworkSetting.LABEL_SERVICES, true)))) {
       assertThat(commands.refused(gated).message()).contains("requires feature level 5");
     }
     commands.done(old.withDockerInterfaces(DockerInterfaces.TWO).forLevel(4));
@@ -107,7 +114,8 @@ class FeatureLevelTest {
     assertThat(
             commands
                 .refused(
-                    new UpdateNetwork("a", null, null, NetworkKind.OVERLAY, BandwidthOptions.NONE))
+                    new UpdateNetwork(
+                        "a", NetworkSettings.of(NetworkSetting.KIND, NetworkKind.OVERLAY)))
                 .message())
         .contains("cannot change from pool");
   }
@@ -118,7 +126,8 @@ class FeatureLevelTest {
     commands.done(CreateNetwork.named("old"));
     RegistryCommand hide = new UpdateNetwork("old", DockerInterfaces.HIDDEN);
     CreateNetwork limited =
-        CreateNetwork.named("b").withBandwidth(BandwidthOptions.parse("1M", null));
+        CreateNetwork.named("b")
+            .withSettings(NetworkSettings.NONE.parse(NetworkSetting.INGRESS_BANDWIDTH, "1M"));
     for (RegistryCommand gated :
         List.of(hide, limited.withDockerInterfaces(DockerInterfaces.HIDDEN))) {
       assertThat(commands.refused(gated).message()).contains("requires feature level 6");

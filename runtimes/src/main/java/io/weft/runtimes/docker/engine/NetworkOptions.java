@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.overlay.input.Literals;
-import io.weft.overlay.registry.BandwidthOptions;
-import io.weft.overlay.registry.DockerInterfaces;
+import io.weft.overlay.registry.NetworkSetting;
+import io.weft.overlay.registry.NetworkSettings;
 import io.weft.overlay.registry.RegistryLimits;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,20 +24,12 @@ public record NetworkOptions(
     int mtu,
     int hostBlock,
     @Nullable IpPrefix reserve,
-    @Nullable Boolean labelServices,
-    @Nullable DockerInterfaces dockerInterfaces,
-    BandwidthOptions bandwidth) {
+    NetworkSettings settings) {
   private static final List<String> KEYS =
-      List.of(
-          EngineNetwork.NETWORK_OPTION,
-          "vni",
-          "mtu",
-          "host-block",
-          "reserve",
-          "label-services",
-          "docker-interfaces",
-          BandwidthOptions.INGRESS,
-          BandwidthOptions.EGRESS);
+      Stream.concat(
+              Stream.of(EngineNetwork.NETWORK_OPTION, "vni", "mtu", "host-block", "reserve"),
+              NetworkSetting.OPTIONS.stream().map(NetworkSetting::name))
+          .toList();
   private static final Map<String, String> SYNONYMS =
       Map.of(DockerOptions.MTU, "mtu", DockerOptions.VNI, "vni");
 
@@ -54,8 +46,6 @@ public record NetworkOptions(
             "unknown option '%s'; the options are %s".formatted(key, String.join(", ", KEYS)));
       }
     }
-    String labelServices = all.get("label-services");
-    String interfaces = all.get("docker-interfaces");
     String reserve = all.get("reserve");
     return new NetworkOptions(
         all.get(EngineNetwork.NETWORK_OPTION),
@@ -63,33 +53,19 @@ public record NetworkOptions(
         number(all, "mtu", RegistryLimits.MIN_MTU, RegistryLimits.MAX_MTU),
         number(all, "host-block", 8, RegistryLimits.MAX_HOST_BLOCK_LENGTH),
         reserve == null ? null : IpPrefix.parseSubnet(reserve),
-        labelServices == null ? null : bool(labelServices),
-        interfaces == null ? null : interfaces(interfaces),
-        bandwidth(all));
+        settings(all));
   }
 
-  private static BandwidthOptions bandwidth(Map<String, String> all) {
+  private static NetworkSettings settings(Map<String, String> all) {
+    NetworkSettings settings = NetworkSettings.NONE;
     try {
-      return BandwidthOptions.parse(
-          all.get(BandwidthOptions.INGRESS), all.get(BandwidthOptions.EGRESS));
+      for (NetworkSetting<?> setting : NetworkSetting.OPTIONS) {
+        settings = settings.parse(setting, all.get(setting.name()));
+      }
     } catch (IllegalArgumentException e) {
       throw new ApiException(ErrorKind.USAGE, "option " + e.getMessage(), e);
     }
-  }
-
-  private static boolean bool(String text) {
-    return Literals.bool(text)
-        .orElseThrow(
-            () -> new ApiException(ErrorKind.USAGE, "option label-services must be true or false"));
-  }
-
-  private static DockerInterfaces interfaces(String text) {
-    return DockerInterfaces.of(text)
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    ErrorKind.USAGE,
-                    "option docker-interfaces must be " + DockerInterfaces.CHOICES));
+    return settings;
   }
 
   private static int number(Map<String, String> all, String key, int min, int max) {

@@ -3,11 +3,10 @@ package io.weft.runtimes.docker.networks;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.overlay.input.BitRate;
 import io.weft.overlay.registry.AddressRanges;
-import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.NetworkSetting;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.runtimes.docker.engine.EngineNetwork;
 import io.weft.runtimes.docker.engine.NetworkOptions;
@@ -148,24 +147,15 @@ record NetworkComparison(EngineNetwork docker, Network network) {
     if (given.hostBlock() != 0) {
       all.add(new Difference("host-block", given.hostBlock(), network.hostBlockLength(), ""));
     }
-    if (Boolean.FALSE.equals(given.labelServices())) {
-      all.add(
-          new Difference("label-services", false, network.labelServices(), "--no-label-services"));
-    }
-    if (given.dockerInterfaces() != null) {
-      String wanted = given.dockerInterfaces().text();
-      all.add(
-          new Difference(
-              "docker-interfaces",
-              wanted,
-              network.dockerInterfaces().text(),
-              "--docker-interfaces " + wanted));
-    }
-    var limits = BandwidthOptions.of(network.bandwidth()).texts();
-    for (var rate : given.bandwidth().texts().entrySet()) {
-      String actual = limits.getOrDefault(rate.getKey(), BitRate.UNLIMITED);
-      String flag = "--" + rate.getKey() + " " + rate.getValue();
-      all.add(new Difference(rate.getKey(), rate.getValue(), actual, flag));
+    for (NetworkSetting<?> setting : given.settings().stated()) {
+      Object value = given.settings().valueOf(setting);
+      if (setting.equals(NetworkSetting.LABEL_SERVICES) && value.equals(true)) {
+        continue; // the driver turns them on
+      }
+      String wanted = setting.text(value);
+      String flag =
+          value.equals(false) ? "--no-" + setting.name() : "--" + setting.name() + " " + wanted;
+      all.add(new Difference(setting.name(), wanted, network.settings().text(setting), flag));
     }
     return all.stream().filter(d -> !d.wanted().equals(d.actual())).toList();
   }

@@ -10,6 +10,7 @@ import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.ComposeOrigin;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.NetworkSetting;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.networks.NetworkCommands;
@@ -112,8 +113,7 @@ public record UserNetworks(ControlPlane control, AutomaticSubnets subnets) {
             .withRanges(limits)
             .withComposeKey(keepsKey ? docker.composeKey() : "")
             .withComposeOrigin(keepsOrigin ? origin : ComposeOrigin.NONE)
-            .withDockerInterfaces(options.dockerInterfaces())
-            .withBandwidth(options.bandwidth())
+            .withSettings(options.settings())
             .ofKind(docker.kind());
     CommandResult.Answer created =
         ControlPlane.await(
@@ -129,7 +129,7 @@ public record UserNetworks(ControlPlane control, AutomaticSubnets subnets) {
    */
   private void optIn(NetworkOptions options, Network network) {
     NodeId self = control.self();
-    if (Boolean.TRUE.equals(options.labelServices())
+    if (options.settings().valueOf(NetworkSetting.LABEL_SERVICES)
         && !network.labelServices()
         && control.registry(view -> view.isAdmin(self))) {
       var update = new NetworkCommands.UpdateNetwork(network.name(), true);

@@ -7,8 +7,8 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
-import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.NetworkSettings;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,9 +63,9 @@ public class EngineNetworkTest {
         Options: {vni: 6, com.docker.network.driver.mtu: 1300, com.docker.network.other: x}
         """;
     assertThat(network(options + "Driver: weft").options())
-        .isEqualTo(new NetworkOptions("blue", 6, 1300, 0, null, null, null, BandwidthOptions.NONE));
+        .isEqualTo(new NetworkOptions("blue", 6, 1300, 0, null, NetworkSettings.NONE));
     assertThat(network(options + "Driver: macvlan").options())
-        .isEqualTo(new NetworkOptions("blue", 5, 0, 0, null, null, null, BandwidthOptions.NONE));
+        .isEqualTo(new NetworkOptions("blue", 5, 0, 0, null, NetworkSettings.NONE));
   }
 
   @ParameterizedTest

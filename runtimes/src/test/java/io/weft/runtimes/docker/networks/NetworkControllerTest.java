@@ -6,10 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weft.linux.ip.IpPrefix;
-import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.ComposeOrigin;
 import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.NetworkSetting;
+import io.weft.overlay.registry.NetworkSettings;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.Scope;
 import io.weft.overlay.registry.batch.Adopt;
@@ -235,7 +236,7 @@ class NetworkControllerTest {
 
   private void makeInternal() throws IOException {
     rig.control.commit(
-        new UpdateNetwork("blue", null, null, NetworkKind.INTERNAL, BandwidthOptions.NONE));
+        new UpdateNetwork("blue", NetworkSettings.of(NetworkSetting.KIND, NetworkKind.INTERNAL)));
     rig.networks.reconcile();
   }
 

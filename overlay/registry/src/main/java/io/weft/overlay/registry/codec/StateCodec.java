@@ -12,6 +12,8 @@ import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.NetworkSetting;
+import io.weft.overlay.registry.NetworkSettings;
 import io.weft.overlay.registry.Token;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.overlay.registry.proto.HostState;
@@ -71,13 +73,13 @@ public final class StateCodec {
         n.getHostBlockLength(),
         n.getHostBlockLength6(),
         n.hasReserved() ? ProtoValues.block(n.getReserved()) : null,
-        kind(n.getKind()),
         n.getComposeKey(),
-        n.getLabelServices(),
-        dockerInterfaces(n.getDockerInterfaces()),
         new ComposeOrigin(n.getComposeProject(), n.getComposeHash()),
-        new Bandwidth(n.getIngressBandwidth(), n.getEgressBandwidth()),
-        ranges(n.getRanges()));
+        ranges(n.getRanges()),
+        NetworkSettings.of(NetworkSetting.KIND, kind(n.getKind()))
+            .with(NetworkSetting.LABEL_SERVICES, n.getLabelServices())
+            .with(NetworkSetting.DOCKER_INTERFACES, dockerInterfaces(n.getDockerInterfaces()))
+            .with(new Bandwidth(n.getIngressBandwidth(), n.getEgressBandwidth())));
   }
 
   public static io.weft.overlay.registry.proto.AddressRanges ranges(AddressRanges ranges) {

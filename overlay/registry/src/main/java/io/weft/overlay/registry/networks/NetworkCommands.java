@@ -1,8 +1,13 @@
 package io.weft.overlay.registry.networks;
 
+import static io.weft.overlay.registry.NetworkSetting.DOCKER_INTERFACES;
+import static io.weft.overlay.registry.NetworkSetting.EGRESS_BANDWIDTH;
+import static io.weft.overlay.registry.NetworkSetting.INGRESS_BANDWIDTH;
+import static io.weft.overlay.registry.NetworkSetting.KIND;
+import static io.weft.overlay.registry.NetworkSetting.LABEL_SERVICES;
+
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.registry.AddressRanges;
-import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.ComposeOrigin;
@@ -10,6 +15,8 @@ import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.NetworkSetting;
+import io.weft.overlay.registry.NetworkSettings;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.codec.ProtoValues;
 import io.weft.overlay.registry.codec.StateCodec;
@@ -23,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The commands for networks. */
@@ -39,7 +47,7 @@ public final class NetworkCommands {
    * @param hostBlockLength 0 for /24 where it fits
    * @param avoid the underlay ranges known to the requester, which no subnet may overlap
    * @param reserved see {@link Network#reserved}
-   * @param dockerInterfaces null for the default at the cluster's feature level
+   * @param settings without {@code label-services}, which only an {@link UpdateNetwork} carries
    */
   public record CreateNetwork(
       String name,
@@ -50,16 +58,15 @@ public final class NetworkCommands {
       int hostBlockLength,
       List<IpPrefix> avoid,
       @Nullable IpPrefix reserved,
-      NetworkKind kind,
       String composeKey,
-      @Nullable DockerInterfaces dockerInterfaces,
       ComposeOrigin composeOrigin,
-      BandwidthOptions bandwidth,
-      AddressRanges ranges)
+      AddressRanges ranges,
+      NetworkSettings settings)
       implements RegistryCommand {
 
     public CreateNetwork {
       avoid = List.copyOf(avoid);
+      settings = settings.with(LABEL_SERVICES, null).withoutDefaults();
     }
 
     /** An overlay network. */
@@ -81,12 +88,10 @@ public final class NetworkCommands {
           hostBlockLength,
           avoid,
           reserved,
-          NetworkKind.OVERLAY,
           "",
-          null,
           ComposeOrigin.NONE,
-          BandwidthOptions.NONE,
-          AddressRanges.NONE);
+          AddressRanges.NONE,
+          NetworkSettings.NONE);
     }
 
     /** Creates a network with no subnets to avoid and no reserved addresses. */
@@ -109,7 +114,7 @@ public final class NetworkCommands {
     }
 
     public CreateNetwork ofKind(NetworkKind other) {
-      return copy(next -> next.kind = other);
+      return withSettings(settings.with(KIND, other));
     }
 
     /** A copy of this command with a {@link Network#composeKey}. */
@@ -118,15 +123,15 @@ public final class NetworkCommands {
     }
 
     public CreateNetwork withDockerInterfaces(@Nullable DockerInterfaces interfaces) {
-      return copy(next -> next.dockerInterfaces = interfaces);
+      return withSettings(settings.with(DOCKER_INTERFACES, interfaces));
     }
 
     public CreateNetwork withComposeOrigin(ComposeOrigin origin) {
       return copy(next -> next.composeOrigin = origin);
     }
 
-    public CreateNetwork withBandwidth(BandwidthOptions options) {
-      return copy(next -> next.bandwidth = options);
+    public CreateNetwork withSettings(NetworkSettings values) {
+      return copy(next -> next.settings = values);
     }
 
     public CreateNetwork withRanges(AddressRanges limits) {
@@ -145,34 +150,34 @@ public final class NetworkCommands {
           hostBlockLength,
           next.avoid,
           next.reserved,
-          next.kind,
           next.composeKey,
-          next.dockerInterfaces,
           next.composeOrigin,
-          next.bandwidth,
-          next.ranges);
+          next.ranges,
+          next.settings);
     }
 
     /** The components of a copy, which start as this command's. */
     private final class Builder {
       List<IpPrefix> avoid = avoid();
       @Nullable IpPrefix reserved = reserved();
-      NetworkKind kind = kind();
       String composeKey = composeKey();
-      @Nullable DockerInterfaces dockerInterfaces = dockerInterfaces();
       ComposeOrigin composeOrigin = composeOrigin();
-      BandwidthOptions bandwidth = bandwidth();
+      NetworkSettings settings = settings();
       AddressRanges ranges = ranges();
     }
 
-    /** The new network's {@link Network#bandwidth}. */
-    public Bandwidth limits() {
-      return bandwidth.orElse(Bandwidth.UNLIMITED);
+    public NetworkKind kind() {
+      return settings.valueOf(KIND);
+    }
+
+    /** Null for the default at the cluster's feature level. */
+    public @Nullable DockerInterfaces dockerInterfaces() {
+      return settings.get(DOCKER_INTERFACES);
     }
 
     /** Omits an explicit {@code TWO} where it is the only behaviour and replicas lack the field. */
     public CreateNetwork forLevel(int featureLevel) {
-      return dockerInterfaces == DockerInterfaces.TWO
+      return dockerInterfaces() == DockerInterfaces.TWO
               && !Capability.DOCKER_INTERFACES.availableAt(featureLevel)
           ? withDockerInterfaces(null)
           : this;
@@ -190,17 +195,14 @@ public final class NetworkCommands {
 
     @Override
     public Capability requirement() {
-      if (dockerInterfaces == DockerInterfaces.HIDDEN) {
-        return Capability.HIDDEN_ADDRESSES;
-      }
+      // Any kind could be created long before it could be changed.
+      return Capability.BASIC.orHigher(
+          Stream.concat(settings.with(KIND, null).requirements(), Stream.of(fixedRequirement())));
+    }
+
+    private Capability fixedRequirement() {
       if (!ranges.isEmpty()) {
         return Capability.ADDRESS_RANGES;
-      }
-      if (limits().isLimited()) {
-        return Capability.BANDWIDTH;
-      }
-      if (dockerInterfaces != null) {
-        return Capability.DOCKER_INTERFACES;
       }
       if (!composeOrigin.equals(ComposeOrigin.NONE)) {
         return Capability.COMPOSE_ORIGINS;
@@ -208,7 +210,7 @@ public final class NetworkCommands {
       if (!composeKey.isEmpty()) {
         return Capability.COMPOSE_KEYS;
       }
-      return switch (kind) {
+      return switch (kind()) {
         case OVERLAY -> Capability.BASIC;
         case INTERNAL -> Capability.INTERNAL_NETWORKS;
         case POOL -> Capability.POOL_NETWORKS;
@@ -241,37 +243,22 @@ public final class NetworkCommands {
     }
   }
 
-  /** Changes the settings of a network that are not null. */
-  public record UpdateNetwork(
-      String name,
-      @Nullable Boolean labelServices,
-      @Nullable DockerInterfaces dockerInterfaces,
-      @Nullable NetworkKind kind,
-      BandwidthOptions bandwidth)
-      implements RegistryCommand {
+  /** Changes the stated settings of a network. */
+  public record UpdateNetwork(String name, NetworkSettings settings) implements RegistryCommand {
     public UpdateNetwork(String name, boolean labelServices) {
-      this(name, labelServices, null, null, BandwidthOptions.NONE);
+      this(name, NetworkSettings.of(LABEL_SERVICES, labelServices));
     }
 
     public UpdateNetwork(String name, DockerInterfaces dockerInterfaces) {
-      this(name, null, dockerInterfaces, null, BandwidthOptions.NONE);
+      this(name, NetworkSettings.of(DOCKER_INTERFACES, dockerInterfaces));
     }
 
     @Override
     public Capability requirement() {
-      if (dockerInterfaces == DockerInterfaces.HIDDEN) {
-        return Capability.HIDDEN_ADDRESSES;
-      }
-      if (!bandwidth.isEmpty()) {
-        return Capability.BANDWIDTH;
-      }
-      if (kind != null) {
-        return Capability.KIND_UPDATES;
-      }
-      // Older builds read an omitted labelServices as false.
-      return dockerInterfaces != null || labelServices == null
-          ? Capability.DOCKER_INTERFACES
-          : Capability.LABEL_GROUPS;
+      // Older builds read an omitted label-services as false.
+      Capability least =
+          settings.states(LABEL_SERVICES) ? Capability.LABEL_GROUPS : Capability.DOCKER_INTERFACES;
+      return Capability.BASIC.orHigher(Stream.concat(settings.requirements(), Stream.of(least)));
     }
 
     @Override
@@ -290,31 +277,25 @@ public final class NetworkCommands {
           envelope
               .getUpdateNetworkBuilder()
               .setName(name)
-              .setLabelServices(Boolean.TRUE.equals(labelServices))
-              .setKeepLabelServices(labelServices == null);
-      if (dockerInterfaces != null) {
-        update.setDockerInterfaces(StateCodec.dockerInterfaces(dockerInterfaces));
-      }
-      if (kind != null) {
-        update.setKind(StateCodec.kind(kind));
-      }
-      Optional.ofNullable(bandwidth.ingress()).ifPresent(update::setIngressBandwidth);
-      Optional.ofNullable(bandwidth.egress()).ifPresent(update::setEgressBandwidth);
+              .setLabelServices(settings.valueOf(LABEL_SERVICES))
+              .setKeepLabelServices(!settings.states(LABEL_SERVICES));
+      Optional.ofNullable(settings.get(DOCKER_INTERFACES))
+          .map(StateCodec::dockerInterfaces)
+          .ifPresent(update::setDockerInterfaces);
+      Optional.ofNullable(settings.get(KIND)).map(StateCodec::kind).ifPresent(update::setKind);
+      Optional.ofNullable(settings.get(INGRESS_BANDWIDTH)).ifPresent(update::setIngressBandwidth);
+      Optional.ofNullable(settings.get(EGRESS_BANDWIDTH)).ifPresent(update::setEgressBandwidth);
     }
 
     @Override
     public void announce(CommandOutcome outcome) {
       StringJoiner changes = new StringJoiner(", ");
-      if (labelServices != null) {
-        changes.add("label services are " + (labelServices ? "on" : "off"));
+      for (NetworkSetting<?> setting : settings.stated()) {
+        changes.add(
+            setting.equals(LABEL_SERVICES)
+                ? "label services are " + (settings.valueOf(LABEL_SERVICES) ? "on" : "off")
+                : setting.name() + " is " + settings.text(setting));
       }
-      if (dockerInterfaces != null) {
-        changes.add("docker-interfaces is " + dockerInterfaces.text());
-      }
-      if (kind != null) {
-        changes.add("kind is " + kind.text());
-      }
-      bandwidth.texts().forEach((option, rate) -> changes.add(option + " is " + rate));
       outcome.event("network-updated", name, changes.toString());
     }
   }
@@ -364,8 +345,8 @@ public final class NetworkCommands {
             .setName(c.name())
             .setVni(c.vni())
             .setMtu(c.mtu())
-            .setIngressBandwidth(c.limits().ingressBitsPerSecond())
-            .setEgressBandwidth(c.limits().egressBitsPerSecond())
+            .setIngressBandwidth(c.settings().valueOf(INGRESS_BANDWIDTH))
+            .setEgressBandwidth(c.settings().valueOf(EGRESS_BANDWIDTH))
             .setKind(StateCodec.kind(c.kind()))
             .setComposeKey(c.composeKey())
             .setComposeProject(c.composeOrigin().project())
@@ -401,23 +382,30 @@ public final class NetworkCommands {
         c.getHostBlockLength(),
         ProtoValues.blocks(c.getAvoidList()),
         c.hasReserved() ? ProtoValues.block(c.getReserved()) : null,
-        StateCodec.kind(c.getKind()),
         c.getComposeKey(),
-        c.hasDockerInterfaces() ? StateCodec.dockerInterfaces(c.getDockerInterfaces()) : null,
         new ComposeOrigin(c.getComposeProject(), c.getComposeHash()),
-        BandwidthOptions.of(new Bandwidth(c.getIngressBandwidth(), c.getEgressBandwidth())),
-        StateCodec.ranges(c.getRanges()));
+        StateCodec.ranges(c.getRanges()),
+        NetworkSettings.of(KIND, StateCodec.kind(c.getKind()))
+            .with(
+                DOCKER_INTERFACES,
+                c.hasDockerInterfaces()
+                    ? StateCodec.dockerInterfaces(c.getDockerInterfaces())
+                    : null)
+            .with(new Bandwidth(c.getIngressBandwidth(), c.getEgressBandwidth())));
   }
 
   private static UpdateNetwork updateNetwork(io.weft.overlay.registry.proto.UpdateNetwork c)
       throws MalformedRegistryException {
     return new UpdateNetwork(
         c.getName(),
-        c.getKeepLabelServices() ? null : c.getLabelServices(),
-        c.hasDockerInterfaces() ? StateCodec.dockerInterfaces(c.getDockerInterfaces()) : null,
-        c.hasKind() ? StateCodec.kind(c.getKind()) : null,
-        new BandwidthOptions(
-            c.hasIngressBandwidth() ? c.getIngressBandwidth() : null,
-            c.hasEgressBandwidth() ? c.getEgressBandwidth() : null));
+        NetworkSettings.of(LABEL_SERVICES, c.getKeepLabelServices() ? null : c.getLabelServices())
+            .with(
+                DOCKER_INTERFACES,
+                c.hasDockerInterfaces()
+                    ? StateCodec.dockerInterfaces(c.getDockerInterfaces())
+                    : null)
+            .with(KIND, c.hasKind() ? StateCodec.kind(c.getKind()) : null)
+            .with(INGRESS_BANDWIDTH, c.hasIngressBandwidth() ? c.getIngressBandwidth() : null)
+            .with(EGRESS_BANDWIDTH, c.hasEgressBandwidth() ? c.getEgressBandwidth() : null));
   }
 }

@@ -15,6 +15,7 @@ import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.NetworkSetting;
 import io.weft.overlay.registry.RefusalCode;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.ResourceId;
@@ -31,7 +32,6 @@ import io.weft.overlay.registry.state.Refusals;
 import io.weft.overlay.registry.state.RegistryData;
 import io.weft.vxlan.desired.Bandwidth;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -80,7 +80,7 @@ final class NetworkRules {
     bad = bad != null || c.subnet6() == null ? bad : checkSubnet(data, c, c.subnet6(), true);
     bad = bad != null ? bad : checkVni(data, c.vni());
     bad = bad != null ? bad : checkMtu(c);
-    bad = bad != null ? bad : checkBandwidth(c.kind(), c.limits());
+    bad = bad != null ? bad : checkBandwidth(c.kind(), c.settings().bandwidth());
     bad = bad != null ? bad : checkInterfaces(c.kind(), dockerInterfaces(data, c));
     if (bad != null) {
       return bad;
@@ -119,13 +119,10 @@ final class NetworkRules {
             blockLength,
             subnet6 == null ? 0 : hostBlock6(subnet6, ranges),
             reserved,
-            c.kind(),
             c.composeKey(),
-            false,
-            dockerInterfaces(data, c),
             c.composeOrigin(),
-            c.limits(),
-            ranges);
+            ranges,
+            c.settings().with(NetworkSetting.DOCKER_INTERFACES, dockerInterfaces(data, c)));
     for (IpPrefix whole : network.subnets()) {
       if (network.dynamicCapacity(whole).signum() == 0) {
         return Refusals.invalid(
@@ -314,18 +311,13 @@ final class NetworkRules {
     if (old == null) {
       return Refusals.noNetwork(c.name());
     }
-    Network network =
-        old.with(
-            Objects.requireNonNullElse(c.kind(), old.kind()),
-            Objects.requireNonNullElse(c.labelServices(), old.labelServices()),
-            Objects.requireNonNullElse(c.dockerInterfaces(), old.dockerInterfaces()),
-            c.bandwidth().orElse(old.bandwidth()));
+    Network network = old.with(c.settings());
     if ((old.kind() == NetworkKind.POOL) != (network.kind() == NetworkKind.POOL)) {
       return Refusals.invalid(
           "kind cannot change from %s to %s; remove the network and create it again"
               .formatted(old.kind().text(), network.kind().text()));
     }
-    if (c.kind() == NetworkKind.INTERNAL && isRouted(data, c.name())) {
+    if (c.settings().get(NetworkSetting.KIND) == NetworkKind.INTERNAL && isRouted(data, c.name())) {
       return new Refused(
           RefusalCode.CONFLICT,
           "network '%s' has routes or published services, so it cannot be internal; remove them first"
