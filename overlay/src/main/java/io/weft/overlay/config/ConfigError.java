@@ -12,6 +12,6 @@ public record ConfigError(Origin origin, String key, String message) {
   /** As one line: {@code weft.yaml:3: gossip.prot: ...}. */
   @Override
   public String toString() {
-    return InputText.excerpt(origin + ": " + (key.isEmpty() ? "" : key + ": ") + message);
+    return InputText.error(origin + ": " + (key.isEmpty() ? "" : key + ": ") + message);
   }
 }

@@ -4,6 +4,7 @@ import io.weft.overlay.config.ConfigResult.Invalid;
 import io.weft.overlay.config.ConfigResult.Valid;
 import io.weft.overlay.config.EffectiveConfig.Entry;
 import io.weft.overlay.config.ValueType.Read;
+import io.weft.overlay.input.Fields;
 import io.weft.overlay.input.InputException;
 import io.weft.overlay.input.Nearest;
 import io.weft.overlay.input.YamlDocument;
@@ -108,7 +109,8 @@ public final class ConfigLoader {
         case YamlNode.Nothing _ -> {}
         case YamlNode other ->
             throw new InputException(
-                other.line(), "the configuration must consist of 'key: value' lines");
+                other.line(),
+                "the configuration must consist of 'key: value' lines, with a space after the colon");
       }
     } catch (InputException e) {
       errors.add(new ConfigError(new Origin.FileLine(file, e.line()), "", e.getMessage()));
@@ -134,7 +136,8 @@ public final class ConfigLoader {
         Origin origin = new Origin.FileLine(file, entry.line());
         Integer before = lines.putIfAbsent(path, entry.line());
         if (before != null) {
-          errors.add(new ConfigError(origin, path, "is already set on line " + before));
+          errors.add(
+              new ConfigError(origin, path, "is already set on line " + before + "; keep one"));
         } else {
           Schema.find(path)
               .ifPresentOrElse(
@@ -149,7 +152,25 @@ public final class ConfigLoader {
     key.itemsOf(value)
         .ifPresentOrElse(
             items -> set(key, items, origin),
-            () -> errors.add(new ConfigError(origin, key.path(), problem + key.type().allowed())));
+            () ->
+                errors.add(
+                    new ConfigError(
+                        origin,
+                        key.path(),
+                        problem + key.type().allowed() + shapeHint(key, value))));
+  }
+
+  private static String shapeHint(ConfigKey key, YamlNode value) {
+    if (key.type() instanceof ValueType.Pairs) {
+      return "; write them like {zone: a, rack: b}";
+    }
+    return key.type() instanceof ValueType.Texts && value instanceof YamlNode.Sequence list
+        ? list.items().stream()
+            .map(Fields::singleValueHint)
+            .filter(hint -> !hint.isEmpty())
+            .findFirst()
+            .orElse("")
+        : Fields.singleValueHint(value);
   }
 
   private void environment(SortedMap<String, String> environment) {

@@ -154,7 +154,7 @@ class ConfigLoaderTest {
         .singleElement()
         .asString()
         .startsWith("weft.yaml:4: ")
-        .contains("Do not use \\t(TAB) for indentation");
+        .contains("indented with a TAB; indent with spaces");
     assertThat(bad("cluster: a\n" + "# a line\n".repeat(998) + "# \u0007\n"))
         .singleElement()
         .asString()

@@ -64,11 +64,26 @@ public final class Manifest {
   private final List<Resource> resources = new ArrayList<>();
   private final Map<ResourceId, String> locations = new HashMap<>();
 
+  private final List<String> warnings = new ArrayList<>();
+
   /** Adds a file, and returns whether it has a document. Throws {@link InputException}. */
   public boolean read(String file, String text) {
     List<YamlNode> documents = PolicyFile.documents(text);
     InputException.checkAll(documents, document -> readDocument(file, document));
+    documents.forEach(
+        document ->
+            document
+                .curlyQuoted()
+                .forEach(
+                    value ->
+                        warnings.add(
+                            file + ":" + value.line() + ": " + value.curlyQuoteWarning())));
     return !documents.isEmpty();
+  }
+
+  /** What the files say validly, but probably by mistake. */
+  public List<String> warnings() {
+    return warnings;
   }
 
   public List<Resource> resources() {
@@ -121,8 +136,11 @@ public final class Manifest {
             default ->
                 throw new InputException(
                     section.line(),
-                    "unknown key '%s': a manifest has %s"
-                        .formatted(section.key(), String.join(", ", SECTIONS)));
+                    "unknown key '%s': a manifest has %s%s"
+                        .formatted(
+                            section.key(),
+                            String.join(", ", SECTIONS),
+                            root.unknownKeyHint(section)));
           };
       InputException.checkAll(
           root.list(section.key(), node -> node),

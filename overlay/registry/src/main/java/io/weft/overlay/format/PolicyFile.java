@@ -1,6 +1,7 @@
 package io.weft.overlay.format;
 
 import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.input.Fields;
 import io.weft.overlay.input.InputException;
 import io.weft.overlay.input.YamlDocument;
 import io.weft.overlay.input.YamlNode;
@@ -99,6 +100,10 @@ public final class PolicyFile {
                 InputException.flatMapAll(
                     expect(entry.value(), Sequence.class, EGRESS_RULES).items(),
                     PolicyFile::egressRules);
+        case "from", "to", "cidr", "domain", "private", "ports" ->
+            throw unknownKey(
+                entry,
+                "it belongs to a rule of 'allow' or 'egress'; indent it with that rule's keys");
         case "egressOnly" -> egressOnly = entry; // as in the API's JSON
         default ->
             throw unknownKey(
@@ -258,7 +263,12 @@ public final class PolicyFile {
     return expect(
         entry.value(),
         Scalar.class,
-        "'" + entry.key() + "' needs one literal value, as in '" + example + "'");
+        "'"
+            + entry.key()
+            + "' needs one literal value, as in '"
+            + example
+            + "'"
+            + Fields.singleValueHint(entry.value()));
   }
 
   private static <T> T parse(Scalar scalar, Function<String, T> parser) {
@@ -277,7 +287,8 @@ public final class PolicyFile {
   }
 
   private static InputException unknownKey(YamlNode.Entry entry, String known) {
-    return new InputException(entry.line(), "unknown key '" + entry.key() + "': " + known);
+    return new InputException(
+        entry.line(), "unknown key '" + entry.key() + "': " + known + Fields.strayKeyHint(entry));
   }
 
   private static <T> T given(@Nullable T value, YamlNode root, String example) {

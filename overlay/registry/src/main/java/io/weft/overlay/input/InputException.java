@@ -14,7 +14,7 @@ public final class InputException extends RuntimeException {
 
   /** An error on a line, counted from 1. */
   public InputException(int line, String message) {
-    super(InputText.excerpt(message));
+    super(InputText.error(message));
     this.line = line;
   }
 

@@ -76,6 +76,24 @@ public final class InputText {
     };
   }
 
+  /** Advice on the characters that word processors and editors add to text; empty without any. */
+  public static String pasteHint(String text) {
+    if (text.chars().anyMatch(InputText::isCurlyQuote)) {
+      return "; replace the curly quotes with straight ones (\")";
+    }
+    return text.contains("\uFEFF") ? "; remove the byte order mark (U+FEFF) before it" : "";
+  }
+
+  public static boolean isCurlyQuote(int character) {
+    return character >= '\u2018' && character <= '\u201F';
+  }
+
+  /** An error about input as one printable line, with a {@link #pasteHint} if it needs one. */
+  public static String error(String message) {
+    String hint = pasteHint(message);
+    return excerpt(message.contains(hint) ? message : message + hint);
+  }
+
   /** Escapes a message and drops the middle of a long one, keeping its location and remedy. */
   public static String excerpt(String message) {
     int length = message.length();

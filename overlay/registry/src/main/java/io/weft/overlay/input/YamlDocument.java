@@ -13,7 +13,11 @@ public record YamlDocument(YamlNode root, List<Duplicate> duplicates) {
   public record Duplicate(int line, String key, int firstLine) {
     /** The error message. */
     public String message() {
-      return "'" + key + "' is already set on line " + firstLine;
+      return "'"
+          + key
+          + "' is already set on line "
+          + firstLine
+          + "; keep one, or begin a new list item with '- '";
     }
   }
 

@@ -2,6 +2,7 @@ package io.weft.overlay.input;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A YAML value with aliases resolved. Scalars stay text, so {@code 1.10} is never {@code 1.1}. */
@@ -18,8 +19,30 @@ public sealed interface YamlNode {
     };
   }
 
+  /** The values in this tree that have curly quotes around them, which YAML takes as text. */
+  default Stream<Scalar> curlyQuoted() {
+    return switch (this) {
+      case Scalar scalar ->
+          Stream.of(scalar)
+              .filter(s -> s.text().length() > 1 && InputText.isCurlyQuote(s.text().charAt(0)));
+      case Nothing _ -> Stream.empty();
+      case Sequence list -> list.items().stream().flatMap(YamlNode::curlyQuoted);
+      case Mapping mapping ->
+          mapping.entries().stream()
+              .flatMap(
+                  entry ->
+                      Stream.concat(
+                          new Scalar(entry.line(), entry.key()).curlyQuoted(),
+                          entry.value().curlyQuoted()));
+    };
+  }
+
   /** A single value, as written. */
-  record Scalar(int line, String text) implements YamlNode {}
+  record Scalar(int line, String text) implements YamlNode {
+    public String curlyQuoteWarning() {
+      return InputText.error("the quotes are part of the value " + text);
+    }
+  }
 
   /** A null, with its spelling: empty, {@code ~} or {@code null}. */
   record Nothing(int line, String text) implements YamlNode {

@@ -1,11 +1,14 @@
 package io.weft.overlay.input;
 
+import static io.weft.overlay.input.YamlMistakes.invalid;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.events.Event;
@@ -37,6 +40,7 @@ final class YamlReader {
   private record Anchor(YamlNode node, long size, int height) {}
 
   private final Parser parser;
+  private final YamlMistakes mistakes;
   private final Map<String, Anchor> anchors = new HashMap<>();
   private final List<YamlDocument.Duplicate> duplicates = new ArrayList<>();
   private int maxNodes;
@@ -48,6 +52,7 @@ final class YamlReader {
   private int deepest;
 
   private YamlReader(String text) {
+    mistakes = new YamlMistakes(text);
     parser = new ParserImpl(new BoundedReader(text), new LoaderOptions());
   }
 
@@ -55,15 +60,10 @@ final class YamlReader {
     try {
       return parse(text, several);
     } catch (MarkedYAMLException e) {
-      String context = e.getContext() == null ? "" : e.getContext() + ", ";
-      throw invalid(
-          e.getProblemMark() == null ? 1 : e.getProblemMark().getLine() + 1,
-          context
-              + e.getProblem()
-              + (context.contains("an alias") ? "; quote text that begins with *" : hint(text)));
+      throw new YamlMistakes(text).explain(e);
     } catch (ReaderException e) {
       // The exception's position is relative to the reader's buffer.
-      int line = lineAt(text, text.indexOf(e.getCodePoint()));
+      int line = new YamlMistakes(text).lineAt(text.indexOf(e.getCodePoint()));
       throw invalid(
           line,
           "character U+%04X is not allowed; save the file as UTF-8 text"
@@ -82,20 +82,6 @@ final class YamlReader {
       }
       return new YamlReader(Tabs.replaceSeparators(text)).document(several);
     }
-  }
-
-  /** Text pasted from a web page often has no-break spaces, which look like ordinary ones. */
-  private static String hint(String text) {
-    int at = text.indexOf('\u00a0');
-    return at < 0 ? "" : "; check the no-break space (U+00A0) on line " + lineAt(text, at);
-  }
-
-  private static int lineAt(String text, int index) {
-    return (int) text.substring(0, index + 1).lines().count();
-  }
-
-  private static InputException invalid(int line, String problem) {
-    return new InputException(line, "invalid YAML: " + problem);
   }
 
   private YamlDocument document(boolean several) {
@@ -127,7 +113,7 @@ final class YamlReader {
     }
     String anchor = event.getAnchor();
     if (event.is(Event.ID.Alias)) {
-      return alias(anchor, line, depth);
+      return alias(anchor, event.getStartMark(), depth);
     }
     // A redefined anchor must not resolve to its earlier value from inside itself.
     anchors.remove(anchor);
@@ -154,13 +140,14 @@ final class YamlReader {
     return depth;
   }
 
-  private YamlNode alias(String name, int line, int depth) {
+  private YamlNode alias(String name, Mark at, int depth) {
+    int line = at.getLine() + 1;
     Anchor anchor = anchors.get(name);
     if (anchor == null) {
       throw new InputException(
           line,
-          "alias *%1$s is undefined or recursive; define &%1$s before it, or quote the text"
-              .formatted(name));
+          "alias *%1$s is undefined or recursive; define &%1$s before it, or %2$s"
+              .formatted(name, mistakes.quote(at)));
     }
     size += anchor.size();
     expansion += anchor.size();
@@ -198,11 +185,9 @@ final class YamlReader {
     Map<String, Integer> lines = new HashMap<>();
     while (!parser.checkEvent(Event.ID.MappingEnd)) {
       boolean plain = parser.peekEvent() instanceof ScalarEvent scalar && scalar.isPlain();
+      Mark at = parser.peekEvent().getStartMark();
       YamlNode keyNode = node(depth + 1);
-      String key =
-          keyNode
-              .literal()
-              .orElseThrow(() -> invalid(keyNode.line(), "a key must be a single value"));
+      String key = keyNode.literal().orElseThrow(() -> mistakes.collectionAsKey(at));
       YamlNode value = node(depth + 1);
       Integer first = lines.putIfAbsent(key, keyNode.line());
       if (first != null) {
