@@ -139,7 +139,8 @@ public record Difference(
           next.ranges().normalized(Objects.requireNonNull(old.subnet()), old.subnet6());
       fixed(id, "ip-range", old.ranges().range(), ranges.range());
       fixed(id, "ip-range6", old.ranges().range6(), ranges.range6());
-      fixed(id, "aux-addresses", old.ranges().auxiliary(), ranges.auxiliary());
+      fixed(id, "aux-addresses", old.ranges().auxiliaryTexts(false), ranges.auxiliaryTexts(false));
+      fixed(id, "aux-addresses6", old.ranges().auxiliaryTexts(true), ranges.auxiliaryTexts(true));
       if (old.kind() == NetworkKind.POOL || next.kind() == NetworkKind.POOL) {
         fixed(id, "kind", old.kind().text(), next.kind().text());
       } else if (old.kind() != next.kind() && !stated.states(NetworkSetting.KIND)) {

@@ -38,7 +38,8 @@ public record Inventory(
     Map<ResourceId, DeclaredRoute> routes,
     List<DeclaredRoute> advertised,
     Collection<DnsRecordSet> dns,
-    Map<ResourceId, String> owners) {
+    Map<ResourceId, String> owners,
+    int featureLevel) {
   public static Inventory of(RegistryView registry, Map<NodeId, List<EndpointRecord>> endpoints) {
     List<DeclaredRoute> advertised = new ArrayList<>();
     for (Host host : registry.hosts()) {
@@ -58,7 +59,8 @@ public record Inventory(
         registry.routes(),
         advertised,
         registry.dnsRecords().values(),
-        registry.owners());
+        registry.owners(),
+        registry.featureLevel());
   }
 
   private static List<DeclaredRoute> advertised(Network network, Host host, GatewayRole role) {

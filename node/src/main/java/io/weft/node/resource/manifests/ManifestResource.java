@@ -103,7 +103,7 @@ public final class ManifestResource {
     } catch (ManifestException e) {
       throw new ApiException(
           ErrorKind.REFUSED,
-          manifest.prefix(e.resource()) + InputText.excerpt(String.valueOf(e.getMessage())),
+          manifest.prefix(e.resource()) + InputText.error(String.valueOf(e.getMessage())),
           e);
     }
     if (!Boolean.TRUE.equals(request.dryRun())) {

@@ -4,19 +4,25 @@ import io.weft.overlay.format.Manifest;
 import io.weft.overlay.format.Resource;
 import io.weft.overlay.manifest.Difference;
 import io.weft.overlay.manifest.Inventory;
+import io.weft.overlay.manifest.KeptSetting;
 import io.weft.overlay.registry.DeclaredRoute;
+import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkSetting;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.ResourceId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The consequences of a valid manifest that its differences do not show. */
 record Warnings(Manifest manifest, Inventory cluster, List<Difference> differences) {
+  /** Files that share an owner but are applied one by one would each list all the others. */
+  private static final int MAX_UNPRUNED = 20;
+
   /** The resources on the manifest's networks that have no owner after it is applied. */
   List<ResourceId> unmanaged(String owner) {
     Set<ResourceId> adopted =
@@ -31,7 +37,7 @@ record Warnings(Manifest manifest, Inventory cluster, List<Difference> differenc
 
   List<String> list(String owner, Set<String> hostNames, List<ResourceId> unmanaged) {
     Set<String> named = new HashSet<>(hostNames);
-    List<String> warnings = new ArrayList<>();
+    List<String> warnings = new ArrayList<>(manifest.warnings());
     for (Resource resource : manifest.resources()) {
       ResourceId id = resource.id();
       String current = cluster.owners().getOrDefault(id, owner);
@@ -72,8 +78,59 @@ record Warnings(Manifest manifest, Inventory cluster, List<Difference> differenc
                 + " lifts its enforcement; an audited policy denies nothing");
       }
     }
+    warnKept(warnings);
+    warnUnpruned(owner, warnings);
     warnUnmanaged(unmanaged, warnings);
     return warnings;
+  }
+
+  private void warnKept(List<String> warnings) {
+    Map<String, Network> networks =
+        cluster.networks().stream().collect(Collectors.toMap(Network::name, network -> network));
+    for (Resource resource : manifest.resources()) {
+      Network current = networks.get(resource.network());
+      if (resource instanceof Resource.OfNetwork wanted && current != null) {
+        for (KeptSetting kept :
+            KeptSetting.of(Resource.OfNetwork.of(current), wanted, cluster.featureLevel())) {
+          warnings.add(
+              "%s%s keeps '%s: %s', which the file omits; add that line, or %s"
+                  .formatted(
+                      manifest.prefix(wanted.id()),
+                      wanted.id(),
+                      kept.key(),
+                      kept.value(),
+                      kept.reset() == null
+                          ? "reset it with 'weft network rm %s' and apply again"
+                              .formatted(current.name())
+                          : "reset it with '%s: %s'".formatted(kept.key(), kept.reset())));
+        }
+      }
+    }
+  }
+
+  private void warnUnpruned(String owner, List<String> warnings) {
+    Set<ResourceId> changed = differences.stream().map(Difference::id).collect(Collectors.toSet());
+    List<ResourceId> left =
+        cluster.owners().entrySet().stream()
+            .filter(entry -> entry.getValue().equals(owner))
+            .map(Map.Entry::getKey)
+            .filter(id -> !manifest.declares(id) && !changed.contains(id))
+            .sorted()
+            .toList();
+    if (!left.isEmpty()) {
+      warnings.add(
+          "no file declares %s%s, which %s in force from an earlier apply; --prune removes %s"
+              .formatted(
+                  left.stream()
+                      .limit(MAX_UNPRUNED)
+                      .map(ResourceId::toString)
+                      .collect(Collectors.joining(", ")),
+                  left.size() > MAX_UNPRUNED
+                      ? " and " + (left.size() - MAX_UNPRUNED) + " more"
+                      : "",
+                  left.size() == 1 ? "stays" : "stay",
+                  left.size() == 1 ? "it" : "them"));
+    }
   }
 
   private void warnUnmanaged(List<ResourceId> unmanaged, List<String> warnings) {

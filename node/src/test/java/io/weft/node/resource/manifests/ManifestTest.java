@@ -9,41 +9,28 @@ import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.internal.ManifestFile;
 import io.weft.overlay.format.Manifest;
-import io.weft.overlay.format.ManifestWriter;
-import io.weft.overlay.format.Resource;
 import io.weft.overlay.format.ServiceOptions;
-import io.weft.overlay.manifest.Difference;
 import io.weft.overlay.manifest.Inventory;
-import io.weft.overlay.manifest.Rollout;
-import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServiceSpec;
 import io.weft.overlay.registry.batch.Batch;
-import io.weft.overlay.registry.cluster.ClusterCommands;
-import io.weft.overlay.registry.codec.ResultCodec;
-import io.weft.overlay.registry.machine.RegistryCodec;
 import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.policies.PolicyAdmission;
 import io.weft.overlay.registry.services.ServiceCommands;
-import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.overlay.registry.state.RegistryCommand;
-import io.weft.security.identity.NodeId;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** From text to the registry's state machine and back. */
-final class ManifestTest {
+final class ManifestTest extends ManifestRig {
   private static final String BLUE = "networks: [{name: blue, subnet: 10.1.0.0/16}]\n";
   private static final String EVERYTHING =
       """
@@ -82,19 +69,6 @@ final class ManifestTest {
       spec: {egress: [{to: [{podSelector: {}, namespaceSelector: {}}], ports: [{port: http}, {protocol: UDP}]}]}
       """;
 
-  private long index;
-  private boolean adopt;
-  private RegistryState registry = new RegistryState();
-
-  @BeforeEach
-  void emptyCluster() throws Exception {
-    registry = new RegistryState();
-    Blob blob = Blob.of(new byte[1]);
-    submit(
-        new ClusterCommands.CreateGenesis(
-            "test", blob, new NodeId("ab".repeat(32)), "h1", blob, 60_000, FeatureLevel.SUPPORTED));
-  }
-
   @Test
   void anExportRebuildsTheClusterAndASecondApplyChangesNothing() throws Exception {
     assertThat(apply(EVERYTHING)).hasSize(1);
@@ -126,6 +100,21 @@ final class ManifestTest {
     assertThatThrownBy(() -> apply(BLUE)).hasMessageContaining("add 'kind: internal'");
     apply("networks: [{name: blue, kind: overlay}]");
     assertThat(export()).doesNotContain("internal");
+  }
+
+  @Test
+  void anOmittedSettingStaysAndTheWarningSaysHowToResetIt() throws Exception {
+    apply(BLUE.replace("}", ", egress-bandwidth: 10M, mtu: 1300}") + services(8000));
+    prune = false;
+    assertThat(apply(BLUE)).isEmpty();
+    assertThat(warnings("default", BLUE))
+        .contains(
+            "f:1: network blue keeps 'egress-bandwidth: 10mbit', which the file omits; add that line, or reset it with 'egress-bandwidth: unlimited'",
+            "keeps 'mtu: 1300'",
+            "no file declares service s0, which stays in force from an earlier apply; --prune removes it");
+    prune = true;
+    String whole = BLUE.replace("}", ", egress-bandwidth: unlimited, mtu: 1300}");
+    assertThat(warnings("default", whole)).isEqualTo("[]");
   }
 
   @Test
@@ -368,17 +357,6 @@ final class ManifestTest {
     assertThat(commands.toString()).containsSubsequence("name=web", "name=deny");
   }
 
-  private String warnings(String owner, String text) {
-    Manifest manifest = ManifestResource.read(List.of(new ManifestFile("f", text)));
-    Inventory cluster = Inventory.of(registry, Map.of());
-    Warnings warnings =
-        new Warnings(
-            manifest,
-            cluster,
-            Difference.between(cluster, manifest.resources(), owner, true, adopt));
-    return warnings.list(owner, Set.of(), warnings.unmanaged(owner)).toString();
-  }
-
   @Test
   void aThousandResourcesFit() throws Exception {
     assertThat(apply(BLUE + services(IntStream.range(9000, 10_000).toArray())))
@@ -414,36 +392,5 @@ final class ManifestTest {
                 "- {name: s%d, network: blue, select: {a: b}, ports: [80], publish: [%d]}\n"
                     .formatted(i, hostPorts[i]))
         .collect(Collectors.joining("", "services:\n", ""));
-  }
-
-  private String export() {
-    return ManifestWriter.file(Inventory.of(registry, Map.of()).exported());
-  }
-
-  private List<RegistryCommand> plan(String owner, String text) throws Exception {
-    RegistryState copy = RegistryState.restore(registry.snapshot());
-    List<Resource> wanted = ManifestResource.read(List.of(new ManifestFile("f", text))).resources();
-    return Rollout.plan(
-        copy,
-        owner,
-        Difference.between(Inventory.of(copy, Map.of()), wanted, owner, true, adopt),
-        create -> create);
-  }
-
-  private List<RegistryCommand> apply(String text) throws Exception {
-    List<RegistryCommand> commands = plan("default", text);
-    for (RegistryCommand command : commands) {
-      assertThat(submit(command)).isInstanceOf(CommandResult.Done.class);
-    }
-    return commands;
-  }
-
-  private CommandResult submit(RegistryCommand command) throws Exception {
-    index++;
-    return ResultCodec.decode(registry.apply(index, 0, encode(command)));
-  }
-
-  private byte[] encode(RegistryCommand command) {
-    return RegistryCodec.encode(ByteBuffer.allocate(16).putLong(index).array(), command);
   }
 }

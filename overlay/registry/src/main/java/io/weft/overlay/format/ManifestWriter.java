@@ -60,8 +60,7 @@ public final class ManifestWriter {
     put("subnet", network.subnet());
     put("subnet6", network.subnet6());
     // In another cluster, an automatic VNI may be taken or quarantined.
-    if (network.vni() < RegistryLimits.FIRST_AUTOMATIC_VNI
-        || network.vni() > RegistryLimits.LAST_AUTOMATIC_VNI) {
+    if (!RegistryLimits.isAutomaticVni(network.vni())) {
       put("vni", network.vni(), 0);
     }
     put("mtu", network.mtu(), 0, RegistryLimits.DEFAULT_MTU);

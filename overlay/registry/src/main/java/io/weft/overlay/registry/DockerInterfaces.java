@@ -19,7 +19,10 @@ public enum DockerInterfaces {
   public static final String CHOICES = "hidden, one, two or auto";
 
   /** The setting of a new network that names none. */
-  public static DockerInterfaces defaultAt(int featureLevel) {
+  public static DockerInterfaces defaultFor(NetworkKind kind, int featureLevel) {
+    if (kind == NetworkKind.POOL) {
+      return TWO;
+    }
     if (Capability.HIDDEN_ADDRESSES.availableAt(featureLevel)) {
       return HIDDEN;
     }

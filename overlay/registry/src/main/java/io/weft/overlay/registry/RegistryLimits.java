@@ -163,4 +163,8 @@ public final class RegistryLimits {
   public static final long MAX_QUARANTINE_MILLIS = 30L * 24 * 3600 * 1000;
 
   private RegistryLimits() {}
+
+  public static boolean isAutomaticVni(int vni) {
+    return vni >= FIRST_AUTOMATIC_VNI && vni <= LAST_AUTOMATIC_VNI;
+  }
 }

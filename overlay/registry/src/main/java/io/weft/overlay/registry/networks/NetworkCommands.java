@@ -27,6 +27,7 @@ import io.weft.overlay.registry.state.RegistryData;
 import io.weft.overlay.registry.state.Requester;
 import io.weft.vxlan.desired.Bandwidth;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
@@ -173,6 +174,13 @@ public final class NetworkCommands {
     /** Null for the default at the cluster's feature level. */
     public @Nullable DockerInterfaces dockerInterfaces() {
       return settings.get(DOCKER_INTERFACES);
+    }
+
+    /** Whether the block length is one that this subnet can get without being asked for. */
+    public boolean hasDefaultHostBlock() {
+      IpPrefix range = ranges.within(Objects.requireNonNull(subnet));
+      return hostBlockLength == NetworkRules.defaultHostBlock(range)
+          || hostBlockLength == SubnetPool.hostBlock(range);
     }
 
     /** Omits an explicit {@code TWO} where it is the only behaviour and replicas lack the field. */

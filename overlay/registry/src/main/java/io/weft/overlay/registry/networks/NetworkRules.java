@@ -32,6 +32,7 @@ import io.weft.overlay.registry.state.Refusals;
 import io.weft.overlay.registry.state.RegistryData;
 import io.weft.vxlan.desired.Bandwidth;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -135,12 +136,8 @@ final class NetworkRules {
   }
 
   private static DockerInterfaces dockerInterfaces(RegistryData data, CreateNetwork c) {
-    if (c.dockerInterfaces() != null) {
-      return c.dockerInterfaces();
-    }
-    return c.kind() == NetworkKind.POOL
-        ? DockerInterfaces.TWO
-        : DockerInterfaces.defaultAt(data.featureLevel);
+    return Objects.requireNonNullElse(
+        c.dockerInterfaces(), DockerInterfaces.defaultFor(c.kind(), data.featureLevel));
   }
 
   private static @Nullable Refused checkBandwidth(NetworkKind kind, Bandwidth limits) {
@@ -214,6 +211,10 @@ final class NetworkRules {
     if (c.subnet() == null && SubnetPool.hostBlock(subnet) != 0) {
       return SubnetPool.hostBlock(subnet);
     }
+    return defaultHostBlock(subnet);
+  }
+
+  static int defaultHostBlock(IpPrefix subnet) {
     return Math.min(
         RegistryLimits.MAX_HOST_BLOCK_LENGTH,
         Math.max(RegistryLimits.HOST_BLOCK_LENGTH, subnet.length() + SPARE_HOST_BITS));
