@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Generates manifests from the JSON Schema. A key that has no samples here fails the test. */
+/** Generates manifests from the JSON Schema. Any key but a boolean needs samples here. */
 final class ManifestGenerator {
   /**
    * The values of each key, separated by '|'. No two mean the same, and none is a default. '@' is
@@ -56,11 +56,8 @@ final class ManifestGenerator {
       policy.name p@|q@
       policy.network n1|n2
       policy.select {}|{app: db}|{v: 1.10, "null": "~"}
-      policy.audit true
       policy.allow >rule
       policy.egress >egressRule
-      policy.reject true
-      policy.filterPublished true
       policy.egressOnly true
       rule.from {}|{app: "*"}
       rule.cidr 192.0.2.0/24|"::/0"
@@ -111,6 +108,15 @@ final class ManifestGenerator {
     for (String line : SAMPLES.lines().toList()) {
       String[] parts = line.split(" ", 2);
       samples.put(parts[0], List.of(parts[1].split("\\|", -1)));
+    }
+    for (var definition : definitions.properties()) {
+      for (var key : definition.getValue().path("properties").properties()) {
+        if (key.getValue().path("type").asText().equals("boolean")) {
+          samples.putIfAbsent(
+              definition.getKey() + "." + key.getKey(),
+              List.of(String.valueOf(!key.getValue().path("default").asBoolean())));
+        }
+      }
     }
   }
 
