@@ -38,6 +38,8 @@ final class NodeController implements AutoCloseable {
     CLUSTER("check the Secret weft-join and the ConfigMap weft-nodes"),
     NETWORK("check the chart's 'network' and 'cni' values, and the node's CNI directories"),
     LABELS("restore API access, or use fewer labels; a pod whose labels do not fit is isolated"),
+    BANDWIDTH(
+        "write a quantity from 1k to 1P, such as 10M; for no limit, remove the annotation and set the label weft.ingress-bandwidth or weft.egress-bandwidth to 'unlimited'"),
     ADDRESSES("check the Node's addresses; an ipBlock still sees the previous ones"),
     TOKEN("check the quorum and the Role 'weft'; new nodes cannot join"),
     NODES("check the ConfigMap weft-nodes and the quorum; lost nodes are not replaced meanwhile"),
@@ -179,6 +181,7 @@ final class NodeController implements AutoCloseable {
     }
     boolean coordinator = state.isCoordinator();
     attempt(Step.LABELS, () -> pods.reconcile(watches));
+    attempt(Step.BANDWIDTH, () -> RateAnnotations.check(watches.pods.getStore().list()));
     attempt(Step.ADDRESSES, () -> watches.node().ifPresent(addresses::reconcile));
     JoinSecret secret = watches.secret(options.secret());
     String cluster = state.identity().cluster();

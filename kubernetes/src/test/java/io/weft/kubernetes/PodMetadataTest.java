@@ -1,6 +1,7 @@
 package io.weft.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -76,6 +77,21 @@ metadata:
     assertThat(WeftLabels.bandwidth(labels(pod), Optional.empty()))
         .isEqualTo(new Bandwidth(1_048_576, 10_000_000));
     assertThat(labels(pod)).containsKey("weft.wieght");
+  }
+
+  @Test
+  void aRateThatContainerdRefusesIsReported() {
+    String yaml =
+        "metadata: {namespace: shop, name: a, annotations: {kubernetes.io/egress-bandwidth: '%s'}}";
+    for (String rate : List.of("1k", "10M", "1.5Gi", "1e7", "1000", "1P")) {
+      RateAnnotations.check(List.of(pod(yaml.formatted(rate))));
+    }
+    for (String rate :
+        List.of("10mbit", "10m", "10K", "10 M", "unlimited", "0", "999", "1Pi", "")) {
+      assertThatThrownBy(() -> RateAnnotations.check(List.of(pod(yaml.formatted(rate)))))
+          .hasMessageContaining("shop/a has kubernetes.io/egress-bandwidth: '" + rate + "'");
+      RateAnnotations.check(List.of(pod(yaml.formatted(rate) + "\nstatus: {phase: Succeeded}")));
+    }
   }
 
   @Test

@@ -2,7 +2,10 @@ package io.weft.hostnet.bandwidth;
 
 import io.weft.collect.PersistentMap;
 import io.weft.linux.ffi.Errno;
+import io.weft.linux.ffi.KernelModules;
+import io.weft.linux.netlink.Netlink;
 import io.weft.linux.netlink.NetlinkException;
+import io.weft.linux.netlink.NetlinkWatch;
 import io.weft.linux.tc.TrafficControl;
 import io.weft.vxlan.desired.Bandwidth;
 import io.weft.vxlan.desired.DesiredState;
@@ -24,24 +27,37 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits containers' bandwidth at the host's ends of their veth pairs, which they cannot configure.
  *
  * <p>A qdisc shapes only what one device sends, but a limit covers all of a container's interfaces.
  * A filter on each interface therefore redirects its packets to a shared IFB device with a token
- * bucket, one per direction. The IFB device returns each packet to the point where it was taken, so
- * the bridge, source checks and policy see it on its original port.
+ * bucket and a {@link FairQueue}, one per direction. The IFB device returns each packet to the
+ * point where it was taken, so the bridge, source checks and policy see it on its original port.
  *
  * <p>The calling thread must be in the host's network namespace.
  */
-public final class BandwidthManager implements Manager {
+public final class BandwidthManager implements Manager, AutoCloseable {
+  private static final ApplyFailure FIFO_ONLY =
+      new ApplyFailure(
+          null,
+          "the kernel has neither fq_codel nor HTB, so a limited container's bulk flows delay its small ones");
+
   private final Kernel host;
 
   /** The budgets in force, each with its IFB device as this manager left it. */
   private final Map<Budget, LinkState> enforced = new HashMap<>();
 
   private final List<ApplyFailure> failures = new ArrayList<>();
+
+  /** The repairs that no pass has reported yet. */
+  private final List<String> repairs = new ArrayList<>();
+
+  private @Nullable Runnable linkListener;
+  private volatile @Nullable NetlinkWatch linkWatch;
+  private boolean fifoOnly;
   private Map<Integer, PersistentMap<String, LocalPort>> portsByVni = Map.of();
   private PersistentMap<String, Bandwidth> limitsByPort = PersistentMap.empty();
   private PersistentMap<String, LinkState> links = PersistentMap.empty();
@@ -59,6 +75,14 @@ public final class BandwidthManager implements Manager {
     this.host = host;
   }
 
+  /**
+   * Sets a task that arranges for {@link #followLinks}. From the first limit on, another thread
+   * runs it as soon as a link changes. Call this before the first pass.
+   */
+  public void onLinkChange(Runnable listener) {
+    linkListener = listener;
+  }
+
   @Override
   public String name() {
     return "bandwidth";
@@ -71,6 +95,10 @@ public final class BandwidthManager implements Manager {
 
   @Override
   public Degradation describe(ApplyFailure failure, String cause) {
+    if (failure.equals(FIFO_ONLY)) {
+      return Degradation.warn(
+          "bandwidth-unfair", failure.text(), KernelModules.remedy("sch_fq_codel"));
+    }
     // The full text holds no user input, and may end with a remedy that the excerpt would cut off.
     return Degradation.warn("bandwidth-unenforced", failure.text(), Degradation.RETRYING);
   }
@@ -80,11 +108,32 @@ public final class BandwidthManager implements Manager {
     boolean resync = depth == ReconcileDepth.RESYNC;
     Set<String> wasUndecided = undecided;
     undecided = undecidedQueues(desired);
-    if (replan(desired) || !undecided.equals(wasUndecided)) {
+    var oldLimits = limitsByPort;
+    trackLimits(desired);
+    if (linkWatch == null && linkListener != null && !limitsByPort.isEmpty()) {
+      linkWatch = NetlinkWatch.open(Netlink.PROTOCOL_ROUTE, NetlinkWatch.LINKS, linkListener);
+    }
+    if (replan(!limitsByPort.equals(oldLimits)) || !undecided.equals(wasUndecided)) {
       attemptsLeft = Managers.PROMPT_RETRIES;
     }
-    List<String> repairs = attemptsLeft > 0 || resync ? reconcile(resync) : List.of();
-    return ApplyReport.repaired(repairs).and(failures);
+    if (attemptsLeft > 0 || resync) {
+      reconcile(resync);
+    }
+    ApplyReport report = ApplyReport.repaired(List.copyOf(repairs)).and(failures);
+    repairs.clear();
+    return fifoOnly && !budgets.isEmpty() ? report.and(List.of(FIFO_ONLY)) : report;
+  }
+
+  /**
+   * Extends the limits to the interfaces that containers have gained since the last pass. A pass
+   * may be a second away, and a container's process starts within milliseconds. Does nothing on a
+   * host without limits.
+   */
+  public void followLinks() {
+    if (!limitsByPort.isEmpty() && replan(false)) {
+      attemptsLeft = Managers.PROMPT_RETRIES;
+      reconcile(false);
+    }
   }
 
   /**
@@ -105,12 +154,10 @@ public final class BandwidthManager implements Manager {
   }
 
   /** Returns whether a budget or its IFB device has changed. */
-  private boolean replan(DesiredState desired) {
-    var oldLimits = limitsByPort;
+  private boolean replan(boolean limitsChanged) {
     var oldLinks = links;
-    trackLimits(desired);
     links = limitsByPort.isEmpty() ? PersistentMap.empty() : host.snapshot().links();
-    if (limitsByPort.equals(oldLimits) && links.equals(oldLinks)) {
+    if (!limitsChanged && links.equals(oldLinks)) {
       return false;
     }
     List<Budget> oldBudgets = budgets;
@@ -144,8 +191,7 @@ public final class BandwidthManager implements Manager {
     return queue != null && queue.equals(links.get(queue.name()));
   }
 
-  private List<String> reconcile(boolean resync) {
-    List<String> repairs = new ArrayList<>();
+  private void reconcile(boolean resync) {
     failures.clear();
     attemptsLeft = Math.max(attemptsLeft, 1); // an exception must lead to a retry
     boolean complete = true;
@@ -157,18 +203,16 @@ public final class BandwidthManager implements Manager {
         if (resync || !isIntact(budget)) {
           String endpoint = budget.port().substring(DeviceNames.PORT.length());
           complete &=
-              attempt(
-                  "limit the bandwidth of endpoint " + endpoint,
-                  () -> enforce(pass, budget, repairs));
+              attempt("limit the bandwidth of endpoint " + endpoint, () -> enforce(pass, budget));
         }
       }
       complete &= attempt("remove a bandwidth limit", () -> pass.retain(queues));
+      fifoOnly = pass.fifoOnly() || (fifoOnly && !resync);
     }
     attemptsLeft = complete ? 0 : attemptsLeft - 1;
-    return repairs;
   }
 
-  private void enforce(ShapingPass pass, Budget budget, List<String> repairs) {
+  private void enforce(ShapingPass pass, Budget budget) {
     boolean wasEnforced = enforced.remove(budget) != null;
     if (pass.enforce(budget) && wasEnforced) {
       repairs.add("bandwidth limit " + budget.queue() + " was changed or removed");
@@ -188,5 +232,14 @@ public final class BandwidthManager implements Manager {
       failures.add(new ApplyFailure(null, "cannot " + action + ": " + e.getMessage()));
     }
     return false;
+  }
+
+  /** Stops watching links. The limits stay in force. */
+  @Override
+  public void close() {
+    NetlinkWatch watch = linkWatch;
+    if (watch != null) {
+      watch.close();
+    }
   }
 }

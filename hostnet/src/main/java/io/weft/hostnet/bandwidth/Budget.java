@@ -1,5 +1,6 @@
 package io.weft.hostnet.bandwidth;
 
+import io.weft.linux.tc.QueueKind;
 import io.weft.linux.tc.TokenBucket;
 import io.weft.linux.tc.TrafficControl.Slot;
 import io.weft.vxlan.desired.Bandwidth;
@@ -20,7 +21,7 @@ import java.util.function.ToLongFunction;
  * @param slots a filter for each of the container's interfaces
  */
 record Budget(String port, Direction direction, TokenBucket bucket, List<Slot> slots) {
-  /** The length of both the burst and the queue. The burst makes up for late timers. */
+  /** The length of the burst, which makes up for late timers, and of TCP's standing queue. */
   private static final int WINDOW_MILLIS = 50;
 
   private static final int MIN_BURST_FRAMES = 2;
@@ -28,12 +29,47 @@ record Budget(String port, Direction direction, TokenBucket bucket, List<Slot> s
   /** At low rates, a shorter queue would drop part of TCP's initial window. */
   private static final int MIN_QUEUE_FRAMES = 24;
 
+  /** The frames of the largest datagram or GSO packet, which arrive at once. */
+  private static final int MIN_QUEUE_BYTES = 72 << 10;
+
+  /** More than a socket's default send buffer, which a program can fill at once. */
+  private static final int MIN_BACKLOG_BYTES = 256 << 10;
+
+  /** The kernel gives up on a datagram's fragments after this time. */
+  private static final long MAX_BACKLOG_MICROS = 30_000_000;
+
+  /** The memory that the kernel may use for each queued byte. */
+  private static final int OVERHEAD = 4;
+
+  private static final int FRAME_BYTES = 1_514;
   private static final int MAX_WINDOW_BYTES = 32 << 20;
   private static final int ETHERNET_HEADER_BYTES = 14;
 
   /** The name of the IFB device. */
   String queue() {
     return DeviceNames.queue(port, direction == Direction.INGRESS);
+  }
+
+  /** The burst that must arrive whole from a sender that does not adapt: one second's traffic. */
+  int backlogBytes() {
+    return Math.clamp(bucket.bytesPerSecond(), MIN_BACKLOG_BYTES, MAX_WINDOW_BYTES);
+  }
+
+  /**
+   * CoDel drops once a flow's delay has exceeded the target for a whole interval. Its default of
+   * 100 ms would cut a burst short, so the interval is the time that a full backlog takes.
+   */
+  QueueKind flowQueues() {
+    int window = WINDOW_MILLIS * 1_000;
+    return new QueueKind.FqCodel(
+        Math.max(window, micros(bucket.burstBytes())),
+        Math.max(window, micros(backlogBytes())),
+        OVERHEAD * backlogBytes(),
+        FRAME_BYTES);
+  }
+
+  private int micros(int bytes) {
+    return (int) Math.min(bytes * 1_000_000L / bucket.bytesPerSecond(), MAX_BACKLOG_MICROS);
   }
 
   /** Gives each network namespace the lowest limits of its endpoints. */
@@ -86,7 +122,7 @@ record Budget(String port, Direction direction, TokenBucket bucket, List<Slot> s
         new TokenBucket(
             rate,
             Math.max(window, MIN_BURST_FRAMES * frame),
-            Math.max(window, MIN_QUEUE_FRAMES * frame)),
+            Math.max(Math.max(window, MIN_QUEUE_BYTES), MIN_QUEUE_FRAMES * frame)),
         devices.stream().map(link -> direction.slot(link.index())).toList());
   }
 }

@@ -7,7 +7,6 @@ import io.weft.linux.ffi.Errno;
 import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.tc.TrafficControl;
 import io.weft.linux.tc.TrafficControl.Hook;
-import io.weft.linux.tc.TrafficControl.Qdisc;
 import io.weft.linux.tc.TrafficControl.Qdiscs;
 import io.weft.linux.tc.TrafficControl.Redirect;
 import io.weft.linux.tc.TrafficControl.Slot;
@@ -25,11 +24,19 @@ final class ShapingPass {
   private final Kernel host;
   private final TrafficControl tc;
   private final Qdiscs qdiscs;
+  private final FairQueue fairQueue;
+  private boolean fifoOnly;
 
   ShapingPass(Kernel host, TrafficControl tc) {
     this.host = host;
     this.tc = tc;
     qdiscs = tc.qdiscs();
+    fairQueue = new FairQueue(tc, qdiscs);
+  }
+
+  /** Whether a budget got a single queue, because the kernel has no better one. */
+  boolean fifoOnly() {
+    return fifoOnly;
   }
 
   /** Returns whether anything had to change. */
@@ -39,10 +46,13 @@ final class ShapingPass {
       tc.createIfb(name);
     }
     LinkState queue = host.link(name).orElseThrow();
-    Qdisc root = qdiscs.roots().get(queue.index());
-    boolean changed = root == null || !root.matches(budget.bucket()) || !queue.up();
+    boolean changed = !fairQueue.limits(queue.index(), budget) || !queue.up();
+    if (changed || !fairQueue.shares(queue.index(), budget)) {
+      boolean fair = fairQueue.put(queue.index(), budget);
+      changed |= fair;
+      fifoOnly |= !fair;
+    }
     if (changed) {
-      tc.putRoot(queue.index(), budget.bucket());
       host.changeAll(
           List.of(new KernelChange.NoIpv6Autoconf(name), new KernelChange.SetUp(name, true)));
     }

@@ -115,6 +115,66 @@ class BandwidthManagerTest {
   }
 
   @Test
+  void smallPacketsPassABulkFlowsFullQueue() throws Exception {
+    sh(host, "ip address add fd00::1/64 dev wfb1 nodad");
+    sh(container, "ip address add fd00::2/64 dev eth1 nodad; ping -c1 -W30 10.0.1.1");
+    enforce(new Bandwidth(0, 100_000));
+    sh(container, send(1_000, 1_400) + "; ping -c3 -i0.2 -w60 10.0.1.1; ping -c1 -w60 fd00::1");
+    // Behind a single queue, the pings would have returned only once the backlog was gone.
+    assertThat(sh(host, "tc -s -j qdisc show root dev " + QUEUE))
+        .containsPattern("\"backlog\":\\d{5}");
+  }
+
+  @Test
+  void aBurstThatFitsTheRateArrivesWhole() throws Exception {
+    sh(
+        host,
+        "nft 'table ip t { chain c { type filter hook input priority 0; udp dport 9999 counter drop; }; }'");
+    sh(container, "ping -c1 -W30 10.0.1.1");
+    enforce(new Bandwidth(0, 1_000_000));
+    sh(container, send(100, 1_600) + "; " + send(1, 65_000));
+    sh(
+        host,
+        "timeout 30 sh -c 'until nft list table ip t | grep -q \"packets 101 \"; do sleep 0.1; done'");
+  }
+
+  /** A script that sends datagrams to the host as fast as it can. */
+  private static String send(int count, int bytes) {
+    Programs.require("python3");
+    // With SO_SNDBUFFORCE, the queue cannot slow the sender down.
+    return "python3 -c 'import socket; s = socket.socket(type=socket.SOCK_DGRAM); s.setsockopt(1, 32, 1 << 26); [s.sendto(bytes(%d), (\"10.0.1.1\", 9999)) for _ in range(%d)]'"
+        .formatted(bytes, count);
+  }
+
+  @Test
+  void aNewInterfaceIsLimitedWithoutAPass() throws Exception {
+    enforce(LIMITS);
+    connect(3, "veth3", "backend");
+    host.run(manager::followLinks);
+    assertThat(filters("veth3")).contains(QUEUE, "wfq00000000001i");
+    enforce(LIMITS);
+  }
+
+  @Test
+  void theSingleQueueOfAnOlderReleaseIsReplaced() throws Exception {
+    sh(
+        host,
+        "ip link add "
+            + QUEUE
+            + " up type ifb; tc qdisc add dev "
+            + QUEUE
+            + " root tbf rate 4mbit burst 25000 limit 36336");
+    enforce(LIMITS);
+    assertFair();
+  }
+
+  private void assertFair() throws Exception {
+    assertThat(sh(host, "tc qdisc show dev " + QUEUE))
+        .containsPattern("(fq_codel|htb) 7941: parent 7940:1");
+    assertThat(apply(RESYNC, LIMITS)).isEqualTo(ApplyReport.UNCHANGED);
+  }
+
+  @Test
   void theFirewallSeesShapedPacketsOnTheirOwnPort() throws Exception {
     enforce(LIMITS);
     sh(container, "ping -c1 -W30 10.0.1.1");
@@ -206,6 +266,8 @@ class BandwidthManagerTest {
             "tc qdisc del root dev " + QUEUE,
             "tc qdisc replace root dev " + QUEUE + " pfifo",
             "tc qdisc change root dev " + QUEUE + " tbf rate 1gbit burst 1m limit 1m",
+            "tc qdisc del parent 7940:1 dev " + QUEUE,
+            "tc qdisc replace parent 7940:1 dev " + QUEUE + " pfifo",
             "tc qdisc del dev veth2 clsact",
             "tc filter del dev veth2 ingress")) {
       sh(host, damage);
@@ -213,6 +275,7 @@ class BandwidthManagerTest {
       assertThat(report.failures()).as(damage).isEmpty();
       assertThat(report.damage()).as(damage).isNotEmpty();
       assertThat(qdiscs()).contains("rate 4Mbit");
+      assertFair();
       assertThat(filters("veth2")).containsOnlyOnce(QUEUE);
       sh(container, "ping -c1 -W30 10.0.2.1");
     }

@@ -22,7 +22,7 @@ final class BandwidthTest {
       " --label weft.ingress-bandwidth=8M --label weft.egress-bandwidth=4M ";
   private static final String PEER = "10.185.200.2";
   private static final String OUTSIDE = "192.0.2.254";
-  private static final String QDISCS = "tc qdisc | grep -cE 'wfq|clsact' || true";
+  private static final String QDISCS = "tc qdisc | grep -cE 'wfq.* root|clsact' || true";
   private static DockerHosts hosts;
 
   @BeforeAll
@@ -62,8 +62,11 @@ final class BandwidthTest {
         "ip netns add shaped; weft attach shaped --netns shaped --name slow --default-route"
             + LABELS);
     assertBothLimits(host, in("shaped"));
-    String queues = "tc qdisc | grep wfq"; // a new qdisc would have another handle
+    String queues =
+        "tc qdisc | grep wfq; ip -o link | grep -o '.* wfq[^:]*'"; // with the devices' indexes
     String before = host.sh(queues);
+    String sent = "tc -s qdisc | grep -A1 'rate 8Mbit' | grep -oP 'Sent \\K\\d+'";
+    long sentBefore = Long.parseLong(host.sh(sent));
     host.killAgent();
     try {
       assertLimited(4_000_000, host::sh, in("shaped"), peer());
@@ -73,6 +76,8 @@ final class BandwidthTest {
     // An attach returns only once the new agent has applied a plan.
     host.sh("ip netns add later; weft attach shaped --netns later");
     assertThat(host.sh(queues)).isEqualTo(before);
+    // A new qdisc would count from zero.
+    assertThat(Long.parseLong(host.sh(sent))).isGreaterThanOrEqualTo(sentBefore);
     host.sh("weft detach slow; ip netns del shaped; ip netns del later");
     awaitOutput(host, QDISCS, "0");
   }
@@ -97,6 +102,30 @@ final class BandwidthTest {
       host.sh("docker rm -f shaped");
     }
     awaitOutput(host, QDISCS, "0");
+  }
+
+  @Test
+  void labelsOnAContainerThatSharesANamespaceAreReported() {
+    Host host = hosts.host(1);
+    awaitOutput(host, "docker network inspect -f '{{.Name}}' shaped", "shaped");
+    String warning = "weft status | grep -o 'container guest shares.*weft.weight' || true";
+    try {
+      DockerChecks.serve(host, "vpn", "--network shaped -l weft.host-local=true");
+      host.sh("weft service create guests --network shaped --select app=guest --port 80");
+      host.sh(
+          "docker run -d --name guest --network container:vpn -l app=guest -l unused=1 -l weft.host-local=true -l weft.weight=2"
+              + LABELS
+              + "busybox sleep 600");
+      awaitOutput(
+          host,
+          warning,
+          "container guest shares the network of vpn, so its labels have no effect: app, weft.egress-bandwidth, weft.ingress-bandwidth, weft.weight");
+      assertThat(host.sh(QDISCS)).isEqualTo("0");
+      host.sh("docker rm -f guest");
+      awaitOutput(host, warning, "");
+    } finally {
+      host.sh("docker rm -f guest vpn; weft service rm guests || true");
+    }
   }
 
   @Test

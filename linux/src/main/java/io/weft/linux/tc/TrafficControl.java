@@ -11,6 +11,7 @@ import io.weft.linux.netlink.NetlinkMessage;
 import io.weft.linux.netlink.NetlinkSocket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,7 @@ public final class TrafficControl implements AutoCloseable {
   private static final int RTM_NEWQDISC = 36;
   private static final int RTM_DELQDISC = 37;
   private static final int RTM_GETQDISC = 38;
+  private static final int RTM_NEWTCLASS = 40;
   private static final int RTM_NEWTFILTER = 44;
   private static final int RTM_DELTFILTER = 45;
   private static final int RTM_GETTFILTER = 46;
@@ -41,11 +43,20 @@ public final class TrafficControl implements AutoCloseable {
   private static final int TC_H_CLSACT = 0xffff_fff1;
   private static final int CLSACT_HANDLE = 0xffff_0000;
   private static final int TCA_KIND = 1;
-  private static final int TCA_OPTIONS = 2;
+  static final int TCA_OPTIONS = 2;
   private static final int TCA_TBF_PARMS = 1;
   private static final int TCA_TBF_RATE64 = 4;
   private static final int TCA_TBF_BURST = 6;
   private static final int TC_LINKLAYER_ETHERNET = 1;
+  private static final int TCA_HTB_PARMS = 1;
+  private static final int TCA_HTB_RATE64 = 6;
+  private static final int TCA_HTB_CEIL64 = 7;
+
+  /** A rate at which a packet takes less than a nanosecond, so a class never runs out of tokens. */
+  private static final long UNLIMITED_BYTES_PER_SECOND = 1L << 50;
+
+  private static final int BUFFER_TICKS = 1 << 20;
+  private static final int TCA_U32_CLASSID = 1;
   private static final int TCA_U32_SEL = 5;
   private static final int TCA_U32_ACT = 7;
   private static final int TC_U32_TERMINAL = 1;
@@ -53,8 +64,9 @@ public final class TrafficControl implements AutoCloseable {
   private static final int TCA_MIRRED_PARMS = 2;
   private static final int TCA_EGRESS_REDIR = 1;
   private static final int TC_ACT_STOLEN = 4;
-  private static final int ETH_P_ALL_BE =
-      ByteOrder.nativeOrder() == ByteOrder.BIG_ENDIAN ? 0x0003 : 0x0300;
+  private static final short ETH_P_ALL = 0x0003;
+  private static final short ETH_P_IP = 0x0800;
+  private static final short ETH_P_IPV6 = (short) 0x86dd;
   private static final int CREATE = Netlink.ACK | Netlink.CREATE;
 
   /** A hook of the clsact qdisc, named from the device's point of view. */
@@ -75,40 +87,51 @@ public final class TrafficControl implements AutoCloseable {
   /** A filter that redirects every packet. Its target is 0 once that device has been deleted. */
   public record Redirect(int handle, int target) {}
 
-  public record Qdisc(String kind, Attributes options) {
+  /** A class of a qdisc, where a child qdisc can be attached. */
+  public record Site(int device, int classId) {}
+
+  public record Qdisc(String kind, int handle, Attributes attributes) {
+    /** The settings of a kind that has them as nested attributes. */
+    Attributes options() {
+      return attributes.nested(TCA_OPTIONS);
+    }
+
     /**
      * Whether the qdisc has these settings. Ignores the burst, which the kernel reports only as a
      * rounded time.
      */
     public boolean matches(TokenBucket bucket) {
-      ByteBuffer settings = options.find(TCA_TBF_PARMS);
+      ByteBuffer settings = kind.equals("tbf") ? options().find(TCA_TBF_PARMS) : null;
       if (settings == null) {
         return false;
       }
-      ByteBuffer rate64 = options.find(TCA_TBF_RATE64);
+      ByteBuffer rate64 = options().find(TCA_TBF_RATE64);
       long rate = rate64 == null ? Integer.toUnsignedLong(settings.getInt(8)) : rate64.getLong(0);
       return rate == bucket.bytesPerSecond() && settings.getInt(24) == bucket.queueBytes();
     }
   }
 
-  /** By device: its root qdisc, and the kind of its clsact or ingress qdisc. */
-  public record Qdiscs(Map<Integer, Qdisc> roots, Map<Integer, String> hooks) {}
+  /** Each device's root qdisc, the kind of its clsact or ingress qdisc, and all other qdiscs. */
+  public record Qdiscs(
+      Map<Integer, Qdisc> roots, Map<Integer, String> hooks, Map<Site, Qdisc> children) {}
 
   private final NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_ROUTE);
 
   /** Lists the qdiscs in mutable maps, which are empty on a kernel without traffic control. */
   public Qdiscs qdiscs() {
-    Qdiscs found = new Qdiscs(new TreeMap<>(), new TreeMap<>());
+    Qdiscs found = new Qdiscs(new TreeMap<>(), new TreeMap<>(), new HashMap<>());
     for (NetlinkMessage message : dump(RTM_GETQDISC, 0, 0, 0)) {
       Attributes all = message.attributes(TCMSG_BYTES);
       String kind = all.string(TCA_KIND, "");
       int device = message.payload().getInt(4);
       int parent = message.payload().getInt(12);
+      Qdisc qdisc = new Qdisc(kind, message.payload().getInt(8), all);
       if (parent == TC_H_CLSACT) {
         found.hooks.put(device, kind);
       } else if (parent == TC_H_ROOT) {
-        Attributes options = kind.equals("tbf") ? all.nested(TCA_OPTIONS) : Attributes.none();
-        found.roots.put(device, new Qdisc(kind, options));
+        found.roots.put(device, qdisc);
+      } else {
+        found.children.put(new Site(device, parent), qdisc);
       }
     }
     return found;
@@ -122,10 +145,10 @@ public final class TrafficControl implements AutoCloseable {
     create(request.attributeString(IFLA_INFO_KIND, IFB).end(info), IFB);
   }
 
-  /** Replaces the root qdisc, or updates it in place if it is a token bucket. */
-  public void putRoot(int device, TokenBucket bucket) {
+  /** Replaces the root qdisc, or updates it in place if it has this handle. */
+  public void putRoot(int device, int handle, TokenBucket bucket) {
     MessageWriter request =
-        message(RTM_NEWQDISC, CREATE | Netlink.REPLACE, device, 0, TC_H_ROOT, 0);
+        message(RTM_NEWQDISC, CREATE | Netlink.REPLACE, device, handle, TC_H_ROOT, 0);
     int options = request.attributeString(TCA_KIND, "tbf").begin(TCA_OPTIONS);
     // struct tc_tbf_qopt: the rate, no peak rate, the limit, and times that TCA_TBF_BURST
     // overrides.
@@ -136,6 +159,61 @@ public final class TrafficControl implements AutoCloseable {
     int rate = request.begin(TCA_TBF_RATE64);
     request.u64(bucket.bytesPerSecond()).end(rate);
     create(request.attributeU32(TCA_TBF_BURST, bucket.burstBytes()).end(options), "sch_tbf");
+  }
+
+  /**
+   * Replaces a class's qdisc, or updates it in place if it has this handle. With the handle 0, it
+   * is updated if it is of this kind. A kind that the kernel lacks fails with {@code ENOENT}.
+   */
+  public void putQueue(Site site, int handle, QueueKind kind) {
+    MessageWriter request =
+        message(RTM_NEWQDISC, CREATE | Netlink.REPLACE, site.device, handle, site.classId, 0);
+    int options = request.attributeString(TCA_KIND, kind.name()).begin(TCA_OPTIONS);
+    kind.write(request);
+    socket.execute(request.end(options));
+  }
+
+  /** Adds or updates an HTB class that sends this many bytes in each turn, at any rate. */
+  public void putUnlimitedClass(Site site, int quantumBytes) {
+    MessageWriter request =
+        message(RTM_NEWTCLASS, CREATE, site.device, site.classId, site.classId & 0xffff_0000, 0);
+    int options = request.attributeString(TCA_KIND, "htb").begin(TCA_OPTIONS);
+    // struct tc_htb_opt: the rate, the ceiling, their buffers, the quantum, level and priority.
+    int settings = request.begin(TCA_HTB_PARMS);
+    request.u8(0).u8(TC_LINKLAYER_ETHERNET).zeros(6).u32(-1);
+    request.u8(0).u8(TC_LINKLAYER_ETHERNET).zeros(6).u32(-1);
+    request.u32(BUFFER_TICKS).u32(BUFFER_TICKS).u32(quantumBytes).zeros(8).end(settings);
+    for (int type : List.of(TCA_HTB_RATE64, TCA_HTB_CEIL64)) {
+      int rate = request.begin(type);
+      request.u64(UNLIMITED_BYTES_PER_SECOND).end(rate);
+    }
+    socket.execute(request.end(options));
+  }
+
+  /** Counts the u32 filters of the qdisc with this handle. */
+  public long classifiers(int device, int handle) {
+    return dump(RTM_GETTFILTER, device, handle, 0).stream()
+        .map(message -> message.attributes(TCMSG_BYTES))
+        .filter(all -> all.string(TCA_KIND, "").equals("u32"))
+        .filter(all -> all.nested(TCA_OPTIONS).find(TCA_U32_SEL) != null)
+        .count();
+  }
+
+  /** Replaces all filters of the qdisc with this handle. */
+  public void replaceClassifiers(int device, int handle, List<Classifier> classifiers) {
+    socket.execute(message(RTM_DELTFILTER, Netlink.ACK, device, 0, handle, 0));
+    for (Classifier classifier : classifiers) {
+      int info = classifier.ipv6() ? info(2, ETH_P_IPV6) : info(1, ETH_P_IP);
+      MessageWriter request = message(RTM_NEWTFILTER, CREATE, device, 0, handle, info);
+      int options = request.attributeString(TCA_KIND, "u32").begin(TCA_OPTIONS);
+      int selector = request.begin(TCA_U32_SEL);
+      request.u8(TC_U32_TERMINAL).u8(0).u8(classifier.matches().size()).zeros(13);
+      classifier
+          .matches()
+          .forEach(key -> request.be32(key.mask()).be32(key.value()).u32(key.offset()).u32(0));
+      request.end(selector).attributeU32(TCA_U32_CLASSID, handle | classifier.minor());
+      create(request.end(options), "cls_u32");
+    }
   }
 
   public void addHooks(int device) {
@@ -217,7 +295,12 @@ public final class TrafficControl implements AutoCloseable {
   }
 
   private static int info(Slot slot) {
-    return slot.priority << 16 | ETH_P_ALL_BE;
+    return info(slot.priority, ETH_P_ALL);
+  }
+
+  private static int info(int priority, short protocol) {
+    boolean swap = ByteOrder.nativeOrder() != ByteOrder.BIG_ENDIAN;
+    return priority << 16 | Short.toUnsignedInt(swap ? Short.reverseBytes(protocol) : protocol);
   }
 
   /** Starts a message with its {@code struct tcmsg}. */

@@ -183,7 +183,12 @@ final class AgentAssembly {
             },
             this::dataPlaneFailed);
     DomainAccess domains = new DomainAccess(enforcer, worker::wake);
-    worker.onWake(domains::flush);
+    host.onLinkChange(worker::wake);
+    worker.onWake(
+        () -> {
+          host.limitNewLinks();
+          domains.flush();
+        });
     AgentEffects effects =
         new AgentEffects(
             transport,
@@ -320,6 +325,7 @@ final class AgentAssembly {
             name -> networks.removeNetwork(name, false),
             port -> worker.call(() -> host.shutPort(port)),
             limit -> worker.call(() -> host.limitRoute(limit)),
+            () -> worker.call(host::limitNewLinks),
             emit);
     runtimes.forEach(runtime -> opened(runtime).start(agent));
     Consumer<PodHook> podHook = hook -> runtimes.forEach(runtime -> runtime.podHook(hook));

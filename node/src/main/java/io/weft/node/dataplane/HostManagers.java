@@ -25,10 +25,15 @@ import io.weft.vxlan.manager.Manager;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Assembles the managers of a host's kernel state. Closing it leaves that state in place. */
 public final class HostManagers implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(HostManagers.class);
+
   private final Kernel kernel;
+  private final BandwidthManager bandwidth;
   private final PolicyEnforcer enforcer;
   private final LinuxForwardingState forwarding;
   private final TrafficSampler sampler;
@@ -54,10 +59,11 @@ public final class HostManagers implements AutoCloseable {
     sampler = new TrafficSampler(inputs);
     proxy = new Ipv6Proxy(kernel, Ipv6Proxy.MAX_FLOWS);
     containerProxy = new ContainerProxy(kernel);
+    bandwidth = new BandwidthManager(kernel);
     managers =
         chain.with(
             id -> inputs.accept(new HostInput.Vanished(id)),
-            List.of(new BandwidthManager(kernel)),
+            List.of(bandwidth),
             policy,
             new DriverManager(plane, enforcer::rulesInherited),
             List.of(
@@ -85,6 +91,20 @@ public final class HostManagers implements AutoCloseable {
     limit.apply(kernel);
   }
 
+  /** Sets the task that wakes the worker for {@link #limitNewLinks}; call it before a pass. */
+  public void onLinkChange(Runnable wake) {
+    bandwidth.onLinkChange(wake);
+  }
+
+  /** Extends bandwidth limits to containers' new interfaces. For the worker's thread. */
+  public void limitNewLinks() {
+    try {
+      bandwidth.followLinks();
+    } catch (RuntimeException e) {
+      LOG.debug("event=bandwidth-deferred", e); // the next pass retries, and reports a failure
+    }
+  }
+
   public PortWirer ports() {
     return ports;
   }
@@ -96,6 +116,7 @@ public final class HostManagers implements AutoCloseable {
   @Override
   public void close() {
     enforcer.stopRejecting();
+    bandwidth.close();
     proxy.close();
     containerProxy.close();
     sampler.close();

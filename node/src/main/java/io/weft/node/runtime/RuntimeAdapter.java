@@ -31,6 +31,7 @@ public interface RuntimeAdapter extends AutoCloseable {
       Function<String, CompletableFuture<NetworkView>> networkRemover,
       Consumer<LocalPort> portCloser,
       Consumer<RouteLimit> routeLimiter,
+      Runnable linkLimiter,
       Consumer<HostEvent> events) {}
 
   /** A new instance of every adapter on the class path. */

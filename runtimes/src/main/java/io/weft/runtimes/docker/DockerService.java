@@ -166,6 +166,7 @@ public final class DockerService implements AutoCloseable {
   void problems(Consumer<Problem> report) {
     containers.problems(report);
     hostsFiles.problem().ifPresent(report);
+    discovered.problem().ifPresent(report);
     if (events != null) {
       networks.problems(report);
     }

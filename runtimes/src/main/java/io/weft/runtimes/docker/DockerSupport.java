@@ -62,6 +62,11 @@ public final class DockerSupport implements RuntimeAdapter {
     }
 
     @Override
+    public void limitNewLinks() {
+      agent.linkLimiter().run();
+    }
+
+    @Override
     public void shutPort(LocalPort port) {
       agent.portCloser().accept(port);
     }

@@ -11,6 +11,8 @@ import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LifecycleView;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.request.Reply;
@@ -44,6 +46,9 @@ public interface ControlPlane {
   /** Lowers the MTU of a container's default route, and waits for it. */
   void limitRoute(RouteLimit limit);
 
+  /** Extends bandwidth limits to the interfaces that containers have now, and waits for it. */
+  void limitNewLinks();
+
   /** Emits an event. */
   void event(String type, String subject, String cause);
 
@@ -65,6 +70,16 @@ public interface ControlPlane {
   /** The members' underlay addresses. */
   default List<IpAddress> hostAddresses() {
     return read(ClusterQueries::members).stream().map(m -> IpAddress.of(m.address().ip())).toList();
+  }
+
+  /** The policies of an endpoint's network. */
+  default NetworkPolicies policiesOf(EndpointRecord record) {
+    return read(
+        core ->
+            core.registry()
+                .networkById(record.networkId())
+                .map(network -> core.policies().in(network.name()))
+                .orElse(NetworkPolicies.NONE));
   }
 
   /** The load-balanced services. */

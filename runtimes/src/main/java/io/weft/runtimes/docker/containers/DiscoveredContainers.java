@@ -1,6 +1,7 @@
 package io.weft.runtimes.docker.containers;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.labels.UnattachedContainers;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.Owner;
@@ -26,7 +27,8 @@ import java.util.stream.Collectors;
 
 /**
  * Tells discovery what an endpoint's own labels do not: its container's health, the containers that
- * share its namespace, and those without an endpoint.
+ * share its namespace, and those without an endpoint. {@link SharedNamespaces} uses the same
+ * listing.
  */
 public final class DiscoveredContainers {
   private static final long UNUSED_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -35,6 +37,7 @@ public final class DiscoveredContainers {
 
   private final ControlPlane control;
   private final Engine engine;
+  private final SharedNamespaces shared;
 
   /** The labels to add, by Docker's endpoint ID. */
   private volatile Map<String, Map<String, String>> added = Map.of();
@@ -53,6 +56,7 @@ public final class DiscoveredContainers {
   public DiscoveredContainers(ControlPlane control, Engine engine) {
     this.control = control;
     this.engine = engine;
+    shared = new SharedNamespaces(control);
   }
 
   /** Adds the discovery labels to a container's description. Thread-safe. */
@@ -78,7 +82,8 @@ public final class DiscoveredContainers {
     JsonNode event = Engine.JSON.readTree(line);
     Map<String, String> labels = new HashMap<>();
     event.at("/Actor/Attributes").forEachEntry((key, value) -> labels.put(key, value.asText()));
-    if (event.isEmpty()
+    if (shared.isAffectedBy(event)
+        || event.isEmpty()
         || DiscoveryLabels.TOOLS.stream().anyMatch(tool -> DiscoveryLabels.optsIn(tool, labels))) {
       due.set(true);
     }
@@ -93,10 +98,17 @@ public final class DiscoveredContainers {
       used = true;
     }
     if (!used && System.nanoTime() - listedNanos < UNUSED_INTERVAL_NANOS) {
+      shared.check();
       return true;
     }
     listedNanos = System.nanoTime();
     List<JsonNode> all = engine.all().valueStream().toList();
+    shared.listed(
+        all.stream()
+            .filter(c -> hasProcess(c) && carrier(c).isPresent())
+            .map(c -> guest(c, namespaceOwner(c, all)))
+            .toList());
+    shared.check();
     List<JsonNode> labelled =
         all.stream()
             .filter(c -> DiscoveryLabels.TOOLS.stream().anyMatch(tool -> optsIn(tool, c)))
@@ -104,6 +116,16 @@ public final class DiscoveredContainers {
     boolean settled = (!used && labelled.isEmpty()) || publish(labelled, all);
     used = !labelled.isEmpty();
     return settled;
+  }
+
+  /** The labels that a shared namespace makes ineffective. Thread-safe. */
+  public Optional<Problem> problem() {
+    return shared.problem();
+  }
+
+  private static SharedNamespaces.Guest guest(JsonNode container, JsonNode owner) {
+    return new SharedNamespaces.Guest(
+        name(container), Containers.labels(container), name(owner), owner);
   }
 
   private boolean publish(List<JsonNode> labelled, List<JsonNode> all) {
@@ -167,6 +189,12 @@ public final class DiscoveredContainers {
   }
 
   private static List<String> endpoints(JsonNode container, List<JsonNode> all) {
+    return namespaceOwner(container, all)
+        .at("/NetworkSettings/Networks")
+        .findValuesAsText("EndpointID");
+  }
+
+  private static JsonNode namespaceOwner(JsonNode container, List<JsonNode> all) {
     JsonNode owner = container;
     for (int depth = 0; depth < all.size() && carrier(owner).isPresent(); depth++) {
       String carrier = carrier(owner).orElseThrow();
@@ -176,7 +204,7 @@ public final class DiscoveredContainers {
               .findFirst()
               .orElse(Engine.JSON.missingNode());
     }
-    return owner.at("/NetworkSettings/Networks").findValuesAsText("EndpointID");
+    return owner;
   }
 
   /** The container whose network namespace this one uses. */

@@ -14,6 +14,7 @@ import io.weft.overlay.endpoint.MetadataBudget;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.endpoint.Stage;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.runtimes.docker.agent.ControlPlane;
@@ -25,8 +26,11 @@ import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -79,20 +83,48 @@ public final class Sandboxes implements AutoCloseable {
    * Handles a Join.
    *
    * @param container empty if the engine does not respond
+   * @param storedLimits the bandwidth labels to use until the engine responds
    * @param moved runs once Docker has moved the interface
    */
   public LocalEndpoint join(
-      Owner owner, String netns, Optional<StartingContainer> container, Runnable moved) {
+      Owner owner,
+      String netns,
+      Optional<StartingContainer> container,
+      Map<String, String> storedLimits,
+      Runnable moved) {
     dns.prepare();
     container.stream()
         .flatMap(found -> containers.linkLocalAddresses(found, owner.slot()).stream())
         .forEach(ip -> AttachmentOptions.requireAllowed(control, owner, ip));
-    LocalEndpoint joined = advance(owner, netns);
+    LocalEndpoint joined = advance(owner, netns, storedLimits);
     container.ifPresent(found -> names.joined(found, joined));
     watched.add(owner);
     serveDns(joined);
     Thread.ofPlatform().name("weft-docker-join").daemon().start(() -> watch(joined, moved));
     return joined;
+  }
+
+  /**
+   * Handles EndpointOperInfo, which from Docker 28.1 follows each connection to a network and
+   * precedes the container's process. Only a container with a bandwidth limit waits.
+   */
+  public void connected(Owner owner) {
+    boolean limited =
+        control.read(
+            core ->
+                core.lifecycle()
+                    .of(owner)
+                    .map(LocalEndpoint::record)
+                    .filter(
+                        record ->
+                            WeftLabels.bandwidth(
+                                    record.labels(),
+                                    core.registry().networkById(record.networkId()))
+                                .isLimited())
+                    .isPresent());
+    if (limited) {
+      control.limitNewLinks();
+    }
   }
 
   private void watch(LocalEndpoint endpoint, Runnable moved) {
@@ -172,12 +204,16 @@ public final class Sandboxes implements AutoCloseable {
    * @param netns the sandbox that it joins; empty for the one it has joined, if any
    */
   LocalEndpoint advance(Owner owner, String netns) {
+    return advance(owner, netns, Map.of());
+  }
+
+  private LocalEndpoint advance(Owner owner, String netns, Map<String, String> storedLimits) {
     try {
-      return ControlPlane.await(submit(owner, netns, true));
+      return ControlPlane.await(submit(owner, netns, storedLimits, true));
     } catch (ApiException _) {
       // In a burst of starts, earlier containers may still hold more than their share of the quota.
       try {
-        return ControlPlane.await(submit(owner, netns, false));
+        return ControlPlane.await(submit(owner, netns, storedLimits, false));
       } catch (ApiException refusal) {
         isolateIfMisclassified(owner);
         throw refusal;
@@ -196,7 +232,8 @@ public final class Sandboxes implements AutoCloseable {
       return;
     }
     Metadata published = Metadata.of(endpoint.record());
-    if (!policiesOf(endpoint.record())
+    if (!control
+        .policiesOf(endpoint.record())
         .treatsAlike(published.labels(), described.metadata().labels())) {
       leave(owner);
       ControlPlane.await(
@@ -207,21 +244,12 @@ public final class Sandboxes implements AutoCloseable {
     }
   }
 
-  private NetworkPolicies policiesOf(EndpointRecord record) {
-    return control.read(
-        core ->
-            core.registry()
-                .networkById(record.networkId())
-                .map(network -> core.policies().in(network.name()))
-                .orElse(NetworkPolicies.NONE));
-  }
-
   /**
    * Queues an endpoint's join. It reads and queues under the lock, so that a stale join cannot
    * follow a leave.
    */
   private synchronized CompletableFuture<LocalEndpoint> submit(
-      Owner owner, String joining, boolean optionalLabels) {
+      Owner owner, String joining, Map<String, String> storedLimits, boolean optionalLabels) {
 
     LocalEndpoint endpoint =
         control
@@ -237,12 +265,12 @@ public final class Sandboxes implements AutoCloseable {
       return CompletableFuture.completedFuture(endpoint);
     }
     EndpointRecord record = endpoint.record();
-    NetworkPolicies policies = policiesOf(record);
+    NetworkPolicies policies = control.policiesOf(record);
     MetadataBudget.Share share = control.endpoints(LifecycleView::labelBudget);
     Containers.Description described = containers.cached(owner);
     Metadata metadata =
         described == null
-            ? Metadata.of(record)
+            ? withLabels(Metadata.of(record), storedLimits)
             : MetadataBudget.fit(
                 record.id(),
                 described.metadata(),
@@ -264,6 +292,12 @@ public final class Sandboxes implements AutoCloseable {
       stage = Stage.JOINING;
     }
     return control.step(reply -> new EndpointRequest.Join(owner, metadata, netns, stage, reply));
+  }
+
+  private static Metadata withLabels(Metadata metadata, Map<String, String> added) {
+    SortedMap<String, String> labels = new TreeMap<>(metadata.labels());
+    labels.putAll(added);
+    return new Metadata(metadata.name(), labels, metadata.aliases(), metadata.ports());
   }
 
   public synchronized void leave(Owner owner) {

@@ -1,6 +1,10 @@
 package io.weft.runtimes.docker.containers;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.weft.overlay.endpoint.MetadataBudget;
+import io.weft.overlay.records.WeftLabels;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -29,6 +33,21 @@ public record StartingContainer(String id, JsonNode stored) {
                         .valueStream()
                         .filter(other -> !idOf(other).isEmpty() && !isWeftNetwork.test(idOf(other)))
                         .anyMatch(other -> priorityOf(other) < priorityOf(own)));
+  }
+
+  /**
+   * Its bandwidth labels. Only the engine's API can tell them from the image's, so they count as
+   * the image's, which can only lower a limit.
+   */
+  public Map<String, String> limits() {
+    Map<String, String> limits = new TreeMap<>();
+    for (String key : WeftLabels.BANDWIDTH) {
+      JsonNode rate = stored.at("/Config/Labels").path(key);
+      if (rate.isTextual()) {
+        limits.put(WeftLabels.fromImage(key), MetadataBudget.bounded(rate.asText()));
+      }
+    }
+    return limits;
   }
 
   private static String idOf(JsonNode settings) {

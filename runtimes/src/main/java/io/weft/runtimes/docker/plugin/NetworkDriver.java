@@ -225,9 +225,9 @@ public final class NetworkDriver {
     String netns = sandboxes.pathOf(request.required("SandboxKey").asText());
     String prefix = interfacePrefix(owner, netns);
     Optional<StartingContainer> container = containers.identify(owner);
+    Optional<StartingContainer> stored = container.or(() -> containers.startingIn(Path.of(netns)));
     boolean prefersGateway =
-        container
-            .or(() -> containers.startingIn(Path.of(netns)))
+        stored
             .filter(found -> found.prefersGateway(owner.slot(), bindings.all()::containsKey))
             .isPresent();
     List<IpAddress> nextHops =
@@ -236,7 +236,13 @@ public final class NetworkDriver {
             request,
             container.flatMap(found -> containers.outrankedNetwork(found, owner.slot())),
             prefersGateway);
-    LocalEndpoint joined = sandboxes.join(owner, netns, container, () -> hostsFiles.moved(owner));
+    LocalEndpoint joined =
+        sandboxes.join(
+            owner,
+            netns,
+            container,
+            stored.map(StartingContainer::limits).orElse(Map.of()),
+            () -> hostsFiles.moved(owner));
     ObjectNode response = Engine.JSON.createObjectNode();
     response.putObject("InterfaceName").put("SrcName", joined.ifName()).put("DstPrefix", prefix);
     nextHops.forEach(via -> response.put(via.isIpv6() ? "GatewayIPv6" : "Gateway", via.toString()));
@@ -261,6 +267,7 @@ public final class NetworkDriver {
   void endpointInfo(JsonNode request) {
     hostsFiles.correct(owner(request));
     hider.connected(owner(request));
+    sandboxes.connected(owner(request));
   }
 
   /** Handles the first call of an engine. */

@@ -175,6 +175,11 @@ public final class LocalControlPlane implements ControlPlane, EndpointHost {
   }
 
   @Override
+  public void limitNewLinks() {
+    throw new AssertionError("there is no kernel");
+  }
+
+  @Override
   public void shutPort(LocalPort port) {
     throw new UnsupportedOperationException("there is no kernel");
   }
