@@ -4,6 +4,7 @@ import static io.weft.lab.acceptance.DockerChecks.awaitOutput;
 import static io.weft.lab.acceptance.SharedHosts.in;
 import static io.weft.testing.Iperf.assertLimited;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.testing.Iperf;
@@ -55,6 +56,31 @@ final class BandwidthTest {
     assertLimited(8_000_000, host::sh, prefix, peer() + " -R", outside() + " -R");
   }
 
+  private static long sentBytes(Host host, String rate) {
+    return Long.parseLong(
+        host.sh("tc -s qdisc | grep -A1 'rate " + rate + "' | grep -oP 'Sent \\K\\d+'"));
+  }
+
+  @Test
+  void aContainersFirstPacketOnDockersBridgeIsLimited() {
+    Host host = hosts.host(1);
+    assumeTrue(host.dockerVersion() >= 28, "an older engine does not wait for the driver");
+    awaitOutput(host, "docker network inspect -f '{{.Name}}' shaped", "shaped");
+    try {
+      host.sh(
+          "docker run -d --name first --network shaped -p 80"
+              + LABELS
+              + "busybox sh -c 'ping -c1 -s20000 %s >/dev/null && echo done; sleep 600'"
+                  .formatted(OUTSIDE));
+      awaitOutput(host, "docker logs first", "done");
+      assertThat(sentBytes(host, "4Mbit")).isGreaterThan(20_000);
+      assertThat(sentBytes(host, "8Mbit")).isGreaterThan(20_000);
+    } finally {
+      host.sh("docker rm -f first");
+    }
+    awaitOutput(host, QDISCS, "0");
+  }
+
   @Test
   void aNamespaceStaysLimitedThroughAnAgentsRestart() throws Exception {
     Host host = hosts.host(3);
@@ -65,8 +91,7 @@ final class BandwidthTest {
     String queues =
         "tc qdisc | grep wfq; ip -o link | grep -o '.* wfq[^:]*'"; // with the devices' indexes
     String before = host.sh(queues);
-    String sent = "tc -s qdisc | grep -A1 'rate 8Mbit' | grep -oP 'Sent \\K\\d+'";
-    long sentBefore = Long.parseLong(host.sh(sent));
+    long sentBefore = sentBytes(host, "8Mbit");
     host.killAgent();
     try {
       assertLimited(4_000_000, host::sh, in("shaped"), peer());
@@ -77,7 +102,7 @@ final class BandwidthTest {
     host.sh("ip netns add later; weft attach shaped --netns later");
     assertThat(host.sh(queues)).isEqualTo(before);
     // A new qdisc would count from zero.
-    assertThat(Long.parseLong(host.sh(sent))).isGreaterThanOrEqualTo(sentBefore);
+    assertThat(sentBytes(host, "8Mbit")).isGreaterThanOrEqualTo(sentBefore);
     host.sh("weft detach slow; ip netns del shaped; ip netns del later");
     awaitOutput(host, QDISCS, "0");
   }
