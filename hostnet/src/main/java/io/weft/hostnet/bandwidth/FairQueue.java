@@ -58,9 +58,13 @@ final class FairQueue {
             && tc.classifiers(device, CHILD) == TrafficClass.CLASSIFIERS.size());
   }
 
-  /** Sets the rate, and then the child. Returns false if the kernel has only the FIFO. */
-  boolean put(int device, Budget budget) {
+  /** Sets the rate. A token bucket without a child gets its own FIFO. */
+  void limit(int device, Budget budget) {
     tc.putRoot(device, BUCKET, budget.bucket());
+  }
+
+  /** Sets the token bucket's child. Returns false if the kernel has only the FIFO. */
+  boolean share(int device, Budget budget) {
     Site site = child(device);
     Qdisc present = qdiscs.children().get(site);
     if (!has(site, CLASSES)) {

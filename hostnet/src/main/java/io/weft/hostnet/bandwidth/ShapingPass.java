@@ -47,15 +47,28 @@ final class ShapingPass {
     }
     LinkState queue = host.link(name).orElseThrow();
     boolean changed = !fairQueue.limits(queue.index(), budget) || !queue.up();
-    if (changed || !fairQueue.shares(queue.index(), budget)) {
-      boolean fair = fairQueue.put(queue.index(), budget);
-      changed |= fair;
-      fifoOnly |= !fair;
+    boolean unshared = changed || !fairQueue.shares(queue.index(), budget);
+    if (unshared) {
+      fairQueue.limit(queue.index(), budget);
     }
     if (changed) {
       host.changeAll(
           List.of(new KernelChange.NoIpv6Autoconf(name), new KernelChange.SetUp(name, true)));
     }
+    try {
+      if (unshared) {
+        boolean fair = fairQueue.share(queue.index(), budget);
+        changed |= fair;
+        fifoOnly |= !fair;
+      }
+    } finally {
+      changed |= redirect(budget, queue); // the limit holds even if the child was refused
+    }
+    return changed;
+  }
+
+  private boolean redirect(Budget budget, LinkState queue) {
+    boolean changed = false;
     for (Slot slot : budget.slots()) {
       ensureHooks(slot);
       Redirect actual = tc.redirect(slot).orElse(new Redirect(0, 0));
