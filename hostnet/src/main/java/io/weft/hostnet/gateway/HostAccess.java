@@ -3,10 +3,11 @@ package io.weft.hostnet.gateway;
 import io.weft.collect.PersistentMap;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
+import io.weft.linux.nftables.HeldTable;
 import io.weft.linux.nftables.SetContents;
 import io.weft.linux.nftables.SetElement;
 import io.weft.linux.nftables.Table;
-import io.weft.linux.nftables.TableReconciler;
+import io.weft.linux.nftables.TableHolder;
 import io.weft.vxlan.attach.WiringException;
 import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DesiredNetwork;
@@ -47,7 +48,7 @@ public final class HostAccess implements Manager {
   private final int vxlanPort;
   private final ForwardingState state;
   private final Forwarding forwarding;
-  private final TableReconciler table;
+  private final HeldTable table;
   private final SetContents clients = new SetContents();
   private PersistentMap<String, RoutedEndpoint> endpoints = PersistentMap.empty();
   private PersistentMap<String, LinkState> swept = PersistentMap.empty();
@@ -62,12 +63,17 @@ public final class HostAccess implements Manager {
   /** Whether reconciliation can be skipped, because nothing is in use or needs cleanup. */
   private boolean idle;
 
+  /** Manages rules that a firewall flush removes. */
   public HostAccess(Kernel host, int vxlanPort, ForwardingState state) {
+    this(host, vxlanPort, state, TableHolder.NONE);
+  }
+
+  public HostAccess(Kernel host, int vxlanPort, ForwardingState state, TableHolder holder) {
     this.host = host;
     this.vxlanPort = vxlanPort;
     this.state = state;
     forwarding = new Forwarding(host, state);
-    table = new TableReconciler(host.nftables(), Table.inet(TABLE));
+    table = new HeldTable(host.nftables(), Table.inet(TABLE)).heldBy(holder);
   }
 
   @Override
@@ -88,6 +94,35 @@ public final class HostAccess implements Manager {
             && gateways.equals(before)
             && !forwarding.superseded();
     return current ? ApplyReport.UNCHANGED : reconcile();
+  }
+
+  /**
+   * A manager to run before the previous agent's owned tables go. If the firewall was flushed while
+   * no agent ran, it writes the plain copy for the devices that exist, and changes nothing else.
+   */
+  public Manager restorer() {
+    return new Manager() {
+      @Override
+      public String name() {
+        return "access-restore";
+      }
+
+      @Override
+      public boolean critical() {
+        return false;
+      }
+
+      @Override
+      public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
+        if (table.onlyInherited()) {
+          trackClients(desired.published());
+          HostLinks links = known.update(host.snapshot().links(), host.addresses());
+          AccessRules rules = rules(links, state.load().orElse(List.of()), gatewaysOf(desired));
+          table.apply(rules, rules::fill, clients);
+        }
+        return ApplyReport.UNCHANGED;
+      }
+    };
   }
 
   /** Returns whether the endpoints with their own outbound access may have changed. */

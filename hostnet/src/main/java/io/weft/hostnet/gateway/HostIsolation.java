@@ -3,6 +3,7 @@ package io.weft.hostnet.gateway;
 import io.weft.linux.ffi.LibcException;
 import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.nftables.Field;
+import io.weft.linux.nftables.HeldTable;
 import io.weft.linux.nftables.LinuxNftables;
 import io.weft.linux.nftables.NamedSet;
 import io.weft.linux.nftables.Nftables;
@@ -10,7 +11,7 @@ import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.Table;
 import io.weft.linux.nftables.TableChange;
 import io.weft.linux.nftables.TableCounters;
-import io.weft.linux.nftables.TableReconciler;
+import io.weft.linux.nftables.TableHolder;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
@@ -55,17 +56,17 @@ public final class HostIsolation implements Manager {
 
   private static final List<String> PORTS = List.of(DeviceNames.PORT, DeviceNames.VXLAN);
 
-  private final TableReconciler bridge;
-  private final TableReconciler inet;
+  private final HeldTable bridge;
+  private final HeldTable inet;
   private final int floodLimit;
   private boolean installed;
   private int failures;
   private @Nullable RuntimeException unsupported;
 
   /** Allows each endpoint this many flooded frames per second; 0 for any number. */
-  public HostIsolation(Nftables nftables, int floodLimit) {
-    bridge = new TableReconciler(nftables, Table.bridge(TABLE));
-    inet = new TableReconciler(nftables, Table.inet(TABLE));
+  public HostIsolation(Nftables nftables, int floodLimit, TableHolder holder) {
+    bridge = new HeldTable(nftables, Table.bridge(TABLE)).heldBy(holder);
+    inet = new HeldTable(nftables, Table.inet(TABLE)).heldBy(holder);
     this.floodLimit = floodLimit;
   }
 
@@ -92,6 +93,10 @@ public final class HostIsolation implements Manager {
     if (!installed && unsupported != null && depth != ReconcileDepth.RESYNC) {
       throw unsupported; // a kernel that lacks a module runs modprobe at each attempt
     }
+    // Sysctls keep the other bridges closed after a flush, but not one that has a gateway.
+    boolean gateways = desired.networks().stream().anyMatch(n -> n.routing().gateway() != null);
+    bridge.hold(gateways);
+    inet.hold(gateways);
     try {
       boolean repaired =
           reconcile(
@@ -129,7 +134,8 @@ public final class HostIsolation implements Manager {
                   .has(Field.MARK, KernelIds.MARK_ADMITTED, KernelIds.MARK_ADMITTED)
                   .accept();
               dropFromPorts(table, INPUT, TableChange.INPUT);
-              if (floodLimit > 0) {
+              // A second limit would see only what the first has passed.
+              if (floodLimit > 0 && table.table().name().equals(TABLE)) {
                 limitFlooding(table, learningDevices);
               }
             });

@@ -2,12 +2,13 @@ package io.weft.hostnet.managers;
 
 import io.weft.linux.ffi.LibcException;
 import io.weft.linux.netlink.NetlinkException;
+import io.weft.linux.nftables.HeldTable;
 import io.weft.linux.nftables.LinuxNftables;
 import io.weft.linux.nftables.Nftables;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.Table;
 import io.weft.linux.nftables.TableChange;
-import io.weft.linux.nftables.TableReconciler;
+import io.weft.linux.nftables.TableHolder;
 import io.weft.vxlan.desired.AddressExpiry;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
@@ -18,6 +19,7 @@ import io.weft.vxlan.manager.Manager;
 import io.weft.vxlan.manager.ReconcileDepth;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,12 +31,12 @@ public final class AddressFence implements Manager {
   private static final String LABEL = "until ";
 
   private final Nftables nftables;
-  private final TableReconciler table;
+  private final HeldTable table;
   private @Nullable AddressExpiry current;
 
-  public AddressFence(Nftables nftables) {
+  public AddressFence(Nftables nftables, TableHolder holder) {
     this.nftables = nftables;
-    table = new TableReconciler(nftables, TABLE);
+    table = new HeldTable(nftables, TABLE).heldBy(holder);
   }
 
   @Override
@@ -89,7 +91,8 @@ public final class AddressFence implements Manager {
 
   /** The deadline that the kernel enforces. */
   public static Optional<AddressExpiry> installed(Nftables nftables) {
-    return nftables.list(TABLE).stream()
+    return Stream.of(TABLE, TableHolder.copyOf(TABLE))
+        .flatMap(copy -> nftables.list(copy).stream())
         .flatMap(listing -> listing.comments().stream())
         .filter(comment -> comment.matches(LABEL + "\\d{1,18}"))
         .map(comment -> new AddressExpiry(Long.parseLong(comment.substring(LABEL.length()))))

@@ -7,6 +7,7 @@ import io.weft.hostnet.gateway.HostAccess;
 import io.weft.hostnet.gateway.HostInterfaces;
 import io.weft.hostnet.gateway.HostIsolation;
 import io.weft.hostnet.gateway.PublishedPorts;
+import io.weft.linux.nftables.TableHolder;
 import io.weft.vxlan.attach.EndpointMtus;
 import io.weft.vxlan.attach.EndpointRoutes;
 import io.weft.vxlan.attach.NeighbourLimits;
@@ -23,13 +24,20 @@ import java.util.function.Consumer;
 public final class ManagerChain {
   private final Kernel kernel;
   private final int floodLimit;
+  private final TableHolder holder;
   private final HostAccess access;
   private final PublishedPorts published;
 
-  public ManagerChain(Kernel kernel, int vxlanPort, int floodLimit, ForwardingState forwarding) {
+  public ManagerChain(
+      Kernel kernel,
+      int vxlanPort,
+      int floodLimit,
+      ForwardingState forwarding,
+      TableHolder holder) {
+    this.holder = holder;
     this.kernel = kernel;
     this.floodLimit = floodLimit;
-    access = new HostAccess(kernel, vxlanPort, forwarding);
+    access = new HostAccess(kernel, vxlanPort, forwarding, holder);
     published = new PublishedPorts(kernel);
   }
 
@@ -50,8 +58,10 @@ public final class ManagerChain {
       List<Manager> services) {
     List<Manager> all = new ArrayList<>();
     all.add(new PortMonitor(kernel, onVanished));
-    all.add(new AddressFence(kernel.nftables()));
-    all.add(new HostIsolation(kernel.nftables(), floodLimit));
+    all.add(new AddressFence(kernel.nftables(), holder));
+    all.add(new HostIsolation(kernel.nftables(), floodLimit, holder));
+    // Policy resumes the holder, so every table that it holds has its plain copy by then.
+    all.add(access.restorer());
     // A limit is in force before its port joins the bridge, whatever policy admits.
     all.addAll(shaping);
     // A reused address loses its permissions before any entry leads to it.

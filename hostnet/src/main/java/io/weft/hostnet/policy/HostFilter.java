@@ -85,6 +85,10 @@ public final class HostFilter {
     return grants;
   }
 
+  PolicyTables tables() {
+    return tables;
+  }
+
   void verifyClaimsWith(Runnable verifier) {
     claimVerifier = verifier;
   }

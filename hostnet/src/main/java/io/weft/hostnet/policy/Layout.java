@@ -91,6 +91,11 @@ record Layout(
     return anyEgress || networks.stream().anyMatch(Network::restricted);
   }
 
+  /** Whether the bridge table must survive a flush. It also admits frames to the gateways. */
+  boolean held() {
+    return restricted() || networks.stream().anyMatch(Network::routed);
+  }
+
   /** Whether a policy rejects what it denies, and the kernel lets it. */
   boolean rejects() {
     return kernel.flowLog() && policies().anyMatch(FilterPolicy::reject);

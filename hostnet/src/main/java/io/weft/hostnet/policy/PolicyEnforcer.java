@@ -4,6 +4,7 @@ import io.weft.hostnet.filter.FilterResolver;
 import io.weft.hostnet.filter.HostProbes;
 import io.weft.hostnet.filter.PortFilters;
 import io.weft.linux.nftables.SetContents;
+import io.weft.linux.nftables.TableHolder;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
@@ -90,6 +91,9 @@ public final class PolicyEnforcer {
     if (!report.damage().isEmpty()) {
       repairListener.run();
     }
+    if (onHost != null && !onHost.tables().ownedIsInherited()) {
+      holder().resume();
+    }
     if (onHost == null || !active) {
       grants.update(planned.policy(), _ -> List.of());
     }
@@ -175,11 +179,9 @@ public final class PolicyEnforcer {
                     .anyMatch(n -> host.link(DeviceNames.SERVICES + n.vni()).isPresent()));
   }
 
-  /**
-   * Stops the process that a stopped agent left. The rules stay, but a flush can now remove them.
-   */
-  public static void stopHelper() {
-    TableHolder.stopAll();
+  /** The holder of this host's owned tables, which other managers share. */
+  public TableHolder holder() {
+    return onHost == null ? TableHolder.NONE : onHost.tables().holder();
   }
 
   /**

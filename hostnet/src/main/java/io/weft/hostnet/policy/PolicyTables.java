@@ -5,6 +5,7 @@ import io.weft.linux.nftables.Nftables;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.SetContents;
 import io.weft.linux.nftables.Table;
+import io.weft.linux.nftables.TableHolder;
 import io.weft.linux.nftables.TableReconciler;
 import java.util.Arrays;
 import java.util.List;
@@ -38,7 +39,7 @@ final class PolicyTables {
   }
 
   private final Nftables nftables;
-  private final @Nullable TableHolder holder;
+  private final TableHolder holder;
   private final List<Copy> plain;
   private final List<Copy> owned;
   private @Nullable Layout layout;
@@ -50,8 +51,19 @@ final class PolicyTables {
     owned = kernel.ownedTables() ? copies(OWNED) : List.of();
     holder =
         kernel.ownedTables() && nftables instanceof LinuxNftables linux
-            ? new TableHolder(linux.fd())
-            : null;
+            ? new TableHolder(linux)
+            : TableHolder.NONE;
+  }
+
+  TableHolder holder() {
+    return holder;
+  }
+
+  /** Whether the previous agent's owned copy is in force, and may be the only one. */
+  boolean ownedIsInherited() {
+    return !adopted
+        && holder != TableHolder.NONE
+        && nftables.list(Table.bridge(OWNED)).filter(t -> !t.chains().isEmpty()).isPresent();
   }
 
   /**
@@ -79,16 +91,14 @@ final class PolicyTables {
       render(desired, true);
       layout = desired;
     }
-    if (!adopted && holder != null && nftables.list(Table.bridge(OWNED)).isPresent()) {
+    if (ownedIsInherited()) {
       owned.replaceAll(Copy::restarted);
       apply(plain, contents);
-      TableHolder.stopAll();
     }
+    holder.stopPrevious();
     repaired |= commit(contents);
     adopted = true;
-    if (holder != null) {
-      holder.keep(desired.restricted());
-    }
+    holder.keep(this, desired.held());
     return repaired;
   }
 

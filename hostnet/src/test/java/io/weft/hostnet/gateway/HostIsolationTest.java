@@ -3,6 +3,7 @@ package io.weft.hostnet.gateway;
 import static io.weft.vxlan.kernel.Namespaces.sh;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.nftables.TableHolder;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.driver.DriverChoice;
@@ -135,7 +136,7 @@ class HostIsolationTest {
 
   private static void isolate(TwoHosts.Host host, List<String> learning) {
     try (Kernel kernel = LinuxKernel.open(host.namespace)) {
-      HostIsolation isolation = new HostIsolation(kernel.nftables(), LIMIT);
+      HostIsolation isolation = new HostIsolation(kernel.nftables(), LIMIT, TableHolder.NONE);
       isolation.reconcile(learning);
       kernel.resync();
       assertThat(isolation.reconcile(learning)).isFalse();

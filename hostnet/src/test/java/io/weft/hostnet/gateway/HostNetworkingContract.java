@@ -11,6 +11,7 @@ import io.weft.linux.ip.MacAddress;
 import io.weft.linux.nftables.SetElement;
 import io.weft.linux.nftables.Table;
 import io.weft.linux.nftables.TableEditor;
+import io.weft.linux.nftables.TableHolder;
 import io.weft.linux.nftables.TableReconciler;
 import io.weft.vxlan.attach.EndpointInterface;
 import io.weft.vxlan.attach.EndpointMtus;
@@ -88,12 +89,13 @@ abstract class HostNetworkingContract {
   private PersistentMap<String, RoutedEndpoint> published = PersistentMap.empty();
   private PersistentMap<InetAddress, FilterNetwork.Identity> owners =
       FilterNetwork.empty(7).addresses();
+  TableHolder holder = TableHolder.NONE;
   HostAccess access;
   List<String> repairs;
 
   void restart() {
     publisher = new PublishedPorts(host);
-    access = new HostAccess(host, 7943, forwarding);
+    access = new HostAccess(host, 7943, forwarding, holder);
     managers =
         new Managers(
             List.of(
@@ -109,7 +111,7 @@ abstract class HostNetworkingContract {
     assertThat(attempt(depth)).isEmpty();
   }
 
-  Map<String, ApplyFailure> attempt(ReconcileDepth depth) {
+  DesiredState desired() {
     var local =
         PersistentMap.index(
             ports.values().stream().map(FilterNetwork.Port::port).toList(), LocalPort::deviceName);
@@ -124,11 +126,15 @@ abstract class HostNetworkingContract {
             false,
             routing);
     var filter = new FilterNetwork(7, true, List.of(), ports, owners, List.of(), preserved);
-    DesiredState desired =
-        new DesiredState(InetAddress.ofLiteral("10.99.0.1"), List.of(network), List.of(), settled)
-            .withPolicy(new DesiredPolicy(1, List.of(filter), false, false))
-            .withServices(services)
-            .withPublished(published);
+    return new DesiredState(
+            InetAddress.ofLiteral("10.99.0.1"), List.of(network), List.of(), settled)
+        .withPolicy(new DesiredPolicy(1, List.of(filter), false, false))
+        .withServices(services)
+        .withPublished(published);
+  }
+
+  Map<String, ApplyFailure> attempt(ReconcileDepth depth) {
+    DesiredState desired = desired();
     assertThat(
             new Reconciler(7943, true).reconcile(host, VxlanFactory.IN_PLACE, desired).failures())
         .isEmpty();

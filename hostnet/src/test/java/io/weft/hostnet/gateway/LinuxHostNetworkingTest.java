@@ -8,6 +8,8 @@ import io.weft.linux.netlink.Netlink;
 import io.weft.linux.netlink.NetlinkMessage;
 import io.weft.linux.netlink.NetlinkSubscription;
 import io.weft.linux.netns.NetworkNamespace;
+import io.weft.linux.nftables.LinuxNftables;
+import io.weft.linux.nftables.TableHolder;
 import io.weft.vxlan.desired.NatFamilies;
 import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.LinuxKernel;
@@ -284,6 +286,45 @@ ip rule add to 198.51.100.9 ipproto 17 dport 7943 lookup 7943 priority 7943
       } catch (SocketTimeoutException _) {
         return "none";
       }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"docker", "attach"})
+    void natAndIsolationSurviveAFlushWithoutAnAgent(String runtime) throws Exception {
+      try {
+        startAgent();
+        outer.run(holder::resume);
+        route(runtime);
+        host.close();
+        sh(outer, "nft flush ruleset; iptables -F; echo 1 >/proc/sys/net/ipv4/ip_forward");
+        assertThat(seenBySite()).isEqualTo(UPLINK);
+        if (runtime.equals("docker")) {
+          assertThat(seen(site, null, inner, ENDPOINT.getFirst())).isEqualTo("none");
+        }
+
+        startAgent();
+        outer.run(() -> access.restorer().apply(desired(), ReconcileDepth.DRIFT));
+        outer.run(holder::stopPrevious);
+        assertThat(sh(outer, "nft list tables")).doesNotContain("-owned");
+        assertThat(seenBySite()).as("between the two owned copies").isEqualTo(UPLINK);
+        outer.run(holder::resume);
+        sh(outer, "nft flush ruleset");
+        assertThat(seenBySite()).isEqualTo(UPLINK);
+
+        routing = PLAIN;
+        sh(outer, "ip link del wfg%s || true".formatted(id));
+        pass();
+        assertThat(sh(outer, "nft list tables")).doesNotContain("weft");
+      } finally {
+        outer.run(TableHolder::stopAll);
+      }
+    }
+
+    private void startAgent() {
+      host.close();
+      host = outer.call(CachedKernel::open);
+      holder = new TableHolder((LinuxNftables) host.nftables());
+      restart();
     }
 
     @ParameterizedTest

@@ -2,6 +2,7 @@ package io.weft.hostnet.managers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.nftables.TableHolder;
 import io.weft.vxlan.desired.AddressExpiry;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.driver.DriverChoice;
@@ -37,7 +38,9 @@ class AddressFenceTest {
     try (Kernel kernel = LinuxKernel.open(hosts.one.namespace)) {
       ApplyReport report =
           hosts.one.namespace.call(
-              () -> new AddressFence(kernel.nftables()).apply(desired, ReconcileDepth.DRIFT));
+              () ->
+                  new AddressFence(kernel.nftables(), TableHolder.NONE)
+                      .apply(desired, ReconcileDepth.DRIFT));
       assertThat(report.failures()).isEmpty();
     }
     assertThat(hosts.echo(false, new byte[8], passes ? 50 : 1)).as("%s", expiry).isEqualTo(passes);

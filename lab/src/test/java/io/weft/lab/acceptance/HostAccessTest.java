@@ -170,10 +170,12 @@ final class HostAccessTest {
   @Order(4)
   void survivesRestartAndFlushWithoutBecomingARouter() throws Exception {
     Place app = Place.in(two, "app");
+    hosts.router().sh("ip route flush via 192.0.2.2; ip -6 route flush via 2001:db8::2");
     two.killAgent();
+    two.sh("nft flush ruleset");
     app.awaitPing(ROUTER);
     two.startAgent();
-    hosts.router().sh("ip route flush via 192.0.2.2; ip -6 route flush via 2001:db8::2");
+    until("the plain copy is back", () -> two.sh("nft list tables").contains("weft-access\n"));
     two.sh("nft flush ruleset");
     app.awaitPing(ROUTER);
     app.awaitPing(ROUTER6);

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.LabNetwork;
 import io.weft.linux.netns.NetworkNamespace;
+import io.weft.linux.nftables.Table;
 import io.weft.linux.nftables.TableCounters;
+import io.weft.linux.nftables.TableHolder;
 import io.weft.node.api.view.AttachRequest;
 import io.weft.node.dns.socket.Resolver;
 import io.weft.testing.PingFlood;
@@ -151,6 +153,27 @@ final class KernelAgentCases extends KernelAgents {
 
   @Test
   @Order(6)
+  void noPlaintextLeavesAfterBothGuardsAreFlushedWithoutAnAgent_INV_SEC_1() throws Exception {
+    Table held = TableHolder.copyOf(Table.inet("weft-guard"));
+    lab.lab().kill(1);
+    try (NetworkNamespace host = lab.hostNamespace(1);
+        NetworkNamespace wire = lab.wire();
+        WireTap onWire = new WireTap(wire)) {
+      lab.sh(1, "nft flush ruleset");
+      AcceptanceLab.until("the tunnel still works", () -> lab.pings(first, second));
+      lab.sh(1, "ip xfrm policy flush");
+      assertThat(lab.pings(first, second)).isFalse();
+      assertThat(host.call(() -> TableCounters.read(held)).get("clear_out")).isPositive();
+      lab.lab().start(1);
+      lab.untilAllPing(List.of(first, second));
+      assertThat(host.call(held::hasRules)).isTrue();
+      assertThat(onWire.frames())
+          .allSatisfy(frame -> assertThat(WireTest.isNamedByTheContract(frame.bytes())).isTrue());
+    }
+  }
+
+  @Test
+  @Order(7)
   void aHostWithTheUserDriverAndOneWithTheKernelsUnderstandEachOtherThroughRotations()
       throws Exception {
     Path asker = lab.lab().newEndpointNamespace();

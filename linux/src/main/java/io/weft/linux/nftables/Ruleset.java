@@ -93,6 +93,15 @@ public final class Ruleset extends RuleSink {
     chains.putIfAbsent(name, new Chain(new Hook(TableChange.OUTPUT, priority, "route")));
   }
 
+  /** Moves each base chain just behind the chains that have its priority. */
+  void postponeHooks() {
+    chains.replaceAll(
+        (_, chain) ->
+            chain.hook() instanceof Hook(int number, int priority, String type)
+                ? new Chain(new Hook(number, priority + 1, type), chain.rules())
+                : chain);
+  }
+
   /** Adds a finished part, whose rules need not be encoded again. */
   public void include(Ruleset part) {
     if (part.nextAnonymousSet != FIRST_ANONYMOUS_SET) {

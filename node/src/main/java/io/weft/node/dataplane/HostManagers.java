@@ -54,7 +54,12 @@ public final class HostManagers implements AutoCloseable {
     forwarding = new LinuxForwardingState(Path.of(settings.socket() + ".forwarding"));
     ManagerChain chain =
         new ManagerChain(
-            kernel, settings.vxlan().port(), settings.vxlan().floodLimit(), forwarding);
+            kernel,
+            settings.vxlan().port(),
+            settings.vxlan().floodLimit(),
+            forwarding,
+            enforcer.holder());
+    plane.holdGuardsWith(enforcer.holder());
     ports = new VethWirer(new PortWiring(kernel), policy, chain.access(), chain.published());
     sampler = new TrafficSampler(inputs);
     proxy = new Ipv6Proxy(kernel, Ipv6Proxy.MAX_FLOWS);

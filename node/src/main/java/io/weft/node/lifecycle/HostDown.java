@@ -11,6 +11,7 @@ import io.weft.hostnet.policy.PolicyEnforcer;
 import io.weft.hostnet.service.ServiceManager;
 import io.weft.linux.ffi.MissingCapabilityException;
 import io.weft.linux.netns.NamespaceClaim;
+import io.weft.linux.nftables.TableHolder;
 import io.weft.node.agent.AgentLauncher;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -138,7 +139,7 @@ public final class HostDown {
         // The gateways went with their bridges.
         new HostAccess(kernel, settings.vxlan().port(), state).apply(nothing, ReconcileDepth.DRIFT);
       }
-      PolicyEnforcer.stopHelper();
+      TableHolder.stopAll();
       // Attached endpoints may have a gateway, where their egress policy must still hold.
       if (endpoints.isEmpty()) {
         new PolicyEnforcer(kernel, KernelSupport::probe).apply(nothing, ReconcileDepth.DRIFT);

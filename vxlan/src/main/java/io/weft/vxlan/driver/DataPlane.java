@@ -1,5 +1,6 @@
 package io.weft.vxlan.driver;
 
+import io.weft.linux.nftables.TableHolder;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.relay.SidebandMessage;
@@ -63,6 +64,9 @@ public interface DataPlane extends AutoCloseable {
   default ApplyReport applyEndpoints(DesiredState desired) {
     return apply(desired);
   }
+
+  /** Lets the driver's nftables guard survive a flush. Apply plans on the holder's thread. */
+  default void holdGuardsWith(TableHolder holder) {}
 
   /** Postpones the first TAP ports, which an older release's policy rules do not match. */
   default void deferTapPorts(boolean defer) {}

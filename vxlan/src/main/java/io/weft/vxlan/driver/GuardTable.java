@@ -3,6 +3,7 @@ package io.weft.vxlan.driver;
 import io.weft.linux.ffi.LibcException;
 import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.netns.NetworkNamespace;
+import io.weft.linux.nftables.HeldTable;
 import io.weft.linux.nftables.LinuxNftables;
 import io.weft.linux.nftables.Nftables;
 import io.weft.linux.nftables.RuleWriter;
@@ -10,7 +11,7 @@ import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.Table;
 import io.weft.linux.nftables.TableChange;
 import io.weft.linux.nftables.TableCounters;
-import io.weft.linux.nftables.TableReconciler;
+import io.weft.linux.nftables.TableHolder;
 import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.kernel.VxlanSettings;
 import io.weft.vxlan.manager.ApplyFailure;
@@ -62,16 +63,29 @@ final class GuardTable {
   private final NetworkNamespace host;
   private final int vxlanPort;
   private final int espPort;
-  private final TableReconciler table;
+  private final HeldTable table;
   private List<ApplyFailure> failures = List.of();
   private boolean everSet;
   private long failedNanos;
 
   GuardTable(NetworkNamespace host, Nftables nftables, int vxlanPort, int espPort) {
-    table = new TableReconciler(nftables, Table.inet(NAME));
+    table = new HeldTable(nftables, Table.inet(NAME));
     this.espPort = espPort;
     this.host = host;
     this.vxlanPort = vxlanPort;
+  }
+
+  void holdWith(TableHolder holder) {
+    table.heldBy(holder);
+  }
+
+  /** Removes both copies. Call it after the last VXLAN device is gone. */
+  void release() {
+    try {
+      table.remove();
+    } catch (LibcException | NetlinkException e) {
+      LOG.debug("event=table-not-removed table={} cause=\"{}\"", NAME, e.getMessage());
+    }
   }
 
   /** Installs the table, and reports a repair. See {@link #failures} afterwards. */
@@ -160,8 +174,10 @@ final class GuardTable {
     SortedMap<String, Long> drops = new TreeMap<>();
     COUNTERS.forEach(cause -> drops.put(cause, 0L));
     try {
-      host.call(() -> TableCounters.read(NAME))
-          .forEach((cause, count) -> drops.replace(cause, count));
+      for (Table copy : List.of(Table.inet(NAME), TableHolder.copyOf(Table.inet(NAME)))) {
+        host.call(() -> TableCounters.read(copy))
+            .forEach((cause, count) -> drops.computeIfPresent(cause, (_, sum) -> sum + count));
+      }
     } catch (LibcException | NetlinkException e) {
       LOG.debug("Cannot read nf_tables counters: {}", e.getMessage());
     }

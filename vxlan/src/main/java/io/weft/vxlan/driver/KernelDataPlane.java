@@ -6,6 +6,7 @@ import io.weft.linux.netlink.Netlink;
 import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.netlink.NetlinkWatch;
 import io.weft.linux.netns.NetworkNamespace;
+import io.weft.linux.nftables.TableHolder;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.DeviceNames;
@@ -159,6 +160,11 @@ final class KernelDataPlane implements DataPlane {
   }
 
   @Override
+  public synchronized void holdGuardsWith(TableHolder holder) {
+    table.holdWith(holder);
+  }
+
+  @Override
   public DriverKind kind() {
     return DriverKind.KERNEL;
   }
@@ -265,7 +271,7 @@ final class KernelDataPlane implements DataPlane {
     ApplyReport gone = networks.apply(nothing).and(probes.apply(nothing.tunnels()));
     if (gone.complete()) {
       associations.removeAll();
-      namespace.run(GuardTable::remove);
+      table.release();
     }
     return gone.and(applyScopes(nothing.withSettled(Settled.ALL)));
   }

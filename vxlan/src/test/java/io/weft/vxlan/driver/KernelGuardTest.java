@@ -6,6 +6,8 @@ import static io.weft.vxlan.kernel.Namespaces.sh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weft.linux.nftables.LinuxNftables;
+import io.weft.linux.nftables.TableHolder;
 import io.weft.testing.PingFlood;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.Encapsulation;
@@ -66,6 +68,42 @@ class KernelGuardTest {
         assertThat(UserDriverTest.forgedArrives(hosts)).isTrue();
       }
     }
+  }
+
+  @Test
+  void theHeldGuardSurvivesBothFlushesWithoutAnAgent_INV_SEC_1() throws Exception {
+    try (TwoHosts hosts = new TwoHosts(false);
+        RawLink wire = RawLink.open(hosts.one.namespace, TwoHosts.CABLE)) {
+      TwoHosts.Host host = start(hosts);
+      try {
+        hold(host).close();
+        host.plane().close();
+        sh(host.namespace, "ip xfrm policy flush; nft flush ruleset");
+        try (PingFlood pings = Floods.paced(host, hosts.one)) {
+          pings.awaitRequests();
+          assertThat(KernelHosts.inClear(wire)).isEmpty();
+          assertThat(UserDriverTest.forgedArrives(hosts)).isFalse();
+          wire.drain(); // of the forged frames
+          open(host, 7942);
+          try (var _ = hold(host)) {
+            assertThat(KernelHosts.inClear(wire)).isEmpty();
+            assertThat(sh(host.namespace, "nft list tables")).contains("weft-guard-owned");
+            host.namespace.run(() -> apply(host, DesiredState.empty(host.vtep())));
+            assertThat(sh(host.namespace, "nft list tables")).isEmpty();
+          }
+        }
+      } finally {
+        host.namespace.run(TableHolder::stopAll);
+      }
+    }
+  }
+
+  private static LinuxNftables hold(TwoHosts.Host host) {
+    LinuxNftables socket = new LinuxNftables(host.namespace::run);
+    TableHolder holder = new TableHolder(socket);
+    host.plane().holdGuardsWith(holder);
+    host.namespace.run(holder::resume);
+    return socket;
   }
 
   @Test

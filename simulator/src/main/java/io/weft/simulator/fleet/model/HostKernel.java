@@ -9,6 +9,7 @@ import io.weft.hostnet.service.ServiceManager;
 import io.weft.linux.ip.AddressOrder;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
+import io.weft.linux.nftables.TableHolder;
 import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.endpoint.WireOrder;
 import io.weft.vxlan.desired.DesiredGateway;
@@ -142,7 +143,7 @@ public final class HostKernel {
     features.agentStarted();
     networks = incremental();
     managers =
-        new ManagerChain(kernel, VXLAN_PORT, 0, uplinks)
+        new ManagerChain(kernel, VXLAN_PORT, 0, uplinks, TableHolder.NONE)
             .with(
                 _ -> {},
                 List.of(),
