@@ -137,6 +137,44 @@ class DomainEgressTest {
     }
   }
 
+  @Test
+  void aDenyAllPolicyCanCloseDnsToOutsideNames() throws Exception {
+    try (DockerHosts hosts = DockerHosts.create("restrict-dns", 1)) {
+      Host host = hosts.host(1);
+      new Internet(hosts, "host-record=www.example.com,198.51.100.1").connect(host);
+      hosts.startCluster();
+      host.startDocker();
+      host.sh("weft network create jobs --subnet 10.70.0.0/16");
+      AcceptanceLab.until(
+          "Docker has the network", () -> host.succeeds("docker network inspect jobs"));
+      host.sh("docker run -d --name job --network jobs busybox sleep 3600");
+      String dig = "nsenter -n -t $(docker inspect -f {{.State.Pid}} job) dig -r @127.0.0.11 ";
+      String apply =
+          "echo '{name: none, network: jobs, select: {}, egress: [], %s}' | weft policy apply -";
+      host.sh(apply.formatted("restrictDns: true, audit: true"));
+      AcceptanceLab.until(
+          "an audit reports the lookup",
+          () ->
+              host.sh(dig + "www.example.com").contains("198.51.100.1")
+                  && host.sh("weft flows").contains("would-deny"));
+      host.sh(apply.formatted("restrictDns: true"));
+      AcceptanceLab.until(
+          "the name is refused", () -> host.sh(dig + "www.example.com").contains("REFUSED"));
+      assertThat(host.sh(dig + "+short job")).startsWith("10.70.");
+      assertThat(host.run("weft policy explain job www.example.com tcp/443").out())
+          .contains("the lookup is refused");
+      host.killAgent();
+      AcceptanceLab.until(
+          "the standby serves", () -> host.run(dig + "+short job").out().startsWith("10.70."));
+      assertThat(host.sh(dig + "www.example.com")).contains("REFUSED");
+      host.startAgent();
+      host.sh(apply.formatted("restrictDns: false"));
+      AcceptanceLab.until(
+          "the name resolves",
+          () -> host.run(dig + "www.example.com").out().contains("198.51.100.1"));
+    }
+  }
+
   /**
    * A container poses as its DNS server, and gives an allowed name an address that must stay
    * closed.

@@ -38,7 +38,7 @@ final class DirectLookups {
             .toList();
     // Domain rules cannot work for an endpoint that has no resolver.
     if (receivers.stream().anyMatch(Client::dns)
-        && receivers.stream().noneMatch(Client::hasDomains)) {
+        && receivers.stream().noneMatch(Client::limitsNames)) {
       List<String> ids = receivers.stream().map(Client::id).sorted().toList();
       listener.onResponse(
           ids, query.hostName(), Objects.requireNonNull(Response.read(query, response)));

@@ -140,14 +140,16 @@ final class EgressGaps implements AutoCloseable {
         kernel.namespaceId(endpoint.netns()).ifPresent(_ -> gaps.add(unchecked(name, e)));
       }
     }
-    if (members.stream().anyMatch(Client::hasDomains)) {
+    if (members.stream().anyMatch(Client::limitsNames)) {
       checkDomains(endpoint, name, members, gaps);
     }
   }
 
   private void checkDomains(
       LocalEndpoint endpoint, String name, List<Client> members, List<Problem> gaps) {
-    if (members.stream().noneMatch(Client::dns) || hasOtherResolver(endpoint.owner())) {
+    EgressRules rules = Scopes.rulesOf(members);
+    boolean served = members.stream().anyMatch(Client::dns) && !hasOtherResolver(endpoint.owner());
+    if (!served && rules.hasDomains()) {
       gaps.add(
           Problem.warn(
               UNSERVED,
@@ -157,11 +159,12 @@ final class EgressGaps implements AutoCloseable {
       gaps.add(
           Problem.warn(
               UNFILTERED,
-              name + " has domain rules, but no egress policy on another of its Weft networks",
+              name
+                  + (rules.hasDomains() ? " has domain rules" : " has restricted DNS")
+                  + ", but no egress policy on another of its Weft networks",
               "apply an egress policy there too"));
     }
     DockerUpstreams docker = scopes.upstreamsOf(endpoint.netns(), members);
-    EgressRules rules = Scopes.rulesOf(members);
     docker
         .zone()
         .zoneServers(rules)

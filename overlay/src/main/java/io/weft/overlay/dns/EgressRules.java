@@ -11,14 +11,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The egress rules of the policies that select an endpoint, as far as they concern DNS. */
-public record EgressRules(List<Policy.Rule> rules, List<DomainPeer> domains) {
+/**
+ * The egress rules of the policies that select an endpoint, as far as they concern DNS.
+ *
+ * @param limitsNames whether only the outside names among {@code domains} may resolve
+ */
+public record EgressRules(List<Policy.Rule> rules, List<DomainPeer> domains, boolean limitsNames) {
   public static final EgressRules NONE = new EgressRules(List.of());
 
   private static final int DNS_PORT = 53;
 
   public EgressRules(List<Policy.Rule> rules) {
-    this(rules, rules.stream().flatMap(Policy.Rule::domains).toList());
+    this(rules, rules.stream().anyMatch(Policy.Rule::hasDomains));
+  }
+
+  private EgressRules(List<Policy.Rule> rules, boolean limitsNames) {
+    this(rules, rules.stream().flatMap(Policy.Rule::domains).toList(), limitsNames);
+  }
+
+  /** The rules of several endpoints that share a namespace. */
+  public static EgressRules union(List<EgressRules> all) {
+    return new EgressRules(
+        all.stream().flatMap(each -> each.rules.stream()).toList(),
+        all.stream().anyMatch(EgressRules::limitsNames));
   }
 
   /** Empty if none of the policies isolates egress. */
@@ -26,7 +41,8 @@ public record EgressRules(List<Policy.Rule> rules, List<DomainPeer> domains) {
     return selecting.stream().anyMatch(p -> p.directions().containsKey(PolicyDirection.EGRESS))
         ? Optional.of(
             new EgressRules(
-                selecting.stream().flatMap(p -> p.rules(PolicyDirection.EGRESS).stream()).toList()))
+                selecting.stream().flatMap(p -> p.rules(PolicyDirection.EGRESS).stream()).toList(),
+                selecting.stream().anyMatch(Policy::limitsNames)))
         : Optional.empty();
   }
 

@@ -69,7 +69,7 @@ public final class PolicyEvaluator {
     }
     List<String> names =
         isolating(policies, PolicyDirection.EGRESS, from).stream()
-            .filter(Policy::hasDomains)
+            .filter(Policy::limitsNames)
             .map(Policy::name)
             .toList();
     if (names.isEmpty()) {
@@ -94,6 +94,12 @@ public final class PolicyEvaluator {
     return refusedLookup(List.of(policies), from, to).isPresent();
   }
 
+  /** Whether an enforced policy limits the outside names that the source resolves. */
+  public static boolean limitsNames(NetworkPolicies policies, Party from) {
+    return isolating(List.of(policies), PolicyDirection.EGRESS, from).stream()
+        .anyMatch(Policy::limitsNames);
+  }
+
   /** Whether an enforced policy gives the source a domain rule. */
   public static boolean hasDomainRules(NetworkPolicies policies, Party from) {
     return isolating(List.of(policies), PolicyDirection.EGRESS, from).stream()
@@ -107,7 +113,7 @@ public final class PolicyEvaluator {
       return Optional.empty();
     }
     List<Policy> isolating = isolating(policies, PolicyDirection.EGRESS, from);
-    List<String> names = isolating.stream().filter(Policy::hasDomains).map(Policy::name).toList();
+    List<String> names = isolating.stream().filter(Policy::limitsNames).map(Policy::name).toList();
     if (names.isEmpty()
         || isolating.stream()
             .flatMap(policy -> policy.rules(PolicyDirection.EGRESS).stream())

@@ -54,7 +54,8 @@ public final class PolicyViews {
               null,
               null,
               null,
-              null)
+              null,
+              policy.restrictDns() ? true : null)
           .withAudit(policy.audit());
     }
     return new PolicyView(
@@ -71,7 +72,8 @@ public final class PolicyViews {
                 : null,
             policy.directions().containsKey(PolicyDirection.INGRESS) ? null : true,
             policy.reject() ? true : null,
-            policy.filterPublished() ? true : null)
+            policy.filterPublished() ? true : null,
+            policy.restrictDns() ? true : null)
         .withAudit(policy.audit());
   }
 
@@ -102,6 +104,15 @@ public final class PolicyViews {
    * @throws ApiException of kind USAGE that says what does not fit
    */
   public static Policy policy(PolicyView request) {
+    Policy policy = withoutDns(request);
+    boolean restrictDns = Objects.requireNonNullElse(request.restrictDns(), false);
+    if (restrictDns && !policy.directions().containsKey(PolicyDirection.EGRESS)) {
+      throw new ApiException(ErrorKind.USAGE, Policy.DNS_NEEDS_EGRESS);
+    }
+    return policy.withRestrictDns(restrictDns);
+  }
+
+  private static Policy withoutDns(PolicyView request) {
     boolean audit = Objects.requireNonNullElse(request.audit(), false);
     boolean egressOnly = Objects.requireNonNullElse(request.egressOnly(), false);
     if (egressOnly && (request.egress() == null || !request.allow().isEmpty())) {
@@ -140,7 +151,8 @@ public final class PolicyViews {
         false,
         audit,
         reject,
-        filterPublished);
+        filterPublished,
+        false);
   }
 
   private static <V> List<Policy.Rule> rules(

@@ -194,6 +194,32 @@ egress:
   }
 
   @Test
+  void restrictDnsIsStoredInBothFormatsAndNeedsEgress() {
+    String own = "name: job\nnetwork: blue\nselect: {}\nrestrictDns: true\n";
+    String kubernetes =
+        """
+        apiVersion: networking.k8s.io/v1
+        kind: NetworkPolicy
+        metadata: {name: job, annotations: {weft/restrict-dns: "true", weft/audit: "true"}}
+        """;
+    for (String text : List.of(own + "egress: []", kubernetes + "spec: {policyTypes: [Egress]}")) {
+      PolicyView view = parse(text);
+      Policy policy = EncodedPolicy.of(PolicyViews.policy(view)).policy();
+      assertThat(policy.restrictDns()).isTrue();
+      assertThat(new PolicyCommands.ApplyPolicy(policy).requirement().level()).isEqualTo(6);
+      assertThat(
+              parse(
+                  policy.kubernetes()
+                      ? NetworkPolicyWriter.write(policy)
+                      : PolicyWriter.write(policy)))
+          .isEqualTo(view);
+    }
+    for (String text : List.of(own, kubernetes)) {
+      assertThatThrownBy(() -> parse(text)).hasMessageContaining(Policy.DNS_NEEDS_EGRESS);
+    }
+  }
+
+  @Test
   void filterPublishedIsStoredAndNeedsIngressRules() {
     String head = "name: db\nnetwork: blue\nselect: {}\nfilterPublished: true\n";
     PolicyView view = parse(head);

@@ -13,7 +13,7 @@ public record ClientRules(
     List<String> endpointIds, EgressRules enforced, EgressRules audited, Verifiers verifiers) {
   /** Whether only the names that a rule allows may resolve. */
   public boolean restrict() {
-    return enforced.hasDomains();
+    return enforced.limitsNames();
   }
 
   /** Whether any domain rule, audited or enforced, selects the endpoints. */

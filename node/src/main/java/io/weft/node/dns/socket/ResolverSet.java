@@ -78,7 +78,7 @@ public final class ResolverSet {
   private record Running(Resolver resolver, Resolver.Engine engine, List<Client> clients) {
     CompletableFuture<Void> verifyClaims() {
       return engine != Resolver.Engine.ABSENT
-              && clients.stream().anyMatch(c -> c.hasDomains() || c.audited().hasDomains())
+              && clients.stream().anyMatch(c -> c.limitsNames() || c.audited().hasDomains())
           ? resolver.verifyClaims()
           : CompletableFuture.completedFuture(null);
     }
@@ -251,7 +251,7 @@ public final class ResolverSet {
     Resolver.Engine engine = Resolver.Engine.ABSENT;
     if (clients.stream().anyMatch(Client::docker)) {
       engine =
-          clients.stream().anyMatch(Client::hasDomains)
+          clients.stream().anyMatch(Client::limitsNames)
               ? Resolver.Engine.GUARDED
               : Resolver.Engine.OPEN;
     }
@@ -286,7 +286,7 @@ public final class ResolverSet {
   }
 
   private void intercept(Inode inode, Resolver resolver, List<Client> clients) {
-    if (clients.stream().noneMatch(Client::hasDomains)) {
+    if (clients.stream().noneMatch(Client::limitsNames)) {
       resolver.stopIntercepting();
       return;
     }

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** All that a resolver needs to serve this host's endpoints. The host's own zones are left out. */
 record Snapshot(DnsState state, Map<String, EngineSandbox> sandboxes) {
@@ -90,7 +91,9 @@ record Snapshot(DnsState state, Map<String, EngineSandbox> sandboxes) {
           LocalEndpoint endpoint = egress.endpoint();
           write(out, endpoint.record());
           out.text(endpoint.networkName()).text(endpoint.netns()).text(endpoint.ifName());
-          out.list(egress.rules().rules(), rule -> out.bytes(encode(rule)));
+          out.list(
+              policiesOf(egress.rules()),
+              policy -> out.bytes(PolicyCodec.encode(policy).toByteArray()));
         });
   }
 
@@ -110,20 +113,22 @@ record Snapshot(DnsState state, Map<String, EngineSandbox> sandboxes) {
       throws IOException, MalformedRegistryException {
     return new DnsState.Egress(
         new LocalEndpoint(endpoint(in), in.text(), in.text(), in.text(), true),
-        new EgressRules(
-            in.list(
-                () ->
-                    PolicyCodec.decode(NetworkPolicy.parseFrom(in.bytes()))
-                        .rules(PolicyDirection.EGRESS)
-                        .getFirst())));
+        EgressRules.of(in.list(() -> PolicyCodec.decode(NetworkPolicy.parseFrom(in.bytes()))))
+            .orElse(EgressRules.NONE));
   }
 
-  /** Wraps a rule in a policy. Kubernetes' format expresses every rule that has no domains. */
-  private static byte[] encode(Policy.Rule rule) {
-    var rules = Map.of(PolicyDirection.EGRESS, List.of(rule));
-    return PolicyCodec.encode(
-            new Policy("rule", "any", LabelSelector.ALL, rules, !rule.hasDomains()))
-        .toByteArray();
+  private static List<Policy> policiesOf(EgressRules egress) {
+    return Stream.concat(
+            egress.rules().stream().map(rule -> wrap(List.of(rule))),
+            Stream.of(wrap(List.of()).withRestrictDns(egress.limitsNames())))
+        .toList();
+  }
+
+  /** Kubernetes' format expresses every rule that has no domains. */
+  private static Policy wrap(List<Policy.Rule> rules) {
+    boolean kubernetes = rules.stream().noneMatch(Policy.Rule::hasDomains);
+    return new Policy(
+        "rule", "any", LabelSelector.ALL, Map.of(PolicyDirection.EGRESS, rules), kubernetes);
   }
 
   private static void write(Fields.Writer out, EndpointRecord endpoint) throws IOException {

@@ -78,8 +78,8 @@ public record DnsState(
       this(mac.toString(), netns, networkId, mac, dns, docker, null);
     }
 
-    public boolean hasDomains() {
-      return egress != null && egress.rules().hasDomains();
+    public boolean limitsNames() {
+      return egress != null && egress.rules().limitsNames();
     }
   }
 

@@ -129,7 +129,7 @@ public final class Scopes {
     return new ClientRules(
         clients.stream().map(Client::id).toList(),
         rulesOf(clients),
-        new EgressRules(clients.stream().flatMap(c -> c.audited().rules().stream()).toList()),
+        EgressRules.union(clients.stream().map(Client::audited).toList()),
         verifiers);
   }
 
@@ -152,7 +152,7 @@ public final class Scopes {
     }
     List<Upstream> engine = List.of(Upstream.ENGINE);
     List<Upstream> servers = engine;
-    if (rules.hasDomains()) {
+    if (rules.limitsNames()) {
       servers = choice.trusted();
     } else if (isolated && names != EngineNames.PENDING) {
       servers = choice.filtered(rules);
@@ -161,21 +161,21 @@ public final class Scopes {
         engine.equals(servers)
             ? visible.searchedAs(attachments)
             : visible.replacingEngine(attachments);
-    boolean guarded = rules.hasDomains() && !attachments.isEmpty() && !choice.sandbox().netAdmin();
+    boolean guarded = rules.limitsNames() && !attachments.isEmpty() && !choice.sandbox().netAdmin();
     return new Scope(
         searched,
         servers,
         names,
-        domainRules(clients, choice.verifiers(rules.hasDomains())),
+        domainRules(clients, choice.verifiers(rules.limitsNames())),
         choice.isInternal(),
         guarded);
   }
 
   public static EgressRules rulesOf(List<Client> clients) {
-    return new EgressRules(
+    return EgressRules.union(
         clients.stream()
             .flatMap(client -> Stream.ofNullable(client.egress()))
-            .flatMap(egress -> egress.rules().rules().stream())
+            .map(DnsState.Egress::rules)
             .toList());
   }
 

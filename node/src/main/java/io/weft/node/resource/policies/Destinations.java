@@ -33,7 +33,7 @@ public record Destinations(CoreClient core, DomainGrants grants) {
     List<Attempt> all = inEachNetwork(asked);
     List<Attempt> byName =
         all.stream()
-            .filter(each -> PolicyEvaluator.hasDomainRules(each.policies(), each.from()))
+            .filter(each -> PolicyEvaluator.limitsNames(each.policies(), each.from()))
             .toList();
     if (!byName.isEmpty() && byName.stream().allMatch(Attempt::lookupRefused)) {
       return byName.getFirst();

@@ -31,12 +31,7 @@ public final class NetworkPolicyWriter {
     lines.add("kind: NetworkPolicy");
     lines.add(
         "metadata: {name: %s, namespace: %s%s}"
-            .formatted(
-                scalar(policy.name()),
-                scalar(policy.network()),
-                policy.audit()
-                    ? ", annotations: {" + NetworkPolicyReader.AUDIT + ": \"true\"}"
-                    : ""));
+            .formatted(scalar(policy.name()), scalar(policy.network()), annotations(policy)));
     lines.add("spec:");
     lines.add("  podSelector: " + selector(policy.select()));
     lines.add(
@@ -54,6 +49,17 @@ public final class NetworkPolicyWriter {
               rules.forEach(rule -> addRule(lines, direction, rule));
             });
     return String.join("\n", lines) + "\n";
+  }
+
+  private static String annotations(Policy policy) {
+    List<String> set = new ArrayList<>();
+    if (policy.audit()) {
+      set.add(NetworkPolicyReader.AUDIT + ": \"true\"");
+    }
+    if (policy.restrictDns()) {
+      set.add(NetworkPolicyReader.RESTRICT_DNS + ": \"true\"");
+    }
+    return set.isEmpty() ? "" : ", annotations: {" + String.join(", ", set) + "}";
   }
 
   private static void addRule(List<String> lines, PolicyDirection direction, Policy.Rule rule) {

@@ -80,6 +80,7 @@ public final class PolicyFile {
     YamlNode.Entry egressOnly = null;
     boolean audit = false;
     YamlNode.Entry reject = null;
+    YamlNode.Entry restrictDns = null;
     YamlNode.Entry filterPublished = null;
     for (YamlNode.Entry entry :
         expect(root, Mapping.class, "a policy has the keys " + KEYS).entries()) {
@@ -89,6 +90,7 @@ public final class PolicyFile {
         case "audit" -> audit = NetworkPolicyReader.audit(entry.value());
         case "reject" -> reject = isTrue(entry) ? entry : null;
         case "filterPublished" -> filterPublished = isTrue(entry) ? entry : null;
+        case "restrictDns" -> restrictDns = isTrue(entry) ? entry : null;
         case "select" -> select = labels(entry);
         case "allow" ->
             allow =
@@ -110,7 +112,7 @@ public final class PolicyFile {
                 entry,
                 "a policy has "
                     + KEYS
-                    + ", and may have audit, egress, filterPublished and reject");
+                    + ", and may have audit, egress, filterPublished, reject and restrictDns");
       }
     }
     List<Policy.Rule> ingress = Objects.requireNonNullElse(allow, List.of());
@@ -121,6 +123,9 @@ public final class PolicyFile {
       throw new InputException(
           egressOnly.line(),
           "'egressOnly' can only be true, with 'egress' and an empty 'allow'; remove it");
+    }
+    if (restrictDns != null && egress == null) {
+      throw new InputException(restrictDns.line(), Policy.DNS_NEEDS_EGRESS);
     }
     if (reject != null && egress == null) {
       throw new InputException(reject.line(), Policy.REJECT_NEEDS_EGRESS);
@@ -142,7 +147,8 @@ public final class PolicyFile {
         false,
         audit,
         reject != null,
-        filterPublished != null);
+        filterPublished != null,
+        restrictDns != null);
   }
 
   private static boolean isTrue(YamlNode.Entry entry) {

@@ -28,6 +28,9 @@ public final class PolicyWriter {
     if (policy.reject()) {
       lines.add("reject: true");
     }
+    if (policy.restrictDns()) {
+      lines.add("restrictDns: true");
+    }
     if (policy.filterPublished()) {
       lines.add("filterPublished: true");
     }

@@ -62,6 +62,7 @@ public enum Capability {
   DNS_TYPES(6, "this DNS record type, or a zone without server addresses"),
   HOST_LOCAL_NAMES(6, "declaring a host-local name"),
   ADDRESS_RANGES(6, "an IP range or auxiliary address"),
+  RESTRICTED_DNS(6, "'restrictDns' in a policy"),
   PUBLISHED_FILTER(6, "'filterPublished' in a policy"),
   HIDDEN_ADDRESSES(6, "docker-interfaces 'hidden'");
 

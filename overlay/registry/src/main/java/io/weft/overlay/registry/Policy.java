@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  *     out
  * @param filterPublished whether its endpoints' ingress rules also apply to the ports that their
  *     container runtime publishes
+ * @param restrictDns whether its endpoints resolve only the outside names that a domain rule
+ *     allows, even if there is no such rule
  */
 public record Policy(
     String name,
@@ -36,7 +38,8 @@ public record Policy(
     boolean kubernetes,
     boolean audit,
     boolean reject,
-    boolean filterPublished) {
+    boolean filterPublished,
+    boolean restrictDns) {
   /** Begins the names of policies copied from Kubernetes, whose own names have no underscore. */
   public static final String KUBERNETES_PREFIX = "k8s_";
 
@@ -46,7 +49,13 @@ public record Policy(
   public static final String FILTER_NEEDS_INGRESS =
       "'filterPublished' applies only to incoming connections in Weft's own format; add 'allow', or remove it";
 
+  public static final String DNS_NEEDS_EGRESS =
+      "only a policy that isolates egress can restrict DNS; add 'egress: []', or Egress to 'policyTypes'";
+
   public Policy {
+    if (restrictDns && !directions.containsKey(PolicyDirection.EGRESS)) {
+      throw new IllegalArgumentException(DNS_NEEDS_EGRESS);
+    }
     if (filterPublished && (kubernetes || !directions.containsKey(PolicyDirection.INGRESS))) {
       throw new IllegalArgumentException(FILTER_NEEDS_INGRESS);
     }
@@ -81,7 +90,7 @@ public record Policy(
       Map<PolicyDirection, List<Rule>> directions,
       boolean kubernetes,
       boolean audit) {
-    this(name, network, select, directions, kubernetes, audit, false, false);
+    this(name, network, select, directions, kubernetes, audit, false, false, false);
   }
 
   /** An enforced policy. */
@@ -103,16 +112,35 @@ public record Policy(
     return wanted == audit
         ? this
         : new Policy(
-            name, network, select, directions, kubernetes, wanted, reject, filterPublished);
+            name,
+            network,
+            select,
+            directions,
+            kubernetes,
+            wanted,
+            reject,
+            filterPublished,
+            restrictDns);
   }
 
   public Policy withReject(boolean wanted) {
     return new Policy(
-        name, network, select, directions, kubernetes, audit, wanted, filterPublished);
+        name, network, select, directions, kubernetes, audit, wanted, filterPublished, restrictDns);
   }
 
   public Policy withFilterPublished(boolean wanted) {
-    return new Policy(name, network, select, directions, kubernetes, audit, reject, wanted);
+    return new Policy(
+        name, network, select, directions, kubernetes, audit, reject, wanted, restrictDns);
+  }
+
+  public Policy withRestrictDns(boolean wanted) {
+    return new Policy(
+        name, network, select, directions, kubernetes, audit, reject, filterPublished, wanted);
+  }
+
+  /** Whether the resolver refuses its endpoints the outside names that no domain rule allows. */
+  public boolean limitsNames() {
+    return restrictDns || hasDomains();
   }
 
   /** Unique in the cluster. A NetworkPolicy's name is unique only in its network. */

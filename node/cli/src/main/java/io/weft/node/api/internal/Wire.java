@@ -27,7 +27,8 @@ public final class Wire {
 
   /**
    * Adds {@code reject}: true if denied outbound connections fail at once. Adds {@code
-   * filterPublished}: true if ingress rules also apply to containers' published ports.
+   * filterPublished}: true if ingress rules also apply to containers' published ports. Adds {@code
+   * restrictDns}: true if only the outside names of domain rules resolve.
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record PolicyView(
@@ -40,7 +41,8 @@ public final class Wire {
       @Nullable List<EgressRuleView> egress,
       @Nullable Boolean egressOnly,
       @Nullable Boolean reject,
-      @Nullable Boolean filterPublished) {
+      @Nullable Boolean filterPublished,
+      @Nullable Boolean restrictDns) {
     /** A request may omit {@code allow}, but released clients expect it in every response. */
     public PolicyView {
       if (allow == null && egress != null) {
@@ -64,7 +66,8 @@ public final class Wire {
           egress,
           egressOnly,
           reject,
-          filterPublished);
+          filterPublished,
+          restrictDns);
     }
   }
 

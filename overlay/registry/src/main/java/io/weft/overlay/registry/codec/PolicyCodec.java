@@ -29,6 +29,7 @@ public final class PolicyCodec {
             .setNetwork(policy.network())
             .setAudit(policy.audit())
             .setReject(policy.reject())
+            .setRestrictDns(policy.restrictDns())
             .setFilterPublished(policy.filterPublished())
             .setSelect(policy.select().encode());
     if (policy.kubernetes()) {
@@ -132,7 +133,8 @@ public final class PolicyCodec {
           kubernetes,
           proto.getAudit(),
           proto.getReject(),
-          proto.getFilterPublished());
+          proto.getFilterPublished(),
+          proto.getRestrictDns());
     } catch (IllegalArgumentException e) {
       throw new MalformedRegistryException(String.valueOf(e.getMessage()));
     }

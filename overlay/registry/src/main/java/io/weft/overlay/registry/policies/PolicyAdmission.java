@@ -15,6 +15,11 @@ import org.jspecify.annotations.Nullable;
 public record PolicyAdmission(int featureLevel, @Nullable String podNetwork) {
   /** Why the policy could not work on its network. */
   public Optional<String> refusal(Policy policy) {
+    if (policy.network().equals(podNetwork) && policy.restrictDns()) {
+      return Optional.of(
+          "Weft cannot restrict DNS on Kubernetes' network '%s', because pods use the cluster's DNS; deny port 53 in policy '%s' instead"
+              .formatted(podNetwork, policy.name()));
+    }
     return policy.network().equals(podNetwork) && policy.hasDomains()
         ? Optional.of(
             "domain rules do not work on Kubernetes' network '%s', because pods use the cluster's DNS; use 'cidr' in policy '%s'"
@@ -30,7 +35,7 @@ public record PolicyAdmission(int featureLevel, @Nullable String podNetwork) {
         !Capability.EGRESS_RULES.availableAt(featureLevel)
             && Capability.KUBERNETES_POLICIES.availableAt(featureLevel)
             && concerns(policy)
-            && !policy.hasDomains()
+            && !policy.limitsNames()
             && !policy.reject()
             && !policy.filterPublished()
             && policy

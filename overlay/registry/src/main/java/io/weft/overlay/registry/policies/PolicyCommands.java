@@ -34,6 +34,9 @@ public final class PolicyCommands {
   public record ApplyPolicy(Policy policy) implements RegistryCommand {
     @Override
     public Capability requirement() {
+      if (policy.restrictDns()) {
+        return Capability.RESTRICTED_DNS;
+      }
       if (policy.filterPublished()) {
         return Capability.PUBLISHED_FILTER;
       }
