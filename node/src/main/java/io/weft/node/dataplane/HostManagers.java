@@ -18,6 +18,7 @@ import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.attach.RouteLimit;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.driver.DataPlane;
+import io.weft.vxlan.driver.DriverKind;
 import io.weft.vxlan.driver.DriverManager;
 import io.weft.vxlan.driver.Managers;
 import io.weft.vxlan.kernel.Kernel;
@@ -41,6 +42,7 @@ public final class HostManagers implements AutoCloseable {
   private final ContainerProxy containerProxy;
   private final PortWirer ports;
   private final Managers managers;
+  private final DriverKind driver;
 
   public HostManagers(
       WeftConfig settings,
@@ -50,6 +52,7 @@ public final class HostManagers implements AutoCloseable {
       Consumer<HostInput> inputs) {
     this.kernel = kernel;
     this.enforcer = enforcer;
+    driver = plane.kind();
     PolicyManager policy = new PolicyManager(kernel, enforcer, inputs);
     forwarding = new LinuxForwardingState(Path.of(settings.socket() + ".forwarding"));
     ManagerChain chain =
@@ -80,6 +83,9 @@ public final class HostManagers implements AutoCloseable {
 
   /** Reports the failures that do not fail a plan. Thread-safe. */
   public void problems(Consumer<Problem> report) {
+    if (driver == DriverKind.KERNEL) {
+      LowPorts.problem().ifPresent(report);
+    }
     for (Manager.Degradation found : managers.problems(InputText::excerpt)) {
       Problem.Severity severity = found.outage() ? Problem.Severity.FAIL : Problem.Severity.WARN;
       report.accept(new Problem(severity, found.code(), found.message(), found.remedy()));

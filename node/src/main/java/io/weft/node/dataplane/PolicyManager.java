@@ -1,5 +1,6 @@
 package io.weft.node.dataplane;
 
+import io.weft.hostnet.managers.OpenPorts;
 import io.weft.hostnet.managers.UnfilteredPorts;
 import io.weft.hostnet.policy.PolicyEnforcer;
 import io.weft.overlay.agent.control.HostInput;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class PolicyManager implements Manager {
   private final Kernel kernel;
   private final PolicyEnforcer enforcer;
+  private final OpenPorts openPorts;
   private final Consumer<HostInput> inputs;
   private @Nullable HostInput reported;
   private boolean stale;
@@ -32,6 +34,7 @@ final class PolicyManager implements Manager {
     this.kernel = kernel;
     this.enforcer = enforcer;
     this.inputs = inputs;
+    openPorts = new OpenPorts(kernel);
   }
 
   @Override
@@ -49,6 +52,7 @@ final class PolicyManager implements Manager {
       inputs.accept(new PolicyController.OverLimit(limited));
     }
     report(report.failures().stream().map(ApplyFailure::text).distinct().toList());
+    openPorts.close(desired.policy(), report.failures());
     return ApplyReport.repaired(report.found()).and(report.failures());
   }
 

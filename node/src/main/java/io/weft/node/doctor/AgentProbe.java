@@ -107,6 +107,7 @@ public record AgentProbe(
       all.add(Check.warn("networks", "not checked against the firewall", e.line()));
     }
     all.addAll(Doctor.examine(config, running, networks, services).checks());
+    ComposeCheck.examine().ifPresent(all::add);
     if (!running && files.ranBefore()) {
       all.add(
           Check.fail(

@@ -12,6 +12,13 @@ import org.junit.jupiter.api.io.TempDir;
 final class HostServicesTest {
 
   @Test
+  void composeBefore231IsNamed() {
+    assertThat(ComposeCheck.of("2.26.1-4\n").orElseThrow().detail()).contains("Compose 2.26.1-4 ");
+    assertThat(List.of("v2.30.3", "1.29.2")).allMatch(old -> ComposeCheck.of(old).isPresent());
+    assertThat(List.of("2.31.0", "5.5.1", "dev", "")).allMatch(v -> ComposeCheck.of(v).isEmpty());
+  }
+
+  @Test
   void runningManagersNeedThePackagedFiles(@TempDir Path root) throws IOException {
     assertThat(HostServices.managers(root)).isEmpty();
     for (String running : List.of("NetworkManager", "firewalld", "systemd/netif/state")) {

@@ -22,6 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Converts policies to and from their API form. */
@@ -31,9 +32,20 @@ public final class PolicyViews {
   /** A file's policies, as {@link PolicyFile#read} parses them. A mistake is a usage error. */
   public static List<PolicyView> parse(
       String file, String text, @Nullable String network, Consumer<String> skipped) {
+    return parse(file, text, network, _ -> true, skipped);
+  }
+
+  /** Omits each NetworkPolicy that names a namespace for which {@code namespaces} is false. */
+  public static List<PolicyView> parse(
+      String file,
+      String text,
+      @Nullable String network,
+      Predicate<String> namespaces,
+      Consumer<String> skipped) {
     try {
       return InputException.flatMapAll(
-              PolicyFile.documents(text), root -> PolicyFile.read(root, network, skipped))
+              PolicyFile.documents(text),
+              root -> PolicyFile.read(root, network, namespaces, skipped))
           .stream()
           .map(PolicyViews::view)
           .toList();

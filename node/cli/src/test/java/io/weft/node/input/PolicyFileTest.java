@@ -194,6 +194,20 @@ egress:
   }
 
   @Test
+  void aNamespaceFilterKeepsThePoliciesThatNameNoOther() {
+    String text =
+        """
+        {apiVersion: networking.k8s.io/v1, kind: NetworkPolicyList, items: [
+          {metadata: {name: a, namespace: shop}}, {metadata: {name: b, namespace: dev}}]}
+        ---
+        {apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: c}}
+        """;
+    assertThat(PolicyViews.parse("f", text, "blue", "shop"::equals, _ -> {}))
+        .extracting(view -> view.network() + "/" + view.name())
+        .containsExactly("blue/a", "blue/c");
+  }
+
+  @Test
   void restrictDnsIsStoredInBothFormatsAndNeedsEgress() {
     String own = "name: job\nnetwork: blue\nselect: {}\nrestrictDns: true\n";
     String kubernetes =

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads {@code networking.k8s.io/v1} NetworkPolicy manifests, with the API server's defaults. */
@@ -31,6 +32,7 @@ public final class NetworkPolicyReader {
       List.of("networking.k8s.io/v1", "extensions/v1beta1");
 
   private final @Nullable String network;
+  private final Predicate<String> namespaces;
   private final Consumer<String> skipped;
 
   /**
@@ -40,6 +42,13 @@ public final class NetworkPolicyReader {
    * @param skipped receives the kind of each object that is not a policy
    */
   public NetworkPolicyReader(@Nullable String network, Consumer<String> skipped) {
+    this(network, _ -> true, skipped);
+  }
+
+  /** A reader that omits the policies that name a namespace other than these. */
+  NetworkPolicyReader(
+      @Nullable String network, Predicate<String> namespaces, Consumer<String> skipped) {
+    this.namespaces = namespaces;
     this.network = network;
     this.skipped = skipped;
   }
@@ -63,10 +72,10 @@ public final class NetworkPolicyReader {
     }
     String version = Fields.text(object.require("apiVersion"));
     if (VERSIONS.contains(version) && kind.equals(KIND)) {
-      return List.of(policy(document));
+      return selected(document);
     }
     if (VERSIONS.contains(version) && kind.equals(KIND + "List")) {
-      return object.list("items", this::policy);
+      return object.list("items", this::selected).stream().flatMap(List::stream).toList();
     }
     // Skipping a misspelt or a vendor's policy would leave its endpoints open.
     if (kind.toLowerCase(Locale.ROOT).contains("networkpolic")
@@ -79,6 +88,18 @@ public final class NetworkPolicyReader {
     }
     skipped.accept(kind);
     return List.of();
+  }
+
+  private List<Policy> selected(YamlNode node) {
+    Policy policy = policy(node);
+    Fields metadata = new Fields(new Fields(node, "a " + KIND).require("metadata"), "metadata");
+    return namespace(metadata).filter(namespaces.negate()).isPresent()
+        ? List.of()
+        : List.of(policy);
+  }
+
+  private static Optional<String> namespace(Fields metadata) {
+    return metadata.text("namespace").filter(name -> !name.isEmpty());
   }
 
   private Policy policy(YamlNode node) {
@@ -110,9 +131,7 @@ public final class NetworkPolicyReader {
     }
     return new Policy(
             Fields.text(metadata.require("name")),
-            network != null
-                ? network
-                : metadata.text("namespace").filter(name -> !name.isEmpty()).orElse("default"),
+            network != null ? network : namespace(metadata).orElse("default"),
             spec.get("podSelector").map(NetworkPolicyReader::selector).orElse(LabelSelector.ALL),
             directions,
             true,

@@ -23,6 +23,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,9 +59,18 @@ public final class PolicyFile {
    */
   public static List<Policy> read(
       YamlNode root, @Nullable String network, Consumer<String> skipped) {
+    return read(root, network, _ -> true, skipped);
+  }
+
+  /** Omits each NetworkPolicy that names a namespace for which {@code namespaces} is false. */
+  public static List<Policy> read(
+      YamlNode root,
+      @Nullable String network,
+      Predicate<String> namespaces,
+      Consumer<String> skipped) {
     List<Policy> policies =
         NetworkPolicyReader.isManifest(root)
-            ? new NetworkPolicyReader(network, skipped).read(root)
+            ? new NetworkPolicyReader(network, namespaces, skipped).read(root)
             : List.of(policy(root, network));
     for (Policy policy : policies) {
       Optional<String> defect = PolicyCommands.defect(policy);

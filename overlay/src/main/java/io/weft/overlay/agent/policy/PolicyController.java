@@ -127,7 +127,7 @@ public final class PolicyController implements Controller {
           Problem.fail(
               "policy-unenforced",
               state.failures().getFirst(),
-              "the previous rules stay in force while the agent retries; see docs/guides/policy.md"));
+              "while the agent retries, newly isolated endpoints are disconnected and the others keep their rules; see docs/guides/policy.md"));
     }
     if (!overLimit.isEmpty()) {
       String more = overLimit.size() > 1 ? " (and " + (overLimit.size() - 1) + " more)" : "";

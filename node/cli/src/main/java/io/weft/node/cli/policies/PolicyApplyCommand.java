@@ -74,6 +74,12 @@ final class PolicyApplyCommand implements Callable<Integer> {
   private @Nullable String network;
 
   @Option(
+      names = "--namespace",
+      paramLabel = "NAME",
+      description = "Skip each NetworkPolicy that names another namespace.")
+  private @Nullable String namespace;
+
+  @Option(
       names = "--audit",
       description = "Enforce nothing; 'weft flows --audit' shows what the policies would deny.")
   private boolean audit;
@@ -100,6 +106,7 @@ final class PolicyApplyCommand implements Callable<Integer> {
   private List<PolicyView> read() {
     Map<String, PolicyView> policies = new LinkedHashMap<>();
     Set<String> skipped = new TreeSet<>();
+    Set<String> namespaces = new TreeSet<>();
     List<String> names = new ArrayList<>();
     for (Path file : Stream.concat(files.stream(), moreFiles.stream()).toList()) {
       boolean stdin = file.toString().equals("-");
@@ -109,6 +116,10 @@ final class PolicyApplyCommand implements Callable<Integer> {
               names.getLast(),
               stdin ? InputFiles.standardInput(MAX_KIB) : InputFiles.read(file, MAX_KIB),
               network,
+              found -> {
+                namespaces.add(found);
+                return namespace == null || namespace.equals(found);
+              },
               skipped::add)) {
         if (!policies
             .computeIfAbsent(policy.network() + "/" + policy.name(), _ -> policy)
@@ -120,6 +131,7 @@ final class PolicyApplyCommand implements Callable<Integer> {
         }
       }
     }
+    checkNamespaces(namespaces);
     if (policies.isEmpty()) {
       throw new ApiException(
           ErrorKind.USAGE,
@@ -133,6 +145,21 @@ final class PolicyApplyCommand implements Callable<Integer> {
           "skipped objects that are not policies: " + InputText.escape(String.join(", ", skipped)));
     }
     return List.copyOf(policies.values());
+  }
+
+  private void checkNamespaces(Set<String> found) {
+    String list = InputText.escape(String.join(", ", found));
+    if (namespace != null && !found.isEmpty() && !found.contains(namespace)) {
+      throw new ApiException(
+          ErrorKind.USAGE,
+          "no policy is in the namespace '%s'; choose one of %s"
+              .formatted(InputText.escape(namespace), list));
+    }
+    if (namespace == null && network != null && found.size() > 1) {
+      output.note(
+          "--network merges namespaces, so a policy that opens one opens all; choose one with --namespace: %s"
+              .formatted(list));
+    }
   }
 
   private static void requireNetworks(ApiClient client, List<PolicyView> policies) {
