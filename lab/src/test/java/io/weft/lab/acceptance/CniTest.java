@@ -196,6 +196,7 @@ final class CniTest {
               two,
               environment("DEL", "queued") + " CNI_NETNS= " + PluginExecutable.path(),
               config()));
+      two.sh("nft flush ruleset");
       assertSeenBy(ROUTER, two, in("running")).isEqualTo("192.0.2.2");
     } finally {
       two.startAgent();

@@ -159,14 +159,14 @@ class DomainEgressTest {
                   && host.sh("weft flows").contains("would-deny"));
       host.sh(apply.formatted("restrictDns: true"));
       AcceptanceLab.until(
-          "the name is refused", () -> host.sh(dig + "www.example.com").contains("REFUSED"));
+          "the name is refused", () -> host.sh(dig + "www.example.com").contains("NXDOMAIN"));
       assertThat(host.sh(dig + "+short job")).startsWith("10.70.");
       assertThat(host.run("weft policy explain job www.example.com tcp/443").out())
           .contains("the lookup is refused");
       host.killAgent();
       AcceptanceLab.until(
           "the standby serves", () -> host.run(dig + "+short job").out().startsWith("10.70."));
-      assertThat(host.sh(dig + "www.example.com")).contains("REFUSED");
+      assertThat(host.sh(dig + "www.example.com")).contains("NXDOMAIN");
       host.startAgent();
       host.sh(apply.formatted("restrictDns: false"));
       AcceptanceLab.until(
