@@ -28,6 +28,11 @@ public record Backend(
     return spec.split() == null ? "" : spec.split().groupOf(endpoint.labels()).orElse("");
   }
 
+  /** Whether the service has a split, and this backend lacks its label altogether. */
+  public boolean isUnlabelled(ServiceSpec spec) {
+    return spec.split() != null && !endpoint.labels().containsKey(spec.split().label());
+  }
+
   /** A backend's weight: the operator's setting, or else the endpoint's label, or else 1. */
   public static int weightOf(EndpointRecord endpoint, BackendSetting setting) {
     String label = endpoint.labels().get(ServiceSpec.WEIGHT_LABEL);

@@ -17,10 +17,14 @@ import io.weft.vxlan.desired.PortRange;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -49,7 +53,10 @@ public final class Rotation {
   private static final List<BackendState> PREFERENCE =
       List.of(BackendState.HEALTHY, BackendState.EJECTED, BackendState.UNREACHABLE);
 
-  /** Backends that together get a share of new connections. The value is empty outside a split. */
+  /**
+   * Backends that together get a share of new connections. The value is empty unless it is one that
+   * a split lists.
+   */
   public record Group(String value, int share, List<Backend> backends) {}
 
   private Rotation() {}
@@ -64,25 +71,47 @@ public final class Rotation {
    * healthy, so neither a dead group nor a mistyped label stops the service (INV-SVC-1).
    */
   public static List<Group> groups(ServiceSpec spec, List<Backend> backends) {
-    TrafficSplit split = spec.split();
-    Map<String, Integer> shares = split == null ? Map.of() : split.shares();
     for (BackendState state : PREFERENCE) {
-      List<Backend> usable =
-          backends.stream().filter(b -> b.state() == state && b.weight() > 0).toList();
-      List<Group> groups = new ArrayList<>();
-      shares.forEach(
-          (value, share) -> {
-            List<Backend> members =
-                usable.stream().filter(b -> b.group(spec).equals(value)).toList();
-            if (share > 0 && !members.isEmpty()) {
-              groups.add(new Group(value, share, nearest(members)));
-            }
-          });
+      List<Backend> usable = usable(backends, state);
       if (!usable.isEmpty()) {
-        return groups.isEmpty() ? List.of(new Group("", 1, nearest(usable))) : groups;
+        List<Group> groups = withShares(spec, usable);
+        return groups.isEmpty()
+            ? List.of(new Group("", 1, nearest(usable)))
+            : groups.stream().map(g -> new Group(g.value, g.share, nearest(g.backends))).toList();
       }
     }
     return List.of();
+  }
+
+  private static List<Backend> usable(List<Backend> backends, BackendState state) {
+    return backends.stream().filter(b -> b.state() == state && b.weight() > 0).toList();
+  }
+
+  /**
+   * Divides the shares. Backends that lack the label take those of the empty groups, or a canary
+   * among unlabelled replicas would get every connection. They also take the first empty group's
+   * place in the order, so that hashed clients stay with the other groups when it fills.
+   */
+  private static List<Group> withShares(ServiceSpec spec, List<Backend> usable) {
+    TrafficSplit split = spec.split();
+    if (split == null) {
+      return List.of();
+    }
+    List<Backend> unlabelled = usable.stream().filter(b -> b.isUnlabelled(spec)).toList();
+    Map<String, Group> groups = new LinkedHashMap<>();
+    split
+        .shares()
+        .forEach(
+            (value, share) -> {
+              List<Backend> own = usable.stream().filter(b -> b.group(spec).equals(value)).toList();
+              Group group =
+                  own.isEmpty() ? new Group("", share, unlabelled) : new Group(value, share, own);
+              if (share > 0 && !group.backends.isEmpty()) {
+                groups.merge(
+                    group.value, group, (a, b) -> new Group("", a.share + b.share, unlabelled));
+              }
+            });
+    return List.copyOf(groups.values());
   }
 
   private static List<Backend> nearest(List<Backend> backends) {
@@ -96,13 +125,13 @@ public final class Rotation {
 
   /** The healthy backends to which the split gives no share. */
   public static List<Backend> withoutShare(ServiceSpec spec, List<Backend> backends) {
-    TrafficSplit split = spec.split();
-    return split == null
-        ? List.of()
-        : backends.stream()
-            .filter(b -> b.state() == BackendState.HEALTHY && b.weight() > 0)
-            .filter(b -> split.shares().getOrDefault(b.group(spec), 0) == 0)
-            .toList();
+    if (spec.split() == null) {
+      return List.of();
+    }
+    List<Backend> healthy = usable(backends, BackendState.HEALTHY);
+    Set<Backend> sharing = Collections.newSetFromMap(new IdentityHashMap<>());
+    withShares(spec, healthy).forEach(group -> sharing.addAll(group.backends));
+    return healthy.stream().filter(b -> !sharing.contains(b)).toList();
   }
 
   /**

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -87,6 +88,36 @@ final class RotationTest {
         .isEqualTo(expected);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          v=stable:90,canary:10  | - - canary        | canary:10 --:90     | ''
+          v=stable:90,canary:10  | - stable canary   | canary:10 stable:90 | -
+          v=stable:100,canary:0  | - canary          | -:100               | canary
+          v=stable:0,canary:100  | - canary          | canary:100          | -
+          v=a:50,b:30,c:20       | - b               | -:70 b:30           | ''
+          v=a:50,b:30,c:20       | b c               | b:30 c:20           | ''
+          v=stable:90,canary:10  | - retired canary  | canary:10 -:90      | retired
+          """)
+  void backendsWithoutTheLabelTakeTheSharesOfEmptyGroups(
+      String split, String values, String shares, String idle) {
+    List<Backend> all =
+        Stream.of(values.split(" ", -1))
+            .map(v -> backend(v, BackendState.HEALTHY, 1, false))
+            .toList();
+    assertThat(Rotation.groups(spec(split), all))
+        .map(group -> names(group.backends()) + ":" + group.share())
+        .containsExactly(shares.split(" ", -1));
+    assertThat(names(Rotation.withoutShare(spec(split), all))).isEqualTo(idle);
+  }
+
+  private static String names(List<Backend> backends) {
+    return String.join("", backends.stream().map(b -> b.endpoint().name()).toList());
+  }
+
+  /** The value "-" stands for no label. */
   private Backend backend(String value, BackendState state, int weight, boolean nearby) {
     IpAddress ip = IpAddress.parse("10.1.0.0").plus(++created);
     var endpoint =
@@ -97,7 +128,7 @@ final class RotationTest {
             1,
             List.of(ip.toInetAddress()),
             MacAddress.parse("02:00:00:00:00:01"),
-            new TreeMap<>(Map.of("v", value)),
+            new TreeMap<>(value.equals("-") ? Map.of() : Map.of("v", value)),
             1);
     return new Backend(new NodeId("a".repeat(64)), endpoint, state, weight, nearby, 0);
   }

@@ -24,6 +24,7 @@ import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.Frontend;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -78,13 +79,17 @@ public final class ServiceViews {
     List<Rotation.Group> active = Rotation.groups(spec, all);
     int total = active.stream().mapToInt(Rotation.Group::share).sum();
     List<SplitGroupView> views = new ArrayList<>();
-    for (var share : spec.split().shares().entrySet()) {
+    Map<String, Integer> shares = new LinkedHashMap<>(spec.split().shares());
+    if (Rotation.active(spec, all).stream().anyMatch(b -> b.isUnlabelled(spec))) {
+      shares.put("", 0);
+    }
+    for (var share : shares.entrySet()) {
       String value = share.getKey();
       double parts = active.stream().mapToDouble(g -> g.share() * fraction(g, spec, value)).sum();
       double percent = Math.rint(1_000 * parts / Math.max(1, total)) / 10;
       List<String> ids =
           all.stream()
-              .filter(b -> b.group(spec).equals(value))
+              .filter(b -> value.isEmpty() ? b.isUnlabelled(spec) : b.group(spec).equals(value))
               .map(b -> b.endpoint().id())
               .toList();
       views.add(new SplitGroupView(value, share.getValue(), percent, ids));

@@ -351,13 +351,17 @@ public final class ServiceController implements Controller {
     ServiceSpec spec = service.balancing();
     List<Backend> all = spec.split() == null ? List.of() : backends(service.name());
     List<Backend> idle = Rotation.withoutShare(spec, all);
-    boolean unlisted = idle.stream().anyMatch(b -> b.group(spec).isEmpty());
+    boolean standingIn =
+        Rotation.active(spec, all).stream()
+            .anyMatch(b -> b.isUnlabelled(spec) && b.state() == BackendState.HEALTHY);
+    boolean unlisted = standingIn || idle.stream().anyMatch(b -> b.group(spec).isEmpty());
     if (!unlisted && (idle.isEmpty() || !idle.contains(Rotation.active(spec, all).getFirst()))) {
       return Stream.empty();
     }
     String cause =
         unlisted
             ? "has backends that its split does not list"
+                + (standingIn ? "; those without its label take the shares of empty groups" : "")
             : "uses backends with share 0, because no others are healthy";
     return Stream.of(
         Problem.warn(

@@ -12,8 +12,11 @@ import java.util.TreeMap;
 record SplitOracle(TrafficSplit split) {
   private static final double ROUNDING = 1e-9;
 
+  /** Stands for the value of a backend without the label. No split can list it. */
+  private static final String UNLABELLED = ",";
+
   String value(Container backend) {
-    return backend.order.labels().getOrDefault(split.label(), "");
+    return backend.order.labels().getOrDefault(split.label(), UNLABELLED);
   }
 
   int share(String value) {
@@ -30,16 +33,28 @@ record SplitOracle(TrafficSplit split) {
     Map<String, Double> actual = new TreeMap<>();
     healthy.forEach(backend -> actual.put(value(backend), 0.0));
     fractions.forEach((backend, part) -> actual.merge(value(backend), part, Double::sum));
-    double total = actual.keySet().stream().mapToInt(this::share).sum();
+    Map<String, Integer> due = new TreeMap<>();
+    split
+        .shares()
+        .forEach(
+            (value, share) ->
+                due.merge(actual.containsKey(value) ? value : UNLABELLED, share, Integer::sum));
+    due.keySet().retainAll(actual.keySet());
+    double total = due.values().stream().mapToInt(Integer::intValue).sum();
     if (total == 0) {
       return Optional.empty(); // any working backend may stand in
     }
     return actual.entrySet().stream()
-        .filter(e -> Math.abs(e.getValue() - share(e.getKey()) / total) > ROUNDING)
+        .filter(e -> Math.abs(e.getValue() - due.getOrDefault(e.getKey(), 0) / total) > ROUNDING)
         .findFirst()
         .map(
             e ->
-                "with split %s sends %s%% to '%s'"
-                    .formatted(split, Math.rint(e.getValue() * 1_000) / 10, e.getKey()));
+                "with split %s sends %s%% to %s"
+                    .formatted(
+                        split,
+                        Math.rint(e.getValue() * 1_000) / 10,
+                        e.getKey().equals(UNLABELLED)
+                            ? "backends without the label"
+                            : "'" + e.getKey() + "'"));
   }
 }

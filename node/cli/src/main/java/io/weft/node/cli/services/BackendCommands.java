@@ -30,7 +30,7 @@ final class BackendCommands {
     return Objects.requireNonNullElse(service.backends(), List.of());
   }
 
-  private static ServiceView read(ApiClient client, String name) {
+  static ServiceView read(ApiClient client, String name) {
     return client.get("/v1/services/" + ApiClient.encoded(name), ServiceView.class);
   }
 
@@ -48,7 +48,7 @@ final class BackendCommands {
                   .toList();
           table.row(
               service.name(),
-              label + "=" + group.value(),
+              group.value().isEmpty() ? "!" + label : label + "=" + group.value(),
               group.share(),
               group.percent() + "%",
               names.isEmpty() ? null : String.join(",", names));

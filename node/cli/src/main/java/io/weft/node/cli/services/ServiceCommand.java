@@ -54,7 +54,10 @@ public final class ServiceCommand extends CommandGroup {
     if (written.balancer() != null) {
       EffectReport.fetch(client, List.of(ResourceId.service(written.name())), note);
     }
-    return BackendCommands.await(client, written, b -> b.state().equals("starting"), FIRST_CHECKS);
+    // Its backends may have published their labels only since the write.
+    boolean empty = written.balancer() != null && BackendCommands.of(written).isEmpty();
+    ServiceView current = empty ? BackendCommands.read(client, written.name()) : written;
+    return BackendCommands.await(client, current, b -> b.state().equals("starting"), FIRST_CHECKS);
   }
 
   private static String table(List<ServiceView> services, UnaryOperator<String> hostName) {
