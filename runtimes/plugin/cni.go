@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"os"
 	"strings"
 )
@@ -30,6 +31,12 @@ func runCNI(c *call) (int, *failure) {
 	for _, f := range []*failure{checkEnvironment(required), badInput, checkVersion(c)} {
 		if f != nil {
 			return 0, f
+		}
+	}
+	if c.command == "ADD" && string(c.config["labels"]) != "false" {
+		if caller := findPodman(); caller != nil {
+			c.config["weft.podman"] = caller.describe(c.containerID)
+			c.input, _ = json.Marshal(c.config)
 		}
 	}
 	return forward(c)

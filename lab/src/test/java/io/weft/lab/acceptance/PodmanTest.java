@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -118,6 +119,67 @@ final class PodmanTest {
     } finally {
       host.sh(podman + " rm -f metered; weft detach capped; ip netns del metered");
     }
+  }
+
+  @Test
+  void aPolicySelectsAContainerByItsOwnLabels(DockerHosts hosts) throws Exception {
+    String podman5 = podman5Root() + "/usr/bin/podman";
+    Host one = hosts.host(1);
+    Host two = hosts.host(2);
+    Host three = hosts.host(3);
+    configure(two, "podman", "cni", "");
+    configure(three, podman5, "netavark", podman5Root());
+    one.sh("weft network create tagged --subnet 10.177.0.0/16");
+    one.sh("ip netns add visitor; weft attach tagged --netns visitor --name visitor");
+    two.sh(
+        "mkdir -p /etc/cni/net.d; sed s/blue/tagged/ %s >/etc/cni/net.d/tagged.conflist"
+            .formatted(Path.of("../examples/podman/blue.conflist").toAbsolutePath()));
+    three.sh(podman5 + " network create -d weft tagged");
+    // A network as earlier releases stored it.
+    three.sh(podman5 + " network create -d weft -o network=tagged -o label.era=old old");
+    three.sh("sed -i '/\"labels\": \"true\",/d' /etc/containers/networks/old.json");
+    String apply =
+        "echo '{name: db, network: tagged, select: {app: %s}, allow: []}' | weft policy apply - 2>&1";
+    try {
+      two.sh("podman" + RUN + "--name db4 --network tagged -l app=db" + SERVER);
+      three.sh("echo app=db >/run/labels");
+      three.sh(
+          podman5
+              + RUN.replace("run -d", "create")
+              + "--name db5 --network tagged --label-file /run/labels -l long=$(seq -s, 9000)"
+              + SERVER);
+      three.sh(podman5 + " --log-level error start db5");
+      three.sh(podman5 + RUN + "--name kept-open --network old --label app=db" + SERVER);
+      until("all respond", () -> reachable(one).equals("db4 db5 kept-open"));
+
+      assertThat(one.sh(apply.formatted("bd")))
+          .contains("'app=bd' matches no endpoint", "did you mean 'app=db'?");
+      assertThat(two.sh("weft status; true") + three.sh("weft status; true"))
+          .doesNotContain("of container");
+      assertThat(one.sh(apply.formatted("db"))).contains("select 'app=db' matches 2 endpoints");
+      until("both are closed", () -> reachable(one).equals("kept-open"));
+      three.killAgent();
+      three.startAgent();
+      DockerChecks.eventually(
+          () ->
+              assertThat(three.sh("weft status; true"))
+                  .contains("label app of container kept-open is not in force"));
+    } finally {
+      two.sh("podman rm -fi db4");
+      three.sh(podman5 + " rm -fi db5 kept-open");
+      one.sh("weft policy rm db; weft detach visitor; ip netns del visitor");
+    }
+  }
+
+  /** The containers of the network "tagged" that respond to its visitor. */
+  private static String reachable(Host host) {
+    String ping = "ip netns exec visitor busybox ping -c1 -W1 ";
+    return host.client().endpoints().endpoints().stream()
+        .filter(e -> e.network().equals("tagged") && e.name().matches("db.|kept-open"))
+        .filter(e -> host.succeeds(ping + e.ip()))
+        .map(e -> e.name())
+        .sorted()
+        .collect(Collectors.joining(" "));
   }
 
   /** Skips the test unless both versions are installed. */

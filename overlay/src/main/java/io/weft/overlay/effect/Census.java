@@ -83,9 +83,13 @@ final class Census {
     return completed != null && selector.matches(completed);
   }
 
-  /** Why a selector matches nothing, as a clause that starts with "; ", or else empty. */
-  String hint(LabelSelector selector) {
-    if (entries.isEmpty()) {
+  /**
+   * Why a selector matches nothing, as a clause that starts with "; ", or else empty.
+   *
+   * @param partial whether some labels may be unknown, so that none can be called absent
+   */
+  String hint(LabelSelector selector, boolean partial) {
+    if (entries.isEmpty() && !partial) {
       return "; the network has none yet";
     }
     List<Map.Entry<String, String>> absent =
@@ -95,6 +99,9 @@ final class Census {
       if (nearest.isPresent()) {
         return "; did you mean '" + nearest.get() + "'?";
       }
+    }
+    if (partial) {
+      return "";
     }
     if (absent.isEmpty()) {
       return wantedLabels(selector).count() > 1 ? "; none has these labels together" : "";

@@ -187,7 +187,7 @@ public final class Effects {
         new Match(resource.id(), role, text.toString(), count, partial),
         resource.network(),
         consequence,
-        () -> census.hint(selector));
+        () -> census.hint(selector, partial));
   }
 
   private void report(Match match, String network, String consequence, Supplier<String> hint) {

@@ -99,12 +99,17 @@ record CniPlugin(
           Code.INVALID_CONFIG,
           "network '%s' is an address pool; use an overlay network".formatted(name));
     }
+    Metadata metadata = metadata(name);
     Containers.Request request =
         new Containers.Request(
             owner,
             network,
             call.netns(),
-            metadata(name),
+            metadata,
+            PodmanLabels.of(
+                new PodmanSpec(config.path("weft.podman")),
+                metadata.labels(),
+                config.has("labels") ? Optional.of(enabled("labels")) : Optional.empty()),
             ips(),
             config.at("/runtimeConfig/mac").asText(call.arg("MAC")),
             enabled("resolver"),

@@ -12,6 +12,7 @@ import io.weft.node.control.Gateways;
 import io.weft.node.dns.DnsService;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.endpoints.LocalEndpoints;
+import io.weft.overlay.agent.query.ServiceQueries;
 import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.EndpointOptions;
 import io.weft.overlay.endpoint.EndpointRequest;
@@ -25,6 +26,7 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.NetworkPolicies;
+import io.weft.overlay.registry.Service;
 import io.weft.vxlan.desired.PortMapping;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
@@ -33,10 +35,11 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Function;
 
 /** Attaches and releases the containers of both plugins. */
-record Containers(CoreClient calls, DnsService dns) {
+record Containers(CoreClient calls, DnsService dns, UnpublishedLabels unpublished) {
   static final String NAMESERVER = "127.0.0.11";
 
   /**
@@ -48,6 +51,7 @@ record Containers(CoreClient calls, DnsService dns) {
       Network network,
       String netns,
       Metadata metadata,
+      PodmanLabels podmanLabels,
       List<String> ips,
       String mac,
       boolean resolver,
@@ -95,33 +99,13 @@ record Containers(CoreClient calls, DnsService dns) {
 
   private Attached create(Request request, List<IpAddress> ips) {
     Network network = request.network();
-    Owner owner = request.owner();
     boolean routed = request.defaultRoute() && network.kind() == NetworkKind.OVERLAY;
     Gateways gateways = new Gateways(calls);
     if (routed) {
       var _ = gateways.change(network, role -> role.withDefaultRoute(true));
     }
-    String id = EndpointIds.next();
-    Metadata given = request.metadata();
-    Metadata fitted =
-        MetadataBudget.fit(id, given, NetworkPolicies.NONE, 0); // drops names that DNS cannot serve
-    AttachOrder order =
-        new AttachOrder(
-            id,
-            network.name(),
-            request.netns(),
-            owner.slot(),
-            ips.isEmpty() ? null : ips.getFirst().toString(),
-            fitted.name(),
-            given.labels(),
-            fitted.aliases(),
-            owner,
-            // As with podman's bridge driver, an internal network publishes nothing.
-            new EndpointOptions(
-                request.resolver(), routed, List.of(), routed ? request.ports() : List.of()),
-            ips.size() > 1 ? ips.getLast() : null);
-    EndpointRecord record =
-        calls.<LocalEndpoint>await(reply -> new HostInput.Attach(order, reply)).record();
+    EndpointRecord record = attachWithLabels(request, ips, routed);
+    unpublished.add(record, request.podmanLabels());
     if (request.resolver()) {
       dns.serveNow(request.netns());
     }
@@ -129,6 +113,53 @@ record Containers(CoreClient calls, DnsService dns) {
     List<InetAddress> routers =
         gateways.of(network).filter(_ -> routed).map(EndpointRecord::ips).orElse(List.of());
     return new Attached(record, network.interfaceAddresses(record.ips()), routers);
+  }
+
+  /** Labels that nothing selects must not keep a container from starting. */
+  private EndpointRecord attachWithLabels(Request request, List<IpAddress> ips, boolean routed) {
+    PodmanLabels own = request.podmanLabels();
+    SortedMap<String, String> configured = request.metadata().labels();
+    if (!own.count()) {
+      return order(request, ips, routed, configured);
+    }
+    NetworkPolicies policies = calls.policies(core -> core.policies().in(request.network().name()));
+    List<Service> services = calls.services(ServiceQueries::balancedServices);
+    MetadataBudget.Share share = calls.endpoints(core -> core.lifecycle().labelBudget());
+    var fitting = own.published(configured, policies, services, share);
+    var required =
+        own.published(configured, policies, services, new MetadataBudget.Share(0, share.limits()));
+    try {
+      return order(request, ips, routed, fitting);
+    } catch (ApiException e) {
+      if (required.equals(fitting)) {
+        throw e;
+      }
+      return order(request, ips, routed, required);
+    }
+  }
+
+  private EndpointRecord order(
+      Request request, List<IpAddress> ips, boolean routed, SortedMap<String, String> labels) {
+    String id = EndpointIds.next();
+    Metadata given = request.metadata();
+    Metadata fitted =
+        MetadataBudget.fit(id, given, NetworkPolicies.NONE, 0); // drops names that DNS cannot serve
+    AttachOrder order =
+        new AttachOrder(
+            id,
+            request.network().name(),
+            request.netns(),
+            request.owner().slot(),
+            ips.isEmpty() ? null : ips.getFirst().toString(),
+            fitted.name(),
+            labels,
+            fitted.aliases(),
+            request.owner(),
+            // As with podman's bridge driver, an internal network publishes nothing.
+            new EndpointOptions(
+                request.resolver(), routed, List.of(), routed ? request.ports() : List.of()),
+            ips.size() > 1 ? ips.getLast() : null);
+    return calls.<LocalEndpoint>await(reply -> new HostInput.Attach(order, reply)).record();
   }
 
   /** Parses the requested addresses, IPv4 first. podman may list an address twice. */

@@ -1,6 +1,5 @@
 package io.weft.runtimes.cni;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -8,10 +7,8 @@ import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.overlay.endpoint.Metadata;
-import io.weft.overlay.endpoint.MetadataBudget;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.input.InputText;
-import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.vxlan.desired.DeviceNames;
@@ -21,6 +18,7 @@ import io.weft.vxlan.desired.PortRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -36,10 +34,11 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
           switch (call.command()) {
             case "create" -> plugin.create();
             case "setup" -> {
-              JsonNode status = plugin.setup(call.netns(), call.args());
+              PodmanSpec spec = PodmanSpec.parse(call.args());
+              JsonNode status = plugin.setup(call.netns(), spec);
               hosts.add(
                   call.netns(),
-                  flagValues(call.args(), "--add-host").stream()
+                  spec.flagValues("--add-host").stream()
                       .flatMap(list -> Stream.of(list.split(",", -1)))
                       .toList());
               yield status;
@@ -61,14 +60,19 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
         .fieldNames()
         .forEachRemaining(
             key -> {
-              if (!List.of("network", "socket", "resolver").contains(key)
+              if (!List.of("network", "socket", "resolver", "labels").contains(key)
                   && !key.startsWith(LABEL)) {
                 throw invalid(
-                    "unknown option '%s'; use network, socket, resolver or label.KEY"
+                    "unknown option '%s'; use network, socket, resolver, labels or label.KEY"
                         .formatted(InputText.excerpt(key)));
               }
             });
-    var _ = usesResolver(input);
+    var _ = flag(input, "resolver");
+    // podman stores the option, which tells this network from those of earlier releases.
+    boolean labels = flag(input, "labels").orElse(true);
+    ObjectNode options =
+        input.path("options") instanceof ObjectNode given ? given : input.putObject("options");
+    options.put("labels", String.valueOf(labels));
     Network network = network(input);
     List<String> subnets =
         Stream.of(network.subnet(), network.subnet6())
@@ -96,44 +100,21 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
             input.path("internal").asBoolean() || network.kind() == NetworkKind.INTERNAL);
   }
 
-  /**
-   * The values of a flag in the command that created the container; its own arguments do not count.
-   */
-  private static List<String> flagValues(String podmanSpec, String flag) {
-    try {
-      JsonNode spec = PluginCall.JSON.readTree(podmanSpec);
-      List<String> words = new ArrayList<>(PluginCall.texts(spec.path("containerCreateCommand")));
-      for (String argument : PluginCall.texts(spec.path("command")).reversed()) {
-        if (words.isEmpty() || !words.getLast().equals(argument)) {
-          break;
-        }
-        words.removeLast();
-      }
-      List<String> values = new ArrayList<>();
-      for (int i = 1; i < words.size(); i++) {
-        if (words.get(i - 1).equals(flag)) {
-          values.add(words.get(i));
-        } else if (words.get(i).startsWith(flag + "=")) {
-          values.add(words.get(i).substring(flag.length() + 1));
-        }
-      }
-      return values;
-    } catch (JsonProcessingException _) {
-      return List.of();
+  private static Optional<Boolean> flag(JsonNode config, String option) {
+    JsonNode value = config.path("options").path(option);
+    if (value.isMissingNode()) {
+      return Optional.empty();
     }
-  }
-
-  private static boolean usesResolver(JsonNode config) {
-    return switch (config.at("/options/resolver").asText("true")) {
-      case "true" -> true;
-      case "false" -> false;
-      default -> throw invalid("the option resolver must be true or false");
+    return switch (value.asText()) {
+      case "true" -> Optional.of(true);
+      case "false" -> Optional.of(false);
+      default -> throw invalid("the option " + option + " must be true or false");
     };
   }
 
-  private JsonNode setup(String netns, String podmanSpec) {
-    boolean ownDns = !flagValues(podmanSpec, "--dns").isEmpty();
-    boolean resolver = usesResolver(input.path("network"));
+  private JsonNode setup(String netns, PodmanSpec spec) {
+    boolean ownDns = !spec.flagValues("--dns").isEmpty();
+    boolean resolver = flag(input.path("network"), "resolver").orElse(true);
     JsonNode options = input.path("network_options");
 
     Network network = network(input.path("network"));
@@ -147,17 +128,9 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
                   labels.put(
                       option.getKey().substring(LABEL.length()), option.getValue().asText()));
     }
-    // The specification's own labels include the image's, which must not lift a limit.
-    for (String flag : List.of("--label", "-l")) {
-      for (String label : flagValues(podmanSpec, flag)) {
-        String[] parts = label.split("=", 2);
-        if (label.startsWith(WeftLabels.PREFIX)) {
-          labels.put(
-              MetadataBudget.bounded(parts[0]),
-              parts.length == 1 ? "" : MetadataBudget.bounded(parts[1]));
-        }
-      }
-    }
+    labels.putAll(spec.typedWeftLabels());
+    Optional<Boolean> ownLabels =
+        flag(options, "labels").or(() -> flag(input.path("network"), "labels"));
     Metadata metadata =
         new Metadata(
             input.path("container_name").asText(""),
@@ -171,6 +144,7 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
                 network,
                 netns,
                 metadata,
+                PodmanLabels.of(spec, labels, ownLabels),
                 PluginCall.texts(options.path("static_ips")),
                 options.path("static_mac").asText(""),
                 resolver,

@@ -3,12 +3,15 @@ package io.weft.runtimes.cni;
 import io.weft.node.api.ApiException;
 import io.weft.node.runtime.PodHook;
 import io.weft.node.runtime.RuntimeAdapter;
+import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.input.InputText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,10 +25,15 @@ public final class RuntimePlugins implements RuntimeAdapter {
 
   private volatile @Nullable Agent agent;
   private volatile @Nullable PodHook pods;
+  private volatile @Nullable UnpublishedLabels labels;
 
   @Override
   public void start(Agent agent) {
     this.agent = agent;
+    var restored =
+        new UnpublishedLabels(Path.of(agent.settings().socket() + ".labels"), agent.calls());
+    restored.restore();
+    labels = restored;
     agent.router().addRaw(PATH, this::handle);
   }
 
@@ -43,6 +51,11 @@ public final class RuntimePlugins implements RuntimeAdapter {
     if (Files.isDirectory(queue())) {
       Thread.startVirtualThread(this::drain);
     }
+  }
+
+  @Override
+  public void problems(Consumer<Problem> report) {
+    Optional.ofNullable(labels).ifPresent(known -> known.problems(report));
   }
 
   private Agent agent() {
@@ -63,7 +76,8 @@ public final class RuntimePlugins implements RuntimeAdapter {
   }
 
   private String dispatch(PluginCall call) {
-    Containers containers = new Containers(agent().calls(), agent().dns());
+    Containers containers =
+        new Containers(agent().calls(), agent().dns(), Objects.requireNonNull(labels));
     String response =
         call.protocol().equals("netavark")
             ? NetavarkPlugin.run(containers, hosts(), call)

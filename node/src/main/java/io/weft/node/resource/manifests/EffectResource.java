@@ -50,7 +50,7 @@ public record EffectResource(CoreClient calls) {
     if (resource == null) {
       throw new ApiException(
           ErrorKind.NOT_FOUND_OR_FALSE,
-          InputText.excerpt("there is no '%s'; name one as in 'policy db'".formatted(id)));
+          InputText.excerpt("there is no '%s'; name one as in 'policy blue/db'".formatted(id)));
     }
     return resource;
   }

@@ -114,6 +114,15 @@ final class FeatureMutantsTest {
   }
 
   @Test
+  void aCanaryThatGetsTheShareOfUnlabelledReplicasIsCaught() throws Exception {
+    Mutant mutant =
+        Mutant.of(
+            "no backend lacks the label",
+            new Mutant.DoesNothing(OVERLAY + "service.Backend", "isUnlabelled"));
+    theInvariantAloneCatchesIt(mutant, "INV-SVC-1", "unlabelled-split");
+  }
+
+  @Test
   void aResyncThatRewritesAnIntactTableIsCaught() throws Exception {
     Mutant mutant =
         Mutant.of(

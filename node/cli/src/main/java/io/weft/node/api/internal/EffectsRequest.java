@@ -5,7 +5,6 @@ import java.util.List;
 /**
  * Names the resources whose effects to report.
  *
- * @param resources each as "policy NAME", "service NAME" or "dns NETWORK/NAME/TYPE"; a
- *     NetworkPolicy's name is NETWORK/NAME
+ * @param resources each as "policy NETWORK/NAME", "service NAME" or "dns NETWORK/NAME/TYPE"
  */
 public record EffectsRequest(List<String> resources) {}

@@ -1,0 +1,16 @@
+name: unlabelled-split
+description: "Replicas without the split's label take the share of an empty group."
+seed: 1
+duration: 130s
+hosts: 3
+workload:
+  - {at: 3s, createNetwork: {name: blue, subnet: 10.32.0.0/16}}
+  - {at: 4s, attach: {network: blue, hosts: [1, 2], labels: {app: web}}}
+  - {at: 4s, attach: {network: blue, hosts: [3], labels: {app: web, version: canary}}}
+  - {at: 8s, createService: {name: web, network: blue, select: {app: web}}}
+  - {at: 9s, splitService: {name: web, network: blue, split: "version=stable:90,canary:10"}}
+  - {at: 60s, splitService: {name: web, network: blue, split: "version=stable:100,canary:0"}}
+expect:
+  convergedWithin: 60s
+  invariants: all
+  sometimes: [split-exact]
