@@ -22,6 +22,7 @@ class ModuleRulesTest {
     "io.weft.overlay.registry..",
     "io.weft.overlay.ipam..",
     "io.weft.overlay.planner..",
+    "io.weft.overlay.effect..",
     "io.weft.overlay.records..",
     "io.weft.overlay.scope..",
     "io.weft.overlay.agent..",

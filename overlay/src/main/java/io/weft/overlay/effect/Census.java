@@ -7,7 +7,7 @@ import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.PolicyLabels;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,16 +17,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/**
- * One network's endpoints, indexed by label. Gateways are left out, as no selector matches them.
- */
+/** One network's endpoints, indexed by label. */
 final class Census {
   private record Entry(EndpointRecord endpoint, Map<String, String> labels, int spareBytes) {}
 
   private final String network;
   private final List<Entry> entries = new ArrayList<>();
   private final SortedMap<String, SortedMap<String, List<Entry>>> byLabel = new TreeMap<>();
-  private final Map<LabelSelector, Boolean> hidden = new HashMap<>();
+  private final Map<LabelSelector, Boolean> hidden = new LinkedHashMap<>();
 
   Census(String network) {
     this.network = network;
@@ -76,7 +74,7 @@ final class Census {
     Map<String, String> completed = null;
     for (var cost : costs.entrySet()) {
       if (cost.getValue() > entry.spareBytes && !entry.labels.containsKey(cost.getKey())) {
-        completed = completed == null ? new HashMap<>(entry.labels) : completed;
+        completed = completed == null ? new LinkedHashMap<>(entry.labels) : completed;
         completed.put(cost.getKey(), wanted.get(cost.getKey()));
       }
     }

@@ -14,7 +14,7 @@ import io.weft.overlay.registry.ServiceSpec;
 import io.weft.overlay.registry.TrafficSplit;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +35,8 @@ public final class Effects {
   private final Surroundings cluster;
   private final List<Resource> resources;
   private final boolean spread;
-  private final Map<String, Names> names = new HashMap<>();
-  private final Map<String, Census> censuses = new HashMap<>();
+  private final Map<String, Names> names = new LinkedHashMap<>();
+  private final Map<Map.Entry<String, Boolean>, Census> censuses = new LinkedHashMap<>();
   private final Set<Match> matches = new LinkedHashSet<>();
   private final List<String> warnings = new ArrayList<>();
 
@@ -105,7 +105,7 @@ public final class Effects {
     if (split == null) {
       return;
     }
-    List<EndpointRecord> backends = census(service.network()).matching(spec.selector());
+    List<EndpointRecord> backends = census(service.network(), true).matching(spec.selector());
     long unlabelled = backends.stream().filter(b -> !b.labels().containsKey(split.label())).count();
     String heirs =
         unlabelled == 0
@@ -180,7 +180,7 @@ public final class Effects {
   /** Records how many endpoints a selector matches, and warns of none. */
   private void count(
       Resource resource, String role, Object text, LabelSelector selector, String consequence) {
-    Census census = census(resource.network());
+    Census census = census(resource.network(), resource instanceof Resource.OfService);
     int count = census.matching(selector).size();
     boolean partial = !cluster.complete() || (!spread && census.mayHideMatches(selector));
     report(
@@ -213,15 +213,16 @@ public final class Effects {
     warnings.add(resource + ": " + text);
   }
 
-  private Census census(String network) {
+  /** No policy selects a gateway, but a service can, by the labels of an exposed host. */
+  private Census census(String network, boolean withGateways) {
     return censuses.computeIfAbsent(
-        network,
+        Map.entry(network, withGateways),
         _ -> {
           Census census = new Census(network);
           cluster.forEachEndpoint(
               network,
               (endpoint, endpointsOfHost) -> {
-                if (endpoint.gateway() == null) {
+                if (withGateways || endpoint.gateway() == null) {
                   census.add(endpoint, endpointsOfHost);
                 }
               });

@@ -60,7 +60,7 @@ final class UnpublishedLabels {
         calls.endpoints(EndpointQueries::localEndpoints).stream()
             .map(endpoint -> endpoint.record().id())
             .collect(Collectors.toSet());
-    for (String id : byEndpoint.keySet()) {
+    for (String id : List.copyOf(byEndpoint.keySet())) {
       if (!live.contains(id)) {
         byEndpoint.remove(id);
         Files.deleteIfExists(directory.resolve(id));
