@@ -54,7 +54,7 @@ record PodmanLabels(SortedMap<String, String> all, boolean count, String error) 
     Metadata full = new Metadata("podman", all, List.of(), List.of());
     SortedMap<String, String> labels =
         new TreeMap<>(MetadataBudget.fit("", full, policies, services, share).labels());
-    configured.forEach(labels::putIfAbsent);
+    configured.forEach((key, value) -> labels.putIfAbsent(key, value));
     return labels;
   }
 
