@@ -4,7 +4,7 @@ import static io.weft.overlay.registry.NetworkSetting.EGRESS_BANDWIDTH;
 import static io.weft.overlay.registry.NetworkSetting.INGRESS_BANDWIDTH;
 
 import io.weft.vxlan.desired.Bandwidth;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,7 +23,7 @@ public record NetworkSettings(Map<String, Object> values) {
   public static final NetworkSettings NONE = new NetworkSettings(Map.of());
 
   public NetworkSettings {
-    values = Map.copyOf(values);
+    values = Collections.unmodifiableMap(new TreeMap<>(values));
   }
 
   public static <T> NetworkSettings of(NetworkSetting<T> setting, @Nullable T value) {
@@ -60,7 +60,7 @@ public record NetworkSettings(Map<String, Object> values) {
 
   /** A copy with this value; null omits the setting. */
   public <T> NetworkSettings with(NetworkSetting<T> setting, @Nullable T value) {
-    Map<String, Object> next = new HashMap<>(values);
+    Map<String, Object> next = new TreeMap<>(values);
     next.compute(setting.name(), (_, _) -> value);
     return new NetworkSettings(next);
   }
@@ -77,13 +77,13 @@ public record NetworkSettings(Map<String, Object> values) {
 
   /** These values, with those of {@code base} for the omitted settings. */
   public NetworkSettings orElse(NetworkSettings base) {
-    Map<String, Object> next = new HashMap<>(base.values);
+    Map<String, Object> next = new TreeMap<>(base.values);
     next.putAll(values);
     return new NetworkSettings(next);
   }
 
   public NetworkSettings without(Predicate<NetworkSetting<?>> omit) {
-    Map<String, Object> next = new HashMap<>(values);
+    Map<String, Object> next = new TreeMap<>(values);
     stated().stream().filter(omit).forEach(setting -> next.remove(setting.name()));
     return new NetworkSettings(next);
   }
@@ -95,7 +95,7 @@ public record NetworkSettings(Map<String, Object> values) {
 
   /** The update that turns a network with the {@code old} settings into one with these. */
   public NetworkSettings changesFrom(NetworkSettings old) {
-    Map<String, Object> changes = new HashMap<>();
+    Map<String, Object> changes = new TreeMap<>();
     for (NetworkSetting<?> setting : NetworkSetting.ALL) {
       if (!valueOf(setting).equals(old.valueOf(setting))) {
         changes.put(setting.name(), valueOf(setting));
@@ -107,11 +107,5 @@ public record NetworkSettings(Map<String, Object> values) {
   /** What the stated values need. A refusal names the first of those with the highest level. */
   public Stream<Capability> requirements() {
     return stated().reversed().stream().map(setting -> setting.requirement(valueOf(setting)));
-  }
-
-  /** Sorted, because simulation traces must repeat. */
-  @Override
-  public String toString() {
-    return new TreeMap<>(values).toString();
   }
 }
