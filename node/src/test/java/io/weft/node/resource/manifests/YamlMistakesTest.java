@@ -53,7 +53,23 @@ final class YamlMistakesTest {
     policy(POLICY + "allow:\n- cidr: [10.0.0.0/8]", 5, "write \"10.0.0.0/8\"");
     policy(POLICY + "allow:\n- cidr: “10.0.0.0/8”", 5, "replace the curly quotes");
     policy(POLICY + "allow:\n- from: {}\nports: [tcp/80]", 6, "indent it with that rule's keys");
-    policy(POLICY + "audit: no", 4, "true or false");
+    policy(POLICY + "audit: 1", 4, "true or false");
+    policy("```yaml\n" + POLICY + "```", 1, "remove the Markdown fence");
+  }
+
+  @Test
+  void aPolicyTakesTheSameBooleansAsOtherFiles() {
+    Map.of("True", true, "on", true, "no", false)
+        .forEach(
+            (text, audit) ->
+                assertThat(
+                        PolicyFile.read(
+                                PolicyFile.documents(POLICY + "audit: " + text).getFirst(),
+                                null,
+                                _ -> {})
+                            .getFirst()
+                            .audit())
+                    .isEqualTo(audit));
   }
 
   @Test

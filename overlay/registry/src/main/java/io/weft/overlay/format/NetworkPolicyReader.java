@@ -147,7 +147,7 @@ public final class NetworkPolicyReader {
   }
 
   /** Reads the value that turns audit mode on or off. */
-  public static boolean audit(YamlNode node) {
+  private static boolean audit(YamlNode node) {
     return flag(node, "audit");
   }
 

@@ -3,6 +3,7 @@ package io.weft.overlay.format;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.input.Fields;
 import io.weft.overlay.input.InputException;
+import io.weft.overlay.input.Literals;
 import io.weft.overlay.input.YamlDocument;
 import io.weft.overlay.input.YamlNode;
 import io.weft.overlay.input.YamlNode.Mapping;
@@ -15,7 +16,6 @@ import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -97,7 +97,7 @@ public final class PolicyFile {
       switch (entry.key()) {
         case "name" -> name = value(entry, "name: db").text();
         case "network" -> network = value(entry, "network: blue").text();
-        case "audit" -> audit = NetworkPolicyReader.audit(entry.value());
+        case "audit" -> audit = isTrue(entry);
         case "reject" -> reject = isTrue(entry) ? entry : null;
         case "filterPublished" -> filterPublished = isTrue(entry) ? entry : null;
         case "restrictDns" -> restrictDns = isTrue(entry) ? entry : null;
@@ -162,12 +162,9 @@ public final class PolicyFile {
   }
 
   private static boolean isTrue(YamlNode.Entry entry) {
-    return switch (value(entry, entry.key() + ": true").text().toLowerCase(Locale.ROOT)) {
-      case "true" -> true;
-      case "false" -> false;
-      default ->
-          throw new InputException(entry.line(), "'" + entry.key() + "' must be true or false");
-    };
+    return Literals.bool(value(entry, entry.key() + ": true").text())
+        .orElseThrow(
+            () -> new InputException(entry.line(), entry.key() + " must be true or false"));
   }
 
   private static Policy.Rule rule(YamlNode node) {

@@ -46,6 +46,9 @@ final class YamlMistakes {
     if (before(at).isBlank() && (before(at) + after(at)).matches("(?s) *\t.*")) {
       return invalid(at, "the line is indented with a TAB; indent with spaces");
     }
+    if (after(at).startsWith("```")) {
+      return invalid(at, "remove the Markdown fence (```) around the text");
+    }
     if (context.contains("an alias") || context.contains("an anchor")) {
       return reserved(start);
     }
