@@ -24,6 +24,12 @@ public final class FlowLog implements AutoCloseable {
   /** The log prefix of a packet that passed. That of a denied one is the direction. */
   public static final String ALLOWED = "allowed";
 
+  /** The log prefix of a connection that passed to one of Docker's published ports. */
+  public static final String PUBLISHED = "published";
+
+  /** The log prefix of a packet that {@code filterPublished} denied. */
+  public static final String PUBLISHED_DENIED = "published-denied";
+
   /** The log prefix of a {@link DnsSample}. */
   public static final String DNS = "dns";
 
@@ -83,12 +89,20 @@ public final class FlowLog implements AutoCloseable {
       boolean fromHost = packet.find(input) == null;
       byte[] index = packet.octets(fromHost ? OUTPUT_DEVICE : input);
       byte[] output = packet.octets(packet.find(OUTPUT_PORT) != null ? OUTPUT_PORT : OUTPUT_DEVICE);
-      if (payload != null && output != null && packet.string(PREFIX, "").equals(DNS)) {
+      String prefix = packet.string(PREFIX, "");
+      if (payload != null && output != null && prefix.startsWith(PUBLISHED)) {
+        FlowSample.decode(
+                devices.computeIfAbsent(ByteBuffer.wrap(output).getInt(), this::name),
+                payload,
+                prefix.equals(PUBLISHED) ? null : PolicyDirection.INGRESS,
+                false)
+            .map(sample -> sample.arriving(FlowSample.Arrival.PUBLISHED))
+            .ifPresent(samples::add);
+      } else if (payload != null && output != null && prefix.equals(DNS)) {
         DnsSample.decode(
                 devices.computeIfAbsent(ByteBuffer.wrap(output).getInt(), this::name), payload)
             .ifPresent(responses);
       } else if (payload != null && index != null) {
-        String prefix = packet.string(PREFIX, "");
         PolicyDirection denied =
             Stream.of(PolicyDirection.values())
                 .filter(d -> d.toString().equals(prefix))

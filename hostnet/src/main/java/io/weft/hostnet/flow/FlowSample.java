@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The first packet of a connection, or a denied packet.
  *
  * @param device the bridge port or gateway link that it came in on; the bridge, if it came from the
- *     host
+ *     host. For a published port, the device that it left by
  * @param protocol the IP protocol number
  * @param port the destination port; 0 if the protocol has none
  * @param midstream a TCP segment with ACK, which opens no connection
@@ -27,7 +27,18 @@ public record FlowSample(
     int port,
     boolean midstream,
     @Nullable PolicyDirection denied,
-    boolean hostSocket) {
+    boolean hostSocket,
+    Arrival arrival) {
+  /** How a packet reached its destination. */
+  public enum Arrival {
+    /** Not through a container's published port, or else under the usual ingress rules. */
+    DIRECT,
+    /** Through a container's published port, from the client's own address. */
+    PUBLISHED,
+    /** Likewise, but docker-proxy or masquerading has replaced that address. */
+    PROXIED
+  }
+
   private static final int IPV4_BYTES = 20;
   private static final int IPV6_BYTES = 40;
   private static final int TCP = 6;
@@ -35,6 +46,24 @@ public record FlowSample(
   private static final int ACK = 0x10;
   private static final Set<Integer> WITH_PORTS = Set.of(TCP, 17, 132);
   private static final Set<Integer> EXTENSION_HEADERS = Set.of(0, 43, 44, 60);
+
+  public FlowSample(
+      String device,
+      InetAddress source,
+      InetAddress destination,
+      int protocol,
+      int port,
+      boolean midstream,
+      @Nullable PolicyDirection denied,
+      boolean hostSocket) {
+    this(
+        device, source, destination, protocol, port, midstream, denied, hostSocket, Arrival.DIRECT);
+  }
+
+  public FlowSample arriving(Arrival way) {
+    return new FlowSample(
+        device, source, destination, protocol, port, midstream, denied, hostSocket, way);
+  }
 
   /** Decodes the start of an IP packet, which an endpoint may have crafted. */
   static Optional<FlowSample> decode(

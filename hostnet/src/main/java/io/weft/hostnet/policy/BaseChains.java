@@ -112,6 +112,10 @@ final class BaseChains {
           .end();
       egress.enforceIn(input);
     }
+    if (layout.stateful() && layout.anyPublishedFilter()) {
+      new PublishedRules(rules, layout)
+          .onDockerBridge(hook("output-published", TableChange.OUTPUT, KernelIds.CHAIN_POLICY));
+    }
     logFlows(DeviceNames.PORT, DeviceNames.VXLAN);
     logRoutedFlows();
   }
@@ -237,6 +241,11 @@ final class BaseChains {
       markReplies(DockerGateways.BRIDGE);
     }
     layout.networks().forEach(network -> network.gateway().forEach(this::markRouted));
+    if (layout.anyPublishedFilter()) {
+      PublishedRules published = new PublishedRules(rules, layout);
+      published.mark(hook("postrouting-published", POSTROUTING, LATE));
+      published.onGateways(() -> hook("forward-published", FORWARD, KernelIds.CHAIN_POLICY));
+    }
     String inbound = "gateway-inbound";
     rules.rule(inbound).reply().leave();
     rules.rule(inbound).related().leave();
@@ -296,7 +305,7 @@ final class BaseChains {
       rules.rule(hook("sent", TableChange.OUTPUT, LATE)).outByName(DeviceNames.PORT).jump(flows);
     }
     if (layout.uplinks()) {
-      String inbound = FlowRules.expectReplies(rules);
+      String inbound = FlowRules.logPublished(rules);
       FlowRules.logDnsResponses(
           rules,
           hook("sent", TableChange.OUTPUT, LATE),

@@ -50,13 +50,13 @@ final class DirectionRules {
   private final PolicyDirection direction;
   private final boolean ingress;
   private final Field device;
-  private final String allow;
+  final String allow;
   final String drop;
   private final Set<FilterPolicy> written = Collections.newSetFromMap(new IdentityHashMap<>());
 
   /**
-   * Whether the table is in the bridge family. A gateway link leads to no endpoint, so its table
-   * needs no selectors or named ports.
+   * Whether the table is in the bridge family. A gateway link leads to no endpoint, so the inet
+   * table's egress rules need no selectors or named ports.
    */
   private final boolean bridged;
 
@@ -273,7 +273,7 @@ final class DirectionRules {
           SetNames.peerPort(vni, port.name()),
           Field::destination,
           DirectionRules::withPort,
-          match -> finish.accept(ingress ? match.outByName(DeviceNames.VXLAN) : match));
+          match -> finish.accept(ingress && bridged ? match.outByName(DeviceNames.VXLAN) : match));
     }
     return chain;
   }
@@ -286,7 +286,7 @@ final class DirectionRules {
       Function<Boolean, Field> field,
       BiFunction<String, Field, NamedSet> lookup,
       Consumer<RuleWriter> finish) {
-    if (!bridged) {
+    if (!bridged && !ingress) {
       return;
     }
     for (boolean ipv6 : FAMILIES) {

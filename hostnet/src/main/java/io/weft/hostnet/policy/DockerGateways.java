@@ -10,6 +10,7 @@ import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -55,6 +56,15 @@ final class DockerGateways {
 
   private static final int MAX_DEPARTED = 256;
 
+  /**
+   * The ports of {@link #BRIDGE} whose containers are known.
+   *
+   * @param foreign those of containers on no Weft network
+   */
+  record Ports(Map<String, String> byWeftPort, Set<String> foreign) {
+    static final Ports NONE = new Ports(Map.of(), Set.of());
+  }
+
   private final Kernel host;
   private final DockerSources sources;
 
@@ -71,6 +81,9 @@ final class DockerGateways {
   private volatile Map<String, String> senders = Map.of();
 
   private volatile List<String> unpinned = List.of();
+  private volatile List<InetAddress> bridgeAddresses = List.of();
+  private Map<String, LinkState> listedLinks = Map.of();
+  private Ports listed = Ports.NONE;
   private boolean stateful;
   private Map<String, List<String>> borrowed = Map.of();
   private DesiredPolicy planned = DesiredPolicy.NONE;
@@ -95,6 +108,13 @@ final class DockerGateways {
       unpinned = List.of();
       return List.of();
     }
+    if (!links.equals(before) || bridgeAddresses.isEmpty()) {
+      bridgeAddresses =
+          host.addresses().stream()
+              .filter(own -> own.device().equals(BRIDGE))
+              .map(own -> own.prefix().address())
+              .toList();
+    }
     if (!stateful) {
       elements = links.equals(before) ? elements : sampleOnly();
     } else if (!links.equals(before)
@@ -104,6 +124,28 @@ final class DockerGateways {
     }
     planned = desired;
     return elements;
+  }
+
+  /**
+   * Finds the bridge's ports. While Docker has yet to move a Weft interface, a new port may belong
+   * to that container, so it does not count as foreign.
+   */
+  Ports ports() {
+    Map<String, LinkState> now = host.snapshot().links();
+    if (!now.equals(listedLinks)) {
+      listedLinks = now;
+      Set<String> foreign = new HashSet<>(discover(now).keySet());
+      gatewayOf.values().forEach(foreign::remove);
+      if (now.values().stream().anyMatch(l -> DeviceNames.isPort(l.name()) && l.peer() == null)) {
+        foreign.retainAll(listed.foreign());
+      }
+      listed = new Ports(Map.copyOf(gatewayOf), foreign);
+    }
+    return listed;
+  }
+
+  boolean isBridge(InetAddress ip) {
+    return bridgeAddresses.contains(ip);
   }
 
   /** The elements of {@link #UNSAMPLED}, as of the last call of {@link #elements}. */
@@ -160,11 +202,11 @@ final class DockerGateways {
   }
 
   /** Updates {@link #gatewayOf}, and returns the index of each gateway port's peer. */
-  private Map<String, Integer> discover() {
+  private Map<String, Integer> discover(Map<String, LinkState> current) {
     Map<String, Integer> peers = new TreeMap<>();
     Map<Integer, String> byNamespace = new HashMap<>();
     Map<String, Integer> namespaces = new TreeMap<>();
-    for (LinkState link : links.values()) {
+    for (LinkState link : current.values()) {
       LinkState.Peer peer = link.peer();
       if (peer != null && BRIDGE.equals(link.master())) {
         byNamespace.put(peer.namespace(), link.name());
@@ -200,7 +242,7 @@ final class DockerGateways {
   }
 
   private List<SetElement> sampleOnly() {
-    var _ = discover();
+    var _ = discover(links);
     unpinned = List.of();
     return sampled();
   }
@@ -212,7 +254,7 @@ final class DockerGateways {
   }
 
   private List<SetElement> classify(DesiredPolicy desired) {
-    Map<String, Integer> peers = discover();
+    Map<String, Integer> peers = discover(links);
     Set<String> owned = new HashSet<>();
     Map<String, String> unplanned = new HashMap<>(gatewayOf);
     List<String> failures = new ArrayList<>();

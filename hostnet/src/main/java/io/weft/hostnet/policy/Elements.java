@@ -270,7 +270,7 @@ final class Elements {
     }
   }
 
-  private static SetElement withPort(String set, byte[] key, PortRange port) {
+  static SetElement withPort(String set, byte[] key, PortRange port) {
     return SetElement.of(
         set,
         key,

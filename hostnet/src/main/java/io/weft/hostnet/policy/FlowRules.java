@@ -113,17 +113,21 @@ final class FlowRules {
     }
   }
 
-  /** Writes a chain that logs nothing, but keeps replies from counting as flows. */
-  static String expectReplies(Ruleset rules) {
+  /**
+   * Writes a chain that logs the connections to Docker's published ports, and keeps their replies
+   * from counting as flows. They have a rate of their own, so that a busy server hides no other
+   * flow.
+   */
+  static String logPublished(Ruleset rules) {
     String chain = "flows-inbound";
+    String sample = sampler(rules, FlowLog.PUBLISHED);
+    rules.rule(chain).protocol(Protocols.TCP).has(Field.TCP_FLAGS, ACK, ACK).accept();
+    rules.rule(chain).protocol(Protocols.TCP).has(Field.TCP_FLAGS, SYN, SYN).jump(sample);
     for (boolean ipv6 : Protocols.FAMILIES) {
-      rules
-          .rule(chain)
-          .family(ipv6)
-          .protocol(Protocols.UDP)
-          .notIn(datagramReplies(ipv6))
-          .update(datagramFlows(ipv6))
-          .end();
+      Supplier<RuleWriter> udp = () -> rules.rule(chain).family(ipv6).protocol(Protocols.UDP);
+      udp.get().in(datagramReplies(ipv6)).accept();
+      udp.get().notIn(datagramFlows(ipv6)).jump(sample);
+      udp.get().update(datagramFlows(ipv6)).accept();
     }
     return chain;
   }
@@ -156,7 +160,7 @@ final class FlowRules {
    * Writes a logging chain and returns its name. Repeats are skipped before the rate limit, so that
    * one busy client cannot exhaust it.
    */
-  private static String sampler(Ruleset rules, String prefix) {
+  static String sampler(Ruleset rules, String prefix) {
     String chain = "log-" + prefix;
     for (boolean ipv6 : Protocols.FAMILIES) {
       String set = SetNames.family("sampled-" + prefix, ipv6);

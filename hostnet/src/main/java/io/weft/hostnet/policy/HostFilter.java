@@ -13,6 +13,7 @@ import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +35,7 @@ public final class HostFilter {
   private final PreviousRun previous;
   private final Elements elements;
   private final RoutedEgress routed = new RoutedEgress();
+  private final PublishedSets published = new PublishedSets();
   private final RejectedPolicies rejected = new RejectedPolicies();
   private final Zones zones;
   private final @Nullable EarlierConnections earlier;
@@ -139,6 +141,10 @@ public final class HostFilter {
     return gateways.isForeign(device);
   }
 
+  boolean isDockerBridge(InetAddress ip) {
+    return gateways.isBridge(ip);
+  }
+
   String portOf(String device) {
     return gateways.portOf(device);
   }
@@ -213,14 +219,22 @@ public final class HostFilter {
     KernelSupport kernel = support.get();
     routed.update(state, host, elements);
     gateways.borrow(routed.borrowedPorts());
+    elements.replace(
+        "published",
+        published.elements(
+            desired,
+            desired.anyPublishedFilter() && kernel.hostSide()
+                ? gateways.ports()
+                : DockerGateways.Ports.NONE));
     Layout layout =
         new Layout(
             kernel,
             desired.networks().stream().map(network -> layoutOf(network, state)).toList(),
-            Stream.of(SetNames.PREFIXES, RoutedEgress.PREFIX)
+            Stream.of(SetNames.PREFIXES, RoutedEgress.PREFIX, PublishedSets.PREFIX)
                 .flatMap(prefix -> contents.names(prefix).stream())
                 .toList(),
             desired.anyEgress(),
+            desired.anyPublishedFilter(),
             kernel.flowLog() && !desired.networks().isEmpty() && hasUplinks(),
             desired.keepTables());
     if (migration != null && kernel.hostSide()) {

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  *
  * @param filledSets the sets that have elements, among those that get rules only then
  * @param uplinks whether endpoints have second interfaces whose flows are sampled
+ * @param anyPublishedFilter whether a policy of any network filters published ports
  * @param keepTables whether the tables are needed even without networks
  */
 record Layout(
@@ -23,6 +24,7 @@ record Layout(
     List<Network> networks,
     List<String> filledSets,
     boolean anyEgress,
+    boolean anyPublishedFilter,
     boolean uplinks,
     boolean keepTables) {
 
@@ -79,6 +81,7 @@ record Layout(
         networks.stream().map(n -> n.mapPolicies(change)).toList(),
         filledSets,
         anyEgress,
+        anyPublishedFilter,
         uplinks,
         keepTables);
   }
@@ -88,7 +91,7 @@ record Layout(
   }
 
   boolean restricted() {
-    return anyEgress || networks.stream().anyMatch(Network::restricted);
+    return anyEgress || anyPublishedFilter || networks.stream().anyMatch(Network::restricted);
   }
 
   /** Whether the bridge table must survive a flush. It also admits frames to the gateways. */
@@ -102,7 +105,7 @@ record Layout(
   }
 
   boolean needsTables() {
-    return keepTables || anyEgress || !networks.isEmpty();
+    return keepTables || anyEgress || anyPublishedFilter || !networks.isEmpty();
   }
 
   /** Whether the host's tables enforce any policy. */

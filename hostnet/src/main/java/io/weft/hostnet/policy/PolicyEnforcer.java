@@ -14,6 +14,7 @@ import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.ReconcileDepth;
+import java.net.InetAddress;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -214,6 +215,11 @@ public final class PolicyEnforcer {
    */
   public boolean isForeign(String device) {
     return onHost != null && onHost.isForeign(device);
+  }
+
+  /** Whether this is an address of {@code docker_gwbridge}, which hides a client. Thread-safe. */
+  public boolean isDockerBridge(InetAddress ip) {
+    return onHost != null && onHost.isDockerBridge(ip);
   }
 
   /** Sets a listener for each repair of the tables that sample flows. Thread-safe. */

@@ -59,7 +59,8 @@ final class RuleBudget {
               desired.anyEgress(),
               desired.restored(),
               desired.owner(),
-              desired.keepTables());
+              desired.keepTables(),
+              desired.anyPublishedFilter());
     }
     requested = desired;
     return fitted;
@@ -91,9 +92,11 @@ final class RuleBudget {
       overLimit.put(largest, reason(demand));
       List<PolicyDirection> directions =
           demand.policies().stream().map(FilterPolicy::direction).distinct().toList();
-      String group = SetNames.digest(directions + largest);
+      boolean published = demand.policies().stream().anyMatch(FilterPolicy::filterPublished);
+      String group = SetNames.digest(directions + largest + (published ? " published" : ""));
       if (admitted.add(group)) {
-        directions.forEach(d -> policies.add(new FilterPolicy(largest, group, d, List.of())));
+        directions.forEach(
+            d -> policies.add(new FilterPolicy(largest, group, d, List.of(), false, published)));
       }
       for (FilterNetwork.Port port : demand.ports()) {
         ports = ports.with(port.port().endpointId(), onlyIn(group, port));

@@ -40,6 +40,12 @@ public record Field(String expression, List<Integer> arguments, int bytes, int t
   public static final Field SOURCE_MAC = payload(LINK, 6, 6, TYPE_MAC);
   public static final Field OUTER_ETHER_TYPE = payload(LINK, 12, 2, TYPE_INTEGER);
   public static final Field IP_SECOND_BYTE = payload(NETWORK, 1, 1, TYPE_INTEGER);
+  public static final Field IPV4_FRAGMENT = payload(NETWORK, 6, 2, TYPE_INTEGER);
+  public static final Field IPV6_NEXT_HEADER = payload(NETWORK, 6, 1, TYPE_PROTOCOL);
+
+  /** The offset and flags, if a fragment header follows the IPv6 header. */
+  public static final Field IPV6_FRAGMENT = payload(NETWORK, 42, 2, TYPE_INTEGER);
+
   public static final Field ARP_SENDER = payload(NETWORK, 14, 4, TYPE_IPV4);
   public static final Field ND_TARGET = payload(TRANSPORT, 8, 16, TYPE_IPV6);
   public static final Field SOURCE_PORT = payload(TRANSPORT, 0, 2, TYPE_PORT);

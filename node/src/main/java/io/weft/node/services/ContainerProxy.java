@@ -3,6 +3,7 @@ package io.weft.node.services;
 import io.weft.collect.PersistentMap;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
+import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.FilterNetwork;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,13 +40,19 @@ public final class ContainerProxy implements Manager, AutoCloseable {
   private PersistentMap<String, RoutedEndpoint> published = PersistentMap.empty();
   private PersistentMap<String, RoutedEndpoint> proxied = PersistentMap.empty();
 
-  /** A container's port, with the clients that its ingress policy admits. */
-  private record Upstream(InetSocketAddress address, IpAddress gateway, List<IpBlock> clients)
+  /**
+   * A container's port, with the clients that its ingress policy admits. {@code filtered} are those
+   * that {@code filterPublished} admits, in any of the container's networks.
+   */
+  private record Upstream(
+      InetSocketAddress address, IpAddress gateway, List<IpBlock> clients, List<IpBlock> filtered)
       implements ProxyFlows.Target {
     /** Refuses the proxy's own connection, which would loop after a flush of the NAT rules. */
     @Override
     public boolean admits(IpAddress client) {
-      return !client.equals(gateway) && clients.stream().anyMatch(block -> block.contains(client));
+      return !client.equals(gateway)
+          && Stream.of(clients, filtered)
+              .allMatch(blocks -> blocks.stream().anyMatch(block -> block.contains(client)));
     }
 
     @Override
@@ -82,11 +90,15 @@ public final class ContainerProxy implements Manager, AutoCloseable {
         .diff(published, (id, _, now) -> proxied = proxied.with(id, isProxied(now) ? now : null));
     published = desired.published();
     Map<ProxyFlows.Port, ProxyFlows.Target> wanted = new LinkedHashMap<>();
+    var filters =
+        proxied.isEmpty()
+            ? Map.<String, List<DesiredPolicy.Endpoint>>of()
+            : desired.policy().publishedFilters();
     proxied.forEach(
         (id, endpoint) ->
             desired.policy().networks().stream()
                 .filter(network -> network.vni() == endpoint.vni())
-                .forEach(network -> addPorts(id, endpoint, network, wanted)));
+                .forEach(network -> addPorts(id, endpoint, network, filters, wanted)));
     listeners.route(wanted);
     List<ApplyFailure> failures = new ArrayList<>();
     for (ProxyFlows.Port port : wanted.keySet()) {
@@ -111,6 +123,7 @@ public final class ContainerProxy implements Manager, AutoCloseable {
       String id,
       RoutedEndpoint endpoint,
       FilterNetwork network,
+      Map<String, List<DesiredPolicy.Endpoint>> filters,
       Map<ProxyFlows.Port, ProxyFlows.Target> wanted) {
     FilterNetwork.Port local = network.ports().get(id);
     for (IpPrefix gateway : network.gateway()) {
@@ -123,15 +136,28 @@ public final class ContainerProxy implements Manager, AutoCloseable {
       List<IpAddress> addresses = addresses(ipv6);
       for (PortMapping mapping : endpoint.mappings()) {
         int number = mapping.host().port();
-        List<IpBlock> clients =
-            network.outsideClients(
-                local.port().mac(),
-                new PortRange(mapping.protocol(), mapping.port(), mapping.port()));
+        PortRange target = new PortRange(mapping.protocol(), mapping.port(), mapping.port());
+        List<IpBlock> clients = network.outsideClients(local.port().mac(), target);
+        List<DesiredPolicy.Endpoint> filtering = filters.get(DesiredPolicy.containerOf(local));
+        List<IpBlock> filtered =
+            filtering == null
+                ? IpBlock.ANY
+                : filtering.stream()
+                    .flatMap(
+                        each ->
+                            each
+                                .network()
+                                .outsideClients(each.port().port().mac(), target)
+                                .stream())
+                    .toList();
         for (IpAddress own : addresses.stream().filter(mapping.host()::covers).toList()) {
           wanted.put(
               new ProxyFlows.Port(mapping.protocol(), own, number),
               new Upstream(
-                  new InetSocketAddress(own.toInetAddress(), number), gateway.ip(), clients));
+                  new InetSocketAddress(own.toInetAddress(), number),
+                  gateway.ip(),
+                  clients,
+                  filtered));
         }
       }
     }

@@ -37,7 +37,8 @@ record CompiledGroup(
                               id,
                               direction,
                               rules(direction, rules),
-                              policy.reject() && direction == PolicyDirection.EGRESS)));
+                              policy.reject() && direction == PolicyDirection.EGRESS,
+                              policy.filterPublished() && direction == PolicyDirection.INGRESS)));
         });
     return compiled;
   }

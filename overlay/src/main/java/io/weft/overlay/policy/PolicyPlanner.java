@@ -83,6 +83,7 @@ public final class PolicyPlanner {
                 policies.hasEgress(),
                 restored,
                 owner,
-                keepTables));
+                keepTables,
+                policies.filtersPublished()));
   }
 }

@@ -11,20 +11,23 @@ import org.jspecify.annotations.Nullable;
 /** An immutable set of policies, compared by identity. Neither a change nor a lookup scans them. */
 public final class PolicyIndex {
   public static final PolicyIndex EMPTY =
-      new PolicyIndex(PersistentMap.empty(), PersistentMap.empty(), 0, 0, 0);
+      new PolicyIndex(PersistentMap.empty(), PersistentMap.empty(), 0, 0, 0, 0);
 
   private final PersistentMap<String, StoredPolicy> byId;
   private final PersistentMap<String, LazyNetworkPolicies> byNetwork;
   private final long bytes;
   private final int withEgress;
   private final int auditingEgress;
+  private final int filteringPublished;
 
   private PolicyIndex(
       PersistentMap<String, StoredPolicy> byId,
       PersistentMap<String, LazyNetworkPolicies> byNetwork,
       long bytes,
       int withEgress,
-      int auditingEgress) {
+      int auditingEgress,
+      int filteringPublished) {
+    this.filteringPublished = filteringPublished;
     this.byId = byId;
     this.byNetwork = byNetwork;
     this.bytes = bytes;
@@ -55,7 +58,12 @@ public final class PolicyIndex {
         byNetwork.with(network, lazy(network).with(id, stored)),
         bytes + sizeOf(stored) - sizeOf(former),
         withEgress + egressOf(stored, false) - egressOf(former, false),
-        auditingEgress + egressOf(stored, true) - egressOf(former, true));
+        auditingEgress + egressOf(stored, true) - egressOf(former, true),
+        filteringPublished + filterOf(stored) - filterOf(former));
+  }
+
+  private static int filterOf(@Nullable StoredPolicy stored) {
+    return stored != null && stored.filterPublished() && !stored.audit() ? 1 : 0;
   }
 
   private static int sizeOf(@Nullable StoredPolicy stored) {
@@ -118,6 +126,11 @@ public final class PolicyIndex {
 
   public boolean hasEgress() {
     return withEgress > 0;
+  }
+
+  /** Whether an enforced policy has {@link Policy#filterPublished}. */
+  public boolean filtersPublished() {
+    return filteringPublished > 0;
   }
 
   /** Whether any policy, audited or enforced, covers egress. */

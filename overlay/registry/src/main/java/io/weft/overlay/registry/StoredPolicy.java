@@ -14,6 +14,9 @@ public interface StoredPolicy {
   /** Whether the policy isolates its endpoints for egress. */
   boolean egress();
 
+  /** See {@link Policy#filterPublished}. */
+  boolean filterPublished();
+
   /** Decodes the policy, without caching it. */
   Policy policy();
 

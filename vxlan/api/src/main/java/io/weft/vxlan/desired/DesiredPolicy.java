@@ -1,7 +1,9 @@
 package io.weft.vxlan.desired;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The policies and source checks that a host enforces.
@@ -17,6 +19,8 @@ import java.util.Set;
  *     former cluster; 0 in a plan that no agent made, such as {@link #NONE}
  * @param keepTables whether a host without networks still needs its tables, because they may be its
  *     only record of the revision after a restart
+ * @param anyPublishedFilter whether any network has a policy that filters published ports; as with
+ *     {@code anyEgress}, the rules must precede the container
  */
 public record DesiredPolicy(
     long revision,
@@ -25,7 +29,11 @@ public record DesiredPolicy(
     boolean anyEgress,
     Set<String> restored,
     long owner,
-    boolean keepTables) {
+    boolean keepTables,
+    boolean anyPublishedFilter) {
+  /** A local endpoint and its network. */
+  public record Endpoint(FilterNetwork network, FilterNetwork.Port port) {}
+
   /** The policy of a host without endpoints. */
   public static final DesiredPolicy NONE = new DesiredPolicy(0, List.of(), true, false);
 
@@ -38,5 +46,34 @@ public record DesiredPolicy(
   public DesiredPolicy(
       long revision, List<FilterNetwork> networks, boolean rollbackPossible, boolean anyEgress) {
     this(revision, networks, rollbackPossible, anyEgress, Set.of(), 0, false);
+  }
+
+  /** Creates a policy that leaves published ports alone. */
+  public DesiredPolicy(
+      long revision,
+      List<FilterNetwork> networks,
+      boolean rollbackPossible,
+      boolean anyEgress,
+      Set<String> restored,
+      long owner,
+      boolean keepTables) {
+    this(revision, networks, rollbackPossible, anyEgress, restored, owner, keepTables, false);
+  }
+
+  /** The endpoints whose policies filter published ports, by {@link #containerOf}. */
+  public Map<String, List<Endpoint>> publishedFilters() {
+    return networks.stream()
+        .filter(network -> network.policies().stream().anyMatch(FilterPolicy::filterPublished))
+        .flatMap(
+            network ->
+                network.ports().values().stream()
+                    .filter(network::filtersPublished)
+                    .map(port -> new Endpoint(network, port)))
+        .collect(Collectors.groupingBy(endpoint -> containerOf(endpoint.port())));
+  }
+
+  /** A key that the endpoints of one container share. */
+  public static String containerOf(FilterNetwork.Port port) {
+    return port.port().netns().isEmpty() ? port.port().endpointId() : port.port().netns();
   }
 }

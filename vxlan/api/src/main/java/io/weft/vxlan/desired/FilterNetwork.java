@@ -106,6 +106,12 @@ public record FilterNetwork(
         .flatMap(rule -> rule.blocks().stream());
   }
 
+  /** Whether a local endpoint's ingress rules also apply to its container's published ports. */
+  public boolean filtersPublished(Port port) {
+    return selecting(port, PolicyDirection.INGRESS).stream()
+        .anyMatch(FilterPolicy::filterPublished);
+  }
+
   /** The policies that isolate a local endpoint in one direction. */
   public List<FilterPolicy> selecting(Port port, PolicyDirection direction) {
     return policies.stream()

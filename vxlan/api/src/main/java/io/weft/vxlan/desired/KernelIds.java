@@ -8,7 +8,7 @@ package io.weft.vxlan.desired;
 public final class KernelIds {
   // Packet mark bits. They avoid the defaults of kube-proxy, CNI portmap, Calico and Tailscale.
   // Cilium's mask covers all others, so a frame loses MARK_REPLY as it enters a bridge.
-  public static final int MARK_PUBLISHED = 0x10; // podman's DNAT, not a service's
+  public static final int MARK_PUBLISHED = 0x10; // for a container's port, not a service's
   public static final int MARK_KNOWN_GATEWAY = 0x20; // from a known port of docker_gwbridge
   public static final int MARK_ADMITTED = 0x40; // policy admits it to a gateway
   public static final int MARK_IN_SCOPE = 0x80; // a worker's frame, for its IPsec policy

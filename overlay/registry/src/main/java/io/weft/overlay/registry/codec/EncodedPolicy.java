@@ -10,7 +10,12 @@ import io.weft.vxlan.desired.PolicyDirection;
 
 /** A policy as its protobuf message, which snapshots include unchanged. */
 public record EncodedPolicy(
-    String id, String network, boolean audit, boolean egress, ByteString bytes)
+    String id,
+    String network,
+    boolean audit,
+    boolean egress,
+    boolean filterPublished,
+    ByteString bytes)
     implements StoredPolicy {
   public static EncodedPolicy of(Policy policy) {
     return new EncodedPolicy(
@@ -18,6 +23,7 @@ public record EncodedPolicy(
         policy.network().intern(),
         policy.audit(),
         policy.directions().containsKey(PolicyDirection.EGRESS),
+        policy.filterPublished(),
         PolicyCodec.encode(policy).toByteString());
   }
 
