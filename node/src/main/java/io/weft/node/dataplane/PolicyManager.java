@@ -28,6 +28,7 @@ final class PolicyManager implements Manager {
   private final Consumer<HostInput> inputs;
   private @Nullable HostInput reported;
   private boolean stale;
+  private boolean ignoresPublished;
   private Map<String, String> overLimit = Map.of();
 
   PolicyManager(Kernel kernel, PolicyEnforcer enforcer, Consumer<HostInput> inputs) {
@@ -45,6 +46,7 @@ final class PolicyManager implements Manager {
   @Override
   public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
     ApplyReport report = enforcer.apply(desired, depth);
+    ignoresPublished = desired.policy().anyPublishedFilter() && !enforcer.hostSide();
     stale = enforcer.isStale(desired);
     SortedMap<String, String> limited = enforcer.overLimit();
     if (!limited.equals(overLimit)) {
@@ -81,7 +83,13 @@ final class PolicyManager implements Manager {
             stale,
             enforcer
                 .weakness()
-                .map(weak -> Problem.warn("policy-weakened", weak.detail(), weak.remedy())));
+                .map(
+                    weak ->
+                        Problem.warn(
+                            "policy-weakened",
+                            weak.detail()
+                                + (ignoresPublished ? ", and 'filterPublished' has no effect" : ""),
+                            weak.remedy())));
     if (!state.equals(reported)) {
       reported = state;
       inputs.accept(state);

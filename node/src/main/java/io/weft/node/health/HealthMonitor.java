@@ -5,6 +5,7 @@ import io.weft.node.api.view.TunnelCountsView;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.control.LoadController;
 import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.agent.query.HostQueries;
 import io.weft.overlay.agent.query.ReplicaQueries;
 import io.weft.overlay.health.AddressUse;
 import io.weft.overlay.health.ClusterProblems;
@@ -86,7 +87,7 @@ public final class HealthMonitor implements AutoCloseable {
 
   /** Checks the agent's health. It waits for the control thread, so do not call it there. */
   public Health check() {
-    return check(calls.replica(HealthMonitor::inspect));
+    return check(calls.read(HealthMonitor::inspect));
   }
 
   private Health check(CoreHealth core) {
@@ -125,12 +126,13 @@ public final class HealthMonitor implements AutoCloseable {
     return last.subnets();
   }
 
-  private static CoreHealth inspect(ReplicaQueries core) {
+  private static CoreHealth inspect(HostQueries core) {
     Quorum quorum = Quorum.of(core);
     List<Problem> problems = new ArrayList<>();
     long now = System.currentTimeMillis();
     ClusterProblems.find(core, quorum, now, problems::add);
     problems.addAll(core.problems());
+    OpenPorts.find(core).ifPresent(problems::add);
     return new CoreHealth(
         quorum,
         core.members(),
@@ -160,7 +162,7 @@ public final class HealthMonitor implements AutoCloseable {
 
   private void logChanges(long startNanos) {
     try {
-      CoreHealth core = calls.replica(HealthMonitor::inspect);
+      CoreHealth core = calls.read(HealthMonitor::inspect);
       var _ = addresses(core.revision());
       log.update(
           TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos), check(core).problems());

@@ -4,6 +4,7 @@ import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Service;
 import java.util.Collection;
@@ -17,6 +18,7 @@ import java.util.function.ObjIntConsumer;
  */
 public record Surroundings(
     List<Network> networks,
+    PolicyIndex policies,
     List<Service> services,
     Collection<DnsRecordSet> dns,
     ClusterEndpoints endpoints,
@@ -25,10 +27,20 @@ public record Surroundings(
       RegistryView registry, ClusterEndpoints endpoints, boolean complete) {
     return new Surroundings(
         registry.networks(),
+        registry.policyIndex(),
         registry.services(),
         registry.dnsRecords().values(),
         endpoints,
         complete);
+  }
+
+  /** The endpoints on the same host as this one. */
+  Collection<EndpointRecord> neighbours(EndpointRecord endpoint) {
+    return endpoints.byHost().values().stream()
+        .map(ofHost -> ofHost.values())
+        .filter(ofHost -> ofHost.contains(endpoint))
+        .findFirst()
+        .orElse(List.of());
   }
 
   /** Visits a network's endpoints, each with the number of endpoints that its host has in all. */

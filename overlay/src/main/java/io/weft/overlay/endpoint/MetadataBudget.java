@@ -108,6 +108,7 @@ public final class MetadataBudget {
             .sorted(
                 Comparator.comparing(
                         (Map.Entry<String, String> l) -> !l.getKey().startsWith(PolicyLabels.PORT))
+                    .thenComparing(l -> !WeftLabels.PUBLISHED.contains(l.getKey()))
                     .thenComparingInt(l -> bytes(l.getKey() + l.getValue())))
             .toList();
     int left = share.optionalBytes;

@@ -130,7 +130,7 @@ public final class PolicyEvaluator {
             UNLISTED_NAME));
   }
 
-  private static List<Policy> isolating(
+  static List<Policy> isolating(
       List<NetworkPolicies> policies, PolicyDirection direction, Party subject) {
     EndpointRecord endpoint = subject.selectable();
     return endpoint == null
@@ -141,7 +141,7 @@ public final class PolicyEvaluator {
             .toList();
   }
 
-  private static String describe(List<String> policies) {
+  static String describe(List<String> policies) {
     return (policies.size() == 1 ? "policy " : "policies ") + String.join(", ", policies);
   }
 
@@ -167,12 +167,7 @@ public final class PolicyEvaluator {
       for (int i = 0; i < rules.size(); i++) {
         Policy.Rule rule = rules.get(i);
         if (onPort.test(rule) && listsPeer(policy, direction, rule, peer)) {
-          return new Verdict.Decision(
-              true,
-              List.of(policy.name()),
-              i + 1,
-              "allowed by policy %s, %s rule %d (peers: %s; ports: %s)"
-                  .formatted(policy.name(), direction, i + 1, rule.peersText(), rule.portsText()));
+          return allowedBy(policy, direction, i);
         }
       }
     }
@@ -185,6 +180,16 @@ public final class PolicyEvaluator {
             "%s is isolated by %s, and no %s rule matches"
                 .formatted(subject.name(), describe(isolating), direction),
             cause(selecting, direction, peer, onPort));
+  }
+
+  static Verdict.Decision allowedBy(Policy policy, PolicyDirection direction, int index) {
+    Policy.Rule rule = policy.rules(direction).get(index);
+    return new Verdict.Decision(
+        true,
+        List.of(policy.name()),
+        index + 1,
+        "allowed by policy %s, %s rule %d (peers: %s; ports: %s)"
+            .formatted(policy.name(), direction, index + 1, rule.peersText(), rule.portsText()));
   }
 
   /** Describes the rule that comes closest to allowing a denied connection. */

@@ -22,6 +22,12 @@ public final class WeftLabels {
   public static final List<String> BANDWIDTH = List.of(INGRESS_BANDWIDTH, EGRESS_BANDWIDTH);
   public static final String HOST_LOCAL = "weft.host-local";
   public static final String NODE_ADDRESSES = "weft.node-addresses";
+  public static final String PUBLISHED_PORTS = "weft.published-ports";
+  public static final String FOREIGN_PORTS = "weft.unfiltered-ports";
+
+  /** The labels that list a container's {@link PublishedPort}s. */
+  public static final List<String> PUBLISHED = List.of(PUBLISHED_PORTS, FOREIGN_PORTS);
+
   public static final String KUBERNETES = "weft.kubernetes.";
 
   /** The labels that the endpoint's own host applies, and that must never be dropped. */
@@ -42,6 +48,8 @@ public final class WeftLabels {
                   "weft.service.ports",
                   LabelGroup.SIDECARS.prefix(),
                   KUBERNETES,
+                  PUBLISHED_PORTS,
+                  FOREIGN_PORTS,
                   NODE_ADDRESSES))
           .toList();
 

@@ -60,6 +60,7 @@ public final class DockerService implements AutoCloseable {
   private final NetworkController networks;
   private final IpamDriver ipam;
   private final ClaimTracker claims;
+  private final Containers descriptions;
   private final Sandboxes sandboxes;
   private final ContainerController containers;
   private final ContainerHealth health;
@@ -89,7 +90,9 @@ public final class DockerService implements AutoCloseable {
     claims = new ClaimTracker(control, engine, bindings);
     Releases releases = new Releases(control, engine, claims);
     discovered = new DiscoveredContainers(control, engine);
-    Containers descriptions = new Containers(engine, () -> events != null, discovered, claims);
+    descriptions =
+        new Containers(
+            engine, () -> events != null, discovered, claims, id -> bindings.all().containsKey(id));
     AutomaticSubnets subnets = new AutomaticSubnets(control, bindings);
     networks = new NetworkController(control, engine, bindings, subnets);
     ipam =
@@ -198,6 +201,7 @@ public final class DockerService implements AutoCloseable {
               !closed && line != null;
               line = stream.readLine(Integer.MAX_VALUE)) {
             claims.observe(line);
+            descriptions.observe(line);
             names.observe(line);
             hider.observe(line);
             health.observe(line);

@@ -9,9 +9,12 @@ import io.weft.node.resource.explain.CheckRequest.Kind;
 import io.weft.node.resource.policies.Destinations;
 import io.weft.node.resource.policies.Destinations.Attempt;
 import io.weft.overlay.input.Nearest;
+import io.weft.overlay.policy.ContainerPorts;
 import io.weft.overlay.policy.Party;
 import io.weft.overlay.policy.PolicyEvaluator;
 import io.weft.overlay.policy.Verdict;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.PublishedPort;
 import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
@@ -23,9 +26,11 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the checks between two parties in path order. Each method returns whether to continue. */
@@ -49,6 +54,13 @@ final class PathWalk {
     List<Target> destinations = topology.resolve(to);
     sources = inNetworkOf(destinations, sources);
     destinations = inNetworkOf(sources, destinations);
+    IpAddress client = Topology.address(from).filter(ip -> !topology.isVacant(ip)).orElse(null);
+    if (client != null && sources.isEmpty() && destinations.size() == 1) {
+      Optional<StepView> verdict = published(client, destinations.getFirst());
+      if (verdict.isPresent()) { // no agent runs at the client, so nothing can be probed
+        return resolved(to, destinations) && add(verdict.get());
+      }
+    }
     if (!resolved(from, sources)) {
       return false;
     }
@@ -137,11 +149,47 @@ final class PathWalk {
       return false;
     }
     if (port.protocol() != PortRange.Protocol.ICMP) {
-      return connects(a, b, b.address(false));
+      // The source of a host's own connection depends on the address that it calls.
+      return (sameHost(a, b) || published(a.address(false), b).map(this::add).orElse(true))
+          && connects(a, b, b.address(false));
     }
     return sameHost(a, b)
         || steps.stream().anyMatch(step -> step.name().equals("tunnel"))
         || add(CheckDispatcher.unverifiable(a.host()));
+  }
+
+  /**
+   * The verdict for a client, if Docker publishes the port: a host's own, or else a container's.
+   */
+  private Optional<StepView> published(IpAddress client, Target to) {
+    List<EndpointRecord> ofHost =
+        topology.targets().stream()
+            .filter(t -> sameHost(t, to))
+            .flatMap(t -> Stream.ofNullable(t.endpoint()))
+            .toList();
+    for (EndpointRecord container : to.endpoint() == null ? ofHost : List.of(to.endpoint())) {
+      for (PublishedPort published : PublishedPort.of(container.labels())) {
+        PortRange target = published.target();
+        if (target.protocol() == port.protocol()
+            && port.first() == (to.endpoint() == null ? published.hostPort() : target.first())) {
+          Verdict.Decision decision =
+              new ContainerPorts(container, ofHost, topology.networks(), topology.policies())
+                  .decide(client, target, false);
+          var step =
+              new Expectation(
+                  "policy",
+                  "policy allows %s to port %s of %s"
+                      .formatted(client, published, container.name()));
+          return Optional.of(
+              decision.allowed()
+                  ? step.met(decision.detail())
+                  : step.failed(
+                      decision.detail(),
+                      "add a 'cidr' rule for %s with 'weft policy apply'".formatted(target)));
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   private boolean connects(Target a, Target b, IpAddress to) {

@@ -1,6 +1,9 @@
 package io.weft.node.resource.flows;
 
+import io.weft.hostnet.flow.FlowSample.Arrival;
+import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.internal.WorkloadFlowView;
+import io.weft.overlay.policy.ContainerPorts;
 import io.weft.overlay.policy.Party;
 import io.weft.overlay.policy.PolicyEvaluator;
 import io.weft.overlay.policy.PublishedAccess;
@@ -11,6 +14,7 @@ import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.vxlan.desired.PortRange;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -23,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param port null for a protocol that rules cannot name
  * @param published whether an outside client reached a service's published port
  * @param siblings the same outbound flow in the client's other networks, whose policies apply too
+ * @param arrival whether it came through a port that Docker publishes
  */
 record Connection(
     String network,
@@ -31,7 +36,8 @@ record Connection(
     int protocol,
     @Nullable PortRange port,
     boolean published,
-    List<Connection> siblings) {
+    List<Connection> siblings,
+    Arrival arrival) {
   private static final int LOOKUP = -1;
   private static final int FAILED_LOOKUP = -2;
 
@@ -42,7 +48,7 @@ record Connection(
       int protocol,
       @Nullable PortRange port,
       boolean published) {
-    this(network, from, to, protocol, port, published, List.of());
+    this(network, from, to, protocol, port, published, List.of(), Arrival.DIRECT);
   }
 
   /** A lookup that failed upstream, such as a name with a search domain appended. */
@@ -71,7 +77,8 @@ record Connection(
         protocol,
         port,
         published,
-        all.stream().filter(other -> !other.network.equals(network)).toList());
+        all.stream().filter(other -> !other.network.equals(network)).toList(),
+        arrival);
   }
 
   /** This flow, followed by its counterpart in each other network. */
@@ -88,7 +95,8 @@ record Connection(
         protocol,
         port,
         published,
-        siblings.stream().map(flow -> flow.named(domain)).toList());
+        siblings.stream().map(flow -> flow.named(domain)).toList(),
+        arrival);
   }
 
   String portText() {
@@ -136,13 +144,27 @@ record Connection(
     return verdict;
   }
 
+  private Verdict throughDocker(NetworkPolicies policies, boolean audit) {
+    IpAddress client = arrival == Arrival.PROXIED ? null : from.address();
+    return new Verdict(
+        new Verdict.Decision(true, List.of(), 0, "the client is outside"),
+        ContainerPorts.decide(
+            policies, audit, Objects.requireNonNull(to.endpoint()), client, port));
+  }
+
   private Verdict enforcedIn(NetworkPolicies policies) {
+    if (arrival != Arrival.DIRECT) {
+      return throughDocker(policies, false);
+    }
     return isLookup()
         ? resolve(List.of(policies))
         : admitGateway(PolicyEvaluator.evaluate(policies, from, to, port), policies);
   }
 
   private Verdict auditedIn(NetworkPolicies policies) {
+    if (arrival != Arrival.DIRECT) {
+      return throughDocker(policies, true);
+    }
     return isLookup()
         ? resolve(List.of(policies, policies.audited()))
         : admitGateway(

@@ -1,5 +1,6 @@
 package io.weft.node.resource.flows;
 
+import io.weft.hostnet.flow.FlowSample.Arrival;
 import io.weft.node.api.internal.WorkloadFlowView;
 import io.weft.node.api.internal.WorkloadFlowsView;
 import io.weft.node.api.internal.WorkloadView;
@@ -30,6 +31,9 @@ final class FlowHistory {
 
   /** The capacity of each table of lookups that yield no rules: failed ones and refused ones. */
   static final int MAX_LOOKUPS = 512;
+
+  /** With more clients than this, a port that Docker publishes counts as public. */
+  static final int MAX_CLIENTS = 16;
 
   static final String ALL_NETWORKS = "";
 
@@ -68,6 +72,7 @@ final class FlowHistory {
   private final FlowTable answered = new FlowTable(MAX_PASSED);
   private final FlowTable failed = new FlowTable(MAX_LOOKUPS);
   private final FlowTable refused = new FlowTable(MAX_LOOKUPS);
+  private final FlowTable published = new FlowTable(MAX_PASSED);
   private final Map<Loss, Long> losses = new LinkedHashMap<>();
 
   // The same flows again, where a name takes one entry however many addresses it has.
@@ -94,6 +99,8 @@ final class FlowHistory {
     } else if (!allowed) {
       denied.put(byAddress, seen);
       deniedByName.put(byName, seen);
+    } else if (flow.arrival() != Arrival.DIRECT) {
+      addPublished(seen, byAddress, wouldDeny);
     } else if (flow.to().endpoint() == null) {
       // A crawler must not evict the flows between workloads.
       evicted(Gap.EVICTED_OUTBOUND, outbound.put(byAddress, seen));
@@ -103,6 +110,40 @@ final class FlowHistory {
     }
   }
 
+  /** Records a client of a published port. A public server's further clients share one entry. */
+  private void addPublished(Seen seen, List<Object> key, boolean wouldDeny) {
+    Connection flow = seen.connection();
+    Connection anyone =
+        new Connection(
+            flow.network(),
+            flow.from(),
+            flow.to(),
+            flow.protocol(),
+            flow.port(),
+            true,
+            List.of(),
+            flow.arrival());
+    List<Object> shared = key(anyone, identity(flow.to()), wouldDeny);
+    boolean crowded =
+        flow.arrival() == Arrival.PUBLISHED
+            && !published.contains(key)
+            && (published.contains(shared)
+                || published.stream()
+                        .map(Seen::connection)
+                        .filter(
+                            other ->
+                                other.portText().equals(flow.portText())
+                                    && other.network().equals(flow.network())
+                                    && identity(other.to()).equals(identity(flow.to())))
+                        .count()
+                    >= MAX_CLIENTS);
+    evicted(
+        Gap.EVICTED,
+        crowded
+            ? published.put(shared, new Seen(anyone, true, seen.millis()))
+            : published.put(key, seen));
+  }
+
   private static List<Object> key(Connection flow, Object destination, boolean wouldDeny) {
     return List.of(
         flow.network(),
@@ -110,6 +151,7 @@ final class FlowHistory {
         destination,
         flow.siblings().stream().map(Connection::network).toList(),
         flow.portText(),
+        flow.arrival(),
         wouldDeny);
   }
 
@@ -174,8 +216,8 @@ final class FlowHistory {
 
   private Stream<FlowTable> tables(boolean domains) {
     return domains
-        ? Stream.of(passed, outboundByName, deniedByName, answered, failed, refused)
-        : Stream.of(passed, outbound, denied);
+        ? Stream.of(passed, published, outboundByName, deniedByName, answered, failed, refused)
+        : Stream.of(passed, published, outbound, denied);
   }
 
   private synchronized List<Seen> entries(boolean domains) {
@@ -213,7 +255,9 @@ final class FlowHistory {
     String verdict = enforced.allowed() ? WorkloadFlowView.ALLOWED : WorkloadFlowView.DENIED;
     return new WorkloadFlowView(
         flow.network(),
-        flow.published() ? WorkloadView.OUTSIDE : WorkloadViews.of(flow.from(), labels),
+        flow.arrival() == Arrival.PROXIED
+            ? WorkloadView.PROXY
+            : flow.published() ? WorkloadView.OUTSIDE : WorkloadViews.of(flow.from(), labels),
         query.domains()
             ? WorkloadViews.destination(flow, labels)
             : WorkloadViews.of(flow.to(), labels),
@@ -222,6 +266,7 @@ final class FlowHistory {
         audit.isEmpty() ? enforced.deciding().policies() : audit,
         seen.passed(),
         seen.millis(),
-        flow.cause(policies));
+        flow.cause(policies),
+        flow.arrival() == Arrival.DIRECT ? null : true);
   }
 }

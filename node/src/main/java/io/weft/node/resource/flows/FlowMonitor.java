@@ -2,6 +2,7 @@ package io.weft.node.resource.flows;
 
 import io.weft.hostnet.flow.FlowLog;
 import io.weft.hostnet.flow.FlowSample;
+import io.weft.hostnet.flow.FlowSample.Arrival;
 import io.weft.hostnet.policy.DropCounters;
 import io.weft.hostnet.policy.PolicyEnforcer;
 import io.weft.linux.ffi.PollThread;
@@ -155,7 +156,10 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
   }
 
   private FlowQueue.Sample atPort(FlowSample sample) {
-    return arrived(enforcer.portOf(sample.device()), sample);
+    boolean proxied =
+        sample.arrival() == Arrival.PUBLISHED && enforcer.isDockerBridge(sample.source());
+    return arrived(
+        enforcer.portOf(sample.device()), proxied ? sample.arriving(Arrival.PROXIED) : sample);
   }
 
   private FlowQueue.Sample arrived(String port, FlowSample sample) {
@@ -254,7 +258,10 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
   private void addSample(FlowNames names, FlowQueue.Sample sample) {
     lastBatchMillis = System.currentTimeMillis();
     FlowSample packet = sample.packet();
-    names.senderAt(sample.port()).ifPresent(id -> resolved.connected(id, packet, lastBatchMillis));
+    names
+        .senderAt(sample.port())
+        .filter(_ -> packet.arrival() == Arrival.DIRECT)
+        .ifPresent(id -> resolved.connected(id, packet, lastBatchMillis));
     remember(names, recent.nextIndex(), sample)
         .ifPresent(
             described -> {
@@ -286,7 +293,7 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
       }
       all.forEach(
           flow -> history.add(flow, view.direction() == null, !view.wouldDeny().isEmpty(), now));
-    } else if (sample.denied() == null) {
+    } else if (sample.denied() == null && sample.arrival() == Arrival.DIRECT) {
       history.missed(
           FlowHistory.Gap.VANISHED,
           names.networkOf(sample.source()).orElse(FlowHistory.ALL_NETWORKS),

@@ -1,6 +1,7 @@
 package io.weft.node.resource.flows;
 
 import io.weft.hostnet.flow.FlowSample;
+import io.weft.hostnet.flow.FlowSample.Arrival;
 import io.weft.hostnet.policy.DomainGrants;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
@@ -181,7 +182,48 @@ final class FlowNames {
   Optional<Described> describe(long index, FlowQueue.Sample sample) {
     return origins
         .computeIfAbsent(sample.port(), this::origin)
-        .map(origin -> describe(index, origin, sample.packet(), sample.endpoints()));
+        .flatMap(
+            origin ->
+                sample.packet().arrival() == Arrival.DIRECT
+                    ? Optional.of(describe(index, origin, sample.packet(), sample.endpoints()))
+                    : describePublished(index, origin, sample.packet(), sample.endpoints()));
+  }
+
+  /** Describes a sample whose port is that of its receiver. */
+  private Optional<Described> describePublished(
+      long index, Origin origin, FlowSample sample, Snapshot then) {
+    EndpointRecord receiver = origin.sender();
+    if (receiver == null
+        || (sample.denied() != null && receiver.ips().contains(sample.destination()))) {
+      // It came through Weft's gateway, where the usual ingress rules decide.
+      return Optional.of(describe(index, new Origin(origin.network(), null), sample, then));
+    }
+    PortRange port = port(sample);
+    // A late reply looks like a new datagram, but does not go to an exposed port.
+    if (sample.denied() == null
+        && sample.protocol() != PortRange.Protocol.TCP.number()
+        && receiver.ports().stream().noneMatch(exposed -> exposed.equals(port))) {
+      return Optional.empty();
+    }
+    Party client = new Party(IpAddress.of(sample.source()), null);
+    BiFunction<String, Party, Connection> toContainer =
+        (network, to) ->
+            new Connection(
+                network, client, to, sample.protocol(), port, false, List.of(), sample.arrival());
+    // Of a container's networks, those that filter its ports decide.
+    List<Connection> filtering =
+        inNetworksOf(then.containers().getOrDefault(receiver.id(), List.of()), toContainer).stream()
+            .filter(each -> !each.enforced(policies).ingress().policies().isEmpty())
+            .toList();
+    Connection flow =
+        filtering.isEmpty()
+            ? toContainer.apply(origin.networkName(), Party.of(receiver))
+            : explaining(sample.denied() == null, filtering).getFirst();
+    return Optional.of(
+        new Described(
+            view(index, flow, sample.denied(), false),
+            false,
+            sample.midstream() ? List.of() : List.of(flow)));
   }
 
   private Described describe(long index, Origin origin, FlowSample sample, Snapshot then) {

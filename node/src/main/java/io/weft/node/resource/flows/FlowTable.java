@@ -39,6 +39,10 @@ final class FlowTable {
     return evicted;
   }
 
+  boolean contains(List<Object> key) {
+    return flows.containsKey(key);
+  }
+
   void forget(String network) {
     flows.values().removeIf(seen -> seen.connection().network().equals(network));
     labelChars = stream().mapToLong(FlowTable::labelChars).sum();

@@ -7,6 +7,7 @@ import io.weft.node.services.SocketTable;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.PublishedPort;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.PortRange;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ final class OpenConnections {
       try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(endpoint.netns()))) {
         namespace.call(SocketTable::tcpPeers).stream()
             .filter(peer -> concerns(endpoint, peer, names))
-            .forEach(peer -> found.accept(sample(endpoint.record(), peer)));
+            .forEach(peer -> found.accept(sample(endpoint.record(), peer, names)));
       } catch (RuntimeException _) {
         unread++;
       }
@@ -56,8 +57,24 @@ final class OpenConnections {
         && names.networkOf(peer.remote()).isEmpty();
   }
 
-  private static FlowSample sample(EndpointRecord endpoint, SocketTable.TcpPeer peer) {
+  private static FlowSample sample(
+      EndpointRecord endpoint, SocketTable.TcpPeer peer, FlowNames names) {
     int tcp = PortRange.Protocol.TCP.number();
+    if (peer.inbound()
+        && names.networkOf(peer.remote()).isEmpty()
+        && PublishedPort.leadsTo(
+            endpoint.labels(), new PortRange(PortRange.Protocol.TCP, peer.port(), peer.port()))) {
+      return new FlowSample(
+          DeviceNames.port(endpoint.id()),
+          peer.remote(),
+          peer.local(),
+          tcp,
+          peer.port(),
+          false,
+          null,
+          false,
+          FlowSample.Arrival.PUBLISHED);
+    }
     return peer.inbound()
         ? new FlowSample(
             DeviceNames.vxlan(endpoint.vni()),

@@ -68,6 +68,12 @@ final class PolicyPacker {
     Map<PolicyDirection, List<Policy.Rule>> rules = new TreeMap<>(policy.directions());
     rules.put(direction, Stream.concat(policy.rules(direction).stream(), Stream.of(rule)).toList());
     return new Policy(policy.name(), policy.network(), policy.select(), rules, policy.kubernetes())
-        .withReject(policy.reject() || (reject && rule.hasDomains()));
+        .withReject(policy.reject() || (reject && rule.hasDomains()))
+        .withFilterPublished(policy.filterPublished());
+  }
+
+  /** Makes the last policy, which must have an ingress rule, filter published ports. */
+  void filterPublished() {
+    policies.add(policies.removeLast().withFilterPublished(true));
   }
 }

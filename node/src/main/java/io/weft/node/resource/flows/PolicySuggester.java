@@ -45,6 +45,7 @@ final class PolicySuggester {
   private final Network network;
   private final boolean domains;
   private final boolean shortEgress;
+  private final boolean filtersPublished;
   private final PolicyIndex existing;
   private final List<IpPrefix> subnets;
   private final List<PolicyDirection> directions;
@@ -64,6 +65,7 @@ final class PolicySuggester {
       LabelSelector selector,
       Map<Peers, Set<PortRange>> ports,
       Set<Peers> pings,
+      List<WorkloadFlowView> published,
       DomainRules domains) {}
 
   /** The suggestion uses only what a cluster that {@code supports} these capabilities can store. */
@@ -74,6 +76,7 @@ final class PolicySuggester {
       Predicate<Capability> supports,
       PolicyIndex existing) {
     shortEgress = supports.test(Capability.EGRESS_RULES);
+    filtersPublished = supports.test(Capability.PUBLISHED_FILTER);
     this.domains = domains;
     this.existing = existing;
     this.network = network;
@@ -157,6 +160,12 @@ final class PolicySuggester {
 
   private void allow(WorkloadFlowView flow) {
     String what = "%s -> %s %s".formatted(flow.from().name(), flow.to().name(), flow.port());
+    if (flow.published() != null) {
+      if (!flow.port().startsWith("ip/")) {
+        subject(flow.to()).published().add(flow);
+      }
+      return;
+    }
     boolean egress = directions.contains(PolicyDirection.EGRESS) && flow.from().endpoint();
     if (isGroupAddress(flow.to())) {
       unwritable.add(what + " has unknown receivers; add their ingress rules yourself");
@@ -312,6 +321,7 @@ final class PolicySuggester {
                 selector,
                 new LinkedHashMap<>(),
                 new LinkedHashSet<>(),
+                new ArrayList<>(),
                 new DomainRules()));
   }
 
@@ -383,8 +393,31 @@ final class PolicySuggester {
                 packer.add(peers.direction(), new Policy.Rule(peers.list(), some, List.of()));
               }
             });
+    writePublished(subject);
     writePings(subject);
     writeDomains(subject);
+  }
+
+  private void writePublished(Subject subject) {
+    if (subject.published().isEmpty()) {
+      return;
+    }
+    PublishedClients clients = new PublishedClients(subject.published(), existing);
+    List<Policy.Rule> rules = filtersPublished ? clients.rules(notes::add) : List.of();
+    if (rules.isEmpty()) {
+      notes.add(
+          "the published ports of %s get no rule, because %s"
+              .formatted(
+                  subject.published().getFirst().to().name(),
+                  filtersPublished
+                      ? "docker-proxy hid every client's address"
+                      : "'filterPublished' needs feature level 6"));
+      return;
+    }
+    clients.hidden().forEach(unwritable::add);
+    startShortPolicy(subject, "-published");
+    rules.forEach(rule -> packer.add(PolicyDirection.INGRESS, rule));
+    packer.filterPublished();
   }
 
   private void writePings(Subject subject) {

@@ -2,20 +2,24 @@ package io.weft.node.resource.policies;
 
 import io.weft.linux.ip.InvalidAddressException;
 import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.internal.PolicyVerdictView;
 import io.weft.overlay.agent.query.PolicyQueries;
+import io.weft.overlay.policy.ContainerPorts;
 import io.weft.overlay.policy.Party;
 import io.weft.overlay.policy.PolicyEvaluator;
 import io.weft.overlay.policy.Verdict;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.PublishedPort;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.PolicyLabels;
 import io.weft.vxlan.desired.NamedPort;
 import io.weft.vxlan.desired.PortRange;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,16 +34,19 @@ record Explanations(
     List<EndpointRecord> live,
     List<Network> networks,
     PolicyIndex policies,
-    @Nullable String podNetwork) {
+    @Nullable String podNetwork,
+    Collection<List<EndpointRecord>> byHost) {
   private static final int MIN_ID_PREFIX = 8;
 
   static Explanations of(PolicyQueries core) {
+    var byHost = List.copyOf(core.lastKnownEndpoints().values());
     return new Explanations(
-        core.lastKnownEndpoints().values().stream().flatMap(List::stream).toList(),
+        byHost.stream().flatMap(List::stream).toList(),
         core.liveEndpoints().values().stream().flatMap(List::stream).toList(),
         core.registry().networks(),
         core.policies(),
-        core.policyAdmission().podNetwork());
+        core.policyAdmission().podNetwork(),
+        byHost);
   }
 
   /** Explains a connection's policy verdict. {@code network} is empty unless the user set it. */
@@ -63,6 +70,11 @@ record Explanations(
     }
     boolean ipv6 = from.contains(":") || to.contains(":");
     Party a = party(from, source, ipv6);
+    if (source == null
+        && networks.stream().noneMatch(n -> n.overlaps(IpPrefix.host(a.address().toInetAddress())))
+        && PublishedPort.leadsTo(either.labels(), number)) {
+      return published(a, either, number);
+    }
     Party b = domain != null ? domain : party(to, target, ipv6);
     String name = networkOf(either);
     var asked = new Destinations.Attempt(policies.in(name), a, b, number);
@@ -84,6 +96,23 @@ record Explanations(
         domain != null
             ? b.name() + " is not an endpoint, so it counts as an outside domain"
             : reason(verdict.ingress(), audited.ingress()));
+  }
+
+  /** The verdict for an outside client of a port that Docker publishes. */
+  private PolicyVerdictView published(Party client, EndpointRecord container, PortRange port) {
+    List<EndpointRecord> ofHost =
+        byHost.stream().filter(own -> own.contains(container)).findFirst().orElse(List.of());
+    ContainerPorts ports = new ContainerPorts(container, ofHost, networks, policies);
+    Verdict.Decision decision = ports.decide(client.address(), port, false);
+    return new PolicyVerdictView(
+        client.name(),
+        container.name(),
+        port.toString(),
+        decision.allowed(),
+        decision.policies().stream().findFirst().orElse(null),
+        decision.rule() == 0 ? null : decision.rule(),
+        client.name() + " is an outside client",
+        reason(decision, ports.decide(client.address(), port, true)));
   }
 
   /**

@@ -23,6 +23,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,13 +52,19 @@ public final class Containers {
   private final BooleanSupplier engineReady;
   private final DiscoveredContainers discovered;
   private final ClaimTracker claims;
+  private final Predicate<String> isWeftNetwork;
   private final Map<Owner, Description> known = new ConcurrentHashMap<>();
+
+  /** The endpoints whose containers must be inspected again. */
+  private final Set<Owner> reconnected = ConcurrentHashMap.newKeySet();
 
   public Containers(
       Engine engine,
       BooleanSupplier engineReady,
       DiscoveredContainers discovered,
-      ClaimTracker claims) {
+      ClaimTracker claims,
+      Predicate<String> isWeftNetwork) {
+    this.isWeftNetwork = isWeftNetwork;
     this.claims = claims;
     this.discovered = discovered;
     this.engine = engine;
@@ -183,15 +190,35 @@ public final class Containers {
     }
   }
 
+  /**
+   * Takes a line of the engine's event stream. A change of networks can move the published ports.
+   */
+  public void observe(String line) throws IOException {
+    JsonNode event = Engine.JSON.readTree(line);
+    if (event.isEmpty() || event.path("Action").asText().endsWith("connect")) {
+      String id = event.at("/Actor/Attributes/container").asText();
+      known.forEach(
+          (owner, old) -> {
+            if (event.isEmpty() || old.containerId().equals(id)) {
+              reconnected.add(owner);
+            }
+          });
+    }
+  }
+
   /** Rereads what can change while a container runs. Returns false if that is still to do. */
   boolean update() throws IOException {
+    reconnected.retainAll(known.keySet());
     return discovered.reconcile();
   }
 
   /** Returns the metadata available so far; null if no container has this name. */
   @Nullable Description describe(Owner owner, String name) throws IOException {
     Description cached = cached(owner);
-    if (cached != null && cached.complete() && cached.metadata().name().equals(name)) {
+    if (!reconnected.remove(owner)
+        && cached != null
+        && cached.complete()
+        && cached.metadata().name().equals(name)) {
       return cached;
     }
     JsonNode summary = engine.container(name, Engine.TIMEOUT_MILLIS).orElse(null);
@@ -214,7 +241,11 @@ public final class Containers {
         owner,
         new Description(
             partial.containerId(),
-            new Metadata(name, partial.metadata().labels(), aliases, ports(details)),
+            new Metadata(
+                name,
+                PortLabels.addTo(partial.metadata().labels(), details, isWeftNetwork),
+                aliases,
+                ports(details)),
             !settings.isMissingNode()));
   }
 

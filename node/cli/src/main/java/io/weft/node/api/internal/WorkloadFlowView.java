@@ -1,5 +1,6 @@
 package io.weft.node.api.internal;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.weft.vxlan.desired.PortRange;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param policies those that decide the verdict
  * @param passed whether policy allowed one at the time
  * @param reason why it is denied, or would be
+ * @param published true if they came through a port that Docker publishes
  */
 public record WorkloadFlowView(
     String network,
@@ -25,7 +27,8 @@ public record WorkloadFlowView(
     List<String> policies,
     boolean passed,
     long lastSeenMillis,
-    @Nullable String reason) {
+    @Nullable String reason,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean published) {
   public static final String ALLOWED = "allowed";
   public static final String DENIED = "denied";
   public static final String WOULD_DENY = "would-deny";
@@ -43,7 +46,7 @@ public record WorkloadFlowView(
   }
 
   public List<Object> key() {
-    return List.of(network, from, to, port, verdict);
+    return List.of(network, from, to, port, verdict, published != null);
   }
 
   /** Merges the reports of several replicas or hosts into this map. */
@@ -61,6 +64,7 @@ public record WorkloadFlowView(
                 policies,
                 passed || old.passed,
                 Math.max(lastSeenMillis, old.lastSeenMillis),
-                reason != null ? reason : old.reason));
+                reason != null ? reason : old.reason,
+                published));
   }
 }

@@ -24,6 +24,10 @@ public record WorkloadView(
   public static final WorkloadView OUTSIDE =
       new WorkloadView("(outside)", Collections.emptySortedMap(), null, false, null);
 
+  /** The clients whose addresses docker-proxy or masquerading hides. */
+  public static final WorkloadView PROXY =
+      new WorkloadView("(docker-proxy)", Collections.emptySortedMap(), null, false, null);
+
   /** Validates a peer's report. */
   public WorkloadView {
     Objects.requireNonNull(name);
