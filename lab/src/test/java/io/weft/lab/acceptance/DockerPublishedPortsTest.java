@@ -117,7 +117,7 @@ class DockerPublishedPortsTest {
     awaitOutput(outside, curl(OFFICE, port), "db");
     eventually(
         () ->
-            assertThat(one.run("weft policy suggest --network shop").out())
+            assertThat(one.run("weft policy suggest shop").out())
                 .contains("filterPublished: true", OFFICE + "/32"));
 
     eventually(
@@ -252,6 +252,21 @@ class DockerPublishedPortsTest {
     }
     serve(one, "db", "-l app=db -p [::]:8080:80 --network direct");
     assertOnly(OFFICE6, STRANGER6, "[2001:db8::1]:8080");
+    reset();
+
+    one.sh(
+        """
+        sysctl -qw net.ipv6.conf.all.forwarding=1; docker network rm docker_gwbridge
+        docker network create --ipv6 --subnet fd00:99::/64 docker_gwbridge \\
+          -o com.docker.network.bridge.name=docker_gwbridge -o com.docker.network.bridge.enable_icc=false
+        """);
+    filter("proxied");
+    serve(one, "db", "-l app=db -p 8080:80 --network proxied");
+    // The rule of an engine that has NAT for IPv6, which Docker 20.10 lacks.
+    String nat = "ip6tables -t nat -%s PREROUTING -p tcp --dport 8080 -j DNAT --to [fd00:99::2]:80";
+    one.sh(nat.formatted("I"));
+    assertOnly(OFFICE6, STRANGER6, "[2001:db8::1]:8080");
+    one.sh(nat.formatted("D") + "; docker rm -f db; docker network rm docker_gwbridge");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.weft.node.resource.flows;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.hostnet.flow.FlowSample.Arrival;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
@@ -90,6 +91,33 @@ class SuggestionTest {
       index = index.with(EncodedPolicy.of(policy));
     }
     return index;
+  }
+
+  private static Connection published(Party client, Party to, int port, Arrival arrival) {
+    return new Connection(
+        "blue", client, to, 6, PortRange.parse("tcp/" + port), false, List.of(), arrival);
+  }
+
+  @Test
+  void aPublishedPortKeepsItsFewClientsAndAPublicOneKeepsEveryone() {
+    Party db = endpoint(Map.of("app", "db"));
+    Connection office = published(outside(1), db, 5432, Arrival.PUBLISHED);
+    Connection proxied = published(outside(1), db, 5432, Arrival.PROXIED);
+    history.add(office, true, false, NOW);
+    history.add(proxied, true, false, NOW);
+    for (int client = 1; client <= 200; client++) {
+      history.add(published(outside(client), db, 80, Arrival.PUBLISHED), true, false, NOW);
+    }
+    assertThat(report(0, PolicyIndex.EMPTY).flows()).hasSize(2 + FlowHistory.MAX_CLIENTS + 1);
+
+    PolicyIndex policies = suggested(false, false, PolicyIndex.EMPTY);
+    Connection stranger = published(outside(201), db, 5432, Arrival.PUBLISHED);
+    assertThat(office.enforced(policies).allowed()).isTrue();
+    assertThat(stranger.enforced(policies).allowed()).isFalse();
+    assertThat(proxied.cause(policies)).contains("docker-proxy");
+    assertThat(published(outside(201), db, 80, Arrival.PROXIED).enforced(policies).allowed())
+        .isTrue();
+    assertThat(stranger.wouldDeny(suggested(false, true, PolicyIndex.EMPTY))).isNotEmpty();
   }
 
   @Test
