@@ -17,7 +17,7 @@ final class PortLabels {
   /** {@code details} is the container's inspection. Its own labels cannot override the result. */
   static SortedMap<String, String> addTo(
       Map<String, String> own, JsonNode details, Predicate<String> isWeftNetwork) {
-    SortedMap<String, String> labels = new TreeMap<>(own);
+    TreeMap<String, String> labels = new TreeMap<>(own);
     WeftLabels.PUBLISHED.forEach(labels::remove);
     List<PublishedPort> ports = new ArrayList<>();
     for (var port : details.at("/NetworkSettings/Ports").properties()) {
