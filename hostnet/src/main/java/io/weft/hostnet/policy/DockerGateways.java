@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -108,7 +109,7 @@ final class DockerGateways {
       unpinned = List.of();
       return List.of();
     }
-    if (!links.equals(before) || bridgeAddresses.isEmpty()) {
+    if (!Objects.equals(links.get(BRIDGE), before.get(BRIDGE)) || bridgeAddresses.isEmpty()) {
       bridgeAddresses =
           host.addresses().stream()
               .filter(own -> own.device().equals(BRIDGE))
