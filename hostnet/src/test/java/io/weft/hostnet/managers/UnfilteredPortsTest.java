@@ -65,9 +65,7 @@ class UnfilteredPortsTest {
         new FilterNetwork(
             7,
             true,
-            Stream.of(directions)
-                .map(way -> new FilterPolicy("p", "all", way, List.of(), false))
-                .toList(),
+            Stream.of(directions).map(way -> new FilterPolicy("p", "all", way, List.of())).toList(),
             PersistentMap.<String, FilterNetwork.Port>empty()
                 .with(port.endpointId(), new FilterNetwork.Port(port, identity)),
             FilterNetwork.empty(7).addresses(),
