@@ -112,7 +112,7 @@ public final class Effects {
     if (policy.audit() || !policy.directions().containsKey(PolicyDirection.INGRESS)) {
       return;
     }
-    census(policy.network()).matching(policy.select()).stream()
+    census(policy.network(), false).matching(policy.select()).stream()
         .filter(endpoint -> PublishedPort.anyIn(endpoint.labels()) && exposed.add(endpoint.id()))
         .flatMap(
             endpoint ->
