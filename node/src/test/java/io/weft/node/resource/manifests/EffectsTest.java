@@ -15,6 +15,7 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.NetworkPolicies;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -165,7 +166,11 @@ final class EffectsTest {
     return Effects.of(
         ManifestResource.read(List.of(new ManifestFile("f", manifest))).resources(),
         new Surroundings(
-            List.of(network("blue"), network("red")), List.of(), List.of(), endpoints, true),
+            List.of(network("blue"), PolicyIndex.EMPTY, network("red")),
+            List.of(),
+            List.of(),
+            endpoints,
+            true),
         spread);
   }
 
