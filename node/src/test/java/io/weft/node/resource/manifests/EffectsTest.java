@@ -167,6 +167,7 @@ final class EffectsTest {
         ManifestResource.read(List.of(new ManifestFile("f", manifest))).resources(),
         new Surroundings(
             List.of(network("blue"), PolicyIndex.EMPTY, network("red")),
+            PolicyIndex.EMPTY,
             List.of(),
             List.of(),
             endpoints,
