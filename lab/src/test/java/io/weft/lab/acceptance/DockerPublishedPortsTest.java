@@ -110,7 +110,7 @@ class DockerPublishedPortsTest {
     String port = "192.0.2.1:5432";
     one.sh(
         """
-        docker import /run/busybox.tar postgres -c 'STOPSIGNAL KILL' \
+        docker import /run/busybox.tar postgres \
           -c 'CMD ["sh", "-c", "echo db >/index.html; exec httpd -f -p 5432 -h /"]'
         """);
     one.sh(steps.get(0));

@@ -166,7 +166,7 @@ final class EffectsTest {
     return Effects.of(
         ManifestResource.read(List.of(new ManifestFile("f", manifest))).resources(),
         new Surroundings(
-            List.of(network("blue"), PolicyIndex.EMPTY, network("red")),
+            List.of(network("blue"), network("red")),
             PolicyIndex.EMPTY,
             List.of(),
             List.of(),
