@@ -11,7 +11,7 @@ groups:
           description: Run 'weft doctor' on that host.
 
       - alert: WeftHostUnreachable
-        expr: count by (job) (weft_warning{code=~"hosts-unreachable|isolated"})
+        expr: count by (job) (weft_warning{code=~"hosts-unreachable|isolated"} > 0)
         for: 30s
         labels: {severity: warning}
         annotations:
@@ -27,7 +27,7 @@ groups:
           description: Networks, policies and address blocks cannot change there. Run 'weft voters'.
 
       - alert: WeftTunnelDown
-        expr: weft_warning{code=~"tunnels-down|tunnels-connecting"}
+        expr: weft_warning{code=~"tunnels-down|tunnels-connecting"} > 0
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -91,7 +91,7 @@ groups:
           description: Check the host's upstream name servers.
 
       - alert: WeftWarning
-        expr: weft_warning{code!~"hosts-unreachable|isolated|no-quorum|tunnels-down|tunnels-connecting|policy-unenforced|addresses-low|unencrypted"}
+        expr: weft_warning{code!~"hosts-unreachable|isolated|no-quorum|tunnels-down|tunnels-connecting|policy-unenforced|addresses-low|unencrypted"} > 0
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An agent exports to a real VictoriaMetrics, which demands TLS and a password. */
+/**
+ * An agent exports to a real VictoriaMetrics, which demands TLS and a password, and through Squid.
+ */
 @Tag("ci")
 class OtlpTest {
   private static final String URL = "https://127.0.0.1:8428";
@@ -31,7 +33,7 @@ class OtlpTest {
   void anAgentExportsOnlyOnceAnEndpointIsSet() throws Exception {
     Prometheus.TOOLS.program("victoria-metrics");
     Programs.require("openssl");
-    Programs.require("curl");
+    Programs.require("curl", "squid", "unshare");
     Path classes = directory.resolve("classes");
     try (AcceptanceLab started = AcceptanceLab.up(1, Families.DUAL, loggingClassesTo(classes))) {
       lab = started;
@@ -68,6 +70,10 @@ class OtlpTest {
         lab.sh(1, "kill -CONT " + receiver.pid());
         until("the warning ends", () -> !warnings().contains("otlp-failed"));
         assertThat(lab.lab().lastLines(1, 1_000).toString()).doesNotContain(CREDENTIALS);
+        until(
+            "the ended warning is zero",
+            () -> received("weft_warning{code=\"otlp-failed\"}").contains("} 0 "));
+        exportsThroughAProxyOrAroundIt();
       } finally {
         receiver.destroyForcibly().waitFor();
       }
@@ -79,7 +85,8 @@ class OtlpTest {
       lab.sh(
           1,
           ("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=test"
-                  + " -addext subjectAltName=IP:127.0.0.1 -keyout %1$s.key -out %1$s.pem 2>&1")
+                  + " -addext subjectAltName=IP:127.0.0.1,IP:198.51.100.1,DNS:collector.test"
+                  + " -keyout %1$s.key -out %1$s.pem 2>&1")
               .formatted(directory.resolve(name)));
     }
     lab.lab().terminate(1);
@@ -96,6 +103,72 @@ class OtlpTest {
                 "OTEL_RESOURCE_ATTRIBUTES=region=eu%20west",
                 "WEFT_OTLP_CERTIFICATE=" + directory.resolve("ca.pem")))
         .start(1);
+  }
+
+  private void exportsThroughAProxyOrAroundIt() throws Exception {
+    lab.sh(1, "ip address add 198.51.100.1/32 dev lo");
+    Process squid = startSquid();
+    try {
+      restartWithProxy("collector.test", "wrong", "refused");
+      assertThat(received("weft_warning{code=\"otlp-config\"}")).as("at exit").contains("} 0 ");
+      awaitFailure("HTTP status 403");
+      assertThat(warnings())
+          .contains("https://collector.test:8428/opentelemetry/v1/metrics", "proxy 127.0.0.1:3128")
+          .doesNotContain("wrong");
+
+      restartWithProxy("collector.test", "hunter%32", "proxied");
+      until("Squid relays", () -> received("weft_quorum{route=\"proxied\"}").contains("} 1 "));
+
+      restartWithProxy("198.51.100.1", "wrong", "direct");
+      until(
+          "the agent goes direct",
+          () -> received("weft_quorum{route=\"direct\"}").contains("} 1 "));
+      assertThat(warnings()).doesNotContain("otlp-");
+    } finally {
+      squid.destroyForcibly().waitFor();
+      lab.sh(1, "rm -f /dev/shm/weft" + squid.pid() + "-*");
+    }
+  }
+
+  private void restartWithProxy(String collector, String password, String route)
+      throws IOException {
+    lab.lab().terminate(1);
+    lab.lab()
+        .running(
+            agent(
+                "https_proxy=http://weft:" + password + "@127.0.0.1:3128",
+                "no_proxy=other.test",
+                "WEFT_OTLP_ENDPOINT=https://" + collector + ":8428/opentelemetry/v1/metrics",
+                "OTEL_EXPORTER_OTLP_HEADERS=Authorization=Basic%20" + CREDENTIALS,
+                "OTEL_METRIC_EXPORT_INTERVAL=2000",
+                "OTEL_RESOURCE_ATTRIBUTES=route=" + route,
+                "WEFT_OTLP_CERTIFICATE=" + directory.resolve("ca.pem")))
+        .start(1);
+  }
+
+  /** Only Squid can resolve collector.test, and it refuses requests without the credentials. */
+  private Process startSquid() throws IOException {
+    Files.writeString(directory.resolve("hosts"), "127.0.0.1 collector.test\n");
+    Files.write(
+        directory.resolve("squid.conf"),
+        List.of(
+            "http_port 127.0.0.1:3128",
+            "hosts_file " + directory.resolve("hosts"),
+            "acl known req_header Proxy-Authorization " + CREDENTIALS,
+            "http_access allow known",
+            "http_access deny all",
+            "visible_hostname localhost",
+            "dns_nameservers 127.0.0.1",
+            "pinger_enable off",
+            "access_log none",
+            "cache_log /dev/null",
+            "pid_filename none"));
+    // As root, Squid would switch to a user that the test's user namespace may lack.
+    return start(
+        "squid",
+        "sh",
+        "-c",
+        "exec unshare --user --map-user=1 --map-group=1 squid -N -n weft$$ -f squid.conf");
   }
 
   private void everyMetricArrivesWithoutAScrape() throws Exception {
@@ -126,21 +199,26 @@ class OtlpTest {
   }
 
   private Process startReceiver() {
+    return start(
+        "receiver",
+        Prometheus.TOOLS.program("victoria-metrics"),
+        "-httpListenAddr=:8428",
+        "-storageDataPath=data",
+        "-opentelemetry.usePrometheusNaming",
+        "-tls",
+        "-tlsCertFile=server.pem",
+        "-tlsKeyFile=server.key",
+        "-httpAuth.username=weft",
+        "-httpAuth.password=hunter2");
+  }
+
+  private Process start(String name, String... command) {
     try (NetworkNamespace host = lab.hostNamespace(1)) {
       return host.call(
-          Programs.command(
-                      Prometheus.TOOLS.program("victoria-metrics"),
-                      "-httpListenAddr=127.0.0.1:8428",
-                      "-storageDataPath=data",
-                      "-opentelemetry.usePrometheusNaming",
-                      "-tls",
-                      "-tlsCertFile=server.pem",
-                      "-tlsKeyFile=server.key",
-                      "-httpAuth.username=weft",
-                      "-httpAuth.password=hunter2")
+          Programs.command(command)
                   .directory(directory.toFile())
                   .redirectErrorStream(true)
-                  .redirectOutput(directory.resolve("receiver.log").toFile())
+                  .redirectOutput(directory.resolve(name + ".log").toFile())
               ::start);
     }
   }

@@ -83,6 +83,7 @@ import io.weft.vxlan.manager.ReconcileDepth;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -288,7 +289,7 @@ final class AgentAssembly {
             }));
     loop.afterEachStep(tunnelHealth::observe);
     AgentAdmin content = AgentAdmin.of(api, meters);
-    opened(registries.export(content::metrics, health));
+    opened(registries.export(content::metrics, health, Path.of(settings.socket() + ".otlp")));
     worker.start();
     loop.start();
     Consumer<HostEvent> emit = event -> loop.run(() -> effects.emit(event));

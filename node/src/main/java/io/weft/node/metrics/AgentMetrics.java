@@ -30,21 +30,24 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The control plane's metrics, sampled once for each scrape or export. */
 public final class AgentMetrics {
+  /** The gauges whose series' presence is their meaning; see {@link StateGauge}. */
+  private static final Set<String> STATES = Set.of("weft.warning", "weft.service.backends");
+
   private record Family(String name, String help) {}
 
   /** The gauges of one scrape. */
   private static final class Sample {
-    private final Map<Family, List<MultiGauge.Row<?>>> rows = new HashMap<>();
+    private final Map<Family, Map<Tags, Number>> rows = new HashMap<>();
 
     private boolean balances;
 
     void gauge(String name, String help, Number value, String... tags) {
-      rows.computeIfAbsent(new Family(name, help), _ -> new ArrayList<>())
-          .add(MultiGauge.Row.of(Tags.of(tags), value));
+      rows.computeIfAbsent(new Family(name, help), _ -> new HashMap<>()).put(Tags.of(tags), value);
     }
   }
 
@@ -103,12 +106,22 @@ public final class AgentMetrics {
     addHealth(sample, monitor.check());
     connections.update(sample.balances ? TrafficReader.connectionTotals() : Map.of());
     for (Family family : sample.rows.keySet()) {
+      MeterRegistry target = STATES.contains(family.name()) ? registries.page() : registry;
       gauges.computeIfAbsent(
-          family, f -> MultiGauge.builder(f.name()).description(f.help()).register(registry));
+          family, f -> MultiGauge.builder(f.name()).description(f.help()).register(target));
     }
     gauges.forEach(
-        (family, gauge) -> gauge.register(sample.rows.getOrDefault(family, List.of()), true));
+        (family, gauge) -> set(family, gauge, sample.rows.getOrDefault(family, Map.of())));
     return registries.scrape();
+  }
+
+  private void set(Family family, MultiGauge gauge, Map<Tags, Number> values) {
+    List<MultiGauge.Row<?>> rows = new ArrayList<>();
+    values.forEach((tags, value) -> rows.add(MultiGauge.Row.of(tags, value)));
+    gauge.register(rows, true);
+    if (STATES.contains(family.name())) {
+      registries.exportState(family.name(), family.help(), values);
+    }
   }
 
   public PolicyMetrics policy() {

@@ -1,12 +1,14 @@
 package io.weft.node.metrics;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.weft.node.health.HealthMonitor;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.config.WeftConfig;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -50,17 +52,34 @@ public final class MetricRegistries {
     return all;
   }
 
+  /** The registry of {@code /metrics} alone. */
+  MeterRegistry page() {
+    return page;
+  }
+
+  /** Sets a gauge for the export alone. Its series drop to zero before they end. */
+  void exportState(String name, String help, Map<Tags, Number> rows) {
+    if (exporter != null) {
+      exporter.state(name, help, rows);
+    }
+  }
+
   String scrape() {
     return page.scrape();
   }
 
-  /** Starts the export, if it is on. {@code refresh} samples the meters before each request. */
-  public AutoCloseable export(Runnable refresh, HealthMonitor health) {
+  /**
+   * Starts the export, if it is on.
+   *
+   * @param refresh samples the meters before each request
+   * @param readings a file in the runtime directory, for {@link LastingCounters}
+   */
+  public AutoCloseable export(Runnable refresh, HealthMonitor health, Path readings) {
     health.add(problems::forEach);
     if (exporter == null) {
       return () -> {};
     }
     health.add(exporter::problems);
-    return exporter.start(refresh)::close;
+    return exporter.continuing(readings, page).start(refresh)::close;
   }
 }

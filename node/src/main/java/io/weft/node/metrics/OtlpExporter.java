@@ -1,12 +1,17 @@
 package io.weft.node.metrics;
 
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.registry.otlp.OtlpConfig;
 import io.micrometer.registry.otlp.OtlpMeterRegistry;
 import io.weft.overlay.agent.control.Problem;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,20 +19,59 @@ import org.jspecify.annotations.Nullable;
 final class OtlpExporter {
   private static final Duration FLUSH_LIMIT = Duration.ofSeconds(1);
 
+  /** How long Prometheus reports a series' last sample. */
+  private static final Duration LOOKBACK = Duration.ofMinutes(5);
+
   private final OtlpSettings settings;
+  private final CompositeMeterRegistry meters;
+  private final OtlpClient client;
   private final OtlpMeterRegistry registry;
+  private final Map<String, StateGauge> states = new ConcurrentHashMap<>();
+
+  /** Counts the exports after which the receiver no longer reports earlier values. */
+  private final AtomicLong superseding = new AtomicLong();
+
   private volatile Optional<String> failure = Optional.empty();
   private volatile Runnable refresh = () -> {};
+  private volatile Runnable beforeRequest = () -> {};
+  private volatile long deliveredNanos = System.nanoTime();
 
   OtlpExporter(OtlpSettings settings, CompositeMeterRegistry meters) {
     this.settings = settings;
-    OtlpClient client = new OtlpClient(settings);
+    this.meters = meters;
+    client = new OtlpClient(settings);
     registry =
         OtlpMeterRegistry.builder(new Config())
-            .metricsSender(request -> failure = client.send(request.getMetricsData()))
+            .metricsSender(request -> send(request.getMetricsData()))
             .build();
     registry.stop(); // it starts by itself, but must only record until the agent is assembled
     meters.add(registry);
+  }
+
+  private void send(byte[] metrics) {
+    beforeRequest.run();
+    failure = client.send(metrics);
+    if (failure.isEmpty()) {
+      deliveredNanos = System.nanoTime();
+    }
+    if (failure.isEmpty() || System.nanoTime() - deliveredNanos > LOOKBACK.toNanos()) {
+      superseding.incrementAndGet();
+    }
+  }
+
+  /** See {@link StateGauge}. */
+  void state(String name, String help, Map<Tags, Number> rows) {
+    states
+        .computeIfAbsent(name, _ -> new StateGauge(registry, name, help, superseding::get))
+        .update(rows);
+  }
+
+  /** See {@link LastingCounters}. Call this before {@link #start}. */
+  OtlpExporter continuing(Path readings, MeterRegistry source) {
+    if (settings.temporality.equals("delta")) {
+      beforeRequest = new LastingCounters(readings, meters, source, registry)::save;
+    }
+    return this;
   }
 
   OtlpExporter start(Runnable refresh) {
@@ -37,15 +81,16 @@ final class OtlpExporter {
   }
 
   void problems(Consumer<Problem> report) {
-    String message = "metrics are not exported to " + settings.url.getAuthority() + ": ";
-    String remedy = "check the collector, and the otlp settings or OTEL_* variables";
-    failure.ifPresent(cause -> report.accept(Problem.warn("otlp-failed", message + cause, remedy)));
+    String message = "metrics are not exported to " + settings.destination() + ": ";
+    failure.ifPresent(
+        cause -> report.accept(Problem.warn("otlp-failed", message + cause, settings.remedy())));
   }
 
   /** Sends the last counts, unless the collector would delay the shutdown. */
   void close() throws InterruptedException {
     refresh = () -> {};
     registry.stop();
+    states.values().forEach(gauge -> gauge.update(Map.of())); // the next agent cannot end them
     if (failure.isEmpty()) {
       Thread flush = Thread.ofPlatform().name("otlp-flush").daemon().start(registry::close);
       flush.join(FLUSH_LIMIT);

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -28,6 +29,7 @@ final class OtlpSettings {
   final Map<String, String> attributes = new TreeMap<>();
   final URI url;
   final Map<String, String> headers;
+  final Optional<OtlpProxy> proxy;
   final String headersFile;
   final String certificate;
   final boolean gzip;
@@ -39,6 +41,7 @@ final class OtlpSettings {
   final boolean usable;
 
   private final Map<String, String> unread = new TreeMap<>();
+  private boolean proxyIgnored;
   private String consequence = "no metrics are exported";
 
   OtlpSettings(
@@ -69,6 +72,7 @@ final class OtlpSettings {
         "use otlp or none");
     headers = read(option("HEADERS"), Map.of(), OtlpSettings::pairs, PAIRS);
     usable = problems.isEmpty();
+    proxy = usable ? proxy(environment) : Optional.empty();
 
     consequence = "it has no effect";
     // An inherited variable must not divert the credentials of the configured collector.
@@ -110,6 +114,27 @@ final class OtlpSettings {
         .forEach(name -> report(name, "remove it from the agent's environment"));
   }
 
+  private Optional<OtlpProxy> proxy(Map<String, String> environment) {
+    try {
+      return OtlpProxy.of(url, environment);
+    } catch (IllegalArgumentException _) {
+      proxyIgnored = true; // worth a warning only if the direct route fails
+      return Optional.empty();
+    }
+  }
+
+  /** The URL for messages, without the query, which may hold a key. */
+  String destination() {
+    return url.toString().replaceFirst("[?#].*", "");
+  }
+
+  String remedy() {
+    return proxyIgnored
+        ? "%s_proxy is ignored: give it the form http://[USER:PASSWORD@]HOST:PORT, or check the collector"
+            .formatted(url.getScheme())
+        : "check the collector, and the otlp settings or OTEL_* variables";
+  }
+
   /** The variable that sets an exporter option: the one for metrics replaces the generic one. */
   private String option(String name) {
     if (!unread.containsKey(METRICS + name)) {
@@ -149,7 +174,9 @@ final class OtlpSettings {
   }
 
   private static URI url(String text, boolean complete) {
-    URI url = URI.create(complete ? text : text.replaceFirst("/?(?=[?#]|$)", "/v1/metrics"));
+    URI url =
+        URI.create(
+            complete ? text : text.replaceFirst("(/v1/metrics)?/?(?=[?#]|$)", "/v1/metrics"));
     boolean http = text.matches("(?i)https?://[^/@]+(/.*)?");
     return require(http && url.getHost() != null && url.getPort() <= 65_535, url);
   }

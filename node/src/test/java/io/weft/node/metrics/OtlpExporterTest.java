@@ -8,7 +8,9 @@ import com.google.protobuf.UnknownFieldSet;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weft.overlay.agent.control.Problem;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,9 +20,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -185,5 +189,58 @@ class OtlpExporterTest {
     } finally {
       exporter.close();
     }
+  }
+
+  @Test
+  void deltasAddUpToALastingCounterAcrossRestartsAndResets(@TempDir Path directory)
+      throws Exception {
+    double total = 0;
+    // The readings of each agent. A new agent reads zero at first, and 5 follows a reset.
+    for (double[] readings : new double[][] {{100, 130}, {0, 150, 5}, {0}, {12}}) {
+      var page = new SimpleMeterRegistry();
+      var meters = new CompositeMeterRegistry().add(page);
+      var exporter =
+          new OtlpExporter(
+                  settings("temporality: delta", "OTEL_METRIC_EXPORT_INTERVAL=400"), meters)
+              .continuing(directory.resolve("readings"), page);
+      var denied = new CounterFamily(meters, "weft.policy.denied.packets", "", "policy");
+      exporter.start(() -> {});
+      for (double reading : readings) {
+        denied.update(Map.of("db", (long) reading));
+        total += delta(requests.take()) + delta(requests.take());
+      }
+      exporter.close();
+      while (!requests.isEmpty()) {
+        total += delta(requests.take());
+      }
+    }
+    assertThat(total).isEqualTo(150 + 12);
+  }
+
+  private static double delta(Request request) throws IOException {
+    UnknownFieldSet message = UnknownFieldSet.parseFrom(request.body());
+    for (int field : new int[] {1, 2, 2, 7, 1}) { // down to the sum's first data point
+      message =
+          UnknownFieldSet.parseFrom(message.getField(field).getLengthDelimitedList().getFirst());
+    }
+    double delta = Double.longBitsToDouble(message.getField(4).getFixed64List().getFirst());
+    assertThat(delta).isNotNegative();
+    return delta;
+  }
+
+  @Test
+  void anEndedStateIsZeroUntilThatIsDelivered() {
+    var meters = new SimpleMeterRegistry();
+    var exports = new AtomicLong();
+    var gauge = new StateGauge(meters, "state", "", exports::get);
+    gauge.update(Map.of(Tags.of("state", "up"), 2));
+    for (long delivered : new long[] {7, 7, 8}) {
+      exports.set(delivered);
+      gauge.update(Map.of());
+      assertThat(meters.get("state").gauge().value()).isZero();
+    }
+    exports.set(9);
+    gauge.update(Map.of());
+    assertThat(meters.getMeters()).isEmpty();
   }
 }

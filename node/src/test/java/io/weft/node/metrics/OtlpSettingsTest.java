@@ -9,6 +9,8 @@ import io.weft.overlay.config.WeftConfig;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class OtlpSettingsTest {
   private static final String FILE = "otlp: {endpoint: 'http://localhost:1/file'}";
@@ -29,7 +31,8 @@ class OtlpSettingsTest {
     Map<String, String> environment = new HashMap<>();
     for (String variable : variables) {
       String[] pair = variable.split("=", 2);
-      environment.put(pair[0].replaceFirst("^(?!OTEL_)", "OTEL_EXPORTER_OTLP_"), pair[1]);
+      environment.put(
+          pair[0].replaceFirst("^(?!OTEL_|(?i).*_proxy)", "OTEL_EXPORTER_OTLP_"), pair[1]);
     }
     return environment;
   }
@@ -55,6 +58,8 @@ class OtlpSettingsTest {
             "ENDPOINT=", "http://localhost:1/file/v1/metrics",
             "ENDPOINT=http://localhost", "http://localhost/v1/metrics",
             "ENDPOINT=https://[::1]:4318/a/?b=c", "https://[::1]:4318/a/v1/metrics?b=c",
+            "ENDPOINT=http://localhost/a/v1/metrics", "http://localhost/a/v1/metrics",
+            "ENDPOINT=http://localhost/v1/metrics/?b", "http://localhost/v1/metrics?b",
             "METRICS_ENDPOINT=http://localhost/a", "http://localhost/a")
         .forEach((variable, url) -> assertThat(settings(FILE, variable).url).hasToString(url));
   }
@@ -142,5 +147,42 @@ class OtlpSettingsTest {
           .contains(variable.split("=", 2)[0])
           .doesNotContain("secret");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          http://a.test        | http_proxy=p:1 HTTP_PROXY=q:2                     | p:1
+          http://a.test        | http_proxy= HTTP_PROXY=http://q/                  | q:80
+          http://a.test        | https_proxy=p:1                                   |
+          https://a.test       | http_proxy=p:1 HTTPS_PROXY=http://u:p@s/s@[::1]:2 | [::1]:2
+          http://localhost     | http_proxy=p:1                                    |
+          http://127.1.2.3     | http_proxy=p:1                                    |
+          http://[::1]         | http_proxy=p:1                                    |
+          http://a.test        | http_proxy=p:1 NO_PROXY=*                         |
+          http://b.a.test      | http_proxy=p:1 no_proxy=x,A.test                  |
+          http://a.test        | http_proxy=p:1 no_proxy=.a.test                   |
+          http://ba.test       | http_proxy=p:1 no_proxy=a.test,,10.0.0.0/8        | p:1
+          http://a.test:4318   | http_proxy=p:1 no_proxy=*.test:4318               |
+          http://a.test:4318   | http_proxy=p:1 no_proxy=a.test:80                 | p:1
+          http://192.0.2.7     | http_proxy=p:1 no_proxy=a.test,192.0.2.0/24       |
+          http://192.0.2.7     | http_proxy=p:1 no_proxy=2.7,fd00::/8              | p:1
+          http://[fd00::1]:43  | http_proxy=p:1 no_proxy=[fd00:0::1]:43            |
+          """)
+  void theProxyVariablesSelectAProxy(String url, String variables, String proxy) {
+    OtlpSettings settings = settings("", ("ENDPOINT=" + url + " " + variables).split(" ", -1));
+    assertThat(settings.proxy.map(Object::toString).orElse(null)).isEqualTo(proxy);
+  }
+
+  @Test
+  void anUnsupportedProxyIsMentionedOnlyOnceTheExportFails() {
+    OtlpSettings settings =
+        settings("", "ENDPOINT=http://a.test/b?key=secret", "http_proxy=socks5://u:secret@p:1");
+    assertThat(settings.proxy).isEmpty();
+    assertThat(settings.problems).isEmpty();
+    assertThat(settings.remedy()).contains("http_proxy is ignored").doesNotContain("secret");
+    assertThat(settings.destination()).isEqualTo("http://a.test/b/v1/metrics");
   }
 }
