@@ -85,15 +85,7 @@ final class RevokeTest {
 
   @Test
   @Order(1)
-  void onlyAVoterShutsOutAndOnlyAnotherHostThatIsThere() throws Exception {
-    int client =
-        IntStream.rangeClosed(1, HOSTS)
-            .filter(h -> !voters(1).contains(id(h)))
-            .findFirst()
-            .orElse(0);
-    Outcome ofClient = revoke(client, id(out));
-    assertThat(ofClient.code()).as(ofClient.err()).isEqualTo(5);
-    assertThat(ofClient.err()).contains("only a voter").contains("host" + voter);
+  void onlyAnotherHostThatExistsCanBeRevoked() throws Exception {
     assertThat(revoke(voter, id(voter)).code()).isEqualTo(5);
     Outcome unknown = revoke(voter, "nobody");
     assertThat(unknown.code()).as(unknown.err()).isEqualTo(1);

@@ -34,6 +34,7 @@ public final class AuditTrail implements AutoCloseable {
           "join-refused",
           "certificate-renewed",
           "ca-retired",
+          "command-forwarded",
           "identity-check",
           "identity-superseded",
           "registry-rolled-back",

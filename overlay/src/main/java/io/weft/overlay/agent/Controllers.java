@@ -10,6 +10,7 @@ import io.weft.overlay.agent.endpoints.LocalEndpoints;
 import io.weft.overlay.agent.endpoints.NetworkUseController;
 import io.weft.overlay.agent.endpoints.RangeExchange;
 import io.weft.overlay.agent.endpoints.TemporaryNetworkController;
+import io.weft.overlay.agent.hosts.AdminForwarder;
 import io.weft.overlay.agent.hosts.EvictionController;
 import io.weft.overlay.agent.hosts.HostAdminController;
 import io.weft.overlay.agent.hosts.HostRecordPublisher;
@@ -105,6 +106,7 @@ final class Controllers {
     var certificates = new CaController(cluster);
     var expiry = new ExpiryController(cluster, certificates);
     var admin = new HostAdminController(cluster);
+    var roles = new RoleController(cluster);
     var replication = new ReplicationController(cluster);
     var confirmations = new OwnerConfirmations(cluster, tunnels, takeover, endpoints.releases());
     var renewal = new RenewalController(cluster);
@@ -166,7 +168,8 @@ final class Controllers {
         departure,
         new RejoinController(cluster, endpoints, departure),
         admin,
-        new RoleController(cluster),
+        roles,
+        new AdminForwarder(cluster, rpc, admin, roles),
         new RotationScheduler(cluster, admin, expiry),
         paths,
         takeover,

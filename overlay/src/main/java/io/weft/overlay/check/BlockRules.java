@@ -69,8 +69,8 @@ final class BlockRules {
             "%s holds it, and %s".formatted(hosts.name(holder), hosts.absence(holder)),
             hosts.hasLeft(holder)
                 ? "the registry frees it automatically and this replica may be lagging; check again"
-                : ("it stays leased to %s in case it returns; otherwise run 'weft node remove %s' on a"
-                        + " voter to free it after %d s")
+                : ("it stays leased to %s in case it returns; otherwise run 'weft node remove %s' on an"
+                        + " admin to free it after %d s")
                     .formatted(hosts.name(holder), holder.shortForm(), quarantineMillis / 1000)));
   }
 

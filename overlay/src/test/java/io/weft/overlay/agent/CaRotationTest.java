@@ -114,8 +114,7 @@ class CaRotationTest {
   }
 
   @Test
-  void rotationNeedsAVoterAndAllHostsPresent() {
-    assertThat(rotate(4, fresh()).refusal().message()).contains("only a voter");
+  void rotationNeedsAllHostsPresent() {
     world.get(4).crash();
     world.run(15_000);
     assertThat(rotate(1, fresh()).refusal().message()).contains("host-4 cannot be reached");

@@ -178,7 +178,7 @@ class AddressCheckTest {
     assertThat(finding.hosts()).containsExactly(host(2));
     assertThat(finding.wrong()).isEqualTo("host2 holds it, and has not been seen by this host");
     assertThat(finding.remedy())
-        .contains("'weft node remove 020000000000'", "on a voter", "after 600 s");
+        .contains("'weft node remove 020000000000'", "on an admin", "after 600 s");
     // And this does fix it.
     cluster.run(new HostCommands.RevokeHost(host(2)));
     assertThat(found()).isEmpty();

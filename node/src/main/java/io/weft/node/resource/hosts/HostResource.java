@@ -37,8 +37,7 @@ public final class HostResource {
   @Route(
       value = "POST /v1/nodes/{node}/revoke",
       summary = "Permanently revoke a host",
-      description =
-          "Closes its links, fences its leases and starts key rotations. Send it to a voter.")
+      description = "Closes its links, fences its leases and starts key rotations.")
   public CompletableFuture<RevokedView> revokeNode(
       @Param(name = "node", description = "A host name, ID or ID prefix.") String node) {
     Host host = calls.registry(registry -> HostLookup.find(registry, node));
@@ -51,7 +50,7 @@ public final class HostResource {
   @Route(
       value = "POST /v1/nodes/{node}/remove",
       summary = "Remove a failed host",
-      description = "Its leases are reused after quarantine. Send it to a voter.")
+      description = "Its leases are reused after quarantine.")
   public CompletableFuture<RemovedView> removeNode(
       @Param(name = "node", description = "A host name, ID or ID prefix.") String node) {
     Host host = calls.registry(registry -> HostLookup.find(registry, node));

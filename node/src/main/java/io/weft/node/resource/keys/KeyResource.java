@@ -15,7 +15,9 @@ import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.keys.KeyCommands;
 import io.weft.security.identity.ClusterCa;
+import io.weft.security.identity.Pem;
 import io.weft.security.keyring.GossipKeys;
+import java.security.cert.CertificateException;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
@@ -64,7 +66,17 @@ public final class KeyResource {
                     .map(Host::name)
                     .sorted()
                     .toList())
-        .thenApply(names -> new CaRotationView(next.fingerprint(), names));
+        .thenApply(names -> new CaRotationView(newestCaFingerprint(), names));
+  }
+
+  /** Read from the registry, because a forwarded rotation uses a CA that the voter generates. */
+  private String newestCaFingerprint() {
+    byte[] der = calls.registry(RegistryView::caCertificate).orElseThrow().toByteArray();
+    try {
+      return ClusterCa.fingerprint(Pem.certificate(der));
+    } catch (CertificateException e) {
+      throw new IllegalStateException("the registry's CA certificate is malformed", e);
+    }
   }
 
   @Route(

@@ -47,7 +47,7 @@ public final class VoterResource {
   @Route(
       value = "POST /v1/voters",
       summary = "Set the voters",
-      description = "Takes a count or a list of hosts. Send it to a voter.")
+      description = "Takes a count or a list of hosts.")
   public CompletableFuture<VoterPolicyView> setVoters(VotersRequest request) {
     Integer count = request.count();
     if (count != null && (!request.hosts().isEmpty() || count == 0)) {

@@ -60,6 +60,7 @@ public enum Capability {
   KIND_UPDATES(5, "changing whether a network is internal"),
 
   DNS_TYPES(6, "this DNS record type, or a zone without server addresses"),
+  ADMIN_FORWARDING(6, "forwarding a command to a voter"),
   HOST_LOCAL_NAMES(6, "declaring a host-local name"),
   ADDRESS_RANGES(6, "an IP range or auxiliary address"),
   RESTRICTED_DNS(6, "'restrictDns' in a policy"),

@@ -51,7 +51,7 @@ public record PeerRule(Role role, @Nullable Budget budget) {
 
   public static PeerRule of(RpcTopic topic) {
     return switch (topic) {
-      case VERIFY, FLOWS, NETWORK_USE -> ADMINS;
+      case VERIFY, FLOWS, NETWORK_USE, ADMIN_COMMAND -> ADMINS;
       case EXPLAIN -> limited(Budget.COSTLY_MESSAGES); // only for a network in scope
       case CONFIRM_OWNERS -> limited(Budget.REQUESTS); // about the sender's endpoints only
     };

@@ -10,6 +10,7 @@ public enum RpcTopic {
   VERIFY("verify"),
   FLOWS("flows"),
   NETWORK_USE("network-use"),
+  ADMIN_COMMAND("admin-command"),
   CONFIRM_OWNERS("confirm-owners");
 
   private final String wireName;

@@ -162,21 +162,21 @@ public interface HostInput {
       String name, byte[] payload, QueryFilter whom, long timeoutMillis, Reply<QueryResult> reply)
       implements HostInput {}
 
-  /** Sets the voters, or lets the cluster choose them. Send this to a voter. */
+  /** Sets the voters, or lets the cluster choose them. */
   record SetVoterPolicy(VoterPolicy policy, Reply<CommandResult.Answer> reply)
       implements HostInput {}
 
-  /** Removes a host that is down and will not return. Send this to a voter. */
+  /** Removes a host that is down and will not return. */
   record RemoveHost(NodeId host, Reply<CommandResult.Answer> reply) implements HostInput {}
 
-  /** Permanently revokes a host. Send this to a voter. */
+  /** Permanently revokes a host. */
   record RevokeHost(NodeId host, Reply<CommandResult.Answer> reply) implements HostInput {}
 
   /** Promotes or demotes a host. */
   record SetGrant(NodeId host, Grant grant, Reply<CommandResult.Answer> reply)
       implements HostInput {}
 
-  /** Starts a rotation to this CA, and replies once it has begun. Send this to a voter. */
+  /** Starts a rotation, and replies once it has begun. Only a voter uses {@code next}. */
   record RotateCa(ClusterCa next, Reply<CommandResult.Answer> reply) implements HostInput {}
 
   /** One step in an endpoint's lifecycle. */

@@ -2,10 +2,8 @@ package io.weft.overlay.agent.hosts;
 
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
-import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
-import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.keys.CaController;
 import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.replication.LocalCa;
@@ -44,6 +42,9 @@ public final class HostAdminController implements Controller {
   /** Membership may be incomplete for this long after startup. */
   static final long WARMUP_MILLIS = 60_000;
 
+  private static final String NO_CA_KEY =
+      "this host does not have the CA key yet; try again shortly";
+
   private final HostContext context;
   private final Directory directory;
   private final Voters voters;
@@ -64,14 +65,6 @@ public final class HostAdminController implements Controller {
   }
 
   @Override
-  public void subscribe(Bus bus) {
-    bus.on(HostInput.SetVoterPolicy.class, s -> setVoterPolicy(s.policy(), s.reply()));
-    bus.on(HostInput.RevokeHost.class, r -> revoke(r.host(), r.reply()));
-    bus.on(HostInput.RotateCa.class, r -> rotateCa(r.next(), r.reply()));
-    bus.on(HostInput.RemoveHost.class, r -> remove(r.host(), r.reply()));
-  }
-
-  @Override
   public void start() {
     warmupEndNanos = context.inMillis(WARMUP_MILLIS);
   }
@@ -83,15 +76,15 @@ public final class HostAdminController implements Controller {
   }
 
   void remove(NodeId host, Reply<CommandResult.Answer> reply) {
-    String error = checkIsVoter("can remove hosts");
-    error = error != null ? error : checkRemovable(host);
+    String error = checkRemovable(host);
+    error = error != null ? error : checkIsVoter("can remove hosts");
     submit(error, new HostCommands.FenceHost(host), reply);
   }
 
   void revoke(NodeId host, Reply<CommandResult.Answer> reply) {
     String error =
         host.equals(context.self)
-            ? "a host cannot revoke itself: use 'weft leave', or revoke it from another voter"
+            ? "a host cannot revoke itself: use 'weft leave', or revoke it from another admin"
             : checkIsVoter("can revoke hosts");
     error = error != null ? error : checkRevocable(host);
     submit(error, new HostCommands.RevokeHost(host), reply);
@@ -103,7 +96,7 @@ public final class HostAdminController implements Controller {
    */
   private @Nullable String checkRevocable(NodeId host) {
     if (!voters.engineServes()) {
-      return "this host is still becoming a voter; use another voter";
+      return "this host is still becoming a voter; try again shortly";
     }
     List<NodeId> all = voters.status().voterIds();
     List<NodeId> left = all.stream().filter(id -> !id.equals(host) && votes(id)).toList();
@@ -112,6 +105,15 @@ public final class HostAdminController implements Controller {
         : ("without %s the registry would lose quorum: only %s of %d voters would be alive; start"
                 + " the others first, or select the remaining hosts with 'weft voters set'")
             .formatted(name(host), names(left), all.size());
+  }
+
+  void rotateToNewCa(Reply<CommandResult.Answer> reply) {
+    ClusterCa present = localCa.ca();
+    if (present == null) {
+      reply.refused(new Refusal(Refusal.Kind.REFUSED, NO_CA_KEY));
+    } else {
+      rotateCa(context.out().nextCa(present, localCa.now()), reply);
+    }
   }
 
   void rotateCa(ClusterCa next, Reply<CommandResult.Answer> reply) {
@@ -131,10 +133,7 @@ public final class HostAdminController implements Controller {
       error = "a voter change is in progress; try again shortly";
     }
     if (error != null || present == null) {
-      reply.refused(
-          new Refusal(
-              Refusal.Kind.REFUSED,
-              error != null ? error : "this host does not have the CA key; use another voter"));
+      reply.refused(new Refusal(Refusal.Kind.REFUSED, error != null ? error : NO_CA_KEY));
       return;
     }
     TreeMap<NodeId, Blob> keys = new TreeMap<>();
@@ -180,11 +179,11 @@ public final class HostAdminController implements Controller {
         : "only a voter %s: run this on one of %s".formatted(does, names(wanted));
   }
 
-  private String names(List<NodeId> hosts) {
+  String names(List<NodeId> hosts) {
     return hosts.stream().map(this::name).collect(Collectors.joining(", "));
   }
 
-  private String name(NodeId id) {
+  String name(NodeId id) {
     return replica.view().host(id).map(Host::name).orElse(id.shortForm());
   }
 
@@ -205,7 +204,7 @@ public final class HostAdminController implements Controller {
             .formatted(names(away));
   }
 
-  private boolean isReachable(NodeId id) {
+  boolean isReachable(NodeId id) {
     return id.equals(context.self) || (isAlive(id) && topology.canReach(id));
   }
 
@@ -213,7 +212,7 @@ public final class HostAdminController implements Controller {
     return id.equals(context.self) || (isAlive(id) && voters.voterHosts().containsKey(id));
   }
 
-  private boolean isAlive(NodeId id) {
+  boolean isAlive(NodeId id) {
     Member member = member(id);
     return id.equals(context.self) || (member != null && member.state() == MemberState.ALIVE);
   }

@@ -1,7 +1,6 @@
 package io.weft.overlay.agent.hosts;
 
 import io.weft.gossip.MemberState;
-import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
@@ -46,14 +45,9 @@ public final class RoleController implements Controller {
     this.context = cluster.context();
   }
 
-  @Override
-  public void subscribe(Bus bus) {
-    bus.on(
-        HostInput.SetGrant.class,
-        request -> {
-          queue.add(new Pending(request, context.inMillis(TIMEOUT_MILLIS)));
-          checkNanos = context.now();
-        });
+  void setGrant(HostInput.SetGrant request) {
+    queue.add(new Pending(request, context.inMillis(TIMEOUT_MILLIS)));
+    checkNanos = context.now();
   }
 
   @Override
@@ -79,7 +73,7 @@ public final class RoleController implements Controller {
           .refused(
               new Refusal(
                   Refusal.Kind.REFUSED,
-                  "the registry would have no quorum without that host's vote; start the other admins, and run this on a voter"));
+                  "the registry would have no quorum without that host's vote; start the other admins first"));
     } else if (view.wantedVoters().equals(List.of(request.host()))) {
       view.standby()
           .filter(this::isAlive)

@@ -151,7 +151,7 @@ public final class RotationScheduler implements Controller {
           Problem.warn(
               "rotation-pending",
               "a host that was revoked at feature level 1 may know the CA key",
-              "run 'weft ca rotate' on a voter, then 'weft keys rotate --gossip'"));
+              "run 'weft ca rotate' on an admin, then 'weft keys rotate --gossip'"));
     }
   }
 }

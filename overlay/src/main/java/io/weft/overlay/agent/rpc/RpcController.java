@@ -76,7 +76,7 @@ public final class RpcController implements Controller {
 
   @Override
   public void subscribe(Bus bus) {
-    bus.on(Call.class, this::call);
+    bus.on(Call.class, call -> call(call, TIMEOUT_MILLIS));
     bus.on(Serve.class, serve -> handlers.put(serve.topic(), serve.handler()));
     bus.on(Respond.class, r -> respond(r.request(), r.payload()));
     bus.on(
@@ -85,14 +85,14 @@ public final class RpcController implements Controller {
     bus.onMessage(RegistryMessage.BodyCase.RPC, this::receive);
   }
 
-  private void call(Call call) {
+  public void call(Call call, long timeoutMillis) {
     var rpc =
         Rpc.newBuilder()
             .setTopic(call.topic().wireName())
             .setPayload(ByteString.copyFrom(call.payload()));
     call(
         call.peer(),
-        TIMEOUT_MILLIS,
+        timeoutMillis,
         id -> RegistryMessage.newBuilder().setRpc(rpc.setId(id)),
         Reply.of(
             response -> {

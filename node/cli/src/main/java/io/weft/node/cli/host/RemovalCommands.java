@@ -21,7 +21,7 @@ public final class RemovalCommands {
   @Command(
       name = "remove",
       description = {
-        "Remove a failed host that will not return. Run this on a voter.",
+        "Remove a failed host that will not return.",
         "Its address blocks are fenced and become free after the quarantine, its endpoints are"
             + " removed,",
         "and it is no longer a voter. If it does return, it keeps the blocks that were not"
@@ -54,7 +54,7 @@ public final class RemovalCommands {
   @Command(
       name = "revoke",
       description = {
-        "Permanently revoke a host. Run this on a voter.",
+        "Permanently revoke a host.",
         "All hosts reject its identity and close its links and tunnels. Its address blocks are"
             + " fenced",
         "and it is no longer a voter. It can rejoin only as a new host, with a new token.",

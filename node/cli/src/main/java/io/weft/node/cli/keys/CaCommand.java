@@ -22,7 +22,7 @@ public final class CaCommand extends CommandGroup {
   @Command(
       name = "rotate",
       description = {
-        "Create a new CA and reissue every host's certificate. Run this on a voter.",
+        "Create a new CA and reissue every host's certificate.",
         "Links and tunnels stay up. All hosts must be online, and none can join or leave"
             + " meanwhile.",
         "Existing join tokens and backups become invalid. Rotate after revoking a voter: it had"

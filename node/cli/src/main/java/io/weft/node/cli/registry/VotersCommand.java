@@ -68,7 +68,7 @@ public final class VotersCommand extends AgentCall<VotersView> {
   @Command(
       name = "set",
       description = {
-        "Select the voters manually. Run this on a voter.",
+        "Select the voters manually.",
         "Voters change one at a time. A voter is replaced if it leaves the cluster, but not if it",
         "fails. Use 'weft voters auto' to return to automatic selection."
       },
@@ -93,7 +93,7 @@ public final class VotersCommand extends AgentCall<VotersView> {
 
   @Command(
       name = "auto",
-      description = "Let the cluster select the voters. Run this on a voter.",
+      description = "Let the cluster select the voters.",
       footer = {"", "Example:", "  weft voters auto --count 5 --replace-after 30m"})
   static final class Automatic extends AgentCall<VoterPolicyView> {
     @Option(
