@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -113,12 +115,26 @@ public final class Systemd implements Supervisor {
     Path home = Path.of(System.getProperty("weft.home", "/usr/bin"));
     if (Files.exists(home.resolveSibling("lib/weft/installed"))
         || home.equals(Path.of("/usr/bin"))) {
-      Exec.checked(
-          "systemctl", "link", home.resolveSibling("lib/systemd/system/" + UNIT).toString());
+      Path unit = home.resolveSibling("lib/systemd/system/" + UNIT);
+      retarget(unit, home.resolve("weft"));
+      Exec.checked("systemctl", "link", unit.toString());
     } else {
       notes.accept("installing Weft in /usr/local for systemd; 'weft uninstall' removes it");
       Exec.checked(home.resolve("weft").toString(), "install");
       Exec.checked("systemctl", "daemon-reload");
+    }
+  }
+
+  /** The unit of a prefix that was copied or moved still names the original's launcher. */
+  static void retarget(Path unit, Path launcher) throws IOException {
+    String text = Files.readString(unit);
+    Matcher start = Pattern.compile("(?m)^ExecStart=\"?(/.*/weft)\"? agent$").matcher(text);
+    if (start.find()) {
+      Path named = Path.of(start.group(1));
+      if (!Files.exists(named) || !Files.isSameFile(named, launcher)) {
+        Files.writeString(
+            unit, text.replace(start.group(), "ExecStart=" + quote(launcher) + " agent"));
+      }
     }
   }
 

@@ -127,7 +127,7 @@ final class LauncherTest {
   }
 
   @Test
-  void aCacheIsIgnoredOnceAJarIsReplacedEvenByAnOlderOne() throws Exception {
+  void aCacheIsIgnoredAfterAMoveOrOnceAJarIsReplacedEvenByAnOlderOne() throws Exception {
     addJars("a.jar");
     Path java = jdk.resolve("bin/java");
     String train =
@@ -136,6 +136,14 @@ final class LauncherTest {
     assertThat(weft(jdk, "prepare").code()).isZero();
     String flag = "-XX:AOTCache=" + home.toRealPath().resolve("cache/cli.aot");
     assertThat(weft(jdk, "members").lines()).contains(flag).containsAll(JvmFlags.COMMON);
+
+    Path original = home;
+    home = Files.move(original, original.resolveSibling("moved"));
+    assertThat(weft(jdk, "members").lines())
+        .contains(home.toRealPath() + "/lib/a.jar")
+        .noneMatch(word -> word.contains("AOTCache") || word.contains("weft.caches"));
+    home = Files.move(home, original);
+    assertThat(weft(jdk, "members").lines()).contains(flag);
 
     Files.setLastModifiedTime(home.resolve("lib/a.jar"), FileTime.fromMillis(1_000_000));
     assertThat(weft(jdk, "members").lines()).doesNotContain(flag);
