@@ -166,10 +166,13 @@ public final class UpCommand implements Callable<Integer> {
       text.append(
           "\nStart containers with:\n  docker run --network %s IMAGE\n".formatted(up.network()));
     }
-    if (up.joinCommand() != null) {
+    if (up.workerJoinCommand() != null) {
       text.append(
-          "\nThe token below admits admins. For a host that should only run containers, use one from:\n");
-      text.append("  weft token create --role worker\n");
+          "\nTo add a worker, which only runs containers, run this on it:\n  %s\n"
+              .formatted(up.workerJoinCommand()));
+    }
+    if (up.joinCommand() != null) {
+      text.append("\nThe token below admits admins, which can change the whole cluster.");
       text.append(
           "\nTo add a host, run this on it before %s:\n  %s\n"
               .formatted(up.tokenExpires(), up.joinCommand()));

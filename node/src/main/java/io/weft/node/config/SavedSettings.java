@@ -10,7 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** The {@code --set} values of {@code init} and {@code join}, kept in the data directory. */
 public final class SavedSettings {
@@ -40,14 +42,23 @@ public final class SavedSettings {
 
   /** Adds or replaces values, and keeps the others. */
   public static void update(HostFiles files, SortedMap<String, String> flags) throws IOException {
+    write(files, flags, without(files, flags.keySet()));
+  }
+
+  /** Returns a setting to its default. */
+  public static void remove(HostFiles files, String key) throws IOException {
+    write(files, new TreeMap<>(), without(files, Set.of(key)));
+  }
+
+  private static StringBuilder without(HostFiles files, Set<String> keys) throws IOException {
     Path file = files.directory().resolve(HostFiles.SAVED_SETTINGS);
     StringBuilder kept = new StringBuilder();
     if (Files.exists(file)) {
       Files.readAllLines(file).stream()
-          .filter(line -> !flags.containsKey(line.split(":", 2)[0]))
+          .filter(line -> !keys.contains(line.split(":", 2)[0]))
           .forEach(line -> kept.append(line).append('\n'));
     }
-    write(files, flags, kept);
+    return kept;
   }
 
   private static void write(HostFiles files, SortedMap<String, String> flags, StringBuilder yaml)

@@ -32,9 +32,9 @@ public final class AuxiliaryFiles {
     check(
         data.resolve(InstanceFile.NAME),
         _ -> !new InstanceFile(data).load().equals(Instance.UNKNOWN));
-    check(
-        data.resolve(HostFiles.JOIN_TOKEN),
-        file -> !JoinToken.parse(text(file)).caFingerprint().isEmpty());
+    for (String token : List.of(HostFiles.JOIN_TOKEN, HostFiles.WORKER_TOKEN)) {
+      check(data.resolve(token), file -> !JoinToken.parse(text(file)).caFingerprint().isEmpty());
+    }
     check(data.resolve(HostFiles.JOINED_CA), file -> text(file).matches("\\p{XDigit}{64}"));
     check(data.resolve(HostFiles.DISCOVERY_TOKEN), file -> text(file).matches("\\p{Graph}{64}"));
   }

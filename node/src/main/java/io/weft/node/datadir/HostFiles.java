@@ -53,6 +53,9 @@ public final class HostFiles {
   /** The token that {@code weft up} last printed. */
   public static final String JOIN_TOKEN = "join-token";
 
+  /** The token for workers that {@code weft up} last printed. */
+  public static final String WORKER_TOKEN = "worker-join-token";
+
   /** The CA fingerprint in the token that {@code weft up} was given. */
   public static final String JOINED_CA = "joined-ca";
 
@@ -94,6 +97,7 @@ public final class HostFiles {
           AGENT_LOG,
           AGENT_LOG + ".1",
           JOIN_TOKEN,
+          WORKER_TOKEN,
           JOINED_CA,
           DISCOVERY_TOKEN,
           SAVED_SETTINGS,

@@ -4,6 +4,7 @@ import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.EndpointView;
+import io.weft.node.api.view.StatusView;
 import io.weft.node.datadir.DirectoryLock;
 import io.weft.node.dns.DnsService;
 import io.weft.node.dns.standby.StandbyState;
@@ -50,11 +51,12 @@ public final class HostRestart {
   }
 
   /**
-   * Returns once the new agent serves DNS.
+   * Returns the new agent's status once it serves DNS.
    *
    * @param background starts an agent that systemd does not manage
    */
-  public static void run(HostConfig given, Supervisor background, Consumer<String> notes)
+  public static StatusView run(
+      HostConfig given, Supervisor background, LevelHold hold, Consumer<String> notes)
       throws IOException, InterruptedException {
     HostDown.requireAccess(given);
     Optional<ProcessHandle> holder = DirectoryLock.holder(given.files().directory());
@@ -62,7 +64,7 @@ public final class HostRestart {
     // Plain "weft restart" means this host's agent, whatever its configuration.
     boolean plain = given.settings().dataDir().equals(Systemd.DATA_DIR);
     if (unit != 0 && holder.map(process -> process.pid() == unit).orElse(plain)) {
-      new HostRestart(configOf(unit, given), notes).restart(new Systemd(notes));
+      return new HostRestart(configOf(unit, given), notes).restart(new Systemd(notes), hold);
     } else if (holder.isEmpty()) {
       throw new ApiException(ErrorKind.UNREACHABLE, "no agent is running: start it with 'weft up'");
     } else if (!argumentsOf(holder.get().pid()).equals(given.agentArguments())) {
@@ -70,7 +72,7 @@ public final class HostRestart {
           ErrorKind.REFUSED,
           "the agent runs with other flags: pass the --config of 'weft up', or restart it the way it was started");
     } else {
-      new HostRestart(given, notes).restart(background);
+      return new HostRestart(given, notes).restart(background, hold);
     }
   }
 
@@ -92,6 +94,17 @@ public final class HostRestart {
       }
     }
     return HostConfig.load(file, flags);
+  }
+
+  private StatusView restart(Supervisor supervisor, LevelHold hold)
+      throws IOException, InterruptedException {
+    if (hold != LevelHold.KEEP) { // a plain restart must also replace an agent that hangs
+      hold.save(config, agent.status().featureLevel());
+    }
+    restart(supervisor);
+    StatusView status = agent.status();
+    hold.verify(status);
+    return status;
   }
 
   private void restart(Supervisor supervisor) throws IOException, InterruptedException {

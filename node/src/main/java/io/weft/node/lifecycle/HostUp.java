@@ -18,6 +18,7 @@ import io.weft.node.config.SavedSettings;
 import io.weft.node.datadir.DirectoryLock;
 import io.weft.node.datadir.HostFiles;
 import io.weft.node.runtime.RuntimeAdapter;
+import io.weft.overlay.registry.Capability;
 import io.weft.security.files.SecretFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +39,8 @@ public final class HostUp {
   private static final String DEFAULT_NETWORK = "weft";
   private static final String DEFAULT_PORT = ":7940";
   private static final TokenRequest TOKEN = new TokenRequest(Duration.ofHours(1).toMillis(), 100);
+  private static final TokenRequest WORKER_TOKEN =
+      new TokenRequest(TOKEN.ttlMillis(), TOKEN.uses(), "worker", null);
   private static final Duration MIN_TOKEN_LIFE = Duration.ofMinutes(15);
 
   /** How long to wait for optional conditions, whose absence does not fail the command. */
@@ -138,7 +141,8 @@ public final class HostUp {
     if (exists) {
       awaitDocker(name);
     }
-    TokenView token = firstHost && quorum ? joinToken() : null;
+    TokenView token = firstHost && quorum ? joinToken(tokenFile, TOKEN) : null;
+    String workerToken = token == null ? null : workerToken(status);
     return new UpView(
         status.node(),
         status.name(),
@@ -151,7 +155,12 @@ public final class HostUp {
         token == null
             ? null
             : Instant.parse(token.expires()).truncatedTo(ChronoUnit.SECONDS).toString(),
-        token == null ? null : joinCommand(status.address(), token.token()),
+        token == null ? null : upCommand(status.address()) + " --token " + token.token(),
+        workerToken,
+        // Without "--token", by which scripts find the admins' line.
+        workerToken == null
+            ? null
+            : "WEFT_TOKEN=" + workerToken + " " + upCommand(status.address()),
         started ? supervisor.log() : null);
   }
 
@@ -338,12 +347,22 @@ public final class HostUp {
     }
   }
 
+  private @Nullable String workerToken(StatusView status) throws IOException {
+    if (!Capability.ROLES.availableAt(status.featureLevel())) {
+      return null;
+    }
+    try {
+      return joinToken(tokenFile.resolveSibling(HostFiles.WORKER_TOKEN), WORKER_TOKEN).token();
+    } catch (ApiException e) {
+      notes.accept("warning: cannot create a token for workers: " + e.line());
+      return null;
+    }
+  }
+
   /** Reuses the last token while it is valid: the registry stores only a hash of it. */
-  private TokenView joinToken() throws IOException {
+  private TokenView joinToken(Path file, TokenRequest request) throws IOException {
     String saved =
-        Files.exists(tokenFile)
-            ? Files.readString(tokenFile, StandardCharsets.ISO_8859_1).strip()
-            : "";
+        Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1).strip() : "";
     boolean pinsCurrentCa = saved.endsWith(config.files().loadIdentity().caFingerprint());
     for (TokenStatusView known : agent.tokens().tokens()) {
       if (pinsCurrentCa
@@ -353,17 +372,17 @@ public final class HostUp {
         return new TokenView(saved, known.expires(), known.uses());
       }
     }
-    TokenView token = agent.createToken(TOKEN);
-    SecretFiles.write(tokenFile, (token.token() + "\n").getBytes(StandardCharsets.UTF_8));
+    TokenView token = agent.createToken(request);
+    SecretFiles.write(file, (token.token() + "\n").getBytes(StandardCharsets.UTF_8));
     return token;
   }
 
-  private static String joinCommand(String address, String token) {
+  private static String upCommand(String address) {
     // Brackets are a pattern to the shell.
     String seed =
         address.startsWith("[")
             ? "'" + address + "'"
             : address.replaceFirst(DEFAULT_PORT + "$", "");
-    return "weft up " + seed + " --token " + token;
+    return "weft up " + seed;
   }
 }

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param network the default network, if it exists
  * @param token a join token, on the first host only
  * @param joinCommand the command to run on the other hosts
+ * @param workerToken a token that admits only workers; null where the cluster has no roles yet
+ * @param workerJoinCommand the command to run on a host that should only run containers
  * @param log where to read the agent's log, if this command started it
  */
 public record UpView(
@@ -24,4 +26,6 @@ public record UpView(
     @Nullable String token,
     @Nullable String tokenExpires,
     @Nullable String joinCommand,
+    @Nullable String workerToken,
+    @Nullable String workerJoinCommand,
     @Nullable String log) {}

@@ -1,10 +1,13 @@
 package io.weft.node.table;
 
+import io.weft.node.api.WeftVersion;
 import io.weft.node.api.view.QuorumView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TunnelCountsView;
 import io.weft.node.api.view.WarningView;
+import io.weft.overlay.registry.state.FeatureLevel;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The text of {@code weft status}. An older agent reports none of the health values. */
@@ -40,13 +43,30 @@ public final class StatusTable {
             .row(
                 "feature level",
                 "%d (this host supports %d%s%s)"
-                    .formatted(
-                        s.featureLevel(),
-                        s.supportedFeatureLevel(),
-                        listed("to upgrade", s.outdatedHosts()),
-                        listed("unreachable", s.unreachableHosts())))
+                        .formatted(
+                            s.featureLevel(),
+                            s.supportedFeatureLevel(),
+                            listed("to upgrade", s.outdatedHosts()),
+                            listed("unreachable", s.unreachableHosts()))
+                    + upgrade(s).map(state -> ", " + state).orElse(""))
             .format()
         + warnings(s.warnings());
+  }
+
+  /** Says whether the feature level is held or will rise; empty if no upgrade is under way. */
+  public static Optional<String> upgrade(StatusView s) {
+    int level = s.featureLevel();
+    if (s.supportedFeatureLevel() > level) {
+      return Optional.of(
+          "will rise to level %d once every host supports it, which rules out a rollback; 'weft restart --hold-level' prevents that"
+              .formatted(s.supportedFeatureLevel()));
+    }
+    // An agent of an older build is at its own highest level, not held.
+    return level < FeatureLevel.SUPPORTED && s.version().equals(WeftVersion.current())
+        ? Optional.of(
+            "held at level %d by this host; 'weft restart --release-level' ends the hold"
+                .formatted(level))
+        : Optional.empty();
   }
 
   private static String listed(String label, List<String> hosts) {
