@@ -8,6 +8,7 @@ import io.weft.vxlan.desired.FilterPolicy;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,6 +37,12 @@ final class PublishedSets {
   /** Each filtered address, as both source and destination. */
   static final String SELF = PREFIX + "self";
 
+  /** How long after its port appears a container may still be joining further networks. */
+  private static final Duration STARTING = Duration.ofSeconds(5);
+
+  /** When each Weft container's port of Docker's bridge was first seen, in nanoseconds. */
+  private final Map<String, Long> seenNanos = new HashMap<>();
+
   /** The owners of each routed network's addresses, as last seen. */
   private Map<Integer, PersistentMap<InetAddress, FilterNetwork.Identity>> owners = Map.of();
 
@@ -54,20 +61,33 @@ final class PublishedSets {
     if (!desired.anyPublishedFilter()) {
       owners = Map.of();
       addresses.clear();
+      seenNanos.clear();
       inputs = List.of();
       return List.of();
     }
+    Set<String> starting = starting(docker);
     List<Object> next =
         List.of(
             docker,
+            starting,
             desired.networks().stream()
                 .map(n -> List.of(n.vni(), n.known(), n.policies(), n.ports(), n.gateway()))
                 .toList());
     if (followAddresses(desired) || !next.equals(inputs)) {
-      elements = classify(desired, docker);
+      elements = classify(desired, docker, starting);
     }
     inputs = next;
     return elements;
+  }
+
+  /** The ports whose containers may still be starting. Those of the first pass are older. */
+  private Set<String> starting(DockerGateways.Ports docker) {
+    long now = System.nanoTime();
+    long since = inputs.isEmpty() ? now - STARTING.toNanos() : now;
+    Set<String> ports = new HashSet<>(docker.byWeftPort().values());
+    seenNanos.keySet().retainAll(ports);
+    ports.removeIf(port -> now - seenNanos.computeIfAbsent(port, _ -> since) >= STARTING.toNanos());
+    return ports;
   }
 
   /** Returns whether a local endpoint's addresses changed. */
@@ -99,7 +119,8 @@ final class PublishedSets {
     return !changed.isEmpty();
   }
 
-  private List<SetElement> classify(DesiredPolicy desired, DockerGateways.Ports docker) {
+  private List<SetElement> classify(
+      DesiredPolicy desired, DockerGateways.Ports docker, Set<String> starting) {
     Map<String, List<DesiredPolicy.Endpoint>> filters = desired.publishedFilters();
     List<SetElement> found = new ArrayList<>();
     Map<String, String> unplanned = new HashMap<>(docker.byWeftPort());
@@ -113,6 +134,11 @@ final class PublishedSets {
         if (filtering.isEmpty()) {
           Stream.ofNullable(device).forEach(open::add);
           continue;
+        }
+        if (port.port().netns().isEmpty()
+            && !docker.byWeftPort().containsKey(port.port().deviceName())) {
+          // Its container is not known yet, and may have got its port through another network.
+          closed.addAll(starting);
         }
         if (device != null) {
           closed.add(device);

@@ -155,6 +155,37 @@ class PublishedRulesTest {
   }
 
   @Test
+  void aNewPortIsClosedWhileAFilteredEndpointLacksItsContainer() throws Exception {
+    publishThrough(2);
+    apply();
+    moveWeftInterface();
+    FilterNetwork filtered = network(true);
+    String id = "00000000002";
+    var identity = new FilterNetwork.Identity(id, MAC, List.of(), List.of("db"), new TreeMap<>());
+    FilterNetwork empty = FilterNetwork.empty(2);
+    apply(
+        network(false),
+        new FilterNetwork(
+            2,
+            true,
+            List.of(
+                new FilterPolicy(
+                    "other",
+                    "db",
+                    PolicyDirection.INGRESS,
+                    filtered.policies().getFirst().rules(),
+                    false,
+                    true)),
+            empty.ports().with(id, new FilterNetwork.Port(new LocalPort(id, MAC), identity)),
+            empty.addresses(),
+            List.of(),
+            empty.preserved()));
+    assertThat(admits(STRANGER)).isFalse();
+    apply(network(false));
+    assertThat(admits(STRANGER)).isTrue();
+  }
+
+  @Test
   void noClientPassesAsWeftsGateway() throws Exception {
     moveWeftInterface();
     publishThrough(1);
