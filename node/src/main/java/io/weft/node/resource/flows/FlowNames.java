@@ -6,6 +6,7 @@ import io.weft.hostnet.policy.DomainGrants;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.internal.FlowView;
+import io.weft.node.api.internal.WorkloadView;
 import io.weft.node.resource.flows.DepartedEndpoints.Departed;
 import io.weft.node.resource.flows.DepartedEndpoints.Snapshot;
 import io.weft.overlay.agent.query.PolicyQueries;
@@ -325,7 +326,7 @@ final class FlowNames {
         index,
         Instant.now().truncatedTo(ChronoUnit.MILLIS).toString(),
         flow.network(),
-        from.name(),
+        flow.arrival() == Arrival.PROXIED ? WorkloadView.PROXY.name() : from.name(),
         from.address().toString(),
         to.name(),
         flow.isLookup() ? "" : to.address().toString(),
